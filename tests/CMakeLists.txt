@@ -2,12 +2,16 @@ find_package(GTest REQUIRED)
 find_package(rapidcheck CONFIG REQUIRED)
 find_package(benchmark REQUIRED)
 
+# Optimising the code of a test takes longer than running it.
+set(DROVER_TEST_OPTIONS "" CACHE STRING "Compiler options for tests, after those for all code")
+
 # drover_test(NAME DEPENDS...): the folder's *_test.cpp as one GoogleTest executable and one test.
 function(drover_test name)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
   add_executable(${name} ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings GTest::gtest_main rapidcheck)
+  target_compile_options(${name} PRIVATE ${DROVER_TEST_OPTIONS})
   drover_precompiled(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
   if(name IN_LIST slow_tests)
@@ -21,7 +25,7 @@ function(drover_test name)
   endif()
 endfunction()
 # All others together take less than a minute: `ctest -L quick`.
-set(slow_tests docs_test sim_test drivers_test agent_api_test agent_task_setup_test agent_cluster_test agent_hosts_test agent_releases_test)
+set(slow_tests docs_test sim_test drivers_test agent_api_test agent_clients_test agent_task_setup_test agent_cluster_test agent_hosts_test agent_releases_test)
 add_custom_target(unit_tests)  # what `make sanitize` builds
 
 # drover_benchmark(NAME DEPENDS...): the folder's *_bench.cpp; built always, run by `make bench`.
@@ -43,6 +47,7 @@ add_subdirectory(drivers)
 add_subdirectory(agent)
 add_subdirectory(manual)
 add_subdirectory(tidy)
+add_subdirectory(unity)
 add_subdirectory(docs)
 add_subdirectory(closure)
 add_subdirectory(golden)
