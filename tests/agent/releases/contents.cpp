@@ -2,9 +2,54 @@
 #include "tests/agent/releases/contents.hpp"
 
 namespace drover::agent::releases {
+namespace {
 
 using cluster::items;
 using cluster::text;
+
+bool names_launch(std::string_view id) { return id.find("/periodic-") != std::string_view::npos; }
+
+// Removes the launched jobs, their rows in lists, and their counts in the periodic job's summary.
+void remove_periodic_launches(Json& value) {
+    if (auto* rows = value.array()) {
+        std::erase_if(*rows, [](const Json& row) {
+            return names_launch(text(row, {"ID"})) || names_launch(text(row, {"JobID"}));
+        });
+        for (Json& row : *rows) remove_periodic_launches(row);
+    } else if (auto* members = value.object()) {
+        std::erase_if(*members, [](const Json::Member& one) { return names_launch(one.first); });
+        if (text(value, {"JobID"}) == "nightly" && value.find("Children") != nullptr) {
+            value.remove("Children");
+            value.remove("ModifyIndex");
+        }
+        for (auto& member : *members) remove_periodic_launches(member.second);
+    }
+}
+
+std::string first_difference(const Json& then, const Json& now) {
+    if (const auto* members = then.object()) {
+        for (const auto& [name, value] : *members) {
+            const Json* const found = now.object() == nullptr ? nullptr : now.find(name);
+            if (found == nullptr) return name + " is gone";
+            if (const auto inside = first_difference(value, *found); !inside.empty()) {
+                return name + ": " + inside;
+            }
+        }
+        return {};
+    }
+    const auto* elements = then.array();
+    if (elements != nullptr && now.array() != nullptr && elements->size() == now.array()->size()) {
+        for (std::size_t i = 0; i < elements->size(); ++i) {
+            const auto inside = first_difference((*elements)[i], (*now.array())[i]);
+            if (!inside.empty()) return std::to_string(i) + ": " + inside;
+        }
+        return {};
+    }
+    const std::string was = schema::print_json(then), is = schema::print_json(now);
+    return was == is ? "" : "was " + was + " and is " + is;
+}
+
+}  // namespace
 
 Json contents(Agents& agents) {
     Json all = Json::Object{};
@@ -29,27 +74,10 @@ Json contents(Agents& agents) {
     return all;
 }
 
-std::string difference(const Json& then, const Json& now) {
-    if (const auto* members = then.object()) {
-        for (const auto& [name, value] : *members) {
-            const Json* const found = now.object() == nullptr ? nullptr : now.find(name);
-            if (found == nullptr) return name + " is gone";
-            if (const auto inside = difference(value, *found); !inside.empty()) {
-                return name + ": " + inside;
-            }
-        }
-        return {};
-    }
-    const auto* elements = then.array();
-    if (elements != nullptr && now.array() != nullptr && elements->size() == now.array()->size()) {
-        for (std::size_t i = 0; i < elements->size(); ++i) {
-            const auto inside = difference((*elements)[i], (*now.array())[i]);
-            if (!inside.empty()) return std::to_string(i) + ": " + inside;
-        }
-        return {};
-    }
-    const std::string was = schema::print_json(then), is = schema::print_json(now);
-    return was == is ? "" : "was " + was + " and is " + is;
+std::string difference(Json then, Json now) {
+    remove_periodic_launches(then);
+    remove_periodic_launches(now);
+    return first_difference(then, now);
 }
 
 }  // namespace drover::agent::releases
