@@ -13,24 +13,22 @@ const char* const job = R"({"Job":{"ID":"wishes","Type":"batch","TaskGroups":[{"
 
 class TaskWishes : public testing::Test {
 protected:
-    static void SetUpTestSuite() {
-        agent_ = new DevAgent;
-        ASSERT_TRUE(agent_->await_node());
-        ASSERT_EQ(agent_->send("PUT", "/v1/jobs", job).status, 200U);
-        ASSERT_TRUE(agent_->await("/v1/allocations", [](const JsonValue& list) {
+    void SetUp() override {
+        ASSERT_TRUE(agent_.await_node());
+        ASSERT_EQ(agent_.send("PUT", "/v1/jobs", job).status, 200U);
+        ASSERT_TRUE(agent_.await("/v1/allocations", [this](const JsonValue& list) {
             if (list.array()->empty()) return false;
             id_ = text_at(list.array()->front(), "ID");
             return text_at(list.array()->front(), "ClientStatus") == "running";
         }));
     }
-    static void TearDownTestSuite() { delete agent_; }
 
-    static io::HttpResponse ask(const std::string& what, const std::string& body) {
-        return agent_->send("PUT", "/v1/client/allocation/" + id_ + "/" + what, body);
+    io::HttpResponse ask(const std::string& what, const std::string& body) {
+        return agent_.send("PUT", "/v1/client/allocation/" + id_ + "/" + what, body);
     }
     // The task has seen this event, and runs after so many restarts.
-    static bool has_seen(const std::string& task, const std::string& event, int restarts) {
-        return agent_->await("/v1/allocation/" + id_, [&](const JsonValue& allocation) {
+    bool has_seen(const std::string& task, const std::string& event, int restarts) {
+        return agent_.await("/v1/allocation/" + id_, [&](const JsonValue& allocation) {
             const JsonValue* const state = allocation.find("TaskStates")->find(task);
             if (state == nullptr || text_at(*state, "State") != "running") return false;
             bool seen = false;
@@ -40,8 +38,8 @@ protected:
         });
     }
 
-    static inline DevAgent* agent_ = nullptr;
-    static inline std::string id_;
+    DevAgent agent_;  // one for each test, because the tests count restarts
+    std::string id_;
 };
 
 TEST_F(TaskWishes, a_signal_arrives_and_is_an_event) {
@@ -62,10 +60,10 @@ TEST_F(TaskWishes, tasks_restart_though_their_policy_allows_none) {
 TEST_F(TaskWishes, a_paused_task_waits_until_somebody_lets_it_run) {
     const std::string path = "/v1/client/allocation/" + id_ + "/pause";
     const auto hours_of = [&](const std::string& task) {
-        return text_at(agent_->get(path + "?task=" + task), "ScheduleState");
+        return text_at(agent_.get(path + "?task=" + task), "ScheduleState");
     };
     const auto stands_at = [&](const std::string& wanted) {
-        return agent_->await("/v1/allocation/" + id_, [&](const JsonValue& allocation) {
+        return agent_.await("/v1/allocation/" + id_, [&](const JsonValue& allocation) {
             return text_at(*allocation.find("TaskStates")->find("web"), "State") == wanted;
         });
     };
@@ -75,13 +73,13 @@ TEST_F(TaskWishes, a_paused_task_waits_until_somebody_lets_it_run) {
     EXPECT_EQ(hours_of("web"), "force_pause") << "told at once";
     EXPECT_EQ(hours_of("log"), "") << "the other task is not meant";
     EXPECT_TRUE(stands_at("pending"));
-    response = agent_->send("POST", path, R"({"Task":"web","ScheduleState":"run"})");
+    response = agent_.send("POST", path, R"({"Task":"web","ScheduleState":"run"})");
     EXPECT_EQ(response.status, 200U) << response.body;
     EXPECT_EQ(hours_of("web"), "force_run");
     EXPECT_TRUE(stands_at("running"));
     EXPECT_EQ(ask("pause", R"({"ScheduleState":"scheduled"})").status, 200U);
     EXPECT_EQ(hours_of("web"), "");
-    const auto unnamed = agent_->send("GET", path);
+    const auto unnamed = agent_.send("GET", path);
     EXPECT_EQ(unnamed.status, 400U);
     EXPECT_NE(unnamed.body.find("task must be set to one of the tasks: log, web"),
               std::string::npos)
@@ -114,9 +112,9 @@ TEST_F(TaskWishes, refusals_say_what_is_wrong) {
         EXPECT_EQ(response.status, row.status) << row.what << row.body << response.body;
         EXPECT_NE(response.body.find(row.told), std::string::npos) << response.body;
     }
-    EXPECT_EQ(agent_->send("GET", "/v1/client/allocation/" + id_ + "/signal").status, 405U);
+    EXPECT_EQ(agent_.send("GET", "/v1/client/allocation/" + id_ + "/signal").status, 405U);
     const std::string unknown = "/v1/client/allocation/0191e9b4-3df9-7000-8000-000000000000/";
-    EXPECT_EQ(agent_->send("PUT", unknown + "restart").status, 404U);
+    EXPECT_EQ(agent_.send("PUT", unknown + "restart").status, 404U);
 }
 
 }  // namespace
