@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <cstdlib>
 #include <fstream>
 #include <memory>
 
 #include "agent/fetch/steps.hpp"
+#include "agent/fetch/url_text.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -27,7 +29,10 @@ std::size_t keep(char* data, std::size_t size, std::size_t count, void* to) {
     return sink.full ? 0 : std::fwrite(data, 1, bytes, sink.file);
 }
 
-std::string remedy_for(long status) {
+std::string remedy_for(const Source& source, long status) {
+    if (source.s3 && status == 404) return "check bucket and key; the key must name one object";
+    if (source.s3 && status < 500)
+        return "check aws_access_key_id, aws_access_key_secret and region " + source.s3->region;
     if (status == 401 || status == 403)
         return "give it credentials in `headers`, or a URL that is signed";
     if (status == 404 || status == 410) return "check the URL, and that it was uploaded";
@@ -49,6 +54,39 @@ void ask(CURL* curl, const Order& order, const std::string& url, Sink& sink, cur
     ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, order.insecure ? 0L : 2L);
     ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep);
     ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &sink);
+}
+
+// The job's credentials, or those that the operator passes on with set_environment_variables.
+std::optional<S3Access> credentials_for(const Source& source) {
+    if (!source.s3 || !source.s3->key_id.empty()) return source.s3;
+    const auto variable = [](const char* name) {
+        const char* const value = std::getenv(name);
+        return std::string{value == nullptr ? "" : value};
+    };
+    const S3Access access{source.s3->region, variable("AWS_ACCESS_KEY_ID"),
+                          variable("AWS_SECRET_ACCESS_KEY"), variable("AWS_SESSION_TOKEN")};
+    return access.key_id.empty() ? std::nullopt : std::optional{access};
+}
+
+curl_slist* headers_for(const Order& order, const std::optional<S3Access>& access) {
+    auto headers = order.headers;
+    if (access) {
+        // S3 requires the digest of the empty body, and libcurl 7.88 does not send it.
+        headers["x-amz-content-sha256"] =
+            "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+        if (!access->token.empty()) headers["x-amz-security-token"] = access->token;
+    }
+    curl_slist* lines = nullptr;
+    for (const auto& [name, value] : headers)
+        lines = ::curl_slist_append(lines, (name + ": " + value).c_str());
+    return lines;
+}
+
+void sign(CURL* curl, const S3Access& access) {
+    ::curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + access.region + ":s3").c_str());
+    ::curl_easy_setopt(curl, CURLOPT_USERNAME, access.key_id.c_str());
+    ::curl_easy_setopt(curl, CURLOPT_PASSWORD, access.secret.c_str());
+    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);  // the token would go to the next host
 }
 
 const EVP_MD* digest_named(const std::string& name, std::size_t digits) {
@@ -112,13 +150,12 @@ void download(const Order& order, const Source& source, const std::string& url,
     const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(to.c_str(), "wb"),
                                                                std::fclose};
     if (!curl || !file) give_up("the download could not begin: the disk may be full");
-    curl_slist* lines = nullptr;
-    for (const auto& [name, value] : order.headers)
-        lines = ::curl_slist_append(lines, (name + ": " + value).c_str());
+    const auto access = credentials_for(source);
     const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
-        lines, ::curl_slist_free_all};
+        headers_for(order, access), ::curl_slist_free_all};
     Sink sink{file.get(), order.download_bytes_max};
-    ask(curl.get(), order, url, sink, lines);
+    ask(curl.get(), order, url, sink, headers.get());
+    if (access) sign(curl.get(), *access);
     const CURLcode code = ::curl_easy_perform(curl.get());
     long status = 0;
     ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
@@ -132,7 +169,8 @@ void download(const Order& order, const Source& source, const std::string& url,
         give_up(std::string{::curl_easy_strerror(code)} + "; check that " + source.shown() +
                 " can be reached from this node");
     if (status != 200)
-        give_up("the server answered HTTP " + std::to_string(status) + "; " + remedy_for(status));
+        give_up("the server answered HTTP " + std::to_string(status) + "; " +
+                remedy_for(source, status));
 }
 
 void check(const Order& order, const Source& source, const std::string& file) {
@@ -147,7 +185,7 @@ void check(const Order& order, const Source& source, const std::string& file) {
             give_up("checksum file:" + wanted + ": is no URL", false);
         download(order, *list, list->url, "sums");
         const std::string path = source.url.substr(0, source.url.find('?'));
-        wanted = sum_in_list("sums", path.substr(path.rfind('/') + 1));
+        wanted = sum_in_list("sums", decode_path(path.substr(path.rfind('/') + 1)));
         if (wanted.empty()) give_up("checksum file:" + list->shown() + ": does not name it", false);
         kind.clear();
     }

@@ -6,46 +6,18 @@
 #include <charconv>
 #include <vector>
 
+#include "agent/fetch/url_text.hpp"
+
 namespace drover::agent::fetch {
 namespace {
 
 tl::unexpected<Error> refuse(const std::string& why) { return fail(Errc::invalid_argument, why); }
 
-std::string decoded(std::string_view text) {
-    std::string out;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        unsigned byte = 0;
-        const bool escape = text[at] == '%' && at + 2 < text.size();
-        if (escape && std::from_chars(text.data() + at + 1, text.data() + at + 3, byte, 16).ptr ==
-                          text.data() + at + 3) {
-            out += static_cast<char>(byte);
-            at += 2;
-        } else {
-            out += text[at] == '+' ? ' ' : text[at];
-        }
-    }
-    return out;
-}
-
-std::string encoded(std::string_view text) {
-    constexpr std::string_view hex = "0123456789ABCDEF", plain = "-_.~/:";
-    std::string out;
-    for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (std::isalnum(byte) != 0 || plain.find(c) != std::string_view::npos) {
-            out += c;
-        } else {
-            out += '%';
-            out += hex[byte >> 4U];
-            out += hex[byte & 15U];
-        }
-    }
-    return out;
-}
+using Options = std::vector<std::pair<std::string, std::string>>;
 
 // Takes what is meant for us out of the query; the rest goes to the server.
-Result<void> take_options(Source& source, const std::map<std::string, std::string>& more) {
-    std::vector<std::pair<std::string, std::string>> all;
+Result<Options> take_options(Source& source, const std::map<std::string, std::string>& more) {
+    Options all;
     const std::size_t mark = std::min(source.url.find('?'), source.url.size());
     for (std::string_view rest =
              std::string_view{source.url}.substr(std::min(mark + 1, source.url.size()));
@@ -53,13 +25,13 @@ Result<void> take_options(Source& source, const std::map<std::string, std::strin
         const std::size_t end = std::min(rest.find('&'), rest.size());
         const std::string_view one = rest.substr(0, end);
         const std::size_t equals = std::min(one.find('='), one.size());
-        all.emplace_back(decoded(one.substr(0, equals)),
-                         decoded(one.substr(std::min(equals + 1, one.size()))));
+        all.emplace_back(decode_query(one.substr(0, equals)),
+                         decode_query(one.substr(std::min(equals + 1, one.size()))));
         rest.remove_prefix(std::min(end + 1, rest.size()));
     }
     all.insert(all.end(), more.begin(), more.end());
     source.url.resize(mark);
-    std::string query;
+    Options query;
     const bool git = source.kind == Source::Kind::git;
     for (auto& [key, value] : all) {
         if (key == "checksum")
@@ -76,15 +48,32 @@ Result<void> take_options(Source& source, const std::map<std::string, std::strin
             const auto* const end = value.data() + value.size();
             if (std::from_chars(value.data(), end, source.depth).ptr != end || value.empty())
                 return refuse("depth \"" + value + "\" is no number");
-        } else if (key.starts_with("aws_access_key") || key == "aws_profile") {
-            return refuse(key +
-                          ": signed requests to S3 are not made here; use a URL that is "
-                          "signed already, or a bucket that can be read by everybody");
         } else {
-            query += (query.empty() ? "?" : "&") + encoded(key) + "=" + encoded(value);
+            query.emplace_back(key, value);
         }
     }
-    source.url += query;
+    return query;
+}
+
+// Credentials make any URL one of S3: they must never travel in a query.
+Result<void> add_query(Source& source, const Options& query) {
+    const bool has_credentials =
+        std::ranges::any_of(query, [](const auto& one) { return one.first.starts_with("aws_"); });
+    if (source.s3 || has_credentials) {
+        if (source.kind != Source::Kind::http)
+            return refuse("an object of S3 is named by a URL, as s3::https://host/bucket/key");
+        std::map<std::string, std::string> named{query.rbegin(), query.rend()};  // the last wins
+        auto access = take_s3_access(source.url, named);
+        if (!access) return tl::unexpected{access.error()};
+        source.s3 = std::move(*access);
+        source.url = canonical_s3_url(source.url, named);
+        return {};
+    }
+    char separator = '?';
+    for (const auto& [key, value] : query) {
+        source.url += separator + percent_encode(key, "/:") + "=" + percent_encode(value, "/:");
+        separator = '&';
+    }
     return {};
 }
 
@@ -92,23 +81,15 @@ Result<void> take_options(Source& source, const std::map<std::string, std::strin
 void take_folder(Source& source) {
     const std::size_t scheme = source.url.find("://");
     const std::size_t from = scheme == std::string::npos ? 0 : scheme + 3;
-    const std::size_t query = std::min(source.url.find('?'), source.url.size());
     const std::size_t at = source.url.find("//", from);
-    if (at >= query) return;
-    source.folder = source.url.substr(at + 2, query - at - 2);
-    source.url.erase(at, query - at);
-}
-
-// "bucket.s3.amazonaws.com/key" and "s3.amazonaws.com/bucket/key", with a region or without.
-bool names_s3(std::string_view text) {
-    const std::string_view host = text.substr(0, text.find('/'));
-    return host.ends_with(".amazonaws.com") &&
-           (host.starts_with("s3") || host.find(".s3") != std::string_view::npos);
+    if (at == std::string::npos) return;
+    source.folder = source.url.substr(at + 2);
+    source.url.erase(at);
 }
 
 Result<std::string> without_kind(std::string text, Source& source) {
     const std::size_t colons = text.find("::");
-    const std::string forced = colons == std::string::npos ? "" : text.substr(0, colons);
+    const std::string forced = colons < text.find_first_of("/[?") ? text.substr(0, colons) : "";
     if (!forced.empty()) text.erase(0, colons + 2);
     if (forced == "git")
         source.kind = Source::Kind::git;
@@ -132,6 +113,8 @@ Result<std::string> without_kind(std::string text, Source& source) {
         if (colon != std::string::npos) text[colon] = '/';
         text.insert(0, "ssh://");
     }
+    if (forced == "s3" || text.starts_with("s3://") || names_s3(text)) source.s3.emplace();
+    if (text.starts_with("s3://")) text.replace(0, 2, "https");
     if (names_s3(text)) text.insert(0, "https://");
     return text;
 }
@@ -141,7 +124,7 @@ Result<std::string> without_kind(std::string text, Source& source) {
 Result<Source> parse_source(std::string text, const std::map<std::string, std::string>& options) {
     Source source;
     if (text.find_first_of(std::string_view{"\r\n\t\0 ", 5}) != std::string::npos || text.empty())
-        return refuse("\"" + text + "\" is no URL: blanks stand as %20 in one");
+        return refuse("\"" + without_secrets(text) + "\" is no URL: blanks stand as %20 in one");
     auto plain = without_kind(std::move(text), source);
     if (!plain) return tl::unexpected{plain.error()};
     source.url = std::move(*plain);
@@ -156,8 +139,10 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     } else if (!web && (!git || (scheme != "ssh" && scheme != "git"))) {
         return refuse(scheme + ":// is not known here; write http://, https:// or git::");
     }
-    if (auto taken = take_options(source, options); !taken) return tl::unexpected{taken.error()};
+    const auto query = take_options(source, options);
+    if (!query) return tl::unexpected{query.error()};
     take_folder(source);
+    if (auto added = add_query(source, *query); !added) return tl::unexpected{added.error()};
     if (source.ref.starts_with('-')) return refuse("ref \"" + source.ref + "\" names no version");
     const std::string& name = source.file_name;
     if (name.find('/') != std::string::npos || name == "." || name == "..")
@@ -165,7 +150,7 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     return source;
 }
 
-std::string Source::shown() const {
+std::string without_secrets(const std::string& url) {
     std::string text = url.substr(0, url.find('?'));
     const std::size_t from = text.find("://");
     const std::size_t host = from == std::string::npos ? 0 : from + 3;
@@ -176,7 +161,7 @@ std::string Source::shown() const {
 
 std::string Source::name() const {
     if (!file_name.empty()) return file_name;
-    const std::string plain = decoded(url.substr(0, url.find('?')));
+    const std::string plain = decode_path(url.substr(0, url.find('?')));
     std::string last = plain.substr(plain.rfind('/') + 1);
     const bool fine = !last.empty() && last != "." && last != ".." &&
                       last.find('\0') == std::string::npos &&

@@ -5,13 +5,18 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
+#include "agent/fetch/s3.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::agent::fetch {
 
 enum class Mode : std::uint8_t { any, file, folder };
+
+// Without what could be a secret: neither user nor query.
+[[nodiscard]] std::string without_secrets(const std::string& url);
 
 struct Source {
     enum class Kind : std::uint8_t { http, git, local };
@@ -24,9 +29,9 @@ struct Source {
     std::string file_name;  // what it is to be called
     std::string ref, ssh_key;
     std::uint32_t depth{};
+    std::optional<S3Access> s3;
 
-    // Without what could be a secret: neither user nor query.
-    [[nodiscard]] std::string shown() const;
+    [[nodiscard]] std::string shown() const { return without_secrets(url); }
     // The name that it has behind its last slash, or is given.
     [[nodiscard]] std::string name() const;
 };

@@ -60,6 +60,7 @@ struct Options {
 
 // Errors name the action that is wrong, and what could stand there. Time and memory are bounded,
 // whatever the template says.
+// The error is `unsupported` where the text itself is at fault, so that no data can help.
 [[nodiscard]] Result<std::string> render(std::string_view text, const schema::JsonValue& data,
                                          const Functions& functions, const Options& options = {});
 

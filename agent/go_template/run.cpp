@@ -265,13 +265,15 @@ private:
 
 Result<std::string> render(std::string_view text, const schema::JsonValue& data,
                            const Functions& functions, const Options& options) {
+    Errc code = Errc::unsupported;
     try {
         const Template whole = read(text, functions, options.left, options.right);
+        code = Errc::invalid_argument;
         Run run{whole, data, options};
         (void)run.nodes(whole.nodes, data);
         return run.take();
     } catch (const Problem& problem) {
-        return fail(Errc::invalid_argument, problem.message);
+        return fail(code, problem.message);
     }
 }
 

@@ -77,7 +77,7 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
         if (done.find(mark) != std::string::npos) continue;
         const auto source = fetch::parse_source(order.source, order.options);
         const std::string name =
-            "artifact " + (source ? source->shown() : artifact.getter_source()) + ": ";
+            "artifact " + (source ? source->shown() : fetch::without_secrets(order.source)) + ": ";
         const auto refuse = [&](const std::string& why, bool recoverable) {
             return tl::unexpected{SetupFailure{name + why, recoverable}};
         };

@@ -84,7 +84,8 @@ TaskSetups::Step TaskSetups::fill_templates(const client::StartTask& start,
         };
         auto filled = fill_in(block, view, io::wall_now());
         // A file that is not there yet may come, as from a task that prepares it.
-        if (!filled) return refuse(filled.error().message, true);
+        if (!filled)
+            return refuse(filled.error().message, filled.error().code != Errc::unsupported);
         if (const auto put = put_in_place(block, view, *filled); !put)
             return refuse(put.error().message, put.error().code != Errc::invalid_argument);
         if (block.envvars()) {

@@ -32,6 +32,8 @@ TEST(Source, forms_that_people_write) {
              Row{"s3::https://s3.eu-west-1.amazonaws.com/b/k", Kind::http,
                  "https://s3.eu-west-1.amazonaws.com/b/k", ""},
              Row{"b.s3.amazonaws.com/k", Kind::http, "https://b.s3.amazonaws.com/k", ""},
+             Row{"s3://b.s3.amazonaws.com/k", Kind::http, "https://b.s3.amazonaws.com/k", ""},
+             Row{"http://[::1]:8080/a::b", Kind::http, "http://[::1]:8080/a::b", ""},
              Row{"file:///srv/a", Kind::local, "/srv/a", ""},
              Row{"local/a.zip", Kind::local, "local/a.zip", ""},
          }) {
@@ -58,6 +60,20 @@ TEST(Source, options_stand_in_the_query_or_beside_it) {
     EXPECT_EQ(clone->ref, "main");
 }
 
+TEST(Source, a_plus_sign_stays_in_the_name_of_a_file) {
+    EXPECT_EQ(parse_source("https://a.org/app-1.2+7%20b.jar", {})->name(), "app-1.2+7 b.jar");
+}
+
+TEST(Source, the_region_of_an_object_follows_from_its_host_or_an_option) {
+    for (const auto& [text, region] : {std::pair{"b.s3.amazonaws.com/k", "us-east-1"},
+                                       {"s3-eu-west-1.amazonaws.com/b/k", "eu-west-1"},
+                                       {"my.b.s3.eu-west-2.amazonaws.com/k", "eu-west-2"},
+                                       {"s3::http://a.org:9000/b/k", "us-east-1"},
+                                       {"s3::http://a.org:9000/b/k?region=auto", "auto"}}) {
+        EXPECT_EQ(parse_source(text, {}).value().s3.value().region, region) << text;
+    }
+}
+
 TEST(Source, refusals_say_what_can_stand_there) {
     for (const auto& [text, part] : std::initializer_list<std::pair<std::string, std::string>>{
              {"", "is no URL"},
@@ -70,6 +86,9 @@ TEST(Source, refusals_say_what_can_stand_there) {
              {"git::https://a.org/r?depth=x", "depth"},
              {"https://a.org/x?filename=../a", "filename"},
              {"s3::https://s3.amazonaws.com/b/k?aws_access_key_id=a", "signed"},
+             {"s3::https://a.org/b/k?aws_profile=a", "aws_access_key_id"},
+             {"s3::https://a.org/b/k?aws_access_token=a%0D%0Ab", "aws_access_token must be"},
+             {"s3::bucket/key", "s3::https://"},
          }) {
         const auto source = parse_source(text, {});
         ASSERT_FALSE(source) << text;

@@ -136,6 +136,18 @@ TEST_F(TaskFiles, a_template_that_cannot_be_filled_in_fails_its_task_and_says_wh
     expect_event("wrong", "key comes with Consul");
 }
 
+TEST_F(TaskFiles, a_template_is_tried_again_only_if_another_attempt_can_succeed) {
+    const auto blocks = [](const std::string& call) {
+        return "restart {\n attempts = 1\n delay = \"1h\"\n}\n"
+               "template {\n destination = \"local/a\"\n data = \"{{ " +
+               call + " `b` }}\"\n}";
+    };
+    run("hopeless", blocks("secret"), "true");
+    expect_event("hopeless", "Not Restarting");
+    run("early", blocks("file"), "true");
+    expect_event("early", "Task restarting in");
+}
+
 TEST_F(TaskFiles, a_file_that_changes_restarts_the_task_once) {
     const std::string one = "template {\n destination = \"local/";
     const std::string two =
@@ -209,6 +221,27 @@ TEST_F(TaskFiles, an_artifact_that_is_not_there_is_named_with_the_answer) {
                                 ": the server answered HTTP 404");
     run("local", "artifact {\n source = \"/etc/passwd\"\n}", "true");
     expect_event("local", "artifact /etc/passwd: ");
+}
+
+TEST_F(TaskFiles, an_object_of_s3_is_fetched_with_a_signed_request) {
+    const cluster::Ports ports{1};
+    const std::string port = std::to_string(ports.first());
+    const cluster::Process store{{"/usr/bin/python3", DROVER_S3_STORE, port}, served_ / "s3"};
+    ASSERT_TRUE(
+        eventually([] { return cluster::content_of(served_ / "s3").starts_with("ready"); }));
+    const auto block = [&](const std::string& secret) {
+        return "artifact {\n source = \"s3::http://127.0.0.1:" + port +
+               "/b/day=1/a+b?version=1/2&region=north&aws_access_key_id=me&aws_access_token=t&"
+               "aws_access_key_secret=" +
+               secret + "\"\n}";
+    };
+    run("signed", block("se/cr%2Bet"), "cat local/a+b");
+    expect_output("signed", "/b/day=1/a+b?versionId=1/2 me north t\n");
+    run("forged", block("guess"), "true");
+    expect_event("forged", "HTTP 403; check aws_access_key_id");
+    run("unescaped", block("se/cr+et"), "true");
+    expect_event("unescaped", "write + as %2B");
+    EXPECT_EQ(events_of("unescaped").find("se/cr"), std::string::npos) << "the secret is shown";
 }
 
 TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {

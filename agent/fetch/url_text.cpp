@@ -1,0 +1,49 @@
+// See url_text.hpp.
+#include "agent/fetch/url_text.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+
+namespace drover::agent::fetch {
+
+std::string decode_path(std::string_view text) {
+    std::string out;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        unsigned byte = 0;
+        const bool escape = text[at] == '%' && at + 2 < text.size();
+        if (escape && std::from_chars(text.data() + at + 1, text.data() + at + 3, byte, 16).ptr ==
+                          text.data() + at + 3) {
+            out += static_cast<char>(byte);
+            at += 2;
+        } else {
+            out += text[at];
+        }
+    }
+    return out;
+}
+
+std::string decode_query(std::string_view text) {
+    std::string blanks{text};
+    std::ranges::replace(blanks, '+', ' ');
+    return decode_path(blanks);
+}
+
+std::string percent_encode(std::string_view text, std::string_view plain) {
+    constexpr std::string_view hex = "0123456789ABCDEF", unreserved = "-_.~";
+    std::string out;
+    for (const char c : text) {
+        const auto byte = static_cast<unsigned char>(c);
+        if (std::isalnum(byte) != 0 || unreserved.find(c) != std::string_view::npos ||
+            plain.find(c) != std::string_view::npos) {
+            out += c;
+        } else {
+            out += '%';
+            out += hex[byte >> 4U];
+            out += hex[byte & 15U];
+        }
+    }
+    return out;
+}
+
+}  // namespace drover::agent::fetch
