@@ -12,6 +12,7 @@
 #include "agent/log.hpp"
 #include "agent/node.hpp"
 #include "agent/release.hpp"
+#include "agent/shutdown_drain.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/clock.hpp"
 #include "io/durable_file.hpp"
@@ -61,6 +62,10 @@ std::shared_ptr<const schema::Node> Agent::node() const {
 }
 
 void Agent::leave(Duration patience) {
+    if (const auto& drain = config().client.drain_on_shutdown; drain && impl_->client) {
+        if (const auto drained = drain_own_node(*impl_, impl_->client->node_id(), *drain); !drained)
+            log(LogLevel::warn, "client", drained.error().message + "; tasks may go on running");
+    }
     if (impl_->server) impl_->server->leave(patience);
 }
 

@@ -30,7 +30,8 @@ public:
     Agent& operator=(const Agent&) = delete;
 
     // A server leaves its cluster, so that a majority of the others is enough from now on. Returns
-    // when that is done, refused, or takes longer than `patience`.
+    // when that is done, refused, or takes longer than `patience`. A node with `drain_on_shutdown`
+    // drains first, which has a deadline of its own.
     void leave(Duration patience);
 
     [[nodiscard]] const Config& config() const;

@@ -6,6 +6,7 @@
 #include "agent/api/restoration.hpp"
 #include "agent/api/use_json.hpp"
 #include "agent/file_readings.hpp"
+#include "agent/log.hpp"
 #include "agent/node_request.hpp"
 #include "agent/remote_command.hpp"
 #include "engine/schema/request.pb.h"
@@ -29,6 +30,11 @@ server::ResponsePtr failed_response(Errc code, std::string message) {
 
 Result<void> Agent::Impl::start_client() {
     if (!config_.client.enabled) return {};
+    if (config_.client.drain_on_shutdown && !config_.leave_on_terminate &&
+        !config_.leave_on_interrupt) {
+        log(LogLevel::warn, "agent",
+            "client.drain_on_shutdown has no effect; set leave_on_terminate or leave_on_interrupt");
+    }
     ClientHost::AskServer ask_server;
     if (server) {
         ask_server = [this](const client::RequestPtr& request, Duration,

@@ -89,6 +89,12 @@ struct ServerBlock {
     control::AutopilotConfig autopilot;  // its block stands beside `server` in the files
 };
 
+struct ShutdownDrain {
+    Duration deadline{std::chrono::hours{1}};  // 0: none
+    bool force{};
+    bool ignore_system_jobs{};
+};
+
 struct ClientBlock {
     bool enabled{};
     std::string state_dir, alloc_dir;  // empty: below data_dir
@@ -109,6 +115,7 @@ struct ClientBlock {
     std::string preferred_address_family;  // ipv4, ipv6; empty: IPv4 where there is one
     Duration max_kill_timeout{std::chrono::seconds{30}};
     bool disable_remote_exec{};
+    std::optional<ShutdownDrain> drain_on_shutdown;
     std::int64_t cpu_total_compute{}, memory_total_mb{};  // 0: detected
     std::int64_t disk_total_mb{}, disk_free_mb{};         // 0: detected
     std::int64_t reserved_cpu{}, reserved_memory{}, reserved_disk{};

@@ -193,6 +193,16 @@ void read_networks(ConfigBlock& block, network::NetworkOptions& options) {
     }
 }
 
+void read_shutdown_drain(ConfigBlock& block, std::optional<ShutdownDrain>& drain) {
+    if (!drain) drain.emplace();
+    block.read("deadline", drain->deadline);
+    if (drain->deadline < Duration{})
+        block.refuse("deadline", "must not be negative; force = true stops all tasks at once");
+    block.read("force", drain->force);
+    block.read("ignore_system_jobs", drain->ignore_system_jobs);
+    block.finish();
+}
+
 void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle) {
     block.read("enabled", client.enabled);
     block.read("state_dir", client.state_dir);
@@ -228,15 +238,17 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     }
     block.read("disable_remote_exec", client.disable_remote_exec);
     if (auto reserved = block.block("reserved")) read_reserved(*reserved, client);
+    if (auto drain = block.block("drain_on_shutdown"))
+        read_shutdown_drain(*drain, client.drain_on_shutdown);
     read_networks(block, client.network);
     read_join(block, client.join);
     read_file_rules(block, client, idle);
-    block.accept({"alloc_mounts_dir", "host_volumes_dir", "host_volume_plugin_dir",
-                  "common_plugin_dir", "network_speed", "cpu_disable_dmidecode", "client_min_port",
-                  "client_max_port", "gc_volumes_on_node_gc", "no_host_uuid",
-                  "nomad_service_discovery", "drain_on_shutdown", "users", "node_max_allocs",
-                  "fingerprint", "default_ineligible", "intro_token", "log_file"},
-                 idle);
+    block.accept(
+        {"alloc_mounts_dir", "host_volumes_dir", "host_volume_plugin_dir", "common_plugin_dir",
+         "network_speed", "cpu_disable_dmidecode", "client_min_port", "client_max_port",
+         "gc_volumes_on_node_gc", "no_host_uuid", "nomad_service_discovery", "users",
+         "node_max_allocs", "fingerprint", "default_ineligible", "intro_token", "log_file"},
+        idle);
     block.finish();
 }
 
