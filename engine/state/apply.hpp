@@ -104,6 +104,8 @@ void upsert_evaluations(Context& context, const Evaluations& evaluations) {
 void store_allocation(Context& context, const AllocationPtr& row, const AllocationPtr& before);
 // New allocations of one batch, which differ in id, name and node alone.
 void store_placed_together(Context& context, std::vector<AllocationPtr> rows);
+// Garbage: its job's summary stops counting it as starting, running or unknown.
+void reap_allocation(Context& context, const AllocationPtr& row);
 // A stored allocation with this change.
 void change_allocation(Context& context, const AllocationPtr& before,
                        const AllocationChange& change);

@@ -4,6 +4,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/apply.hpp"
 #include "engine/state/children.hpp"
+#include "engine/state/features.hpp"
 
 namespace drover::state {
 
@@ -44,6 +45,13 @@ schema::TaskGroupSummary* group_of(schema::JobSummary& summary, std::string_view
         if (group.group() == name) return &group;
     }
     return nullptr;
+}
+
+// Null where the allocation's job or group is gone.
+Group* counters_of(Context& context, const AllocationRow& row) {
+    schema::JobSummary* summary = context.edit_summary(job_of(row));
+    if (summary == nullptr || summary->create_index() != row.body.job_create_index()) return nullptr;
+    return group_of(*summary, row.body.task_group());
 }
 
 // Health is the client's to tell; whether it is a canary is not. None where there is no news.
@@ -97,9 +105,7 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
 }
 
 void count_placed_in_summary(Context& context, const AllocationRow& like, std::size_t count) {
-    schema::JobSummary* summary = context.edit_summary(job_of(like));
-    if (summary == nullptr || summary->create_index() != like.body.job_create_index()) return;
-    schema::TaskGroupSummary* group = group_of(*summary, like.body.task_group());
+    Group* const group = counters_of(context, like);
     if (group == nullptr) return;
     const auto placed = static_cast<int>(count);
     counter_of(like.client_status)(*group, placed);
@@ -110,9 +116,7 @@ void count_placed_in_summary(Context& context, const AllocationRow& like, std::s
 void count_in_summary(Context& context, const AllocationRow& now, const AllocationRow* before) {
     if (before == nullptr) return count_placed_in_summary(context, now, 1);
     if (before->client_status == now.client_status) return;
-    schema::JobSummary* summary = context.edit_summary(job_of(now));
-    if (summary == nullptr || summary->create_index() != now.body.job_create_index()) return;
-    schema::TaskGroupSummary* group = group_of(*summary, now.body.task_group());
+    Group* const group = counters_of(context, now);
     if (group == nullptr) return;
     counter_of(now.client_status)(*group, 1);
     ClientStatus was = before->client_status;
@@ -148,9 +152,7 @@ Result<void> apply_body(Context& context, const schema::SummaryReconciliation&) 
         count_children_anew(context, key, summary);
     }
     for (const AllocationPtr& row : context.tables().of<Allocations>().all()) {
-        schema::JobSummary* summary = context.edit_summary(job_of(*row));
-        if (summary == nullptr || summary->create_index() != row->body.job_create_index()) continue;
-        schema::TaskGroupSummary* group = group_of(*summary, row->body.task_group());
+        Group* const group = counters_of(context, *row);
         if (group != nullptr) counter_of(row->client_status)(*group, 1);
     }
     return {};
@@ -177,6 +179,13 @@ void store_placed_together(Context& context, std::vector<AllocationPtr> rows) {
     count_placed_in_summary(context, like, rows.size());
     context.touch_job(job_of(like));
     context.write.put_placed_together(std::move(rows));
+}
+
+void reap_allocation(Context& context, const AllocationPtr& row) {
+    context.touch_job(job_of(*row));
+    context.write.erase_allocation(row->id);
+    if (row->client_terminal() || context.tables().feature_level < reaping_level) return;
+    if (Group* const group = counters_of(context, *row)) counter_of(row->client_status)(*group, -1);
 }
 
 void change_allocation(Context& context, const AllocationPtr& before,

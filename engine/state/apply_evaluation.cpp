@@ -85,10 +85,7 @@ Result<void> apply_body(Context& context, const schema::Reaping& body) {
         context.write.erase<Evaluations>(id);
     }
     for (const Uuid& id : ids_of(body.allocation_ids())) {
-        AllocationPtr row = context.allocation(id);
-        if (!row) continue;
-        context.touch_job(job_of(*row));
-        context.write.erase_allocation(id);
+        if (const AllocationPtr row = context.allocation(id)) reap_allocation(context, row);
     }
     for (const Uuid& id : ids_of(body.deployment_ids())) {
         const schema::Deployment* row = context.deployment(id);

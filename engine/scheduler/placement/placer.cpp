@@ -440,10 +440,12 @@ schema::Allocation Placer::whole(const Placement& placement, const Source& sourc
     if (placement.canary) placed.mutable_deployment_status()->set_canary(true);
     if (placement.previous != nullptr) {
         placed.set_previous_allocation(placement.previous->id.raw());
+        const bool updated =
+            placement.destructive && placement.previous->body.job_version() != placed.job_version();
         if (placement.reschedule) {
             *placed.mutable_reschedule_tracker() =
                 tracker_after(*placement.previous, inputs_.plan.wall);
-        } else if (!placement.destructive && placement.previous->body.has_reschedule_tracker()) {
+        } else if (!updated && placement.previous->body.has_reschedule_tracker()) {
             // It moves on; a new version begins without the failures of the old one.
             *placed.mutable_reschedule_tracker() = placement.previous->body.reschedule_tracker();
         }
