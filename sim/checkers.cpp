@@ -20,8 +20,15 @@ void Checkers::server_started(World& world, const ServerProcess& server) {
     if (world.scenario.checks.raft) raft_.server_started(server);
 }
 
-void Checkers::server_stepped(World& world, const ServerProcess& server) {
+void Checkers::step_begins(World& world, const ServerProcess& server,
+                           const std::vector<server::Input>& inputs) {
+    if (world.scenario.checks.raft) protocol_.step_begins(world, server, inputs);
+}
+
+void Checkers::server_stepped(World& world, const ServerProcess& server,
+                              const std::vector<server::Effect>& effects) {
     if (world.scenario.checks.raft) raft_.server_stepped(world, server);
+    if (world.scenario.checks.raft) protocol_.step_ended(world, server, effects);
     if (world.scenario.checks.digest) state_.server_stepped(world, server);
     placement_.server_stepped(world, server);
 }
@@ -39,7 +46,9 @@ void Checkers::log_written(World& world, const ServerProcess& server, const raft
 void Checkers::message_sent(World& world, const ServerProcess& server,
                             const server::PeerMessage& message) {
     if (const auto* const told = std::get_if<raft::Message>(&message)) {
-        if (!world.scenario.checks.raft || !server.release().empty()) return;
+        if (!world.scenario.checks.raft) return;
+        protocol_.message_sent(world, server, *told);
+        if (!server.release().empty()) return;
         const std::string fault = unfounded(server.disk(), *told);
         if (!fault.empty()) world.fail("durable", name(server) + fault);
     } else if (const auto* part = std::get_if<server::SnapshotPart>(&message)) {
@@ -76,12 +85,14 @@ void Checkers::task_started(World& world, const NodeProcess& node,
 }
 
 void Checkers::look(World& world) {
+    drains_.look(world);
     waits_.look(world);
     world.readers.look(world);
 }
 
 void Checkers::finish(World& world) {
     placement_.finish(world);
+    check_summaries(world);
     // Only a world that was given the time to come to rest owes every server every entry.
     if (world.scenario.checks.durable && !world.scenario.swarm.unlimited) durability_.finish(world);
     if (!world.scenario.checks.linearizable) return;

@@ -8,8 +8,10 @@
 
 #include "engine/client/boundary.hpp"
 #include "engine/server/boundary.hpp"
+#include "sim/bookkeeping.hpp"
 #include "sim/durability_checker.hpp"
 #include "sim/placement_checker.hpp"
+#include "sim/protocol_checker.hpp"
 #include "sim/raft_checker.hpp"
 #include "sim/state_checker.hpp"
 #include "sim/waits.hpp"
@@ -28,8 +30,11 @@ class World;
 class Checkers {
 public:
     void server_started(World& world, const ServerProcess& server);
+    void step_begins(World& world, const ServerProcess& server,
+                     const std::vector<server::Input>& inputs);
     // After every step of a server, before its effects are carried out.
-    void server_stepped(World& world, const ServerProcess& server);
+    void server_stepped(World& world, const ServerProcess& server,
+                        const std::vector<server::Effect>& effects);
     void log_written(World& world, const ServerProcess& server, const raft::WriteLog& write);
     void message_sent(World& world, const ServerProcess& server,
                       const server::PeerMessage& message);
@@ -45,9 +50,11 @@ private:
     void snapshot_part_sent(World& world, const server::SnapshotPart& part);
 
     RaftChecker raft_;
+    ProtocolChecker protocol_;
     StateChecker state_;
     DurabilityChecker durability_;
     PlacementChecker placement_;
+    DrainChecker drains_;
     Waits waits_;
     std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
 };

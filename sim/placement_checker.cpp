@@ -13,6 +13,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/placement_batch.hpp"
+#include "sim/bookkeeping.hpp"
 #include "sim/job_builder.hpp"
 #include "sim/world.hpp"
 
@@ -123,6 +124,7 @@ void PlacementChecker::check(World& world, const state::StateView& view,
         if (row->terminal()) continue;
         if (checks.double_placement) check_return(world, view, *row);
         if (checks.constraints) check_constraints(world, view, *row);
+        check_tracker(world, view, *row);
         nodes.insert(row->node_id);
     }
     if (!checks.capacity) return;

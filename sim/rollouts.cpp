@@ -114,6 +114,12 @@ server::RequestPtr request_for(const World& world, const Step& step) {
     return deployment_request(id, step.verb);
 }
 
+bool has_count(const World& world, const std::string& id, std::int64_t count) {
+    const ServerProcess* const server = world.most_advanced();
+    const auto job = server == nullptr ? nullptr : server->view().job(world.key_of(id));
+    return job && job->task_groups(0).count() == count;
+}
+
 bool is_refusal(const Answer& answer) {
     if (!answer.response || !answer.response->has_failure()) return false;
     const auto code = static_cast<Errc>(answer.response->failure().code());
@@ -166,17 +172,20 @@ void Rollouts::ask(World& world, std::uint64_t number) {
 }
 
 void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer) {
-    const Wish& wish = open_.at(number);
+    Wish& wish = open_.at(number);
     const bool granted = answer.response && !answer.response->has_failure();
     if (granted || is_refusal(answer)) {
         world.marks.add_decision(wish.mark, !granted);
         if (granted) world.checkers.write_acknowledged(world, *answer.response);
-        if (granted && !wish.scaled_job.empty()) {
+        // A try without an answer may have worked, and its rollout then refuses the repetition.
+        const bool done = granted || (wish.repeated && has_count(world, wish.scaled_job, wish.count));
+        if (done && !wish.scaled_job.empty()) {
             world.workload.scaled(wish.scaled_job, wish.count);
         }
         open_.erase(number);
         return;
     }
+    wish.repeated = true;
     world.after(retry, [number](World& later) { later.rollouts.ask(later, number); });
 }
 

@@ -37,6 +37,7 @@ private:
         std::string namespace_;  // of the job that it is about
         std::string scaled_job;  // whose count is another once it is acknowledged
         std::uint32_t count{};
+        bool repeated{};
     };
     void begin(World& world, Wish wish);
     void ask(World& world, std::uint64_t number);

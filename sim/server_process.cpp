@@ -227,6 +227,7 @@ void ServerProcess::tell(World& world, server::Input input) {
 }
 
 void ServerProcess::step(World& world, std::vector<server::Input> inputs) {
+    world.checkers.step_begins(world, *this, inputs);
     step_ends_at_ = world.now() + world.scenario.world.step + world.swarm.step_delay(prng_);
     if (step_ends_at_ == world.now()) {
         return finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
@@ -240,7 +241,7 @@ void ServerProcess::step(World& world, std::vector<server::Input> inputs) {
 
 void ServerProcess::finish_step(World& world, std::vector<server::Effect> effects) {
     if (const auto* const other = engine_->released()) follow_released(world, *other);
-    world.checkers.server_stepped(world, *this);
+    world.checkers.server_stepped(world, *this, effects);
     const std::uint64_t process = incarnation_;
     for (auto& effect : effects) {
         carry_out(world, effect);

@@ -79,6 +79,8 @@ public:
     [[nodiscard]] raft::Index last_index() const;
     [[nodiscard]] std::optional<raft::Term> term_at(raft::Index index) const;
     [[nodiscard]] const raft::ConfState& conf() const;
+    // Null where it runs the engine of another release.
+    [[nodiscard]] const raft::Raft* consensus() const;
     // Null where it does not lead, or runs the engine of another release.
     [[nodiscard]] const control::Leader* leader_work() const;
     [[nodiscard]] const state::StateView& view() const;

@@ -44,7 +44,7 @@ TEST(Scenarios, every_story_ends_well_for_a_handful_of_seeds) {
 // Rare histories that random runs have found: one of a thousand is like them.
 TEST(Scenarios, runs_that_once_showed_a_fault_end_well) {
     const Scenario scenario = named("swarm-of-placements");
-    for (const std::uint64_t seed : {921, 944, 1196, 1771, 5118, 5786}) {
+    for (const std::uint64_t seed : {9, 353, 921, 944, 1196, 1771, 5118, 5786}) {
         const RunReport report = run(scenario, seed, nullptr);
         EXPECT_TRUE(report.as_expected) << seed << ": " << report.check << ": " << report.message;
     }
