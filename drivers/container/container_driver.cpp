@@ -222,16 +222,13 @@ Result<std::string> ContainerDriver::launch(const std::string& name, const TaskS
     HeldPlaces places{folder};
     if (auto bound = bind(spec, order, places); !bound) return tl::unexpected{bound.error()};
     if (order.namespace_path.empty()) return run(name, spec, order);
-    const auto helper = enter_network(spec, order, folder);
-    if (!helper) return fail(helper.error().code, "network: " + helper.error().message);
-    auto container = run(name, spec, order);
-    if (!helper->empty()) (void)engine_.remove("/containers/" + *helper + "?force=1&v=1");
-    return container;
+    const auto entered = enter_network(spec, order, folder);
+    if (!entered) return fail(entered.error().code, "network: " + entered.error().message);
+    return run(name, spec, order);
 }
 
-Result<std::string> ContainerDriver::enter_network(const TaskSpec&, ContainerOrder&,
-                                                   const std::string&) {
-    return std::string{};
+Result<void> ContainerDriver::enter_network(const TaskSpec&, ContainerOrder&, const std::string&) {
+    return {};
 }
 
 Result<std::string> ContainerDriver::run(const std::string& name, const TaskSpec& spec,
@@ -255,12 +252,14 @@ Result<StartedTask> ContainerDriver::start(const TaskSpec& spec, ExitCallback on
     Task task = task_of(spec, *order);
     if (*earlier) {
         task.container = text_in(**earlier, {"Id"});
+        remove_network_helpers(spec);
     } else {
         // The task's first container finds its folders open; the folder made after that tells a
         // later life of the agent to look for a container.
         if (auto opened = open_task_folders(spec); !opened) return tl::unexpected{opened.error()};
         if (auto made = make_directories(task.folder); !made) return tl::unexpected{made.error()};
         auto launched = launch(name, spec, *order, task.folder);
+        remove_network_helpers(spec);
         if (!launched) {
             (void)remove_tree(task.folder);
             return tl::unexpected{launched.error()};
@@ -277,6 +276,7 @@ Result<std::optional<StartedTask>> ContainerDriver::attach(const TaskSpec& spec,
     if (!order) return tl::unexpected{order.error()};
     const auto earlier = find_earlier(container_name(spec), spec);
     if (!earlier) return tl::unexpected{earlier.error()};
+    remove_network_helpers(spec);
     if (!*earlier) return std::nullopt;
     Task task = task_of(spec, *order);
     task.container = text_in(**earlier, {"Id"});

@@ -79,11 +79,11 @@ public:
 protected:
     // Touches no host.
     [[nodiscard]] virtual Result<ContainerOrder> order_of(const TaskSpec& spec) const = 0;
-    // Puts the container into the network at order.namespace_path, which it names. What it had to
-    // start for that is returned, and removed once the container runs.
-    [[nodiscard]] virtual Result<std::string> enter_network(const TaskSpec& spec,
-                                                            ContainerOrder& order,
-                                                            const std::string& folder);
+    // Puts the container into the network at order.namespace_path, which it names.
+    [[nodiscard]] virtual Result<void> enter_network(const TaskSpec& spec, ContainerOrder& order,
+                                                     const std::string& folder);
+    // Removes what enter_network has started for the task, in this agent or in one that was killed.
+    virtual void remove_network_helpers(const TaskSpec&) {}
     [[nodiscard]] EngineApi& engine() { return engine_; }
     // What the engine tells of itself at `path`, for the fingerprint.
     [[nodiscard]] Result<ConfigValue> describe(std::string path);

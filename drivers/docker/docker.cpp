@@ -108,14 +108,17 @@ Result<ContainerOrder> Docker::order_of(const TaskSpec& spec) const {
     return draft.take_order();
 }
 
-Result<std::string> Docker::enter_network(const TaskSpec& spec, ContainerOrder& order,
-                                          const std::string& folder) {
+Result<void> Docker::enter_network(const TaskSpec& spec, ContainerOrder& order,
+                                   const std::string& folder) {
     auto joiner = start_network_joiner(engine(), spec, order.image.name, folder);
-    if (joiner) {
-        auto& host = std::get<ConfigValue::Object>(order.body["HostConfig"].value);
-        host["NetworkMode"] = "container:" + *joiner;
-    }
-    return joiner;
+    if (!joiner) return tl::unexpected{joiner.error()};
+    auto& host = std::get<ConfigValue::Object>(order.body["HostConfig"].value);
+    host["NetworkMode"] = "container:" + *joiner;
+    return {};
+}
+
+void Docker::remove_network_helpers(const TaskSpec& spec) {
+    if (!spec.network.namespace_path.empty()) remove_network_joiners(engine(), spec);
 }
 
 DriverFingerprint Docker::fingerprint() {

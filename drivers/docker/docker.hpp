@@ -17,8 +17,9 @@ public:
 
 protected:
     Result<ContainerOrder> order_of(const TaskSpec& spec) const override;
-    Result<std::string> enter_network(const TaskSpec& spec, ContainerOrder& order,
-                                      const std::string& folder) override;
+    Result<void> enter_network(const TaskSpec& spec, ContainerOrder& order,
+                               const std::string& folder) override;
+    void remove_network_helpers(const TaskSpec& spec) override;
 
 private:
     ContainerPolicy policy_;

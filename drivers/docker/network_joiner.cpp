@@ -26,8 +26,11 @@ namespace drover::drivers {
 namespace {
 
 constexpr const char* program = "join-network";
+constexpr const char* joiner_label = "drover.joins";
 constexpr auto patience = std::chrono::seconds{10};
 constexpr auto moment = std::chrono::milliseconds{2};
+
+std::string owner_of(const TaskSpec& spec) { return spec.alloc_id + "/" + spec.task; }
 
 Result<void> write_program(const std::string& folder) {
     if (auto made = make_directories(folder); !made) return made;
@@ -74,20 +77,30 @@ Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec
         {"CapAdd", ConfigValue::List{"SYS_ADMIN"}},
         {"Binds", ConfigValue::List{folder + "/" + program + ":/drover-join:ro",
                                     network + ":/drover-network:ro"}}};
+    ConfigValue::Object labels = labels_of(spec, {});
+    labels[joiner_label] = owner_of(spec);
     const auto made = engine.post(
         "/containers/create", ConfigValue::Object{{"Image", image},
                                                   {"User", "0"},
                                                   {"Entrypoint", ConfigValue::List{"/drover-join"}},
                                                   {"Cmd", ConfigValue::List{}},
-                                                  {"Labels", labels_of(spec, {})},
+                                                  {"Labels", labels},
                                                   {"HostConfig", host}});
     if (!made) return tl::unexpected{made.error()};
     std::string container = text_in(*made, {"Id"});
     Result<void> ready = engine.post("/containers/" + container + "/start").map([](auto&&) {});
     if (ready) ready = wait_for(engine, container, network);
     if (ready) return container;
-    (void)engine.remove("/containers/" + container + "?force=1&v=1");
     return tl::unexpected{ready.error()};
+}
+
+void remove_network_joiners(EngineApi& engine, const TaskSpec& spec) {
+    const ConfigValue::List labels{std::string{joiner_label} + "=" + owner_of(spec)};
+    const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
+    const auto found = engine.get("/containers/json?all=1&filters=" + url_escape(filters));
+    if (!found) return;
+    for (const ConfigValue& joiner : list_in(*found, {}))
+        (void)engine.remove("/containers/" + text_in(joiner, {"Id"}) + "?force=1&v=1");
 }
 
 }  // namespace drover::drivers

@@ -14,4 +14,7 @@ namespace drover::drivers {
                                                        const std::string& image,
                                                        const std::string& folder);
 
+// All of this task. The sweep for dangling containers finds those that the engine fails to remove.
+void remove_network_joiners(EngineApi& engine, const TaskSpec& spec);
+
 }  // namespace drover::drivers

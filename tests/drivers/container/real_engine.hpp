@@ -22,6 +22,7 @@ public:
     // Why there is none; empty where it runs.
     [[nodiscard]] const std::string& why_not() const { return why_not_; }
     [[nodiscard]] std::unique_ptr<ContainerDriver> driver() const;
+    [[nodiscard]] std::string socket() const { return root_.path() + "/engine.sock"; }
 
 private:
     void start();

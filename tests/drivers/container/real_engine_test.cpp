@@ -1,5 +1,6 @@
 // Tasks in real containers, where an engine can be started.
 #include "tests/drivers/container/real_engine.hpp"
+#include "drivers/docker/network_joiner.hpp"
 #include "tests/drivers/container/container_task.hpp"
 
 namespace drover::drivers {
@@ -151,11 +152,20 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     one->spec.config.erase("network_mode");
     one->spec.network.mode = "bridge";
     one->spec.network.namespace_path = network;
+    EngineApi engine{engines()[GetParam()]->socket()};
+    const auto containers = [&] {
+        return list_in(engine.get("/containers/json?all=1").value(), {}).size();
+    };
+    const std::size_t before = containers();
+    if (GetParam() == std::string_view{"docker"}) {  // as an agent that was killed leaves it
+        EXPECT_TRUE(start_network_joiner(engine, one->spec, "localhost/busy:1", root.path()));
+    }
     {
         const Running running{*driver, one->spec, exits};
         EXPECT_EQ(exits.wait().exit_code, 0);
         EXPECT_EQ(one->output(), "net:[" + std::to_string(info.st_ino) + "]\n");
     }
+    EXPECT_EQ(containers(), before);
     EXPECT_EQ(std::system(("umount " + network).c_str()), 0);
 }
 
