@@ -185,10 +185,12 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
     if (!of_node && wish.kind != TaskWish::Kind::measure_allocation)
         return client->fulfil(wish, std::move(receiver.on_end));
     const auto on_end = receiver.on_end;
-    const bool taken = offer([wish, of_node, receiver = std::move(receiver)] {
+    const bool taken = offer([this, wish, of_node, receiver = std::move(receiver)] {
         FileChunk told;
-        told.bytes = schema::print_json(of_node ? use_of_host()
-                                                : use_of_allocation(wish.allocation, wish.task));
+        told.bytes = schema::print_json(
+            of_node ? use_of_host()
+                    : use_of_allocation(wish.allocation, wish.task,
+                                        client->main_processes(wish.allocation)));
         (void)receiver.on_chunk(told);
         receiver.on_end({});
     });

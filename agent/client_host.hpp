@@ -24,6 +24,7 @@
 #include "agent/task_hours.hpp"
 #include "agent/task_wishes.hpp"
 #include "drivers/registry.hpp"
+#include "drivers/usage.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/client/client.hpp"
@@ -69,6 +70,8 @@ public:
     // Where the allocation's files are; empty where this node does not hold it.
     [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
     [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task);
+    // Of its running tasks, as their drivers tell them. It may wait for a container engine.
+    [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
     // `on_done` is called once, from any thread, unless the agent ends before.
     using OnDone = std::function<void(std::optional<Error>)>;
     void fulfil(const TaskWish& wish, OnDone on_done);

@@ -99,6 +99,26 @@ Result<drivers::TaskHandle> ClientHost::running_task(const Uuid& allocation,
     return fail(Errc::not_found, "task \"" + task + "\" is not running");
 }
 
+drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
+    std::map<std::string, drivers::TaskHandle> handles;
+    {
+        const std::lock_guard lock{running_mutex_};
+        for (auto at = running_.lower_bound({allocation, "", 0});
+             at != running_.end() && at->first.allocation == allocation; ++at) {
+            handles[at->first.task] = at->second;
+        }
+    }
+    drivers::MainProcesses main;
+    for (const auto& [task, handle] : handles) {
+        drivers::Driver* const driver = drivers_.find(handle.driver);
+        if (driver == nullptr) continue;
+        const auto status = driver->inspect(handle);
+        if (status && status->state == drivers::TaskStatus::State::running && status->pid > 0)
+            main[static_cast<pid_t>(status->pid)] = task;
+    }
+    return main;
+}
+
 std::unique_ptr<RunningCommand> ClientHost::run(CommandWish wish, CommandReceiver receiver) {
     return commands_->run(
         [this, wish = std::move(wish)](

@@ -119,13 +119,21 @@ std::string variable_of(const std::string& environment, const std::string& name)
     return environment.substr(at, environment.find('\0', at) - at);
 }
 
-std::map<pid_t, std::string> processes_of(const std::string& alloc_id) {
-    std::map<pid_t, std::string> tasks;
+std::map<pid_t, std::string> processes_of(const std::string& alloc_id, const MainProcesses& main) {
+    std::map<pid_t, std::string> tasks = main;
+    std::map<pid_t, std::vector<pid_t>> children;
     for (const pid_t pid : every_process()) {
+        if (const auto stat = process_stat(pid)) children[stat->parent].push_back(pid);
         const std::string environment = proc(std::to_string(pid) + "/environ");
         if (variable_of(environment, "NOMAD_ALLOC_ID") != alloc_id) continue;
         const std::string task = variable_of(environment, "NOMAD_TASK_NAME");
-        if (!task.empty()) tasks[pid] = task;
+        if (!task.empty()) tasks.emplace(pid, task);
+    }
+    for (auto waiting = tasks; !waiting.empty();) {
+        const auto parent = waiting.extract(waiting.begin());
+        for (const pid_t child : children[parent.key()]) {
+            if (tasks.emplace(child, parent.mapped()).second) waiting[child] = parent.mapped();
+        }
     }
     return tasks;
 }
@@ -175,9 +183,10 @@ HostUse measure_host(Duration moment) {
     return use;
 }
 
-std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id, Duration moment) {
+std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id, Duration moment,
+                                                  const MainProcesses& main) {
     using Clock = std::chrono::steady_clock;
-    const auto tasks = processes_of(alloc_id);
+    const auto tasks = processes_of(alloc_id, main);
     std::map<pid_t, std::uint64_t> before;
     const auto began = Clock::now();
     for (const auto& [pid, task] : tasks) before[pid] = cpu_nanoseconds(pid);

@@ -46,9 +46,13 @@ struct TaskUse {
 };
 
 [[nodiscard]] HostUse measure_host(Duration moment);
-// By task; a task without a process is not there.
+// By task; a task without a process is not there. A task has the processes that name it in their
+// environment, its main process, and the descendants of both: servers such as nginx overwrite
+// their environment with a title.
+using MainProcesses = std::map<pid_t, std::string>;  // with the names of their tasks
 [[nodiscard]] std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id,
-                                                                Duration moment);
+                                                                Duration moment,
+                                                                const MainProcesses& main = {});
 
 // The parts that only read texts of the kernel's.
 MemoryUse parse_meminfo(std::string_view text);

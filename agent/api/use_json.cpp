@@ -114,8 +114,9 @@ JsonValue allocation_json(const std::map<std::string, drivers::TaskUse>& uses) {
 
 JsonValue use_of_host() { return host_json(drivers::measure_host(moment)); }
 
-JsonValue use_of_allocation(const Uuid& allocation, const std::string& task) {
-    auto uses = drivers::measure_allocation(allocation.text(), moment);
+JsonValue use_of_allocation(const Uuid& allocation, const std::string& task,
+                            const drivers::MainProcesses& main) {
+    auto uses = drivers::measure_allocation(allocation.text(), moment, main);
     if (!task.empty()) std::erase_if(uses, [&](const auto& one) { return one.first != task; });
     return allocation_json(uses);
 }

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "drivers/usage.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json_value.hpp"
 
@@ -11,6 +12,7 @@ namespace drover::agent {
 
 [[nodiscard]] schema::JsonValue use_of_host();
 // Of all its tasks, or of one.
-[[nodiscard]] schema::JsonValue use_of_allocation(const Uuid& allocation, const std::string& task);
+[[nodiscard]] schema::JsonValue use_of_allocation(const Uuid& allocation, const std::string& task,
+                                                  const drivers::MainProcesses& main);
 
 }  // namespace drover::agent

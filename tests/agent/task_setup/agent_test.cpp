@@ -264,6 +264,17 @@ TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
     EXPECT_EQ(requests_for("endless"), 1U);
 }
 
+TEST_F(TaskFiles, a_task_that_drops_its_environment_is_still_measured) {
+    run("bare", "", "exec env -i /bin/sh -c '/bin/sleep 1000 & echo up; wait'", "service");
+    expect_output("bare", "up\n");
+    expect_event("bare", "Started");
+    const std::string id = cluster::text(allocation("bare"), {"ID"});
+    const Json stats = agent_->api().get("/v1/client/allocation/" + id + "/stats").value_or(Json{});
+    const auto* const processes = cluster::at(stats, {"Tasks", "t", "Pids"}).object();
+    ASSERT_NE(processes, nullptr) << schema::print_json(stats);
+    EXPECT_EQ(processes->size(), 2U);
+}
+
 TEST_F(TaskFiles, a_repository_is_cloned) {
     std::string output;
     const fs::path work = served_ / "work";
