@@ -178,7 +178,8 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
         world.marks.add_decision(wish.mark, !granted);
         if (granted) world.checkers.write_acknowledged(world, *answer.response);
         // A try without an answer may have worked, and its rollout then refuses the repetition.
-        const bool done = granted || (wish.repeated && has_count(world, wish.scaled_job, wish.count));
+        const bool done =
+            granted || (wish.repeated && has_count(world, wish.scaled_job, wish.count));
         if (done && !wish.scaled_job.empty()) {
             world.workload.scaled(wish.scaled_job, wish.count);
         }

@@ -50,7 +50,8 @@ schema::TaskGroupSummary* group_of(schema::JobSummary& summary, std::string_view
 // Null where the allocation's job or group is gone.
 Group* counters_of(Context& context, const AllocationRow& row) {
     schema::JobSummary* summary = context.edit_summary(job_of(row));
-    if (summary == nullptr || summary->create_index() != row.body.job_create_index()) return nullptr;
+    if (summary == nullptr || summary->create_index() != row.body.job_create_index())
+        return nullptr;
     return group_of(*summary, row.body.task_group());
 }
 

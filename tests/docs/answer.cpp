@@ -74,7 +74,8 @@ std::string missing_line(const std::vector<std::string>& shown, const std::strin
 
 bool only_looks(const std::string& command) {
     static const std::regex looks{
-        R"(\b(status|list|list-peers|members|inspect|logs|stats|info|health|history|curl|grep|^cat)\b)"};
+        R"(\b(status|list|list-peers|members|inspect|logs|stats|info|health|history|)"
+        R"(curl|grep|^cat)\b)"};
     return std::regex_search(command, looks);
 }
 
