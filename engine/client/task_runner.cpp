@@ -276,7 +276,9 @@ void TaskRunner::keep_hours(const Assignment& assignment, Turn& turn) {
             look_at_hours_ = after(turn.now, left + std::chrono::milliseconds{1});
         }
     }
-    if (paused_ && is<Running>()) send_stop(assignment, turn);
+    if (!paused_ || !is<Running>()) return;
+    restart_asked_ = true;  // its exit is no failure, even if the pause ends before it
+    send_stop(assignment, turn);
 }
 
 void TaskRunner::on(const TaskStartFailed& news, const Assignment& assignment, Turn& turn) {

@@ -8,7 +8,7 @@ using schema::JsonValue;
 
 const char* const job = R"({"Job":{"ID":"wishes","Type":"batch","TaskGroups":[{"Name":"g",
 "RestartPolicy":{"Attempts":0,"Mode":"fail"},"Tasks":[
-{"Name":"web","Driver":"mock_driver","Config":{"run_for":"1h"}},
+{"Name":"web","Driver":"mock_driver","Config":{"run_for":"1h","kill_after":"300ms"}},
 {"Name":"log","Driver":"mock_driver","Config":{"run_for":"1h"}}]}]}})";
 
 class TaskWishes : public testing::Test {
@@ -21,6 +21,7 @@ protected:
             id_ = text_at(list.array()->front(), "ID");
             return text_at(list.array()->front(), "ClientStatus") == "running";
         }));
+        ASSERT_TRUE(has_seen("web", "Started", 0) && has_seen("log", "Started", 0));
     }
 
     io::HttpResponse ask(const std::string& what, const std::string& body) {
@@ -84,6 +85,16 @@ TEST_F(TaskWishes, a_paused_task_waits_until_somebody_lets_it_run) {
     EXPECT_NE(unnamed.body.find("task must be set to one of the tasks: log, web"),
               std::string::npos)
         << unnamed.body;
+}
+
+TEST_F(TaskWishes, a_task_that_is_resumed_while_it_stops_runs_again) {
+    EXPECT_EQ(ask("pause", R"({"Task":"web","ScheduleState":"pause"})").status, 200U);
+    EXPECT_EQ(ask("pause", R"({"Task":"web","ScheduleState":"run"})").status, 200U);
+    EXPECT_TRUE(agent_.await("/v1/allocation/" + id_, [](const JsonValue& allocation) {
+        const JsonValue& state = *allocation.find("TaskStates")->find("web");
+        return text_at(state, "State") == "running" &&
+               schema::print_json(state).find("Terminated") != std::string::npos;
+    }));
 }
 
 TEST_F(TaskWishes, refusals_say_what_is_wrong) {
