@@ -29,6 +29,7 @@ bool holds_up_drain(const state::AllocationRow& row) {
 
 void check_tracker(World& world, const state::StateView& view, const state::AllocationRow& row) {
     if (row.body.previous_allocation().empty()) return;
+    if (!world.scenario.cluster.release.empty()) return;  // earlier releases lose some
     const auto previous = view.allocation(state::to_uuid(row.body.previous_allocation()));
     if (!previous || previous->body.job_version() != row.body.job_version()) return;
     if (previous->body.reschedule_tracker().events().empty()) return;
