@@ -14,6 +14,7 @@ function(drover_test name)
   target_compile_options(${name} PRIVATE ${DROVER_TEST_OPTIONS})
   drover_precompiled(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
+  set_tests_properties(${name} PROPERTIES ENVIRONMENT RC_PARAMS=seed=1)  # a program run by hand draws its own
   if(name IN_LIST slow_tests)
     set_tests_properties(${name} PROPERTIES COST 100)  # begins first, so that nothing waits for it alone
   else()

@@ -108,8 +108,10 @@ TEST_F(Stopping, a_child_in_a_session_of_its_own_goes_with_a_killed_executor) {
     signal_process(*task.run().executor(), SIGKILL);
     EXPECT_NE(catcher_.wait().error.find("the executor was killed"), std::string::npos);
     const auto left = survivors_of(task.spec.alloc_id);
-    EXPECT_TRUE(std::ranges::all_of(
-        left, [](pid_t one) { return was_started_with(one, "NOMAD_TASK_NAME=db"); }));
+    // The sibling's short sleeps may have ended since they were listed.
+    EXPECT_TRUE(std::ranges::none_of(left, [&](pid_t one) {
+        return was_started_with(one, "NOMAD_TASK_NAME=" + task.spec.task);
+    }));
     EXPECT_EQ(other.count(), 0U);
     EXPECT_TRUE(driver_.destroy(beside->handle));
     EXPECT_TRUE(driver_.destroy(started.handle));

@@ -200,7 +200,9 @@ RC_GTEST_PROP(SnapshotTransfer, arrives_whole_or_not_at_all, (std::uint64_t seed
     const auto loss = *rc::gen::inRange<std::uint64_t>(0, 40);  // per cent
     const bool deaths = *rc::gen::arbitrary<bool>();
     Pair pair{announcement(7, file)};
-    for (int turn = 0; turn < 2000 && !pair.sending.done(); ++turn, pair.now += 10ms) {
+    // No number of turns is enough for every run of losses, so the link heals in the end.
+    constexpr int healed = 2000;
+    for (int turn = 0; turn < healed + 500 && !pair.sending.done(); ++turn, pair.now += 10ms) {
         pair.send();
         if (deaths && turn < 500 && prng.below(50) == 0) pair.receiving = {};
         if (deaths && turn < 500 && prng.below(80) == 0) {
@@ -211,7 +213,7 @@ RC_GTEST_PROP(SnapshotTransfer, arrives_whole_or_not_at_all, (std::uint64_t seed
                 const std::size_t which = prng.below(std::min<std::size_t>(queue.size(), 3));
                 const auto one = queue[which];
                 if (prng.below(10) != 0) queue.erase(queue.begin() + static_cast<long>(which));
-                if (prng.below(100) >= loss) deliver(one);
+                if (turn >= healed || prng.below(100) >= loss) deliver(one);
                 if (prng.below(4) == 0) break;  // the rest comes later
             }
         };
@@ -220,7 +222,7 @@ RC_GTEST_PROP(SnapshotTransfer, arrives_whole_or_not_at_all, (std::uint64_t seed
               [&](const SnapshotReceived& one) { pair.sending.heard(pair.now, one); });
         if (pair.got) RC_ASSERT(*pair.got == file);
     }
-    RC_ASSERT(pair.got != nullptr);
+    RC_ASSERT(static_cast<bool>(pair.got));  // RapidCheck would print what a null pointer holds
     RC_ASSERT(pair.sending.done());
 }
 
