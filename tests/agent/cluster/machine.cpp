@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cstddef>
+#include <cstdlib>
 #include <fstream>
 #include <random>
 #include <stdexcept>
@@ -19,6 +20,16 @@ namespace drover::agent::cluster {
 namespace fs = std::filesystem;
 
 constexpr std::uint16_t default_http_port = 4646;
+
+namespace {
+
+// The variable lets a benchmark measure the program of another release.
+const char* program() {
+    const char* const other = std::getenv("DROVER_PROGRAM");
+    return other != nullptr ? other : DROVER_PROGRAM;
+}
+
+}  // namespace
 
 Machine::Machine(std::string name, const fs::path& root, std::uint16_t first_port,
                  const std::string& settings, std::vector<std::string> flags)
@@ -58,7 +69,7 @@ std::string Machine::endpoint(std::uint16_t port) const {
 }
 
 void Machine::start() {
-    std::vector<std::string> command{DROVER_PROGRAM, "agent"};
+    std::vector<std::string> command{program(), "agent"};
     command.insert(command.end(), arguments_.begin(), arguments_.end());
     process_ = std::make_unique<Process>(command, log(), host_);
 }
@@ -81,7 +92,7 @@ int Machine::command(std::vector<std::string> arguments, std::string& output) co
 }
 
 int Machine::offline(std::vector<std::string> arguments, std::string& output) const {
-    arguments.insert(arguments.begin(), DROVER_PROGRAM);
+    arguments.insert(arguments.begin(), program());
     return run(arguments, directory_, output, host_);
 }
 
