@@ -81,8 +81,11 @@ drivers::TaskNetwork task_network(const client::StartTask& effect,
                                   const network::Networks& networks) {
     drivers::TaskNetwork made;
     const auto group = effect.job->group(effect.allocation->task_group());
-    if (group && !group->networks().empty() && !group->networks(0).mode().empty())
-        made.mode = group->networks(0).mode();
+    if (group && !group->networks().empty()) {
+        const schema::NetworkResource& asked = group->networks(0);
+        if (!asked.mode().empty()) made.mode = asked.mode();
+        made.has_dns = !to_dns(asked.dns()).empty();
+    }
     auto around = networks.surroundings(effect.key.allocation.text(), made.mode);
     made.namespace_path = std::move(around.namespace_path);
     made.hostname = std::move(around.hostname);

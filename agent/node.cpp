@@ -23,6 +23,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* advertise_attribute = "unique.advertise.address";
+
 // The interface whose address others are told, and without the addresses that do not last.
 void choose_interface(const Config& config, drivers::FingerprintOptions& options) {
     options.prefers_ipv6 = config.client.preferred_address_family == "ipv6";
@@ -150,6 +152,7 @@ void renew_network(schema::Node& node, const Config& config, const std::string& 
     for (auto& attribute : *node.mutable_attributes()) {
         if (attribute.key() == drivers::ip_address_attribute)
             attribute.set_value(network.addresses.front());
+        if (attribute.key() == advertise_attribute) attribute.set_value(http_address);
     }
 }
 
@@ -185,6 +188,7 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     facts.attributes.merge(questions.plugins());
     node->set_cgroup_parent(config.client.cgroup_parent);
     facts.attributes["os.cgroups.usable"] = config.client.cgroup_parent.empty() ? "false" : "true";
+    facts.attributes[advertise_attribute] = http_address;
     facts.attributes["nomad.version"] = std::string{claimed_version};
     facts.attributes["drover.version"] = std::string{release};
     facts.attributes["nomad.service_discovery"] = "false";

@@ -48,6 +48,7 @@ void add_devices(const schema::Allocation& allocation, drivers::TaskSpec& spec) 
         for (const auto& given : task.devices()) {
             const auto finder = drivers::device_finders().find(given.vendor() + "/" + given.type());
             if (finder == drivers::device_finders().end()) continue;
+            spec.limits.has_gpu = spec.limits.has_gpu || given.type() == "gpu";
             for (auto& variable : finder->second->environment_for(
                      {given.device_ids().begin(), given.device_ids().end()})) {
                 spec.environment.push_back(std::move(variable));

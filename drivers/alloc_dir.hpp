@@ -10,12 +10,17 @@
 // give passage then, and no listing.
 #pragma once
 
+#include <array>
 #include <string>
 #include <vector>
 
 #include "engine/base/result.hpp"
 
 namespace drover::drivers {
+
+// Folders of a task's directory in which drivers keep their records. The agent trusts what it finds
+// there, so neither a job nor its task may write to them.
+inline constexpr std::array driver_folders{"container", "executor"};
 
 // Lets a user (name or number; empty for the agent's own) work in a task's directory, which lies in
 // that of its allocation. Without root all tasks run as the agent's user, and nothing needs to

@@ -92,6 +92,7 @@ GroupUse ControlGroup::use() const {
         use.memory = static_cast<std::uint64_t>(number_in(file("memory.usage_in_bytes")));
         use.memory_max = static_cast<std::uint64_t>(number_in(file("memory.max_usage_in_bytes")));
         use.cache = number_after(memory, "cache");
+        use.swap = number_after(memory, "swap");
         return use;
     }
     use.cpu_nanoseconds = number_after(cpu, "usage_usec") * 1000;
@@ -99,6 +100,7 @@ GroupUse ControlGroup::use() const {
     use.memory = static_cast<std::uint64_t>(number_in(file("memory.current")));
     use.memory_max = static_cast<std::uint64_t>(number_in(file("memory.peak")));
     use.cache = number_after(memory, "file");
+    use.swap = static_cast<std::uint64_t>(number_in(file("memory.swap.current")));
     return use;
 }
 

@@ -16,10 +16,10 @@ namespace drover::drivers {
 
 // 0 and an empty list mean no limit.
 struct GroupLimits {
-    std::int64_t cpu_mhz = 0;     // its weight where processors are short
-    double processors = 0;        // the most that it gets, even where nobody else wants them
-    std::int64_t memory_mib = 0;  // what it is sure of, and the limit where that is lower
-    std::int64_t memory_max_mib = 0;
+    std::int64_t cpu_mhz = 0;         // its weight where processors are short
+    double processors = 0;            // the most that it gets, even where nobody else wants them
+    std::int64_t memory_mib = 0;      // what it is sure of, and the limit where that is lower
+    std::int64_t memory_max_mib = 0;  // negative: memory_mib is no limit either
     std::int64_t processes_max = 0;
     std::vector<std::uint32_t> cores;  // that no other task gets
 };
@@ -31,6 +31,7 @@ struct GroupUse {
     std::uint64_t memory = 0;
     std::uint64_t memory_max = 0;
     std::uint64_t cache = 0;
+    std::uint64_t swap = 0;
 };
 
 class ControlGroup {

@@ -42,6 +42,9 @@ std::vector<Setting> memory_settings(const GroupLimits& limits, bool unified) {
     const std::int64_t hard = std::max(limits.memory_mib, limits.memory_max_mib) * bytes_per_mib;
     if (hard == 0) return {};
     const std::string sure = std::to_string(limits.memory_mib * bytes_per_mib);
+    if (limits.memory_max_mib < 0) {
+        return {{unified ? "memory.low" : "memory.soft_limit_in_bytes", sure, unified}};
+    }
     const std::string most = std::to_string(hard);
     if (unified) {
         return {{"memory.max", most}, {"memory.low", sure}, {"memory.swap.max", "0", false}};

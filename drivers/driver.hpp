@@ -38,7 +38,8 @@ struct TaskLimits {
     std::int64_t cpu_mhz = 0;
     std::vector<std::uint32_t> cores;  // that the task has to itself, and runs on; empty: on all
     std::int64_t memory_mib = 0;
-    std::int64_t memory_max_mib = 0;
+    std::int64_t memory_max_mib = 0;  // negative: no limit
+    bool has_gpu = false;             // the scheduler has given it one
 };
 
 // A file or folder of the host that the task sees at a place of its own.
@@ -65,6 +66,7 @@ struct TaskNetwork {
     std::string hosts_file;   // to be seen as /etc/hosts; empty: the usual one
     std::string resolv_conf;  // likewise
     std::vector<TaskPort> ports;
+    bool has_dns = false;  // resolv_conf holds what the group's `dns` block says
 };
 
 struct TaskSpec {

@@ -14,18 +14,25 @@ namespace drover::drivers {
 
 // Of the driver's plugin block in the agent's configuration.
 struct DriverOption {
-    enum class Form : std::uint8_t { truth, text, texts, named_texts, block };
+    enum class Form : std::uint8_t { truth, text, texts, named_texts, block, blocks };
     std::string_view name;
     Form form{};
     bool has_effect = true;               // otherwise it is accepted, and named in a warning
-    std::vector<DriverOption> options{};  // of a block
+    std::vector<DriverOption> options{};  // of a block, or of each of the blocks
     bool is_on = false;                   // a truth that holds where nobody denies it
+};
+
+// The older name that an option has among the `options` of the agent's client block.
+struct ClientOption {
+    std::string_view key;   // "docker.volumes.enabled"
+    std::string_view path;  // of the option in the plugin block: "volumes.enabled"
 };
 
 struct DriverKind {
     std::string_view name;
     std::vector<std::string_view> aliases{};
     std::vector<DriverOption> options{};
+    std::vector<ClientOption> client_options{};
     bool inherits_environment = false;  // its tasks get the agent's own variables as well
     bool shows_host_paths = false;      // has an option more: "chroot_env" of the client block
     bool runs_to_tell = false;  // its fingerprint runs a program of the host, which takes long

@@ -2,8 +2,10 @@
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <linux/landlock.h>
 #include <net/if.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -30,6 +32,9 @@ void find_kernel(NodeFacts& facts) {
     facts.attributes["arch"] = architecture_name(names.machine);
     facts.attributes["cpu.arch"] = facts.attributes["arch"];
     facts.attributes["unique.hostname"] = names.nodename;
+    const long landlock =
+        ::syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION);
+    if (landlock > 0) facts.attributes["kernel.landlock"] = "v" + std::to_string(landlock);
 }
 
 void find_system(NodeFacts& facts) {

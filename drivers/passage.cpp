@@ -60,7 +60,8 @@ std::string list_for(const std::set<uid_t>& users) {
 }
 
 // What no other user could reach so far is as we have made it: nobody can have led us elsewhere.
-void give_contents(UniqueFd directory, uid_t user, gid_t group) {
+// An owner or group other than the folder's `former` one was chosen by the job, and stays.
+void give_contents(UniqueFd directory, const struct stat& former, uid_t user, gid_t group) {
     DIR* listing = ::fdopendir(directory.get());
     if (listing == nullptr) return;
     const int folder = directory.release();  // closed with the listing
@@ -71,8 +72,9 @@ void give_contents(UniqueFd directory, uid_t user, gid_t group) {
         struct stat info{};
         if (!one.valid() || ::fstat(one.get(), &info) != 0 || info.st_uid == user) continue;
         if (S_ISREG(info.st_mode) && info.st_nlink > 1) continue;
-        (void)!::fchown(one.get(), user, group);
-        if (S_ISDIR(info.st_mode)) give_contents(std::move(one), user, group);
+        (void)!::fchown(one.get(), info.st_uid == former.st_uid ? user : info.st_uid,
+                        info.st_gid == former.st_gid ? group : info.st_gid);
+        if (S_ISDIR(info.st_mode)) give_contents(std::move(one), former, user, group);
     }
     ::closedir(listing);
 }
@@ -112,7 +114,7 @@ Result<void> give_directory(const std::string& directory, uid_t user, gid_t grou
     }
     if (info.st_uid == user) return {};
     if ((info.st_mode & 0077U) == 0) {
-        give_contents(UniqueFd{::openat(opened.get(), ".", folder_flags)}, user, group);
+        give_contents(UniqueFd{::openat(opened.get(), ".", folder_flags)}, info, user, group);
     }
     if (::fchmod(opened.get(), private_directory) != 0 ||
         ::fchown(opened.get(), user, group) != 0) {

@@ -142,12 +142,15 @@ Result<void> make_directories(const std::string& path, unsigned mode) {
 }
 
 Result<void> replace_file(const std::string& directory, const std::string& name,
-                          std::string_view bytes, Durability durability) {
+                          std::string_view bytes, Durability durability, unsigned mode) {
     const std::string path = directory + "/" + name;
     const std::string draft = path + ".tmp";
     const UniqueFd file = open_private(AT_FDCWD, draft, O_WRONLY | O_TRUNC);
     if (!file.valid()) return fail_errno("cannot create", draft, errno);
     if (auto written = write_fully(file.get(), bytes, draft); !written) return written;
+    if (mode != private_file && ::fchmod(file.get(), mode) != 0) {
+        return fail_errno("cannot set the mode of", draft, errno);
+    }
     const bool sync = durability == Durability::power_loss;
     if (sync && ::fsync(file.get()) != 0) return fail_errno("cannot sync", draft, errno);
     if (::rename(draft.c_str(), path.c_str()) != 0)

@@ -43,6 +43,9 @@ tl::unexpected<Error> fail_errno(std::string_view what, std::string_view path, i
 // What is made for the agent or a task holds secrets, and is closed to all other users.
 constexpr unsigned private_file = 0600;
 constexpr unsigned private_directory = 0700;
+// For what a task of any user must read. A closed directory above it keeps other users out.
+constexpr unsigned readable_file = 0644;
+constexpr unsigned readable_directory = 0755;
 
 // ::openat() with these flags, O_CREAT, O_NOFOLLOW and O_CLOEXEC, whatever the umask. One that
 // others could read is closed to them.
@@ -61,7 +64,8 @@ enum class Durability : bool { process_crash, power_loss };
 
 // Replaces a file at once: a reader sees the old content or the new, never a part.
 [[nodiscard]] Result<void> replace_file(const std::string& directory, const std::string& name,
-                                        std::string_view bytes, Durability durability);
+                                        std::string_view bytes, Durability durability,
+                                        unsigned mode = private_file);
 
 // Removes a file or a directory with all it holds. Symbolic links are removed, never followed;
 // mounted file systems are refused. A missing path is a success.

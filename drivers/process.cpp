@@ -58,8 +58,13 @@ std::optional<ProcessStat> parse_stat(std::string_view line) {
         line.remove_prefix(std::min(space + 1, line.size()));
     }
     if (fields.size() < 20 || fields[0].size() != 1) return std::nullopt;
-    return ProcessStat{fields[0][0], number_of<pid_t>(fields[1]), number_of<pid_t>(fields[2]),
-                       number_of<pid_t>(fields[3]), number_of<std::uint64_t>(fields[19])};
+    return ProcessStat{fields[0][0],
+                       number_of<pid_t>(fields[1]),
+                       number_of<pid_t>(fields[2]),
+                       number_of<pid_t>(fields[3]),
+                       number_of<std::uint64_t>(fields[19]),
+                       number_of<std::uint64_t>(fields[11]),
+                       number_of<std::uint64_t>(fields[12])};
 }
 
 std::optional<ProcessStat> process_stat(pid_t pid) {

@@ -28,6 +28,8 @@ struct ProcessStat {
     pid_t group = 0;
     pid_t session = 0;
     std::uint64_t start_ticks = 0;
+    std::uint64_t user_ticks = 0;    // on a processor, in the program
+    std::uint64_t system_ticks = 0;  // and in the kernel
 };
 
 std::string boot_id();

@@ -9,6 +9,7 @@
 #include "drivers/alloc_dir.hpp"
 #include "drivers/entrance_client.hpp"
 #include "drivers/executor_client.hpp"
+#include "drivers/fingerprint.hpp"
 #include "drivers/open_files.hpp"
 #include "drivers/own_program.hpp"
 #include "drivers/signals.hpp"
@@ -75,6 +76,14 @@ Result<void> check_spec(const TaskSpec& spec) {
     return {};
 }
 
+Result<void> check_hard_limits(const TaskOrder& order) {
+    const bool has_own_group = !order.control_groups.empty() && order.joins.empty();
+    if (has_own_group || (order.processors <= 0 && order.processes_max <= 0)) return {};
+    return fail(Errc::unsupported,
+                "cpu_hard_limit and pids_limit need a control group of the task's own: remove "
+                "them, or choose nodes whose attribute os.cgroups.usable is true");
+}
+
 std::string lost_reason(const std::optional<TaskRecord>& task) {
     if (!task) return "the executor ended before the task started";
     if (task->process.boot != boot_id()) {
@@ -135,6 +144,14 @@ Result<TaskOrder> ProcessDriver::complete_order_of(const TaskSpec& spec) const {
     return order;
 }
 
+void ProcessDriver::read_hard_limits(ConfigReader& reader, TaskOrder& order) {
+    order.processes_max = reader.number("pids_limit").value_or(0);
+    if (reader.truth("cpu_hard_limit").value_or(false)) {
+        order.processors =
+            static_cast<double>(order.cpu_mhz) / static_cast<double>(mhz_of_a_core());
+    }
+}
+
 Result<void> ProcessDriver::validate(const TaskSpec& spec) const {
     return complete_order_of(spec).map([](const TaskOrder&) {});
 }
@@ -161,6 +178,7 @@ Result<StartedTask> ProcessDriver::start(const TaskSpec& spec, ExitCallback on_e
     auto order = complete_order_of(spec);
     if (!order) return tl::unexpected{order.error()};
     if (auto allowed = allow(*order); !allowed) return tl::unexpected{allowed.error()};
+    if (auto kept = check_hard_limits(*order); !kept) return tl::unexpected{kept.error()};
     if (auto begun = attach(spec, on_exit); !begun) {
         return tl::unexpected{begun.error()};
     } else if (*begun) {

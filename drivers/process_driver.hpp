@@ -41,6 +41,8 @@ protected:
     [[nodiscard]] virtual Result<void> describe(const TaskSpec& spec, TaskOrder& order) const = 0;
     // Whether this host's operator lets such a task start.
     [[nodiscard]] virtual Result<void> allow(const TaskOrder& order) const = 0;
+    // Reads cpu_hard_limit and pids_limit, which the config of every such driver has.
+    static void read_hard_limits(ConfigReader& reader, TaskOrder& order);
 
 private:
     [[nodiscard]] Result<RunDirectory> run_of(const TaskHandle& handle) const;

@@ -18,6 +18,7 @@ public:
 
     void add(std::string name, std::unique_ptr<Driver> driver);
     void add_alias(std::string alias, std::string name);
+    void remove(const std::string& name) { drivers_.erase(name); }
 
     // Null for an unknown name.
     [[nodiscard]] Driver* find(std::string_view name) const;

@@ -102,6 +102,13 @@ std::uint64_t cpu_nanoseconds(pid_t pid) {
     return sum;
 }
 
+// From 0 to 1. Where no tick of the clock fell between the two, the process's whole life counts.
+double part_in_kernel(const ProcessStat& before, const ProcessStat& after) {
+    const auto sum = [](const ProcessStat& stat) { return stat.user_ticks + stat.system_ticks; };
+    const ProcessStat from = sum(after) > sum(before) ? before : ProcessStat{};
+    return share(from.system_ticks, after.system_ticks, sum(after) - sum(from)) / 100;
+}
+
 std::uint64_t resident_bytes(pid_t pid) {
     const auto words = proc(std::to_string(pid) + "/statm");
     const auto fields = words_of(words);
@@ -139,6 +146,14 @@ std::map<pid_t, std::string> processes_of(const std::string& alloc_id, const Mai
 }
 
 }  // namespace
+
+ProcessUse& ProcessUse::operator+=(const ProcessUse& other) {
+    resident += other.resident;
+    percent += other.percent;
+    mhz += other.mhz;
+    system_percent += other.system_percent;
+    return *this;
+}
 
 MemoryUse parse_meminfo(std::string_view text) {
     MemoryUse memory;
@@ -188,6 +203,8 @@ std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id, D
     using Clock = std::chrono::steady_clock;
     const auto tasks = processes_of(alloc_id, main);
     std::map<pid_t, std::uint64_t> before;
+    std::map<pid_t, ProcessStat> ticks;
+    for (const auto& [pid, task] : tasks) ticks[pid] = process_stat(pid).value_or(ProcessStat{});
     const auto began = Clock::now();
     for (const auto& [pid, task] : tasks) before[pid] = cpu_nanoseconds(pid);
     std::this_thread::sleep_for(moment);
@@ -198,14 +215,14 @@ std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id, D
         use.resident = resident_bytes(pid);
         use.percent = share(before[pid], cpu_nanoseconds(pid), passed);
         use.mhz = use.percent / 100 * static_cast<double>(mhz_of_a_core());
+        use.system_percent =
+            use.percent * part_in_kernel(ticks[pid], process_stat(pid).value_or(ticks[pid]));
         TaskUse& sum = uses[task];
         if (!sum.group) {
             if (const auto group = control_group_of(pid)) sum.group = group->use();
         }
         sum.processes[pid] = use;
-        sum.sum.resident += use.resident;
-        sum.sum.percent += use.percent;
-        sum.sum.mhz += use.mhz;
+        sum.sum += use;
     }
     return uses;
 }

@@ -38,6 +38,9 @@ struct ProcessUse {
     std::uint64_t resident = 0;  // bytes
     double percent = 0;          // of one core
     double mhz = 0;
+    double system_percent = 0;  // the part of `percent` that was spent in the kernel
+
+    ProcessUse& operator+=(const ProcessUse& other);
 };
 struct TaskUse {
     ProcessUse sum;

@@ -55,22 +55,22 @@ JsonValue usage_json(const drivers::ProcessUse& use,
                      const std::optional<drivers::GroupUse>& grouped = {}) {
     const drivers::GroupUse group = grouped.value_or(drivers::GroupUse{});
     JsonValue::Array memory{"RSS"};
-    JsonValue::Array cpu{"Percent"};
+    JsonValue::Array cpu{"System Mode", "User Mode", "Percent"};
     if (grouped) {
-        for (const char* name : {"Cache", "Usage", "Max Usage"}) memory.emplace_back(name);
+        for (const char* name : {"Cache", "Swap", "Usage", "Max Usage"}) memory.emplace_back(name);
         for (const char* name : {"Throttled Periods", "Throttled Time"}) cpu.emplace_back(name);
     }
     return JsonValue::Object{
         {"MemoryStats", JsonValue::Object{{"RSS", use.resident},
                                           {"Cache", group.cache},
-                                          {"Swap", 0},
+                                          {"Swap", group.swap},
                                           {"Usage", group.memory},
                                           {"MaxUsage", group.memory_max},
                                           {"KernelUsage", 0},
                                           {"KernelMaxUsage", 0},
                                           {"Measured", std::move(memory)}}},
-        {"CpuStats", JsonValue::Object{{"SystemMode", 0.0},
-                                       {"UserMode", 0.0},
+        {"CpuStats", JsonValue::Object{{"SystemMode", use.system_percent},
+                                       {"UserMode", use.percent - use.system_percent},
                                        {"TotalTicks", use.mhz},
                                        {"ThrottledPeriods", group.throttled_periods},
                                        {"ThrottledTime", group.throttled_nanoseconds},
@@ -80,12 +80,11 @@ JsonValue usage_json(const drivers::ProcessUse& use,
 }
 
 void add(const drivers::TaskUse& use, drivers::TaskUse& sum) {
-    sum.sum.resident += use.sum.resident;
-    sum.sum.percent += use.sum.percent;
-    sum.sum.mhz += use.sum.mhz;
+    sum.sum += use.sum;
     if (!use.group) return;
     drivers::GroupUse& group = sum.group ? *sum.group : sum.group.emplace();
     group.cache += use.group->cache;
+    group.swap += use.group->swap;
     group.memory += use.group->memory;
     group.memory_max += use.group->memory_max;
     group.throttled_periods += use.group->throttled_periods;

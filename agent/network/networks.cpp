@@ -199,7 +199,8 @@ Result<void> Networks::write_names(const Wish& wish, const Made& made) const {
     const std::string folder = folder_of(wish.allocation);
     if (auto there = drivers::make_directories(folder); !there) return there;
     const auto put = [&](const char* name, const std::string& text) {
-        return drivers::replace_file(folder, name, text, drivers::Durability::process_crash);
+        return drivers::replace_file(folder, name, text, drivers::Durability::process_crash,
+                                     drivers::readable_file);
     };
     const Dns& dns = wish.dns.empty() ? made.dns : wish.dns;
     auto written = put("resolv.conf", resolv_conf(dns, resolv_conf_of_host()));

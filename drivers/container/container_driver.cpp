@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <filesystem>
 
+#include "drivers/alloc_dir.hpp"
 #include "drivers/container/container_labels.hpp"
 #include "drivers/container/engine_exec.hpp"
 #include "drivers/container/held_places.hpp"
@@ -59,6 +61,43 @@ Errc cause_of_refusal(std::string_view message) {
     return Errc::overloaded;
 }
 
+// A container that mounts its task's whole directory at `target` finds the folders of drivers empty
+// and read-only, and can neither rename nor remove them.
+Result<void> cover_driver_folders(const TaskSpec& spec, const std::string& target,
+                                  ConfigValue::List& binds) {
+    const std::string empty = folder_of(spec) + "/empty";
+    if (auto made = make_directories(empty); !made) return made;
+    for (const char* name : driver_folders) {
+        if (auto made = make_directories(spec.task_dir + "/" + name); !made) return made;
+        binds.emplace_back(empty + ":" + target + "/" + name + ":ro");
+    }
+    return {};
+}
+
+Result<void> bind_name_files(ContainerOrder& order, const std::string& folder) {
+    NameFiles& names = order.names;
+    if (auto written = write_name_files(names, folder); !written) return written;
+    if (!names.hosts_file.empty()) order.binds.push_back({names.hosts_file, "/etc/hosts", ""});
+    if (!names.resolv_conf.empty()) {
+        order.binds.push_back({names.resolv_conf, "/etc/resolv.conf", "ro"});
+    }
+    return {};
+}
+
+// An engine takes the image's command only together with the image's entry point, so both are
+// named.
+void run_init_first(ContainerOrder& order, const ConfigValue& image) {
+    const ConfigValue body{order.body};
+    const bool has_entry = order.body.contains("Entrypoint");
+    if (!has_entry && !order.body.contains("Cmd")) {
+        order.body["Cmd"] = list_in(image, {"Config", "Cmd"});
+    }
+    ConfigValue::List entry =
+        has_entry ? list_in(body, {"Entrypoint"}) : list_in(image, {"Config", "Entrypoint"});
+    entry.insert(entry.begin(), {ConfigValue{order.init_program}, ConfigValue{"--"}});
+    order.body["Entrypoint"] = std::move(entry);
+}
+
 constexpr const char* no_such_container = "the container does not exist any more";
 
 }  // namespace
@@ -72,6 +111,7 @@ struct ContainerDriver::Task {
     LogLimits logs;
     bool has_terminal = false;
     std::string node;
+    std::string engine;
 
     [[nodiscard]] std::string text() const {
         return to_json(ConfigValue::Object{{"container", container},
@@ -83,14 +123,15 @@ struct ContainerDriver::Task {
                                            {"log_size", logs.file_size_bytes_max},
                                            {"no_logs", logs.disabled},
                                            {"terminal", has_terminal},
-                                           {"node", node}});
+                                           {"node", node},
+                                           {"engine", engine}});
     }
 };
 
 ContainerDriver::ContainerDriver(std::string name, ContainerOptions options)
     : name_{std::move(name)},
       options_{std::move(options)},
-      engine_{options_.socket},
+      engine_{options_.address, options_.call_timeout},
       images_{engine_, options_.images} {
     if (!options_.dangling.enabled || !options_.remove_containers) return;
     // Those of tasks that run are unknown until the agent has found them again.
@@ -117,13 +158,18 @@ Result<ContainerDriver::Task> ContainerDriver::task_of(const TaskHandle& handle)
                 {number_in(*read, {"log_files"}), number_in(*read, {"log_size"}),
                  truth_in(*read, {"no_logs"})},
                 truth_in(*read, {"terminal"}),
-                text_in(*read, {"node"})};
+                text_in(*read, {"node"}),
+                options_.engine_name};
+}
+
+std::string ContainerDriver::engine_name_of(const TaskHandle& handle) {
+    return text_in(parse_json(handle.opaque).value_or(ConfigValue{}), {"engine"});
 }
 
 ContainerDriver::Task ContainerDriver::task_of(const TaskSpec& spec,
                                                const ContainerOrder& order) const {
-    Task task{"",           order.image.name, spec.task,          folder_of(spec),
-              spec.log_dir, spec.logs,        order.has_terminal, spec.node_id};
+    Task task{"",        order.image.name,   spec.task,    folder_of(spec),     spec.log_dir,
+              spec.logs, order.has_terminal, spec.node_id, options_.engine_name};
     task.logs.disabled = spec.logs.disabled || !order.copies_output || !options_.copies_output;
     return task;
 }
@@ -196,10 +242,14 @@ Result<void> ContainerDriver::bind(const TaskSpec& spec, ContainerOrder& order,
     for (const ContainerBind& bind : order.binds) {
         std::string source = bind.source;
         if (!source.starts_with('/')) {
-            const auto held = places.hold(spec.task_dir, source, owns(options_.socket));
+            const auto held = places.hold(spec.task_dir, source, owns(options_.address.socket));
             if (!held)
                 return fail(held.error().code, "volume " + source + ": " + held.error().message);
             source = *held;
+            if (std::error_code error; std::filesystem::equivalent(source, spec.task_dir, error)) {
+                if (auto covered = cover_driver_folders(spec, bind.target, binds); !covered)
+                    return covered;
+            }
         }
         const std::string options = bind.options.empty() ? std::string{} : ":" + bind.options;
         binds.emplace_back(source + ":" + bind.target + options);
@@ -219,9 +269,16 @@ Result<std::string> ContainerDriver::launch(const std::string& name, const TaskS
     const auto image = images_.provide(order.image, spec.on_progress);
     if (!image) return tl::unexpected{image.error()};
     if (auto allowed = check_devices(order); !allowed) return tl::unexpected{allowed.error()};
+    if (!order.init_program.empty()) run_init_first(order, *image);
+    if (auto named = bind_name_files(order, folder); !named) return tl::unexpected{named.error()};
     HeldPlaces places{folder};
     if (auto bound = bind(spec, order, places); !bound) return tl::unexpected{bound.error()};
-    if (order.namespace_path.empty()) return run(name, spec, order);
+    if (order.namespace_path.empty()) {
+        auto container = run(name, spec, order);
+        // The task whose network it joins may be starting at this very moment.
+        if (!container && order.joins_task) container.error().code = Errc::overloaded;
+        return container;
+    }
     const auto entered = enter_network(spec, order, folder);
     if (!entered) return fail(entered.error().code, "network: " + entered.error().message);
     return run(name, spec, order);

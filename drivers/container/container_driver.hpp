@@ -12,13 +12,16 @@
 
 #include "drivers/container/container_watch.hpp"
 #include "drivers/container/image_store.hpp"
+#include "drivers/container/name_files.hpp"
 #include "drivers/container/reports.hpp"
 #include "drivers/driver.hpp"
 
 namespace drover::drivers {
 
 struct ContainerOptions {
-    std::string socket;
+    EngineAddress address;
+    std::string engine_name;  // among several of one driver; the handles of its tasks hold it
+    Duration call_timeout = EngineApi::usual_timeout;
     ImageOptions images;
     bool remove_containers = true;
     // Containers of this node that no allocation knows any more.
@@ -51,6 +54,9 @@ struct ContainerOrder {
     bool has_terminal = false;
     bool copies_output = true;
     std::string namespace_path;  // of the network to join; or none
+    bool joins_task = false;     // the network of another container of its allocation
+    NameFiles names;
+    std::string init_program;  // as the container sees it; it runs first, and starts the task's
     int name_attempts = 5;
     std::vector<std::string> warnings{};  // of what the config asks for in vain
 };
@@ -75,6 +81,9 @@ public:
     DriverCapabilities capabilities() const override { return {true, true, "image"}; }
     void serve_node(const std::string& id) override;
     Result<void> validate(const TaskSpec& spec) const override;
+
+    // The ContainerOptions::engine_name of the driver that made the handle.
+    [[nodiscard]] static std::string engine_name_of(const TaskHandle& handle);
 
 protected:
     // Touches no host.

@@ -44,21 +44,21 @@ Result<ConfigValue> answer_in(const Result<HttpReply>& reply) {
     return parsed;
 }
 
-Result<ConfigValue> EngineApi::get(std::string path, Duration timeout) {
-    return answer_in(loop_.call({.path = std::move(path), .timeout = timeout}));
+Result<ConfigValue> EngineApi::get(std::string path, std::optional<Duration> timeout) {
+    return answer_in(loop_.call({.path = std::move(path), .timeout = timeout.value_or(timeout_)}));
 }
 
-Result<ConfigValue> EngineApi::post(std::string path, const ConfigValue& body, Duration timeout) {
+Result<ConfigValue> EngineApi::post(std::string path, const ConfigValue& body) {
     const bool empty = std::holds_alternative<std::monostate>(body.value);
     return answer_in(loop_.call({.method = "POST",
                                  .path = std::move(path),
                                  .body = empty ? std::string{} : to_json(body),
-                                 .timeout = timeout}));
+                                 .timeout = timeout_}));
 }
 
 Result<ConfigValue> EngineApi::remove(std::string path) {
     return answer_in(
-        loop_.call({.method = "DELETE", .path = std::move(path), .timeout = patience}));
+        loop_.call({.method = "DELETE", .path = std::move(path), .timeout = timeout_}));
 }
 
 std::string url_escape(std::string_view text) {

@@ -2,6 +2,7 @@
 // engine then answers in its newest, and only what all versions share is used.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,19 +13,22 @@ namespace drover::drivers {
 
 class EngineApi {
 public:
-    static constexpr Duration patience = std::chrono::seconds{120};
+    static constexpr Duration usual_timeout = std::chrono::seconds{120};
 
-    explicit EngineApi(std::string socket) : loop_{std::move(socket)} {}
+    explicit EngineApi(EngineAddress address, Duration timeout = usual_timeout)
+        : timeout_{timeout}, loop_{std::move(address)} {}
 
     // Block; from any thread but the loop's.
-    [[nodiscard]] Result<ConfigValue> get(std::string path, Duration timeout = patience);
-    [[nodiscard]] Result<ConfigValue> post(std::string path, const ConfigValue& body = {},
-                                           Duration timeout = patience);
+    [[nodiscard]] Result<ConfigValue> get(std::string path, std::optional<Duration> timeout = {});
+    [[nodiscard]] Result<ConfigValue> post(std::string path, const ConfigValue& body = {});
     [[nodiscard]] Result<ConfigValue> remove(std::string path);
 
     [[nodiscard]] HttpLoop& loop() { return loop_; }
+    // Of a call that waits for no task and no download.
+    [[nodiscard]] Duration timeout() const { return timeout_; }
 
 private:
+    Duration timeout_;
     HttpLoop loop_;
 };
 

@@ -1,10 +1,5 @@
 #include "drivers/container/engine_exec.hpp"
 
-#include <sys/socket.h>
-#include <sys/un.h>
-#include <unistd.h>
-
-#include <cerrno>
 #include <csignal>
 
 #include "drivers/container/frames.hpp"
@@ -15,41 +10,10 @@ namespace {
 
 constexpr std::size_t head_size_max = 64U << 10U;
 
-Result<UniqueFd> connect_to(const std::string& path) {
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    if (path.size() >= sizeof address.sun_path) {
-        return fail(Errc::invalid_argument, "the socket's path is too long: " + path);
-    }
-    std::copy(path.begin(), path.end(), address.sun_path);
-    UniqueFd connection{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-    const auto* target = reinterpret_cast<const sockaddr*>(&address);
-    if (!connection.valid() || ::connect(connection.get(), target, sizeof address) != 0) {
-        return fail_errno("cannot connect to", path, errno);
-    }
-    return connection;
-}
-
-bool send_fully(int connection, std::string_view bytes) {
-    while (!bytes.empty()) {
-        const ssize_t sent = ::send(connection, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-        if (sent < 0 && errno == EINTR) continue;
-        if (sent <= 0) return false;
-        bytes.remove_prefix(static_cast<std::size_t>(sent));
-    }
-    return true;
-}
-
-// Appends what has come; false at the end.
-bool receive_more(int connection, std::string& bytes) {
-    std::array<char, 16384> part;
-    while (true) {
-        const ssize_t got = ::recv(connection, part.data(), part.size(), 0);
-        if (got < 0 && errno == EINTR) continue;
-        if (got <= 0) return false;
-        bytes.append(part.data(), static_cast<std::size_t>(got));
-        return true;
-    }
+// An engine behind a TCP port may count its processes in a namespace of its own.
+bool runs_in(const std::string& container, pid_t pid) {
+    const auto groups = read_file("/proc/" + std::to_string(pid) + "/cgroup", 65536);
+    return groups && !container.empty() && groups->find(container) != std::string::npos;
 }
 
 }  // namespace
@@ -86,9 +50,7 @@ Result<std::unique_ptr<ExecSession>> EngineExec::start(EngineApi& engine,
 
 // Sends the request and reads the head of the answer: the rest is the command's.
 Result<void> EngineExec::connect() {
-    auto connection = connect_to(engine_.loop().socket());
-    if (!connection) return tl::unexpected{connection.error()};
-    connection_ = std::move(*connection);
+    if (auto opened = connection_.open(engine_.loop().address()); !opened) return opened;
     const std::string body =
         to_json(ConfigValue::Object{{"Detach", false}, {"Tty", has_terminal_}});
     const std::string request = "POST " + path_ +
@@ -98,9 +60,9 @@ Result<void> EngineExec::connect() {
                                 std::to_string(body.size()) + "\r\n\r\n" + body;
     std::string answer;
     std::size_t head_end = std::string::npos;
-    bool open = send_fully(connection_.get(), request);
+    bool open = connection_.send(request);
     while (open && head_end == std::string::npos && answer.size() < head_size_max) {
-        open = receive_more(connection_.get(), answer);
+        open = connection_.receive(answer);
         head_end = answer.find("\r\n\r\n");
     }
     const bool accepted = answer.starts_with("HTTP/1.1 101") || answer.starts_with("HTTP/1.1 200");
@@ -115,7 +77,7 @@ Result<void> EngineExec::connect() {
 void EngineExec::run(std::string pending) {
     do {
         receive(pending);
-    } while (!unwanted_ && receive_more(connection_.get(), pending));
+    } while (!unwanted_ && connection_.receive(pending));
     if (!unwanted_) report_end();
 }
 
@@ -150,11 +112,11 @@ void EngineExec::report_end() {
     if (!unwanted_) receiver_.on_end(128 + SIGKILL);
 }
 
-void EngineExec::write(std::string_view input) { (void)send_fully(connection_.get(), input); }
+void EngineExec::write(std::string_view input) { (void)connection_.send(input); }
 
-void EngineExec::interrupt() { ::shutdown(connection_.get(), SHUT_RDWR); }
+void EngineExec::interrupt() { connection_.close(); }
 
-void EngineExec::close_input() { ::shutdown(connection_.get(), SHUT_WR); }
+void EngineExec::close_input() { connection_.close_output(); }
 
 void EngineExec::resize(int rows, int columns) {
     (void)engine_.post(path_ + "/resize?h=" + std::to_string(rows) +
@@ -166,13 +128,16 @@ void EngineExec::kill() {
     const auto state = engine_.get(path_ + "/json");
     if (!state || !truth_in(*state, {"Running"})) return;
     const auto process = identify(static_cast<pid_t>(number_in(*state, {"Pid"})));
-    if (process) signal_process(*process, SIGKILL);
+    if (!process) return;
+    const bool by_socket = engine_.loop().address().host.empty();
+    if (by_socket || runs_in(text_in(*state, {"ContainerID"}), process->pid))
+        signal_process(*process, SIGKILL);
 }
 
 EngineExec::~EngineExec() {
     unwanted_ = true;
     if (!over_) kill();
-    if (connection_.valid()) ::shutdown(connection_.get(), SHUT_RDWR);
+    connection_.close();
     if (thread_.joinable()) thread_.join();
 }
 

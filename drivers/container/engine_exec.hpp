@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "drivers/container/engine_api.hpp"
+#include "drivers/container/engine_connection.hpp"
 #include "drivers/exec_session.hpp"
-#include "drivers/posix.hpp"
 
 namespace drover::drivers {
 
@@ -39,7 +39,7 @@ private:
     const std::string path_;
     const bool has_terminal_;
     ExecReceiver receiver_;
-    UniqueFd connection_;
+    EngineConnection connection_;
     std::atomic<bool> over_{false};      // the command has ended
     std::atomic<bool> unwanted_{false};  // nobody receives any more
     std::thread thread_;

@@ -10,12 +10,11 @@ namespace {
 
 constexpr int idle_ms = 60'000;
 constexpr std::size_t reply_size_max = 64U << 20U;
-constexpr long connect_timeout_ms = 10'000;
 
-Error failure_of(const std::string& socket, int code, const char* detail) {
+Error failure_of(const EngineAddress& address, int code, const char* detail) {
     const std::string why = *detail != '\0' ? detail : ::curl_easy_strerror(CURLcode(code));
     const auto errc = code == CURLE_OPERATION_TIMEDOUT ? Errc::timed_out : Errc::overloaded;
-    return {errc, "the container engine at " + socket + " does not answer: " + why};
+    return {errc, address.no_answer(why)};
 }
 
 }  // namespace
@@ -38,7 +37,7 @@ struct HttpLoop::Transfer {
         ::curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
         return static_cast<int>(code);
     }
-    void prepare(const std::string& socket);
+    void prepare(const EngineAddress& address);
     void prepare_body();
 
     static std::size_t receive(char* data, std::size_t size, std::size_t count, void* self);
@@ -73,13 +72,8 @@ std::size_t HttpLoop::Transfer::read_file(char* data, std::size_t size, std::siz
     return got < 0 ? CURL_READFUNC_ABORT : static_cast<std::size_t>(got);
 }
 
-void HttpLoop::Transfer::prepare(const std::string& socket) {
-    const std::string url = "http://engine" + request.path;
-    ::curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
-    ::curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, socket.c_str());
-    ::curl_easy_setopt(easy, CURLOPT_PROXY, "");  // whatever the agent's environment says
-    ::curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
+void HttpLoop::Transfer::prepare(const EngineAddress& address) {
+    address.direct(easy, request.path);
     const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(request.timeout).count();
     ::curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(timeout));
     ::curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error.data());
@@ -111,7 +105,7 @@ void HttpLoop::Transfer::prepare_body() {
     }
 }
 
-HttpLoop::HttpLoop(std::string socket) : socket_{std::move(socket)} {
+HttpLoop::HttpLoop(EngineAddress address) : address_{std::move(address)} {
     static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
     (void)prepared;
     multi_ = ::curl_multi_init();
@@ -166,7 +160,7 @@ std::uint64_t HttpLoop::start(HttpRequest request, OnData on_data, OnEnd on_end)
 void HttpLoop::begin(std::uint64_t number, HttpRequest request, OnData on_data, OnEnd on_end) {
     auto transfer =
         std::make_unique<Transfer>(std::move(request), std::move(on_data), std::move(on_end));
-    transfer->prepare(socket_);
+    transfer->prepare(address_);
     ::curl_easy_setopt(transfer->easy, CURLOPT_PRIVATE, number);
     ::curl_multi_add_handle(multi_, transfer->easy);
     transfers_.emplace(number, std::move(transfer));
@@ -207,7 +201,7 @@ void HttpLoop::end(std::uint64_t number, int code) {
     if (code == CURLE_OK) {
         transfer.on_end(HttpReply{transfer.status(), std::move(transfer.reply)});
     } else {
-        transfer.on_end(tl::unexpected{failure_of(socket_, code, transfer.error.data())});
+        transfer.on_end(tl::unexpected{failure_of(address_, code, transfer.error.data())});
     }
 }
 

@@ -1,4 +1,4 @@
-// HTTP on the unix socket of a container engine. One thread serves every request, so that hundreds
+// HTTP to a container engine. One thread serves every request, so that hundreds
 // of long ones, for the output and the end of each container, cost no thread of their own.
 #pragma once
 
@@ -13,6 +13,7 @@
 #include <thread>
 #include <vector>
 
+#include "drivers/container/engine_address.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 
@@ -39,7 +40,7 @@ public:
     using OnEnd = std::function<void(Result<HttpReply>)>;
     using Task = std::function<void()>;
 
-    explicit HttpLoop(std::string socket);
+    explicit HttpLoop(EngineAddress address);
     ~HttpLoop();
     HttpLoop(const HttpLoop&) = delete;
     HttpLoop& operator=(const HttpLoop&) = delete;
@@ -59,7 +60,7 @@ public:
     // error. Not from the loop's thread.
     void stop();
 
-    [[nodiscard]] const std::string& socket() const { return socket_; }
+    [[nodiscard]] const EngineAddress& address() const { return address_; }
 
 private:
     struct Transfer;
@@ -72,7 +73,7 @@ private:
     void take_tasks();
     [[nodiscard]] int wait_ms();
 
-    std::string socket_;
+    EngineAddress address_;
     void* multi_;
     std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // of the loop's thread
     std::mutex mutex_;

@@ -9,14 +9,10 @@ namespace {
 constexpr auto between_messages = std::chrono::seconds{10};
 constexpr std::int64_t megabyte = 1'000'000;
 
-// Whether another attempt may go better. Engines tell no codes here, only words of the registry's.
+// A tag may be pushed a moment late, and a login may be renewed: only a malformed name is final.
 Errc code_of(const std::string& message) {
-    for (const char* final : {"not found", "manifest unknown", "denied", "unauthorized",
-                              "does not exist", "invalid reference", "no such image",
-                              "no matching manifest", "authentication required"}) {
-        if (message.find(final) != std::string::npos) return Errc::not_found;
-    }
-    return Errc::overloaded;
+    const bool malformed = message.find("invalid reference") != std::string::npos;
+    return malformed ? Errc::invalid_argument : Errc::overloaded;
 }
 
 }  // namespace

@@ -136,7 +136,7 @@ void ImageStore::clean(const std::string& image, std::uint64_t released) {
     };
     if (!is_unused()) return;
     const std::string path = "/images/" + url_escape(image);
-    engine_.loop().start({.path = path + "/json", .timeout = EngineApi::patience}, {},
+    engine_.loop().start({.path = path + "/json", .timeout = engine_.timeout()}, {},
                          [this, image, path, is_unused](const Result<HttpReply>& reply) {
                              const auto there = answer_in(reply);
                              if (!there || !is_unused()) return;
@@ -148,7 +148,7 @@ void ImageStore::clean(const std::string& image, std::uint64_t released) {
                              }
                              // Refused while a container of somebody else's uses it.
                              engine_.loop().start(
-                                 {.method = "DELETE", .path = path, .timeout = EngineApi::patience},
+                                 {.method = "DELETE", .path = path, .timeout = engine_.timeout()},
                                  {}, {});
                          });
 }

@@ -24,5 +24,9 @@ using JsonPath = std::initializer_list<std::string_view>;
 [[nodiscard]] bool truth_in(const ConfigValue& value, JsonPath path);
 [[nodiscard]] const ConfigValue::List& list_in(const ConfigValue& value, JsonPath path);
 [[nodiscard]] const ConfigValue::Object& object_in(const ConfigValue& value, JsonPath path);
+// What these give lies in `value`, so it must be no temporary, such as a copy made of a Config.
+const ConfigValue* find_in(ConfigValue&& value, JsonPath path) = delete;
+const ConfigValue::List& list_in(ConfigValue&& value, JsonPath path) = delete;
+const ConfigValue::Object& object_in(ConfigValue&& value, JsonPath path) = delete;
 
 }  // namespace drover::drivers

@@ -101,20 +101,20 @@ void read_plugin(ConfigReader& reader, const Config& options, PluginOptions& rea
     });
     set(policy.extra_labels, reader.texts("extra_labels"));
     set(policy.privileged, reader.truth("allow_privileged"));
-    set(policy.capabilities, reader.texts("allow_caps"));
+    if (reader.has("allow_caps")) policy.capabilities = reader.texts("allow_caps");
     set(containers.images.limits.total, reader.duration("image_pull_timeout"));
     set(containers.images.limits.silence, reader.duration("pull_activity_timeout"));
     containers.copies_output = !reader.truth("disable_log_collection").value_or(false);
 }
 
-std::string socket_in(ConfigReader& reader, std::string_view key, const std::string& text) {
-    constexpr std::string_view scheme = "unix://";
-    const std::string path = text.starts_with(scheme) ? text.substr(scheme.size()) : text;
-    if (!path.starts_with('/')) {
-        reader.refuse(key, "must name a unix socket such as \"unix:///run/docker.sock\", not \"" +
-                               text + "\"");
+EngineAddress address_in(ConfigReader& reader, std::string_view key, const std::string& text) {
+    const auto address = EngineAddress::parse(text);
+    if (!address) {
+        reader.refuse(
+            key, "must be like \"unix:///run/docker.sock\" or \"tcp://127.0.0.1:2376\", not \"" +
+                     text + "\"");
     }
-    return path;
+    return address.value_or(EngineAddress{});
 }
 
 }  // namespace drover::drivers

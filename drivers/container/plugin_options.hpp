@@ -14,8 +14,8 @@ struct PluginOptions {
 [[nodiscard]] std::vector<DriverOption> common_plugin_options();
 // Reads them all; the caller reads its own beside them, and finishes the reader.
 void read_plugin(ConfigReader& reader, const Config& options, PluginOptions& read);
-// The path in "unix:///run/docker.sock", or a path alone; refuses all else.
-[[nodiscard]] std::string socket_in(ConfigReader& reader, std::string_view key,
-                                    const std::string& text);
+// Refuses `key` where its text is no address.
+[[nodiscard]] EngineAddress address_in(ConfigReader& reader, std::string_view key,
+                                       const std::string& text);
 
 }  // namespace drover::drivers

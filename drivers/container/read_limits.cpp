@@ -15,6 +15,10 @@ constexpr std::int64_t cpu_quota_min_us = 1'000;
 void read_memory(TaskDraft& draft) {
     const TaskLimits& limits = draft.spec.limits;
     const std::int64_t hard_limit = draft.reader.number("memory_hard_limit").value_or(0);
+    if (limits.memory_max_mib < 0 && hard_limit <= 0) {
+        draft.host["MemoryReservation"] = limits.memory_mib * mebibyte;
+        return;
+    }
     const std::int64_t most = std::max({limits.memory_mib, limits.memory_max_mib, hard_limit});
     if (most <= 0) return;
     draft.host["Memory"] = most * mebibyte;
@@ -30,9 +34,14 @@ void read_cpu(TaskDraft& draft) {
     if (limits.cpu_mhz > 0) draft.host["CpuShares"] = std::max(limits.cpu_mhz, cpu_shares_min);
     std::string cores;
     for (const auto core : limits.cores) cores += (cores.empty() ? "" : ",") + std::to_string(core);
-    if (const auto wanted = reader.text("cpuset_cpus"); wanted && cores.empty()) cores = *wanted;
+    if (cores.empty()) {
+        cores = reader.text("cpuset_cpus").value_or("");
+    } else {
+        draft.accept_idle("cpuset_cpus", "the task runs on the cores of its resources");
+    }
     if (!cores.empty()) draft.host["CpusetCpus"] = cores;
-    const std::int64_t period = reader.number("cpu_cfs_period").value_or(cpu_period_us);
+    const std::int64_t asked = reader.number("cpu_cfs_period").value_or(0);
+    const std::int64_t period = asked == 0 ? cpu_period_us : asked;
     if (period < 1'000 || period > 1'000'000) {
         reader.refuse("cpu_cfs_period", "must be from 1000 to 1000000 microseconds");
     }

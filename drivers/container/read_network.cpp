@@ -1,4 +1,6 @@
 // How others reach the container, and whom it knows by name.
+#include <arpa/inet.h>
+
 #include <algorithm>
 #include <set>
 
@@ -125,23 +127,72 @@ void check_mode(TaskDraft& draft, const std::string& mode) {
     }
 }
 
-void read_names(TaskDraft& draft, const std::string& mode) {
+// The keys' values become words of a file's lines.
+std::vector<std::string> words_of_key(TaskDraft& draft, std::string_view key) {
+    auto words = draft.texts(key);
+    for (const std::string& word : words) {
+        if (word.find_first_of(" \t\r\n") == std::string::npos) continue;
+        draft.reader.refuse(key, "must hold no white space, as \"" + word + "\" does");
+    }
+    return words;
+}
+
+bool is_ip_address(const std::string& text) {
+    in6_addr address{};
+    return ::inet_pton(AF_INET, text.c_str(), &address) == 1 ||
+           ::inet_pton(AF_INET6, text.c_str(), &address) == 1;
+}
+
+// "db:10.0.0.1", "db:::1", "db=[::1]".
+void read_extra_hosts(TaskDraft& draft) {
+    for (const std::string& entry : words_of_key(draft, "extra_hosts")) {
+        const auto end = std::min(entry.find_first_of(":="), entry.size());
+        std::string address = entry.substr(std::min(end + 1, entry.size()));
+        std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
+        if (end == 0 || !is_ip_address(address)) {
+            draft.reader.refuse(
+                "extra_hosts",
+                "must be like \"name:10.0.0.1\" in the network of a group, not \"" + entry + "\"");
+        }
+        draft.order.names.hosts.emplace_back(entry.substr(0, end), address);
+    }
+}
+
+// `shares` is true where the container is in the network of its group, or of another task.
+void read_host_names(TaskDraft& draft, const std::string& mode, bool shares) {
     const TaskNetwork& network = draft.spec.network;
-    const bool shared = mode.starts_with("container:") || !network.namespace_path.empty();
-    const std::string hostname = draft.reader.text("hostname").value_or("");
-    if (!hostname.empty() || !network.hostname.empty()) {
-        const std::string& name = hostname.empty() ? network.hostname : hostname;
-        if (!shared) draft.config["Hostname"] = name;
+    NameFiles& names = draft.order.names;
+    const std::string own = draft.reader.text("hostname").value_or("");
+    const std::string hostname = own.empty() && shares ? network.hostname : own;
+    if (!mode.starts_with("container:")) {
+        if (!hostname.empty()) draft.config["Hostname"] = hostname;
+    } else if (!own.empty()) {
+        draft.accept_idle("hostname", "the task has the name of the one whose network it joins");
     }
-    draft.copy_texts("extra_hosts", draft.host, "ExtraHosts");
-    draft.copy_texts("dns_servers", draft.host, "Dns");
-    draft.copy_texts("dns_search_domains", draft.host, "DnsSearch");
-    draft.copy_texts("dns_options", draft.host, "DnsOptions");
-    auto& binds = draft.order.binds;
-    if (!network.hosts_file.empty()) binds.push_back({network.hosts_file, "/etc/hosts", ""});
-    if (!network.resolv_conf.empty()) {
-        binds.push_back({network.resolv_conf, "/etc/resolv.conf", "ro"});
+    if (shares) names.hosts_file = network.hosts_file;
+    if (names.hosts_file.empty()) return draft.copy_texts("extra_hosts", draft.host, "ExtraHosts");
+    if (hostname != network.hostname) {
+        for (std::string& name : words_of_key(draft, "hostname"))
+            names.hosts.emplace_back(std::move(name), "127.0.1.1");
     }
+    read_extra_hosts(draft);
+}
+
+void read_resolvers(TaskDraft& draft, bool shares) {
+    const TaskNetwork& network = draft.spec.network;
+    NameFiles& names = draft.order.names;
+    auto servers = words_of_key(draft, "dns_servers");
+    if (servers.empty() && !network.has_dns) servers = draft.policy.dns_servers;
+    if (shares || network.has_dns) names.resolv_conf = network.resolv_conf;
+    if (names.resolv_conf.empty()) {
+        if (!servers.empty()) draft.host["Dns"] = list_of(servers);
+        draft.copy_texts("dns_search_domains", draft.host, "DnsSearch");
+        draft.copy_texts("dns_options", draft.host, "DnsOptions");
+        return;
+    }
+    names.servers = std::move(servers);
+    names.searches = words_of_key(draft, "dns_search_domains");
+    names.options = words_of_key(draft, "dns_options");
 }
 
 }  // namespace
@@ -155,10 +206,12 @@ void read_network(TaskDraft& draft) {
     check_mode(draft, mode);
     const bool joins = mode.empty() && !network.namespace_path.empty();
     if (mode.empty() && network.mode == "none") mode = "none";
-    read_ports(draft,
-               !joins && mode != "host" && mode != "none" && !mode.starts_with("container:"));
+    draft.order.joins_task = mode.starts_with("container:");
+    const bool shares = joins || draft.order.joins_task;
+    read_ports(draft, !shares && mode != "host" && mode != "none");
     read_endpoint(draft, mode);
-    read_names(draft, mode);
+    read_host_names(draft, mode, shares);
+    read_resolvers(draft, shares);
     if (joins) {
         draft.order.namespace_path = network.namespace_path;
     } else if (!mode.empty()) {

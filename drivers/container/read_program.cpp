@@ -12,6 +12,9 @@ void read_image(TaskDraft& draft) {
         if (image.name.starts_with(scheme)) image.name.erase(0, scheme.size());
     }
     if (image.name.empty()) reader.refuse("image", "is required: what the container is made of");
+    if (image.name.starts_with("oci-archive:") || image.name.starts_with("docker-archive:")) {
+        reader.refuse("image", "must be the image's name; name its archive in \"load\"");
+    }
     image.archive = reader.text("load").value_or("");
     image.archive_root = draft.spec.task_dir + "/local";
     image.force_pull = reader.truth("force_pull").value_or(false);

@@ -141,7 +141,8 @@ Config device_in(const std::string& text) {
 }
 
 std::vector<Config> device_blocks(TaskDraft& draft) {
-    const auto& given = list_in(draft.spec.config, {"devices"});
+    const ConfigValue config{draft.spec.config};
+    const auto& given = list_in(config, {"devices"});
     if (given.empty() || !std::holds_alternative<std::string>(given.front().value)) {
         return draft.blocks("devices");
     }

@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t file_size_max = 1U << 20U;
 constexpr const char* hub = "docker.io";
 constexpr const char* hub_in_files = "https://index.docker.io/v1/";
+constexpr const char* user_of_tokens =
+    "<token>";  // as helpers say of a token in place of a password
 constexpr std::string_view alphabet =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
@@ -48,12 +50,20 @@ std::string from_base64(std::string_view text) {
     return bytes;
 }
 
+// "https://index.docker.io/v1/" -> "docker.io"
+std::string host_in(std::string_view address) {
+    if (const auto scheme = address.find("://"); scheme != std::string_view::npos) {
+        address.remove_prefix(scheme + 3);
+    }
+    const std::string host{address.substr(0, address.find('/'))};
+    return host == "index.docker.io" || host == "registry-1.docker.io" ? hub : host;
+}
+
 // The registry's entry of an object whose keys may be host names or addresses.
 const ConfigValue* entry_of(const ConfigValue::Object& entries, const std::string& registry) {
-    for (const std::string& key :
-         {registry, "https://" + registry, "https://" + registry + "/v1/",
-          "https://" + registry + "/v2/", registry == hub ? std::string{hub_in_files} : registry}) {
-        if (const auto found = entries.find(key); found != entries.end()) return &found->second;
+    if (const auto exact = entries.find(registry); exact != entries.end()) return &exact->second;
+    for (const auto& [key, entry] : entries) {
+        if (host_in(key) == registry) return &entry;
     }
     return nullptr;
 }
@@ -81,6 +91,9 @@ Result<std::optional<RegistryLogin>> login_in_file(const std::string& path,
         return login_of_helper(text_in(*helper, {}), registry);
     }
     if (const auto* entry = entry_of(object_in(*config, {"auths"}), registry)) {
+        if (std::string token = text_in(*entry, {"identitytoken"}); !token.empty()) {
+            return RegistryLogin{user_of_tokens, std::move(token), "", registry};
+        }
         RegistryLogin login{text_in(*entry, {"username"}), text_in(*entry, {"password"}), "",
                             registry};
         const std::string both = from_base64(text_in(*entry, {"auth"}));
@@ -102,7 +115,7 @@ std::string registry_of(const std::string& image) {
     if (slash == std::string::npos) return hub;
     const std::string first = image.substr(0, slash);
     const bool is_host = first.find_first_of(".:") != std::string::npos || first == "localhost";
-    return is_host ? first : hub;
+    return is_host ? host_in(first) : hub;
 }
 
 Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
@@ -118,7 +131,7 @@ Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
 
 std::string login_header(const RegistryLogin& login) {
     ConfigValue::Object object{{"serveraddress", login.server}};
-    if (login.user == "<token>") {  // helpers say so of a token in place of a password
+    if (login.user == user_of_tokens) {
         object["identitytoken"] = login.password;
     } else {
         object["username"] = login.user;

@@ -26,7 +26,7 @@ void ContainerDriver::sweep() {
     const ConfigValue::List labels{std::string{label_of_node} + "=" + node};
     const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
     engine_.loop().start({.path = "/containers/json?all=1&filters=" + url_escape(filters),
-                          .timeout = EngineApi::patience},
+                          .timeout = engine_.timeout()},
                          {}, [this](const Result<HttpReply>& reply) {
                              const auto containers = answer_in(reply);
                              if (containers) remove_strangers(*containers);
@@ -41,7 +41,7 @@ void ContainerDriver::remove_strangers(const ConfigValue& containers) {
         if (watches_.contains(id) || wall_now() - made < options_.dangling.grace) continue;
         engine_.loop().start({.method = "DELETE",
                               .path = "/containers/" + id + "?force=1&v=1",
-                              .timeout = EngineApi::patience},
+                              .timeout = engine_.timeout()},
                              {}, {});
     }
 }

@@ -30,6 +30,8 @@ struct ContainerPolicy {
     std::int64_t pids_limit = 0;
     std::map<std::string, std::int64_t> ulimits;  // for tasks that name none
     std::int64_t oom_score_adjustment = 0;
+    std::int64_t name_attempts = 5;
+    std::vector<std::string> dns_servers;  // for tasks that name none, and whose group names none
 };
 
 using TextPairs = std::vector<std::pair<std::string, std::string>>;

@@ -12,7 +12,6 @@ namespace {
 
 constexpr unsigned open_to_all = 0777;
 constexpr unsigned shared_by_users = 01777;
-constexpr unsigned readable = 0755;
 
 // Folders that the agent has made for templates and artifacts. The files in them have the modes
 // that the job gave them.
@@ -27,7 +26,7 @@ void open_folders_below(UniqueFd folder) {
         struct stat info{};
         if (!inner.valid() || ::fstat(inner.get(), &info) != 0) continue;
         if (info.st_uid == ::geteuid() && (info.st_mode & 07777U) == private_directory) {
-            (void)!::fchmod(inner.get(), readable);
+            (void)!::fchmod(inner.get(), readable_directory);
         }
         open_folders_below(std::move(inner));
     }

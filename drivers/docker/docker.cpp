@@ -11,17 +11,52 @@ namespace {
 constexpr const char* driver_name = "docker";
 constexpr const char* usual_socket = "unix:///var/run/docker.sock";
 
-std::string usual_endpoint() {
-    const char* told = std::getenv("DOCKER_HOST");
-    return told != nullptr && *told != '\0' ? told : usual_socket;
+std::string variable_or_empty(const char* name) {
+    const char* told = std::getenv(name);
+    return told == nullptr ? "" : told;
 }
 
-// Devices reach a task as variables, which this runtime of Docker's understands.
-bool has_gpu(const TaskSpec& spec) {
-    return std::any_of(spec.environment.begin(), spec.environment.end(), [](const auto& one) {
-        return one.first == "NVIDIA_VISIBLE_DEVICES" && !one.second.empty() &&
-               one.second != "void" && one.second != "none";
-    });
+// Where the block names no endpoint, the variables of Docker's own command count.
+EngineAddress read_address(ConfigReader& reader, const Config& options) {
+    const auto endpoint = reader.text("endpoint");
+    const std::string told = endpoint.value_or(variable_or_empty("DOCKER_HOST"));
+    EngineAddress address = address_in(reader, "endpoint", told.empty() ? usual_socket : told);
+    reader.accept("tls");
+    address.authority = text_in(options, {"tls", "ca"});
+    address.certificate = text_in(options, {"tls", "cert"});
+    address.key = text_in(options, {"tls", "key"});
+    if (address.certificate.empty() != address.key.empty()) {
+        reader.refuse("tls", "must name both cert and key, or neither");
+    }
+    if (address.uses_tls() && address.host.empty()) {
+        reader.refuse("tls",
+                      "needs an endpoint like \"tcp://127.0.0.1:2376\"; a socket has no TLS");
+    }
+    const std::string folder = variable_or_empty("DOCKER_CERT_PATH");
+    if (!endpoint && !address.host.empty() && !address.uses_tls() && !folder.empty()) {
+        address.authority = folder + "/ca.pem";
+        address.certificate = folder + "/cert.pem";
+        address.key = folder + "/key.pem";
+    }
+    return address;
+}
+
+std::vector<ClientOption> older_names() {
+    return {{"docker.endpoint", "endpoint"},
+            {"docker.auth.config", "auth.config"},
+            {"docker.auth.helper", "auth.helper"},
+            {"docker.tls.ca", "tls.ca"},
+            {"docker.tls.cert", "tls.cert"},
+            {"docker.tls.key", "tls.key"},
+            {"docker.cleanup.image", "gc.image"},
+            {"docker.cleanup.image.delay", "gc.image_delay"},
+            {"docker.cleanup.container", "gc.container"},
+            {"docker.volumes.enabled", "volumes.enabled"},
+            {"docker.volumes.selinuxlabel", "volumes.selinuxlabel"},
+            {"docker.privileged.enabled", "allow_privileged"},
+            {"docker.caps.allowlist", "allow_caps"},
+            {"docker.caps.whitelist", "allow_caps"},
+            {"docker.nvidia_runtime", "nvidia_runtime"}};
 }
 
 }  // namespace
@@ -30,8 +65,7 @@ Result<PluginOptions> docker_options_of(const Config& options) {
     ConfigReader reader{"plugin \"docker\"", options};
     PluginOptions read;
     read_plugin(reader, options, read);
-    const auto endpoint = reader.text("endpoint");
-    read.containers.socket = socket_in(reader, "endpoint", endpoint ? *endpoint : usual_endpoint());
+    read.containers.address = read_address(reader, options);
     ContainerPolicy& policy = read.policy;
     if (auto runtimes = reader.texts("allow_runtimes"); !runtimes.empty()) {
         policy.runtimes = std::move(runtimes);
@@ -39,6 +73,8 @@ Result<PluginOptions> docker_options_of(const Config& options) {
     policy.gpu_runtime = reader.text("nvidia_runtime").value_or("nvidia");
     policy.pids_limit = reader.number("pids_limit").value_or(0);
     policy.oom_score_adjustment = reader.number("oom_score_adj").value_or(0);
+    policy.name_attempts =
+        reader.number("container_exists_attempts").value_or(policy.name_attempts);
     policy.logging_type = "json-file";
     policy.logging_options = {{"max-file", "2"}, {"max-size", "2m"}};
     reader.accept("logging");
@@ -47,7 +83,7 @@ Result<PluginOptions> docker_options_of(const Config& options) {
         const std::string type = logging.text("type").value_or(policy.logging_type);
         if (type != policy.logging_type) policy.logging_options.clear();
         policy.logging_type = type;
-        for (const auto& [name, value] : object_in(block, {"config"})) {
+        for (const auto& [name, value] : logging.pairs("config")) {
             policy.logging_options[name] = value;
         }
     }
@@ -64,16 +100,20 @@ DriverKind docker::kind() {
              {"pids_limit", Form::text},
              {"oom_score_adj", Form::text},
              {"logging", Form::block, true, {{"type", Form::text}, {"config", Form::named_texts}}},
-             {"tls", Form::block, false},
+             {"tls",
+              Form::block,
+              true,
+              {{"ca", Form::text}, {"cert", Form::text}, {"key", Form::text}}},
              {"nvidia_runtime", Form::text},
              {"infra_image", Form::text, false},
              {"infra_image_pull_timeout", Form::text, false},
-             {"container_exists_attempts", Form::text, false},
+             {"container_exists_attempts", Form::text},
              {"windows_allow_insecure_container_admin", Form::truth, false}}) {
         options.push_back(option);
     }
     return {.name = driver_name,
             .options = std::move(options),
+            .client_options = older_names(),
             .check = [](const Config& told) -> Result<void> {
                 return docker_options_of(told).map([](const PluginOptions&) {});
             },
@@ -91,9 +131,9 @@ Result<ContainerOrder> Docker::order_of(const TaskSpec& spec) const {
     TaskDraft draft{"task \"" + spec.task + "\": docker config", spec, policy_};
     read_shared_keys(draft);
     const auto attempts = draft.reader.number("container_exists_attempts");
-    draft.order.name_attempts =
-        static_cast<int>(std::clamp<std::int64_t>(attempts.value_or(5), 1, 100));
-    if (has_gpu(spec) && !draft.host.contains("Runtime")) {
+    draft.order.name_attempts = static_cast<int>(
+        std::clamp<std::int64_t>(attempts.value_or(policy_.name_attempts), 1, 100));
+    if (spec.limits.has_gpu && !draft.host.contains("Runtime")) {
         draft.host["Runtime"] = policy_.gpu_runtime;
     }
     const std::string isolation = draft.reader.text("isolation").value_or("");
@@ -110,7 +150,10 @@ Result<ContainerOrder> Docker::order_of(const TaskSpec& spec) const {
 
 Result<void> Docker::enter_network(const TaskSpec& spec, ContainerOrder& order,
                                    const std::string& folder) {
-    auto joiner = start_network_joiner(engine(), spec, order.image.name, folder);
+    // Docker refuses a name for a container that joins another, and gives it the other's.
+    const auto name = order.body.extract("Hostname");
+    auto joiner = start_network_joiner(engine(), spec, order.image.name, folder,
+                                       name ? text_in(name.mapped(), {}) : "");
     if (!joiner) return tl::unexpected{joiner.error()};
     auto& host = std::get<ConfigValue::Object>(order.body["HostConfig"].value);
     host["NetworkMode"] = "container:" + *joiner;
@@ -130,8 +173,8 @@ DriverFingerprint Docker::fingerprint() {
     attributes["driver.docker"] = "1";
     attributes["driver.docker.version"] = text_in(*version, {"Version"});
     attributes["driver.docker.os_type"] = text_in(*version, {"Os"});
-    if (policy_.volumes) attributes["driver.docker.volumes.enabled"] = "1";
-    if (policy_.privileged) attributes["driver.docker.privileged.enabled"] = "enabled";
+    if (policy_.volumes) attributes["driver.docker.volumes.enabled"] = "true";
+    if (policy_.privileged) attributes["driver.docker.privileged.enabled"] = "true";
     if (policy_.pids_limit > 0) {
         attributes["driver.docker.pids.limit"] = std::to_string(policy_.pids_limit);
     }
@@ -142,8 +185,8 @@ DriverFingerprint Docker::fingerprint() {
         runtimes += (runtimes.empty() ? "" : ",") + name;
     }
     attributes["driver.docker.runtimes"] = runtimes;
-    const auto bridge = describe("/networks/bridge");
-    const auto& ranges = list_in(bridge.value_or(ConfigValue{}), {"IPAM", "Config"});
+    const auto bridge = describe("/networks/bridge").value_or(ConfigValue{});
+    const auto& ranges = list_in(bridge, {"IPAM", "Config"});
     if (!ranges.empty()) {
         const std::string gateway = text_in(ranges.front(), {"Gateway"});
         if (!gateway.empty()) attributes["driver.docker.bridge_ip"] = gateway;

@@ -35,12 +35,7 @@ std::string owner_of(const TaskSpec& spec) { return spec.alloc_id + "/" + spec.t
 Result<void> write_program(const std::string& folder) {
     if (auto made = make_directories(folder); !made) return made;
     const std::string_view bytes{drover_join_network, drover_join_network_end};
-    if (auto written = replace_file(folder, program, bytes, Durability::process_crash); !written) {
-        return written;
-    }
-    const std::string path = folder + "/" + program;
-    if (::chmod(path.c_str(), 0755) != 0) return fail_errno("cannot open to others", path, errno);
-    return {};
+    return replace_file(folder, program, bytes, Durability::process_crash, 0755);
 }
 
 ino_t namespace_at(const std::string& path) {
@@ -68,7 +63,8 @@ Result<void> wait_for(EngineApi& engine, const std::string& container, const std
 }  // namespace
 
 Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec,
-                                         const std::string& image, const std::string& folder) {
+                                         const std::string& image, const std::string& folder,
+                                         const std::string& hostname) {
     if (auto written = write_program(folder); !written) return tl::unexpected{written.error()};
     const std::string& network = spec.network.namespace_path;
     const ConfigValue::Object host{
@@ -82,6 +78,7 @@ Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec
     const auto made = engine.post(
         "/containers/create", ConfigValue::Object{{"Image", image},
                                                   {"User", "0"},
+                                                  {"Hostname", hostname},
                                                   {"Entrypoint", ConfigValue::List{"/drover-join"}},
                                                   {"Cmd", ConfigValue::List{}},
                                                   {"Labels", labels},

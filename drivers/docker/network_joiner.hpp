@@ -10,9 +10,11 @@
 namespace drover::drivers {
 
 // Starts it and waits until it is in the network. It may go as soon as the others have started.
+// Docker gives them its `hostname`.
 [[nodiscard]] Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec,
                                                        const std::string& image,
-                                                       const std::string& folder);
+                                                       const std::string& folder,
+                                                       const std::string& hostname = "");
 
 // All of this task. The sweep for dangling containers finds those that the engine fails to remove.
 void remove_network_joiners(EngineApi& engine, const TaskSpec& spec);

@@ -48,6 +48,7 @@ Result<void> Exec::describe(const TaskSpec& spec, TaskOrder& order) const {
     order.arguments = reader.texts("args");
     order.directory = reader.text("work_dir").value_or("/");
     order.isolation = read_isolation(reader, spec, options_.isolation);
+    read_hard_limits(reader, order);
     if (order.command.empty()) reader.refuse("command", "is required: the program to run");
     if (!order.directory.starts_with('/')) {
         reader.refuse("work_dir", "must be an absolute path in the task's root, as \"/local\"");

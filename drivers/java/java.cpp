@@ -85,6 +85,7 @@ Result<void> Java::describe(const TaskSpec& spec, TaskOrder& order) const {
     if (jar.empty() && main_class.empty()) {
         reader.refuse("jar_path", "or \"class\" is required: what to run");
     }
+    read_hard_limits(reader, order);
     if (isolates_) {
         order.directory = "/";
         order.isolation = read_isolation(reader, spec, options_.isolation);

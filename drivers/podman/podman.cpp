@@ -3,6 +3,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "drivers/podman/podman_engines.hpp"
+
 namespace drover::drivers {
 namespace {
 
@@ -51,7 +53,8 @@ void read_own_keys(TaskDraft& draft) {
             colon == std::string::npos ? std::string{} : place.substr(colon + 1);
     }
     if (!in_memory.empty()) draft.host["Tmpfs"] = std::move(in_memory);
-    ConfigValue::List options = list_in(draft.host, {"SecurityOpt"});
+    const ConfigValue host{draft.host};
+    ConfigValue::List options = list_in(host, {"SecurityOpt"});
     if (const auto profile = reader.text("apparmor_profile"); profile && !profile->empty()) {
         options.emplace_back("apparmor=" + *profile);
     }
@@ -64,8 +67,53 @@ void read_own_keys(TaskDraft& draft) {
         reader.refuse("userns", "must not join another's users, as \"" + users + "\" does");
     }
     if (!users.empty()) draft.host["UsernsMode"] = users;
-    draft.accept_idle("init_path", "Podman's own is used");
-    draft.accept_idle("socket", "all tasks use the plugin's socket_path");
+    reader.accept("socket");  // PodmanEngines has chosen this engine by it
+}
+
+// Podman's version of Docker's API knows its own init only. Another is mounted, and runs first.
+void read_init_path(TaskDraft& draft) {
+    const std::string path = draft.reader.text("init_path").value_or("");
+    if (path.empty()) return;
+    if (!truth_in(draft.host, {"Init"})) return draft.accept_idle("init_path", "set init = true");
+    if (!path.starts_with('/') || path.find(':') != std::string::npos) {
+        draft.reader.refuse("init_path", "must be an absolute path without a colon");
+    }
+    if (!draft.policy.volumes) {
+        draft.reader.refuse("init_path", "needs volumes { enabled = true } in this node's plugin");
+    }
+    draft.host.erase("Init");
+    draft.order.init_program = "/run/task-init";
+    draft.order.binds.push_back({path, draft.order.init_program, "ro"});
+}
+
+// Nomad's plugin calls the files that it reads the output from "nomad".
+void rename_log_driver(TaskDraft& draft) {
+    if (text_in(draft.host, {"LogConfig", "Type"}) != "nomad") return;
+    std::get<Config>(draft.host["LogConfig"].value)["Type"] = "k8s-file";
+}
+
+// The options of each engine that the plugin block names, in its order.
+Result<std::vector<PluginOptions>> engines_of(const Config& options) {
+    const auto common = podman_options_of(options);
+    if (!common) return tl::unexpected{common.error()};
+    std::vector<PluginOptions> engines;
+    for (const Config& block : blocks_in(options, "socket")) {
+        ConfigReader reader{"plugin \"podman\": socket", block};
+        PluginOptions one = *common;
+        const std::string name = reader.text("name").value_or(default_podman_engine);
+        one.containers.engine_name = name;
+        one.containers.address =
+            address_in(reader, "socket_path", reader.text("socket_path").value_or(""));
+        if (std::ranges::any_of(engines, [&](const PluginOptions& other) {
+                return other.containers.engine_name == name;
+            })) {
+            reader.refuse("name", "is \"" + name + "\" in two blocks; rename one");
+        }
+        if (auto finished = reader.finish(); !finished) return tl::unexpected{finished.error()};
+        engines.push_back(std::move(one));
+    }
+    if (engines.empty()) engines.push_back(*common);
+    return engines;
 }
 
 }  // namespace
@@ -75,11 +123,20 @@ Result<PluginOptions> podman_options_of(const Config& options) {
     PluginOptions read;
     read_plugin(reader, options, read);
     const auto socket = reader.text("socket_path");
-    read.containers.socket = socket_in(reader, "socket_path", socket.value_or(usual_socket()));
+    read.containers.address = address_in(reader, "socket_path", socket.value_or(usual_socket()));
+    read.containers.engine_name = default_podman_engine;
+    reader.accept("socket");
+    if (socket && reader.has("socket")) {
+        reader.refuse("socket_path", "must not stand beside socket blocks; move it into one");
+    }
+    read.containers.call_timeout =
+        reader.duration("client_http_timeout").value_or(EngineApi::usual_timeout);
+    read.policy.dns_servers = reader.texts("dns_servers");
     read.containers.tells_oom = false;
     read.policy.ulimits = usual_limits();
     read.policy.runtimes = {"crun", "runc"};
-    for (const Config& block : blocks_in(options, "logging")) {
+    for (const Config& logging : blocks_in(options, "logging")) {
+        const ConfigValue block{logging};
         read.policy.logging_type = text_in(block, {"driver"});
         read.policy.logging_options = object_in(block, {"options"});
     }
@@ -95,15 +152,19 @@ DriverKind podman::kind() {
     options.push_back(
         {"logging", Form::block, true, {{"driver", Form::text}, {"options", Form::named_texts}}});
     options.push_back({"recover_stopped", Form::truth, false});
-    options.push_back({"client_http_timeout", Form::text, false});
+    options.push_back({"client_http_timeout", Form::text});
+    options.push_back({"dns_servers", Form::texts});
+    options.push_back(
+        {"socket", Form::blocks, true, {{"name", Form::text}, {"socket_path", Form::text}}});
     return {.name = driver_name,
             .options = std::move(options),
             .check = [](const Config& told) -> Result<void> {
-                return podman_options_of(told).map([](const PluginOptions&) {});
+                return engines_of(told).map([](const auto&) {});
             },
             .make = [](const Config& told) -> std::unique_ptr<Driver> {
                 // The agent has refused invalid options by now.
-                return std::make_unique<Podman>(podman_options_of(told).value_or(PluginOptions{}));
+                return std::make_unique<PodmanEngines>(
+                    engines_of(told).value_or(std::vector<PluginOptions>(1)));
             }};
 }
 
@@ -115,6 +176,8 @@ Result<ContainerOrder> Podman::order_of(const TaskSpec& spec) const {
     TaskDraft draft{"task \"" + spec.task + "\": podman config", spec, policy_};
     read_shared_keys(draft);
     read_own_keys(draft);
+    read_init_path(draft);
+    rename_log_driver(draft);
     if (std::string& path = draft.order.namespace_path; !path.empty()) {
         draft.host["NetworkMode"] = "ns:" + path;
         path.clear();
@@ -129,6 +192,7 @@ DriverFingerprint Podman::fingerprint() {
     DriverFingerprint found{Health::healthy, "Healthy", {}};
     found.attributes["driver.podman"] = "1";
     found.attributes["driver.podman.version"] = text_in(*info, {"version", "Version"});
+    found.attributes["driver.podman.cgroupVersion"] = text_in(*info, {"host", "cgroupVersion"});
     const bool rootless = truth_in(*info, {"host", "security", "rootless"});
     found.attributes["driver.podman.rootless"] = rootless ? "true" : "false";
     return found;

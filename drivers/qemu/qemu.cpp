@@ -13,6 +13,8 @@ namespace {
 
 constexpr const char* driver_name = "qemu";
 constexpr const char* usual_emulator = "qemu-system-x86_64";
+// What the emulator may take beside its machine's memory. Up to 1 GiB of it holds translated code.
+constexpr std::int64_t emulator_mib = 1280;
 
 std::string above(const std::string& path) {
     return std::filesystem::path{path}.parent_path().string();
@@ -163,8 +165,10 @@ Result<void> Qemu::describe(const TaskSpec& spec, TaskOrder& order) const {
         order.stop_socket = spec.task_dir + "/" + monitor_socket;
         order.stop_line = "system_powerdown\n";
     }
-    // The machine has what the task asks for; the emulator needs some more.
-    order.memory_mib = order.memory_max_mib = 0;
+    if (order.memory_mib > 0 && order.memory_max_mib >= 0) {
+        order.memory_max_mib = std::max(order.memory_mib, order.memory_max_mib) + emulator_mib;
+    }
+    read_hard_limits(reader, order);
     if (isolates_) isolate(spec, order);
     return reader.finish();
 }

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "drivers/fingerprint.hpp"
-
 namespace drover::drivers {
 namespace {
 
@@ -55,6 +53,7 @@ DriverKind raw_exec::kind() {
                         {"denied_host_uids", Form::text},
                         {"denied_host_gids", Form::text},
                         {"no_cgroups", Form::truth}},
+            .client_options = {{"driver.raw_exec.enable", "enabled"}},
             .inherits_environment = true,
             .check = [](const Config& options) -> Result<void> {
                 if (auto read = raw_exec_options_of(options); !read) {
@@ -82,11 +81,7 @@ Result<void> RawExec::describe(const TaskSpec& spec, TaskOrder& order) const {
     auto denied = reader.texts("denied_envvars");
     order.joins = joined_groups(reader);
     if (options_.no_cgroups) order.control_groups.clear();
-    order.processes_max = reader.number("pids_limit").value_or(0);
-    if (reader.truth("cpu_hard_limit").value_or(false)) {
-        order.processors =
-            static_cast<double>(order.cpu_mhz) / static_cast<double>(mhz_of_a_core());
-    }
+    read_hard_limits(reader, order);
     if (order.command.empty()) reader.refuse("command", "is required: the program to run");
     if (!order.directory.starts_with('/')) reader.refuse("work_dir", "must be an absolute path");
     const auto score = order.oom_score_adjustment.value_or(0);
@@ -104,12 +99,6 @@ Result<void> RawExec::allow(const TaskOrder& order) const {
     if (!options_.enabled) {
         return fail(Errc::unsupported,
                     "driver raw_exec is disabled; enable it in the agent's plugin \"raw_exec\"");
-    }
-    const bool has_own_group = !order.control_groups.empty() && order.joins.empty();
-    if (!has_own_group && (order.processors > 0 || order.processes_max > 0)) {
-        return fail(Errc::unsupported,
-                    "cpu_hard_limit and pids_limit need a control group of the task's own: remove "
-                    "them, or choose nodes whose attribute os.cgroups.usable is true");
     }
     return options_.denied_users.allow(driver_name, order.user);
 }

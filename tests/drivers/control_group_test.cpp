@@ -57,6 +57,13 @@ TEST_F(ControlGroupTest, MemoryMaxIsTheLimitWhereItIsSet) {
     EXPECT_EQ(exit.exit_code, 0);
 }
 
+TEST_F(ControlGroupTest, AMemoryMaxOfMinusOneIsNoLimit) {
+    ScriptTask task{root_.path(), "head -c 60M /dev/zero | tail > /dev/null"};
+    task.spec.limits.memory_mib = 20;
+    task.spec.limits.memory_max_mib = -1;
+    EXPECT_TRUE(run(task).succeeded());
+}
+
 TEST_F(ControlGroupTest, AHardLimitOfProcessorsHolds) {
     // What a busy loop got, in ticks of 10 ms, and the time on the clock before and after it.
     ScriptTask task{root_.path(),

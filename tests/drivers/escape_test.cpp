@@ -1,4 +1,5 @@
 // The ways by which tasks of such agents have reached their hosts, each tried from inside.
+#include <sys/shm.h>
 #include <sys/stat.h>
 
 #include <filesystem>
@@ -35,6 +36,14 @@ TEST_F(EscapeTest, the_processes_and_the_memory_of_the_host_are_out_of_reach) {
     EXPECT_HAS(output, "'/proc/1/cwd/': Permission denied");
     EXPECT_HAS(output, "/proc/1/environ: Permission denied");
     EXPECT_LT(std::atoi(output.c_str()), 6) << output;
+}
+
+TEST_F(EscapeTest, shared_memory_of_the_host_is_seen_only_with_its_ipc_mode) {
+    const int segment = ::shmget(IPC_PRIVATE, 123'457, IPC_CREAT | 0666);
+    ASSERT_GE(segment, 0);
+    EXPECT_HAS_NOT(output_of("cat /proc/sysvipc/shm", {}, "root"), "123457");
+    EXPECT_HAS(output_of("cat /proc/sysvipc/shm", {{"ipc_mode", "host"}}, "root"), "123457");
+    ::shmctl(segment, IPC_RMID, nullptr);
 }
 
 TEST_F(EscapeTest, a_setuid_program_in_the_task_gives_nothing) {

@@ -57,12 +57,38 @@ TEST_F(Images, are_pulled_once_for_all_who_wait) {
     EXPECT_EQ(tasks[3]->progress, std::vector<std::string>{"Downloading image app:1"});
 }
 
-TEST_F(Images, a_missing_one_fails_for_good) {
+TEST_F(Images, a_missing_one_is_worth_another_try) {
     ContainerTask task{root.path(), "nowhere:1"};
     const auto started = driver()->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
-    EXPECT_FALSE(is_recoverable(started.error()));
+    EXPECT_TRUE(is_recoverable(started.error())) << "its tag may be pushed a moment later";
     EXPECT_EQ(started.error().message, "cannot pull image nowhere:1: manifest unknown");
+}
+
+TEST_F(Images, a_malformed_name_fails_for_good) {
+    engine.on_pull = [](const PlayedEngine::Request&, PlayedEngine::Reply& reply) {
+        reply.end(400, R"({"message":"invalid reference format"})");
+    };
+    ContainerTask task{root.path(), "No Name"};
+    const auto started = driver()->start(task.spec, {});
+    ASSERT_FALSE(started.has_value());
+    EXPECT_FALSE(is_recoverable(started.error()));
+}
+
+TEST_F(Images, a_login_is_found_by_the_host_in_its_key) {
+    ASSERT_TRUE(replace_file(root.path(), "config.json", R"({"auths":{
+        "http://one.example:5000/path":{"username":"one"},
+        "https://index.docker.io/v1/":{"username":"hub"},
+        "two.example":{"username":"0000","identitytoken":"secret"}}})",
+                             Durability::process_crash));
+    const auto user_for = [&](const std::string& image) {
+        const auto login = find_login({root.path() + "/config.json", ""}, image);
+        return login && *login ? (*login)->user : "none";
+    };
+    EXPECT_EQ(user_for("one.example:5000/app"), "one");
+    EXPECT_EQ(user_for("one.example/app"), "none");
+    EXPECT_EQ(user_for("index.docker.io/library/app"), "hub");
+    EXPECT_EQ(user_for("two.example/app"), "<token>");
 }
 
 TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {

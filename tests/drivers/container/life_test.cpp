@@ -45,6 +45,18 @@ TEST_F(ContainerLife, runs_prints_and_ends) {
     EXPECT_EQ(engine.container_count(), 0U);
 }
 
+TEST_F(ContainerLife, a_task_that_joins_one_that_is_not_there_yet_is_worth_another_try) {
+    engine.on_request = [](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+        if (request.path != "/containers/create") return false;
+        reply.end(500, R"({"message":"no such container"})");
+        return true;
+    };
+    ContainerTask task{root.path()};
+    EXPECT_FALSE(is_recoverable(driver()->start(task.spec, {}).error()));
+    task.spec.config["network_mode"] = "task:db";
+    EXPECT_TRUE(is_recoverable(driver()->start(task.spec, {}).error()));
+}
+
 TEST_F(ContainerLife, a_lack_of_memory_is_told_where_it_ended_the_task) {
     const auto docker = driver();
     for (const int code : {0, 137}) {
@@ -95,7 +107,7 @@ TEST_F(ContainerLife, a_container_that_comes_late_is_replaced) {
     bool has_come = false;
     engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply&) {
         if (request.path != "/containers/create" || std::exchange(has_come, true)) return false;
-        HttpLoop killed{socket};
+        HttpLoop killed{{.socket = socket}};
         const auto made = killed.call(
             {.method = "POST", .path = request.path + "?" + request.query, .body = request.body});
         EXPECT_TRUE(made && made->status == 201);

@@ -155,6 +155,30 @@ TEST(ContainerOptions, that_nobody_may_have_or_that_are_mistaken_are_named) {
     }
 }
 
+TEST(ContainerOptions, follow_what_the_scheduler_gave_and_not_the_environment) {
+    TaskSpec spec;
+    spec.config = {{"image", "busy:1"}};
+    spec.environment = {{"NVIDIA_VISIBLE_DEVICES", "all"}};
+    spec.limits = {100, {}, 64, -1};
+    const ShownDocker docker{*docker_options_of({{"endpoint", "/nowhere"}})};
+    const ConfigValue body{docker.order_of(spec)->body};
+    EXPECT_EQ(find_in(body, {"HostConfig", "Runtime"}), nullptr);
+    EXPECT_EQ(find_in(body, {"HostConfig", "Memory"}), nullptr);
+    EXPECT_EQ(number_in(body, {"HostConfig", "MemoryReservation"}), 64 * 1024 * 1024);
+    spec.limits.has_gpu = true;
+    EXPECT_EQ(text_in(docker.order_of(spec)->body, {"HostConfig", "Runtime"}), "nvidia");
+}
+
+TEST(ContainerOptions, name_the_engine_in_every_form) {
+    for (const char* text : {"unix:///run/a", "unix://run/a", "unix:/run/a", "/run/a"})
+        EXPECT_EQ(EngineAddress::parse(text).value_or(EngineAddress{}).socket, "/run/a") << text;
+    EXPECT_EQ(EngineAddress::parse("tcp://[::1]:2376/").value_or(EngineAddress{}).host,
+              "[::1]:2376");
+    for (const char* text : {"", "run/a", "unix://", "tcp://host", "tcp://a/b:1", "ssh://a:22"})
+        EXPECT_FALSE(EngineAddress::parse(text)) << text;
+    EXPECT_FALSE(docker_options_of({{"endpoint", "/run/a"}, {"tls", Config{{"ca", "/ca.pem"}}}}));
+}
+
 TEST(ContainerOptions, without_effect_are_said_so) {
     const auto order = order_of({{"advertise_ipv6_address", true}});
     ASSERT_TRUE(order.has_value());

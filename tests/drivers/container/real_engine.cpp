@@ -8,6 +8,7 @@
 
 #include "drivers/docker/docker.hpp"
 #include "drivers/podman/podman.hpp"
+#include "io/certificate_authority.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -39,15 +40,38 @@ std::string RealEngine::command() const {
     const std::string& root = root_.path();
     const std::string socket = "unix://" + root + "/engine.sock";
     if (name_ == "docker") {
-        return "exec dockerd --data-root " + root + "/data --exec-root " + root + "/run -H " +
-               socket + " -p " + root + "/pid --iptables=false --bridge=none --cgroup-parent /" +
-               control_groups_ + " --exec-opt native.cgroupdriver=cgroupfs";
+        return "busybox ifconfig lo up; exec dockerd -H tcp://127.0.0.1:2376 --tlsverify "
+               "--tlscacert ca.pem "
+               "--tlscert cert.pem --tlskey key.pem --data-root " +
+               root + "/data --exec-root " + root + "/run -H " + socket + " -p " + root +
+               "/pid --iptables=false --bridge=none --cgroup-parent /" + control_groups_ +
+               " --exec-opt native.cgroupdriver=cgroupfs";
     }
     return "CONTAINERS_CONF=" + root + "/conf exec podman --root " + root + "/data --runroot " +
            root + "/run --tmpdir " + root + "/tmp system service --time=0 " + socket;
 }
 
+void RealEngine::write_certificates() const {
+    const auto authority = io::make_authority({.subject = {"engines"}}, wall_now()).value();
+    const auto own =
+        io::sign_certificate(authority, {"engine", {}, {"127.0.0.1"}}, wall_now()).value();
+    for (const auto& [name, text] : {std::pair{"ca.pem", authority.certificate},
+                                     {"cert.pem", own.certificate},
+                                     {"key.pem", own.key}}) {
+        EXPECT_TRUE(replace_file(root_.path(), name, text, Durability::process_crash));
+    }
+}
+
+Config RealEngine::tls_options() const {
+    const std::string& root = root_.path();
+    return {{"endpoint", "tcp://127.0.0.1:2376"},
+            {"tls", Config{{"ca", root + "/ca.pem"},
+                           {"cert", root + "/cert.pem"},
+                           {"key", root + "/key.pem"}}}};
+}
+
 void RealEngine::start() {
+    write_certificates();
     const std::string log = root_.path() + "/log";
     (void)replace_file(root_.path(), "conf", podman_settings, Durability::process_crash);
     process_ = ::fork();
@@ -78,7 +102,7 @@ void RealEngine::import_image() {
              "/bin/busybox && for a in $(busybox --list); do ln -s busybox " + root +
              "/bin/$a; done; tar -C " + root + " -cf " + archive + " .");
     const UniqueFd file{::open(archive.c_str(), O_RDONLY | O_CLOEXEC)};
-    HttpLoop loop{root_.path() + "/engine.sock"};
+    HttpLoop loop{{.socket = socket()}};
     const auto imported = loop.call({.method = "POST",
                                      .path = "/images/create?fromSrc=-&repo=localhost%2Fbusy%3A1",
                                      .body_file = file.get()});

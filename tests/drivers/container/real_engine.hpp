@@ -23,9 +23,16 @@ public:
     [[nodiscard]] const std::string& why_not() const { return why_not_; }
     [[nodiscard]] std::unique_ptr<ContainerDriver> driver() const;
     [[nodiscard]] std::string socket() const { return root_.path() + "/engine.sock"; }
+    // Docker also listens on a TCP port, where it demands TLS and a client's certificate. This is
+    // the plugin block for that, for a thread that has entered network().
+    [[nodiscard]] Config tls_options() const;
+    [[nodiscard]] std::string network() const {
+        return "/proc/" + std::to_string(process_) + "/ns/net";
+    }
 
 private:
     void start();
+    void write_certificates() const;
     void import_image();
     [[nodiscard]] std::string command() const;
 

@@ -1,5 +1,9 @@
 // Tasks in real containers, where an engine can be started.
 #include "tests/drivers/container/real_engine.hpp"
+
+#include <fcntl.h>
+#include <sched.h>
+
 #include "drivers/docker/network_joiner.hpp"
 #include "tests/drivers/container/container_task.hpp"
 
@@ -152,9 +156,10 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     one->spec.config.erase("network_mode");
     one->spec.network.mode = "bridge";
     one->spec.network.namespace_path = network;
-    EngineApi engine{engines()[GetParam()]->socket()};
+    EngineApi engine{{.socket = engines()[GetParam()]->socket()}};
     const auto containers = [&] {
-        return list_in(engine.get("/containers/json?all=1").value(), {}).size();
+        const ConfigValue all = engine.get("/containers/json?all=1").value();
+        return list_in(all, {}).size();
     };
     const std::size_t before = containers();
     if (GetParam() == std::string_view{"docker"}) {  // as an agent that was killed leaves it
@@ -167,6 +172,63 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     }
     EXPECT_EQ(containers(), before);
     EXPECT_EQ(std::system(("umount " + network).c_str()), 0);
+}
+
+TEST_P(RealContainers, have_their_own_names_in_the_network_of_their_allocation) {
+    const std::string network = root.path() + "/network";
+    ASSERT_EQ(std::system(("touch " + network + " && unshare --net=" + network + " true").c_str()),
+              0);
+    ASSERT_TRUE(replace_file(root.path(), "hosts", "10.0.0.2 shop\n", Durability::process_crash));
+    ASSERT_TRUE(replace_file(root.path(), "resolv", "nameserver 10.0.0.1\nsearch a\n",
+                             Durability::process_crash));
+    const auto one = task("hostname; cat /etc/hosts /etc/resolv.conf");
+    one->spec.user = "1234";
+    one->spec.config.erase("network_mode");
+    one->spec.config["extra_hosts"] = ConfigValue::List{"db:10.0.0.3", "six:::1"};
+    one->spec.config["dns_servers"] = ConfigValue::List{"10.0.0.53"};
+    one->spec.network = {"bridge", network, "shop", root.path() + "/hosts", root.path() + "/resolv",
+                         {}};
+    {
+        const Running running{*driver, one->spec, exits};
+        EXPECT_EQ(exits.wait().exit_code, 0) << one->output("stderr");
+        EXPECT_EQ(one->output(),
+                  "shop\n10.0.0.2 shop\n10.0.0.3 db\n::1 six\nsearch a\nnameserver 10.0.0.53\n");
+    }
+    EXPECT_EQ(std::system(("umount " + network).c_str()), 0);
+}
+
+TEST_P(RealContainers, cannot_forge_the_records_of_drivers) {
+    const auto one = task(
+        "cd /task; touch own && echo wrote; ls container; "
+        "for d in container executor; do mkdir $d/9 || mv $d gone || echo $d is safe; done");
+    one->spec.config["volumes"] = ConfigValue::List{".:/task"};
+    const Running running{*driver, one->spec, exits};
+    EXPECT_EQ(exits.wait().exit_code, 0);
+    EXPECT_EQ(one->output(), "wrote\ncontainer is safe\nexecutor is safe\n");
+}
+
+TEST_P(RealContainers, are_reached_over_tls_with_a_certificate_only) {
+    if (GetParam() != std::string_view{"docker"}) GTEST_SKIP() << "Podman's API has no TLS";
+    const RealEngine& engine = *engines()[GetParam()];
+    const auto inside = [&] {
+        const UniqueFd network{::open(engine.network().c_str(), O_RDONLY | O_CLOEXEC)};
+        ASSERT_EQ(::setns(network.get(), CLONE_NEWNET), 0);
+        Config options = engine.tls_options();
+        Docker docker{*docker_options_of(options)};
+        const auto one = task("sleep 1000");
+        const Running running{docker, one->spec, exits};
+        Heard heard;
+        auto session = docker.exec(running.handle, {{"wc", "-c"}, false}, heard.receiver());
+        ASSERT_TRUE(session.has_value()) << session.error().message;
+        (*session)->write(std::string(3'000'000, 'x'));
+        (*session)->close_input();
+        EXPECT_TRUE(heard.has_ended());
+        EXPECT_EQ(heard.output, "3000000\n");
+        options["tls"] = Config{{"ca", text_in(options, {"tls", "ca"})}};
+        EXPECT_EQ(Docker{*docker_options_of(options)}.fingerprint().health,
+                  DriverFingerprint::Health::undetected);
+    };
+    std::thread{inside}.join();
 }
 
 INSTANTIATE_TEST_SUITE_P(Engines, RealContainers, testing::Values("docker", "podman"),
