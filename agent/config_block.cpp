@@ -159,6 +159,22 @@ std::optional<ConfigBlock> ConfigBlock::block(std::string_view key) {
     return ConfigBlock{*source_, std::move(path), std::move(*object)};
 }
 
+std::vector<ConfigBlock> ConfigBlock::blocks(std::string_view key) {
+    std::vector<ConfigBlock> found;
+    const hcl::Value* const value = take(key);
+    if (value == nullptr || !value->is_list()) {
+        if (auto one = block(key)) found.push_back(std::move(*one));
+        return found;
+    }
+    auto path = path_;
+    path.emplace_back(key);
+    for (const auto& item : value->as_list()) {
+        if (!item.is_object()) refuse(key, "must be a block");
+        found.emplace_back(*source_, path, item.as_object());
+    }
+    return found;
+}
+
 std::vector<std::pair<std::string, ConfigBlock>> ConfigBlock::labelled(std::string_view key) {
     std::vector<std::pair<std::string, ConfigBlock>> blocks;
     const hcl::Value* const value = take(key);

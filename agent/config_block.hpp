@@ -57,6 +57,9 @@ public:
 
     // The blocks of this type; several are merged, as in Nomad.
     [[nodiscard]] std::optional<ConfigBlock> block(std::string_view key);
+    // The blocks of this type, each by itself.
+    [[nodiscard]] std::vector<ConfigBlock> blocks(std::string_view key);
+    [[nodiscard]] bool has(std::string_view key) { return take(key) != nullptr; }
     // The labelled blocks of this type, by label.
     [[nodiscard]] std::vector<std::pair<std::string, ConfigBlock>> labelled(std::string_view key);
     // Keys that are known and do nothing yet; those that are set are added to `set`.

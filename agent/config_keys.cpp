@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/driver_keys.hpp"
 #include "agent/file_rules_keys.hpp"
 #include "drivers/driver_kind.hpp"
-#include "drivers/host_environment.hpp"
 
 namespace drover::agent {
 namespace {
@@ -158,24 +158,6 @@ void read_reserved(ConfigBlock& block, ClientBlock& client) {
     block.finish();
 }
 
-constexpr std::string_view denylist_option = "env.denylist";
-constexpr std::string_view old_denylist_option = "env.blacklist";
-
-void read_options(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle) {
-    std::map<std::string, std::string> options;
-    block.read("options", options);
-    for (const auto& [key, value] : options) {
-        client.options[key] = value;
-        if (key == "driver.raw_exec.enable") {
-            const auto enabled = hcl::to_boolean(hcl::Value::string(value));
-            if (!enabled) block.refuse("options", "\"" + key + "\" must be true or false");
-            if (*enabled) client.drivers["raw_exec"]["enabled"] = true;
-        } else if (key != denylist_option && key != old_denylist_option) {
-            idle.push_back("client.options.\"" + key + "\"");
-        }
-    }
-}
-
 void read_networks(ConfigBlock& block, network::NetworkOptions& options) {
     block.read("cni_path", options.plugin_path);
     block.read("cni_config_dir", options.list_folder);
@@ -211,7 +193,7 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     block.read("node_class", client.node_class);
     block.read("node_pool", client.node_pool);
     block.read("meta", client.meta);
-    read_options(block, client, idle);
+    read_client_options(block, client, idle);
     block.read("network_interface", client.network_interface);
     block.read("cgroup_parent", client.cgroup_parent);
     block.read("gc_interval", client.gc_interval);
@@ -250,60 +232,6 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
          "node_max_allocs", "fingerprint", "default_ineligible", "intro_token", "log_file"},
         idle);
     block.finish();
-}
-
-void read_driver(ConfigBlock& settings, const std::vector<drivers::DriverOption>& known,
-                 drivers::Config& options, std::vector<std::string>& idle) {
-    for (const drivers::DriverOption& option : known) {
-        const std::string name{option.name};
-        if (!option.has_effect) {
-            settings.accept({option.name}, idle);
-            continue;
-        }
-        if (option.form == drivers::DriverOption::Form::truth) {
-            std::optional<bool> truth;
-            if (option.is_on) truth = true;
-            settings.read(name, truth);
-            if (truth) options[name] = *truth;
-        } else if (option.form == drivers::DriverOption::Form::text) {
-            std::string text;
-            settings.read(name, text);
-            if (!text.empty()) options[name] = text;
-        } else if (option.form == drivers::DriverOption::Form::named_texts) {
-            std::map<std::string, std::string> texts;
-            settings.read(name, texts);
-            if (!texts.empty()) options[name] = drivers::Config(texts.begin(), texts.end());
-        } else if (option.form == drivers::DriverOption::Form::block) {
-            drivers::Config inner;
-            if (auto block = settings.block(name)) read_driver(*block, option.options, inner, idle);
-            if (!inner.empty()) options[name] = std::move(inner);
-        } else {
-            std::vector<std::string> texts;
-            settings.read(name, texts);
-            drivers::ConfigValue::List list(texts.begin(), texts.end());
-            if (!list.empty()) options[name] = std::move(list);
-        }
-    }
-    settings.finish();
-}
-
-// Nomad names a plugin by its program, such as nomad-driver-podman.
-std::string_view driver_of_plugin(std::string_view name) {
-    constexpr std::string_view program = "nomad-driver-";
-    return name.starts_with(program) ? name.substr(program.size()) : name;
-}
-
-void read_plugins(ConfigBlock& root, ClientBlock& client, std::vector<std::string>& idle) {
-    for (auto& [name, plugin] : root.labelled("plugin")) {
-        auto settings = plugin.block("config");
-        plugin.accept({"args"}, idle);
-        plugin.finish();
-        const drivers::DriverKind* const kind = drivers::find_driver_kind(driver_of_plugin(name));
-        if (kind == nullptr || kind->options.empty())
-            idle.push_back("plugin \"" + name + "\"");
-        else if (settings)
-            read_driver(*settings, kind->options, client.drivers[std::string{kind->name}], idle);
-    }
 }
 
 }  // namespace
@@ -357,23 +285,6 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
                  "telemetry"},
                 idle);
     root.finish();
-}
-
-std::vector<std::string> ClientBlock::environment_denylist() const {
-    auto option = options.find(std::string{denylist_option});
-    if (option == options.end()) option = options.find(std::string{old_denylist_option});
-    if (option == options.end()) return drivers::default_environment_denylist();
-    std::vector<std::string> globs;
-    std::string_view rest = option->second;
-    while (!rest.empty()) {
-        const std::size_t comma = std::min(rest.find(','), rest.size());
-        std::string_view glob = rest.substr(0, comma);
-        rest.remove_prefix(std::min(comma + 1, rest.size()));
-        while (glob.starts_with(' ')) glob.remove_prefix(1);
-        while (glob.ends_with(' ')) glob.remove_suffix(1);
-        if (!glob.empty()) globs.emplace_back(glob);
-    }
-    return globs;
 }
 
 std::vector<KnownKey> known_keys() {

@@ -30,6 +30,7 @@ struct TemplateRules {
 struct ArtifactRules {
     Duration http_timeout{std::chrono::minutes{30}};
     Duration git_timeout{std::chrono::minutes{30}};
+    Duration s3_timeout{std::chrono::minutes{30}};
     std::int64_t download_bytes_max{100'000'000'000};
     std::int64_t unpacked_bytes_max{100'000'000'000};
     std::int64_t unpacked_files_max{4096};

@@ -67,6 +67,7 @@ void read_size(ConfigBlock& block, std::string_view key, std::int64_t& target) {
 void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::string>& idle) {
     block.read("http_read_timeout", rules.http_timeout);
     block.read("git_timeout", rules.git_timeout);
+    block.read("s3_timeout", rules.s3_timeout);
     read_size(block, "http_max_size", rules.download_bytes_max);
     read_size(block, "decompression_size_limit", rules.unpacked_bytes_max);
     block.read_number("decompression_file_count_limit", rules.unpacked_files_max, 1, 1'000'000'000);
@@ -77,7 +78,7 @@ void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::s
         if (end > 0) rules.environment.emplace_back(rest.substr(0, end));
         rest.remove_prefix(std::min(end + 1, rest.size()));
     }
-    block.accept({"gcs_timeout", "hg_timeout", "s3_timeout", "disable_artifact_inspection",
+    block.accept({"gcs_timeout", "hg_timeout", "disable_artifact_inspection",
                   "disable_filesystem_isolation", "filesystem_isolation_extra_paths"},
                  idle);
     block.finish();

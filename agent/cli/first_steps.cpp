@@ -12,7 +12,7 @@ namespace {
 // Why this machine runs no tasks of the driver; empty where it does.
 std::string trouble_of(const schema::Node& node, std::string_view name) {
     const auto driver = std::ranges::find(node.drivers(), name, &schema::DriverInfo::name);
-    if (driver == node.drivers().end()) return "this release has no such driver";
+    if (driver == node.drivers().end()) return "the client's options exclude the driver";
     return driver->healthy() ? "" : driver->health_description();
 }
 

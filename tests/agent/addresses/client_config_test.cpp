@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/config.hpp"
+#include "drivers/docker/docker.hpp"
 #include "drivers/host_environment.hpp"
 #include "drivers/raw_exec/raw_exec.hpp"
 
@@ -84,6 +85,70 @@ TEST(ClientConfig, networks_are_read_and_checked) {
     ASSERT_FALSE(checked);
     EXPECT_EQ(checked.error().message,
               "client.host_network \"public\".cidr \"203.0.113.0/33\": write it as \"10.0.0.0/8\"");
+}
+
+TEST(ClientConfig, older_options_and_plugin_blocks_of_several_files_add_up) {
+    Config config = read(R"(client {
+      options = {
+        "docker.volumes.enabled" = "true"
+        "docker.cleanup.image"   = "false"
+        "docker.caps.whitelist"  = "CHOWN, NET_ADMIN"
+      }
+    })");
+    config =
+        read("plugin \"docker\" {\n config {\n gc {\n image_delay = \"1h\"\n }\n }\n}", config);
+    EXPECT_TRUE(config.warnings.empty());
+    const auto docker = drivers::docker_options_of(config.client.drivers.at("docker"));
+    ASSERT_TRUE(docker) << docker.error().message;
+    EXPECT_TRUE(docker->policy.volumes);
+    EXPECT_FALSE(docker->containers.images.clean);
+    EXPECT_EQ(docker->containers.images.clean_after, std::chrono::hours{1});
+    EXPECT_EQ(docker->policy.capabilities, (std::vector<std::string>{"CHOWN", "NET_ADMIN"}));
+    config = read("plugin \"docker\" {\n config {\n allow_caps = []\n }\n}", config);
+    EXPECT_TRUE(drivers::docker_options_of(config.client.drivers.at("docker"))
+                    ->policy.capabilities.empty());
+}
+
+TEST(ClientConfig, podman_has_a_block_for_each_socket) {
+    const auto with_second = [](const std::string& name) {
+        return read(R"(plugin "nomad-driver-podman" {
+          config {
+            socket {
+              socket_path = "unix://run/podman/podman.sock"
+            }
+            socket {
+              name        = ")" +
+                    name + R"("
+              socket_path = "unix:///run/user/1000/podman/podman.sock"
+            }
+          }
+        })")
+            .client.drivers.at("podman");
+    };
+    const auto check = drivers::find_driver_kind("podman")->check;
+    EXPECT_TRUE(check(with_second("app")));
+    EXPECT_FALSE(check(with_second("default")));
+}
+
+TEST(ClientConfig, options_deny_users_and_drivers) {
+    const ClientBlock usual;
+    EXPECT_TRUE(usual.denies_user("exec", "root"));
+    EXPECT_TRUE(usual.denies_user("java", "0"));
+    EXPECT_FALSE(usual.denies_user("exec", "nobody"));
+    EXPECT_FALSE(usual.denies_user("docker", "root"));
+    EXPECT_TRUE(usual.offers_driver("qemu"));
+    const Config config = read(R"(client {
+      options = {
+        "user.denylist"    = ""
+        "driver.allowlist" = "exec,qemu"
+        "driver.blacklist" = "qemu"
+      }
+    })");
+    EXPECT_TRUE(config.warnings.empty());
+    EXPECT_FALSE(config.client.denies_user("exec", "root"));
+    EXPECT_TRUE(config.client.offers_driver("exec"));
+    EXPECT_FALSE(config.client.offers_driver("qemu"));
+    EXPECT_FALSE(config.client.offers_driver("java"));
 }
 
 TEST(ClientConfig, the_denylist_of_variables_replaces_the_default) {
