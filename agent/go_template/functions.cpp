@@ -32,7 +32,7 @@ JsonValue index(const Arguments& arguments) {
             }
             value = &list[static_cast<std::size_t>(*key.integer())];
         } else {
-            refuse(std::string{"there is no "} + key.kind() + " in " + value->kind());
+            refuse(std::string{key.kind()} + " is no key of " + value->kind());
         }
     }
     return *value;

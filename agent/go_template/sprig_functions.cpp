@@ -173,6 +173,79 @@ JsonValue has_suffix(const Arguments& one) {
     return JsonValue{text_in(one[1]).ends_with(text_in(one[0]))};
 }
 
+JsonValue substring(const Arguments& one) {
+    const std::u32string text = points_of(one[2]);
+    const auto size = static_cast<std::int64_t>(text.size());
+    const std::int64_t begin = std::clamp<std::int64_t>(integer_of(one[0]), 0, size);
+    const std::int64_t end =
+        integer_of(one[1]) < 0 ? size : std::clamp(integer_of(one[1]), begin, size);
+    return hcl::utf8_of(
+        text.substr(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin)));
+}
+
+JsonValue spaced(const Arguments& some) {
+    std::string out;
+    for (const auto& one : some) {
+        if (!one.is_null()) out += (out.empty() ? "" : " ") + plain(one);
+    }
+    return JsonValue{out};
+}
+
+// As Go's reflection names it.
+JsonValue kind_of(const Arguments& some) {
+    const JsonValue& one = some.back();
+    if (one.text() != nullptr) return "string";
+    if (one.boolean() != nullptr) return "bool";
+    if (one.integer() != nullptr) return "int";
+    if (one.array() != nullptr) return "slice";
+    if (one.object() != nullptr) return "map";
+    return one.is_null() ? "invalid" : "float64";
+}
+
+JsonValue concatenated(const Arguments& lists) {
+    JsonValue::Array out;
+    for (const auto& list : lists) std::ranges::move(list_in(list), std::back_inserter(out));
+    return out;
+}
+
+JsonValue without(const Arguments& some) {
+    auto list = list_in(some[0]);
+    std::erase_if(list, [&](const JsonValue& one) {
+        return std::find(some.begin() + 1, some.end(), one) != some.end();
+    });
+    return JsonValue{std::move(list)};
+}
+
+JsonValue compacted(const Arguments& some) {
+    auto list = list_in(some[0]);
+    std::erase_if(list, [](const JsonValue& one) { return !is_true(one); });
+    return JsonValue{std::move(list)};
+}
+
+JsonValue reversed(const Arguments& some) {
+    auto list = list_in(some[0]);
+    std::ranges::reverse(list);
+    return JsonValue{std::move(list)};
+}
+
+// Sprig calculates with whole numbers, from left to right; consul-template's own functions take
+// the left operand last, where a pipe puts it.
+void add_arithmetic(Functions& all) {
+    for (const auto& [name, known] : {std::pair{"sub", "subtract"},
+                                      {"mul", "multiply"},
+                                      {"div", "divide"},
+                                      {"mod", "modulo"},
+                                      {"min", "minimum"},
+                                      {"max", "maximum"}}) {
+        const auto fold = [step = all.at(known).run](const Arguments& some) {
+            JsonValue out{integer_of(some[0])};
+            for (std::size_t i = 1; i < some.size(); ++i) out = step({integer_of(some[i]), out});
+            return out;
+        };
+        all[std::string{"sprig_"} + name] = {1, Function::any, fold};
+    }
+}
+
 void add_values(Functions& all) {
     constexpr std::size_t any = Function::any;
     all["sprig_default"] = {1, 2, or_default};
@@ -187,6 +260,9 @@ void add_values(Functions& all) {
     all["sprig_add"] = {1, any, sum};
     all["sprig_add1"] = {1, 1, [](const Arguments& one) { return sum({one[0], 1}); }};
     all["sprig_round"] = {2, 3, rounded};
+    all["sprig_kindOf"] = {1, 1, kind_of};
+    all["sprig_kindIs"] = {2, 2,
+                           [](const Arguments& one) { return JsonValue{kind_of(one) == one[0]}; }};
 }
 
 void add_lists(Functions& all) {
@@ -205,10 +281,20 @@ void add_lists(Functions& all) {
     all["sprig_uniq"] = {1, 1, unique};
     all["sprig_sortAlpha"] = {1, 1, ordered};
     all["sprig_has"] = {2, 2, has};
+    all["sprig_concat"] = {0, any, concatenated};
+    all["sprig_without"] = {1, any, without};
+    all["sprig_compact"] = {1, 1, compacted};
+    all["sprig_reverse"] = {1, 1, reversed};
 }
 
 void add_strings(Functions& all) {
     all["sprig_trunc"] = {2, 2, cut};
+    all["sprig_substr"] = {3, 3, substring};
+    all["sprig_cat"] = {0, Function::any, spaced};
+    all["sprig_regexReplaceAll"] = {
+        3, 3, [replace = all.at("regexReplaceAll").run](const Arguments& one) {
+            return replace({one[0], one[2], one[1]});
+        }};
     all["sprig_repeat"] = {2, 2, repeated};
     all["sprig_quote"] = {0, Function::any, quoted};
     all["sprig_squote"] = {0, Function::any, single_quoted};
@@ -223,6 +309,7 @@ void add_strings(Functions& all) {
 
 void add_sprig_functions(Functions& all) {
     add_values(all);
+    add_arithmetic(all);
     add_lists(all);
     add_strings(all);
     // The same by another name.
@@ -241,6 +328,7 @@ void add_sprig_functions(Functions& all) {
                                       {"join", "join"},
                                       {"splitList", "split"},
                                       {"contains", "contains"},
+                                      {"regexMatch", "regexMatch"},
                                       {"toJson", "toJSON"},
                                       {"toPrettyJson", "toJSONPretty"},
                                       {"fromJson", "parseJSON"}})

@@ -29,9 +29,6 @@ constexpr std::array absent{
            "nomadVar nomadVarList nomadVarListSafe nomadVarExists"},
     Absent{"comes with service discovery, which this release does not have",
            "nomadService nomadServices"},
-    Absent{"comes with addresses of this machine, which templates do not see: env "
-           "\"NOMAD_IP_label\" has the one of a port",
-           "sockaddr"},
     Absent{"is refused on every node: a template runs no program and writes no other file",
            "plugin writeToFile"},
     Absent{"is refused on every node: {{template \"name\"}} does the same", "executeTemplate"},
@@ -124,12 +121,40 @@ void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around
                        if (!content) refuse(content.error().message);
                        return JsonValue{std::move(*content)};
                    }};
+    all["sockaddr"] = {1, Function::any, [around](const Arguments& words) {
+                           std::string query;
+                           for (const JsonValue& word : words) query += text_in(word) + " ";
+                           auto found = around->find_addresses(query);
+                           if (!found) refuse(found.error().message);
+                           return JsonValue{std::move(*found)};
+                       }};
     all["timestamp"] = {
         0, 1, [around](const Arguments& one) {
             const std::string form = one.empty() ? "2006-01-02T15:04:05Z07:00" : text_in(one[0]);
             if (form == "unix")
                 return JsonValue{std::to_string(around->now.value() / 1'000'000'000)};
             return JsonValue{formatted(around->now, form)};
+        }};
+}
+
+// A time is the text that Go prints of it; `sprig_date` takes that of now, or seconds since 1970.
+void add_sprig_times(Functions& all, WallTime now) {
+    constexpr std::int64_t second = 1'000'000'000;
+    const JsonValue now_text{formatted(now, "2006-01-02 15:04:05 -0700 MST")};
+    const auto time_in = [now, now_text](const JsonValue& value) {
+        if (value == now_text) return now;
+        std::int64_t nanoseconds = 0;
+        if (__builtin_mul_overflow(integer_in(value), second, &nanoseconds))
+            refuse("the time is too far from 1970");
+        return WallTime{nanoseconds};
+    };
+    all["sprig_now"] = {0, 0, [now_text](const Arguments&) { return JsonValue{now_text}; }};
+    all["sprig_date"] = {2, 2, [time_in](const Arguments& one) {
+                             return JsonValue{formatted(time_in(one[1]), text_in(one[0]))};
+                         }};
+    all["sprig_unixEpoch"] = {
+        1, 1, [time_in](const Arguments& one) {
+            return JsonValue{std::to_string(time_in(one[0]).value() / second)};
         }};
 }
 
@@ -183,7 +208,9 @@ Functions task_functions(Surroundings surroundings, const Style& style) {
     refuse_absent(all);
     const auto around = std::make_shared<const Surroundings>(std::move(surroundings));
     add_surroundings(all, around);
+    add_sprig_times(all, around->now);
     add_scratch(all);
+    all["spew_sprintf"] = all.at("printf");
     for (const std::string& name : around->denied) {
         // A function that no node has keeps its own reason, which names what to write instead.
         std::string& refusal = all[name].refusal;

@@ -17,6 +17,8 @@ struct Surroundings {
     std::function<std::optional<std::string>(const std::string& name)> variable;
     // The content of a file, by the name that the template gives.
     std::function<Result<std::string>(const std::string& path)> read_file;
+    // Addresses of the machine, by a query such as "GetPrivateIP".
+    std::function<Result<std::string>(const std::string& query)> find_addresses;
     WallTime now{};
     std::set<std::string> denied;  // functions that this node refuses
 };

@@ -20,6 +20,10 @@ Result<std::string> filled(std::string_view text, std::set<std::string> denied =
         if (path == "local/list") return "a\nb\n";
         return fail(Errc::not_found, path + ": is not there");
     };
+    around.find_addresses = [](const std::string& query) -> Result<std::string> {
+        if (query.starts_with("GetPrivateIP")) return "10.0.0.7";
+        return fail(Errc::invalid_argument, "no such function");
+    };
     around.now = WallTime{1'700'000'000'000'000'000};
     around.denied = std::move(denied);
     return render(text, {}, task_functions(std::move(around), options.style), options);
@@ -112,12 +116,29 @@ TEST(TaskFunctions, data) {
     });
 }
 
+TEST(TaskFunctions, sprig_calculates_from_left_to_right_and_knows_the_time) {
+    expect_all({
+        {R"({{sprig_sub "7" 2}} {{sprig_mul 2 3 4}} {{sprig_div 7 2}} {{sprig_mod 7 4}})",
+         "5 24 3 3"},
+        {R"({{sprig_max 1 9 3}} {{sprig_min 4 2 3}})", "9 2"},
+        {R"({{sprig_substr 1 3 "abcd"}} {{sprig_substr 2 -1 "abcd"}} {{sprig_cat "a" 1}})",
+         "bc cd a 1"},
+        {R"({{sprig_regexReplaceAll "a+" "baac" "-"}} {{sprig_regexMatch "^b" "ba"}})", "b-c true"},
+        {R"({{sprig_kindIs "string" "a"}} {{sprig_kindOf (sprig_list)}})", "true slice"},
+        {R"({{sprig_concat (sprig_list 1 "") (sprig_list 2) | sprig_compact | sprig_reverse}})",
+         "[2 1]"},
+        {R"({{sprig_without (sprig_list 1 2 3) 2}})", "[1 3]"},
+        {R"({{sprig_now | sprig_date "2006-01-02"}} {{sprig_date "2006" 0}})", "2023-11-14 1970"},
+        {R"({{sprig_now | sprig_unixEpoch}} {{sockaddr "GetPrivateIP"}})", "1700000000 10.0.0.7"},
+    });
+}
+
 TEST(TaskFunctions, those_that_are_not_there_say_why) {
     for (const auto& [text, part] : std::initializer_list<Row>{
              {R"({{key "a"}})", "key comes with Consul"},
              {R"({{with secret "a"}}{{end}})", "secret comes with Vault"},
              {R"({{nomadVar "a"}})", "nomadVar comes with"},
-             {R"({{sockaddr "GetPrivateIP"}})", "sockaddr comes with"},
+             {R"({{sockaddr "GetNothing"}})", "sockaddr: no such function"},
              {R"({{plugin "a"}})", "plugin is refused on every node"},
              {R"({{env "PORT"}})", "function_denylist"},
              {R"({{file "x"}})", "file: x: is not there"},
