@@ -28,6 +28,9 @@ ClientHost::ClientHost(Config config, AskServer ask, DataArrivals::Open open_dat
       arrivals_{config_.alloc_dir(), std::move(open_data),
                 [this](client::Input news) { engine_->deliver(std::move(news)); }} {
     drivers_ = drivers::DriverRegistry::with_builtin(config_.client.drivers);
+    for (const auto& name : drivers_.names()) {
+        if (!config_.client.offers_driver(name)) drivers_.remove(name);
+    }
 }
 
 Result<std::unique_ptr<ClientHost>> ClientHost::start(const Config& config,
@@ -96,8 +99,10 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     rules.templates = config_.client.templates;
     rules.artifacts = config_.client.artifacts;
     rules.host_volumes = config_.client.host_volumes;
+    for (const auto& name : drivers_.names())
+        rules.isolations[name] = drivers_.find(name)->capabilities().isolation;
     setups_ = std::make_unique<TaskSetups>(
-        std::move(rules), node_, config_.region,
+        std::move(rules), [this] { return this->node(); }, config_.region,
         [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); });
     return {};
 }
@@ -224,6 +229,7 @@ void ClientHost::carry_out(client::Effect& effect) {
                      [&](client::StopTask& one) { stop_task(one); },
                      [&](client::DestroyTask& one) { destroy_task(one); },
                      [&](client::SignalTasks& one) { signal_tasks(one); },
+                     [&](client::RunScripts& one) { run_scripts(one); },
                      [&](client::Answer& one) { answer(one.ask, std::move(one.refusal)); },
                      [&](client::Report& one) { log(level_of(one.severity), "client", one.text); }},
                effect);

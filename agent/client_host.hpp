@@ -32,13 +32,13 @@
 #include "io/store.hpp"
 
 namespace drover::schema {
-class ChangeScript;
 class Node;
 }
 
 namespace drover::agent {
 
 class TaskSetups;
+struct PreparedTask;
 struct TemplateWish;
 
 class ClientHost {
@@ -101,6 +101,8 @@ private:
     void end_forgotten_directories(const std::set<std::string>& known);
     void destroy_ground(const client::DestroyGround& effect);
     void start_task(client::StartTask&& effect);
+    [[nodiscard]] drivers::TaskSpec spec_of(const client::StartTask& effect,
+                                            const PreparedTask& prepared) const;
     [[nodiscard]] bool attach_task(const client::StartTask& effect, drivers::Driver& driver);
     void recover_task(const client::RecoverTask& effect);
     void stop_task(const client::StopTask& effect);
@@ -110,7 +112,7 @@ private:
     void exited(const client::TaskKey& key, const drivers::TaskExit& exit);
     // What a template that has changed wants of its task.
     void act(const client::TaskKey& key, const TemplateWish& wish);
-    void run_script(const client::TaskKey& key, const schema::ChangeScript& script);
+    void run_scripts(const client::RunScripts& effect);
     void start_failed(const client::TaskKey& key, std::string reason, bool recoverable);
     void note_running(const client::TaskKey& key, const drivers::TaskHandle& handle);
     void end_tasks();

@@ -53,6 +53,20 @@ drivers::TaskHandle to_driver(const client::TaskHandle& handle) {
     return {handle.driver, handle.opaque};
 }
 
+// What the scheduler granted counts: cores bring their megahertz, and memory_max holds only where
+// the cluster allows oversubscription.
+drivers::TaskLimits limits_of(const schema::Allocation& allocation, const schema::Task& task) {
+    for (const auto& given : allocation.allocated_resources().tasks()) {
+        if (given.task() != task.name()) continue;
+        const auto& cores = given.cpu().reserved_cores();
+        return {given.cpu().cpu_shares(),
+                {cores.begin(), cores.end()},
+                given.memory().memory_mb(),
+                given.memory().memory_max_mb()};
+    }
+    return {task.resources().cpu(), {}, task.resources().memory_mb(), 0};
+}
+
 drivers::TaskSpec make_spec(const client::StartTask& effect, const PreparedTask& prepared,
                             const Config& whole) {
     const ClientBlock& config = whole.client;
@@ -86,17 +100,15 @@ drivers::TaskSpec make_spec(const client::StartTask& effect, const PreparedTask&
             std::int64_t{task.log_config().max_file_size_mb()} * 1024 * 1024;
         spec.logs.disabled = task.log_config().disabled();
     }
-    spec.limits.cpu_mhz = task.resources().cpu();
-    for (const auto& given : allocation.allocated_resources().tasks()) {
-        if (given.task() != task.name()) continue;
-        const auto& cores = given.cpu().reserved_cores();
-        spec.limits.cores.assign(cores.begin(), cores.end());
-    }
-    spec.limits.memory_mib = task.resources().memory_mb();
-    spec.limits.memory_max_mib = task.resources().memory_max_mb();
+    spec.limits = limits_of(allocation, task);
     spec.control_groups = config.cgroup_parent;
     add_devices(allocation, spec);
     return spec;
+}
+
+std::string user_refusal(const schema::Task& task) {
+    return "this node runs no task of " + task.driver() + " as user \"" + task.user() +
+           "\": choose another user, or change \"user.denylist\" in the client's options";
 }
 
 }  // namespace
@@ -129,10 +141,18 @@ void ClientHost::start_failed(const client::TaskKey& key, std::string reason, bo
     engine_->deliver(client::TaskStartFailed{key, std::move(reason), recoverable});
 }
 
+drivers::TaskSpec ClientHost::spec_of(const client::StartTask& effect,
+                                      const PreparedTask& prepared) const {
+    drivers::TaskSpec spec = make_spec(effect, prepared, config_);
+    spec.network = task_network(effect, networks_);
+    spec.node_id = node_id_.text();
+    spec.node_name = node_name_;
+    return spec;
+}
+
 // Finds what an agent that was killed has started, before anything is fetched or written for it.
 bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& driver) {
-    drivers::TaskSpec spec = make_spec(effect, {*effect.task, {}, {}}, config_);
-    spec.node_id = node_id_.text();
+    const drivers::TaskSpec spec = spec_of(effect, {*effect.task, {}, {}});
     const auto found = driver.attach(
         spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
     if (!found || !*found) return false;  // the start finds what is wrong
@@ -164,17 +184,15 @@ void ClientHost::start_task(client::StartTask&& asked) {
                                 "this node has no driver \"" + effect.task->driver() + "\"", false);
         }
         if (attach_task(effect, *driver)) return;
-        const bool own_root = driver->capabilities().isolation != "none";
+        if (config_.client.denies_user(effect.task->driver(), effect.task->user()))
+            return start_failed(effect.key, user_refusal(*effect.task), false);
         const auto on_progress = [this, key = effect.key](std::string message) {
             engine_->deliver(client::TaskProgress{key, std::move(message)});
         };
-        const auto prepared = setups_->prepare(effect, own_root, on_progress, given_up);
+        const auto prepared = setups_->prepare(effect, on_progress, given_up);
         if (!prepared)
             return start_failed(effect.key, prepared.error().reason, prepared.error().recoverable);
-        drivers::TaskSpec spec = make_spec(effect, *prepared, config_);
-        spec.network = task_network(effect, networks_);
-        spec.node_id = node_id_.text();
-        spec.node_name = node_name_;
+        drivers::TaskSpec spec = spec_of(effect, *prepared);
         spec.on_progress = on_progress;
         spec.given_up = given_up;
         auto started = driver->start(
@@ -183,12 +201,9 @@ void ClientHost::start_task(client::StartTask&& asked) {
             starting_.end(effect.key);
             note_running(effect.key, started->handle);
             setups_->started(effect.key);
-            engine_->deliver(
-                client::TaskStarted{effect.key, {started->handle.driver, started->handle.opaque}});
-            for (const auto& one : prepared->task.templates()) {
-                if (one.change_script().run_on_first_render())
-                    run_script(effect.key, one.change_script());
-            }
+            const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
+            engine_->deliver(client::TaskStarted{effect.key, handle});
+            if (!prepared->scripts.empty()) run_scripts({effect.key, handle, prepared->scripts});
         } else {
             setups_->ended(effect.key);
             start_failed(effect.key, started.error().message,

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "agent/client_host.hpp"
-#include "agent/log.hpp"
 #include "agent/task_setup/change_script.hpp"
 #include "agent/task_setup/task_setups.hpp"
 
@@ -44,29 +43,20 @@ void ClientHost::tell_hours(const TaskWish& wish, OnHours on_hours) {
 }
 
 void ClientHost::act(const client::TaskKey& key, const TemplateWish& wish) {
-    if (wish.restart || !wish.signals.empty())
-        engine_->deliver(client::TaskFilesChanged{
-            key, wish.splay, wish.restart, {wish.signals.begin(), wish.signals.end()}});
-    if (wish.restart || wish.scripts.empty()) return;
-    for (const schema::ChangeScript& script : wish.scripts) run_script(key, script);
+    engine_->deliver(client::TaskFilesChanged{
+        key, wish.splay, wish.restart, {wish.signals.begin(), wish.signals.end()}, wish.scripts});
 }
 
-void ClientHost::run_script(const client::TaskKey& key, const schema::ChangeScript& script) {
-    work_.deliver([this, key, script] {
-        drivers::TaskHandle handle;
-        {
-            const std::lock_guard lock{running_mutex_};
-            const auto running = running_.find(key);
-            if (running == running_.end()) return;
-            handle = running->second;
-        }
-        drivers::Driver* const driver = drivers_.find(handle.driver);
+void ClientHost::run_scripts(const client::RunScripts& effect) {
+    work_.deliver([this, effect] {
+        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return;
-        const auto done = run_in_task(*driver, handle, script);
-        if (done) return;
-        log(LogLevel::warn, "client.template", key.task + ": " + done.error().message);
-        // The task ends as failed, and its restart policy decides.
-        if (script.fail_on_error()) (void)driver->signal(handle, "SIGKILL");
+        for (const client::ScriptPtr& script : effect.scripts) {
+            const auto done =
+                run_in_task(*driver, {effect.handle.driver, effect.handle.opaque}, *script);
+            engine_->deliver(
+                client::ScriptEnded{effect.key, script, done ? "" : done.error().message});
+        }
     });
 }
 

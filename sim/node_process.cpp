@@ -182,32 +182,33 @@ void NodeProcess::wake_later(World& world) {
 }
 
 void NodeProcess::carry_out(World& world, client::Effect& effect) {
-    std::visit(Match{[&](client::SendRequest& one) { send_request(world, one); },
-                     [&](client::WriteState& one) { write_state(world, one); },
-                     [&](client::PrepareGround& one) { prepare_ground(world, one); },
-                     [&](client::EndNetwork& one) { end_network(world, one.allocation); },
-                     [&](client::DestroyGround& one) {
-                         end_network(world, one.allocation);
-                         forget_data(one.allocation);
-                     },
-                     [&](client::FetchData& one) { fetch_data(world, one); },
-                     [&](client::AbandonData& one) { data_.fetching.erase(one.allocation); },
-                     [&](client::StartTask& one) { start_task(world, one); },
-                     [&](client::RecoverTask& one) { recover_task(world, one); },
-                     [&](client::StopTask& one) { stop_task(world, one); },
-                     [&](client::DestroyTask& one) {
-                         destroyed_at_[one.key] = world.now();
-                         const auto task = tasks_.find(one.key);
-                         if (task == tasks_.end()) return;
-                         if (task->second.running) --running_;
-                         tasks_.erase(task);
-                     },
-                     // Nobody in a scenario asks for these.
-                     [](client::SignalTasks&) {}, [](client::Answer&) {},
-                     [&](client::Report& one) {
-                         world.trace.remark(world.now(), "node.report", number_ + 1, one.text);
-                     }},
-               effect);
+    std::visit(
+        Match{[&](client::SendRequest& one) { send_request(world, one); },
+              [&](client::WriteState& one) { write_state(world, one); },
+              [&](client::PrepareGround& one) { prepare_ground(world, one); },
+              [&](client::EndNetwork& one) { end_network(world, one.allocation); },
+              [&](client::DestroyGround& one) {
+                  end_network(world, one.allocation);
+                  forget_data(one.allocation);
+              },
+              [&](client::FetchData& one) { fetch_data(world, one); },
+              [&](client::AbandonData& one) { data_.fetching.erase(one.allocation); },
+              [&](client::StartTask& one) { start_task(world, one); },
+              [&](client::RecoverTask& one) { recover_task(world, one); },
+              [&](client::StopTask& one) { stop_task(world, one); },
+              [&](client::DestroyTask& one) {
+                  destroyed_at_[one.key] = world.now();
+                  const auto task = tasks_.find(one.key);
+                  if (task == tasks_.end()) return;
+                  if (task->second.running) --running_;
+                  tasks_.erase(task);
+              },
+              // Nobody in a scenario asks for these.
+              [](client::SignalTasks&) {}, [](client::RunScripts&) {}, [](client::Answer&) {},
+              [&](client::Report& one) {
+                  world.trace.remark(world.now(), "node.report", number_ + 1, one.text);
+              }},
+        effect);
 }
 
 void NodeProcess::send_request(World& world, const client::SendRequest& effect) {

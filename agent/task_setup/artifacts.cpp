@@ -2,11 +2,13 @@
 #include "agent/task_setup/artifacts.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
 
 #include "agent/task_setup/put_tree.hpp"
+#include "drivers/task_process.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 
 namespace drover::agent {
@@ -46,8 +48,9 @@ std::string mark_of(const fetch::Order& order, const std::string& destination) {
 
 // Files of the machine are none of a job's, unless they lie in its allocation.
 Result<drivers::UniqueFd> open_local(const fetch::Source& source,
-                                     const drivers::AllocDir& directory, const std::string& task) {
-    const auto place = find_place(directory, task, source.url);
+                                     const drivers::AllocDir& directory, const std::string& task,
+                                     bool is_root) {
+    const auto place = find_place(directory, task, source.url, is_root);
     if (!place)
         return fail(
             Errc::invalid_argument,
@@ -55,16 +58,39 @@ Result<drivers::UniqueFd> open_local(const fetch::Source& source,
     return open_file(*place);
 }
 
+// None for a user whom only the task's image knows.
+std::optional<Owner> user_of(const schema::Task& task, bool is_root) {
+    const auto ids = drivers::resolve_user(task.user().empty() && is_root ? "nobody" : task.user());
+    return ids ? std::optional{Owner{ids->user, ids->group}} : std::nullopt;
+}
+
 Result<void> put(const schema::TaskArtifact& artifact, const Place& place, const Fetched& fetched,
-                 bool moves) {
-    if (artifact.getter_mode() == "file") return put_only_file(fetched->content(), place, moves);
-    return put_tree(fetched->content(), place, moves);
+                 bool moves, std::optional<Owner> owner) {
+    if (artifact.getter_mode() == "file")
+        return put_only_file(fetched->content(), place, moves, owner);
+    return put_tree(fetched->content(), place, moves, owner);
+}
+
+// An archive that is unpacked into the task's directory itself could bring a driver's records.
+std::optional<std::string> forged_folder(const Fetched& fetched) {
+    for (const char* name : drivers::driver_folders) {
+        struct stat info{};
+        if (::lstat((fetched->content() + "/" + name).c_str(), &info) == 0) return name;
+    }
+    return std::nullopt;
+}
+
+std::int64_t seconds_for(const fetch::Source& source, const ArtifactRules& rules) {
+    const Duration limit = source.kind == fetch::Source::Kind::git ? rules.git_timeout
+                           : source.s3                             ? rules.s3_timeout
+                                                                   : rules.http_timeout;
+    return std::chrono::duration_cast<std::chrono::seconds>(limit).count();
 }
 
 }  // namespace
 
 tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
-                                                 const drivers::AllocDir& directory,
+                                                 const drivers::AllocDir& directory, bool is_root,
                                                  ArtifactStore& store,
                                                  const std::function<void()>& on_fetching,
                                                  const std::stop_token& given_up) {
@@ -82,15 +108,13 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
             return tl::unexpected{SetupFailure{name + why, recoverable}};
         };
         if (!source) return refuse(source.error().message, false);
-        const auto place = find_place(directory, task.name(), artifact.relative_dest());
+        const auto place = find_place(directory, task.name(), artifact.relative_dest(), is_root);
         if (!place) return refuse("destination " + place.error().message, false);
         if (!std::exchange(told, true)) on_fetching();
-        if (source->kind == fetch::Source::Kind::git)
-            order.seconds =
-                std::chrono::duration_cast<std::chrono::seconds>(store.rules().git_timeout).count();
+        order.seconds = seconds_for(*source, store.rules());
         drivers::UniqueFd file;
         if (source->kind == fetch::Source::Kind::local) {
-            auto opened = open_local(*source, directory, task.name());
+            auto opened = open_local(*source, directory, task.name(), is_root);
             if (!opened) return refuse(opened.error().message, false);
             file = std::move(*opened);
         }
@@ -98,7 +122,13 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
         if (!fetched) return refuse("the task is no longer wanted", true);
         if (!fetched->outcome.error.empty())
             return refuse(fetched->outcome.error, fetched->outcome.recoverable);
-        if (auto there = put(artifact, *place, fetched, store.is_last_user(fetched)); !there)
+        const bool at_top = place->whole() == directory.task(task.name());
+        if (const auto forged = at_top ? forged_folder(fetched) : std::nullopt)
+            return refuse("\"" + *forged +
+                              "\" is a name of the agent's there; choose a destination below local",
+                          false);
+        const auto owner = artifact.chown() ? user_of(task, is_root) : std::nullopt;
+        if (auto there = put(artifact, *place, fetched, store.is_last_user(fetched), owner); !there)
             return refuse(there.error().message, true);
         done += mark;
         if (auto noted = write_place(notes, done, {}); !noted)

@@ -19,9 +19,10 @@ struct SetupFailure {
 };
 
 // `on_fetching` is called before the first one that is not there yet. Once `given_up`, nothing more
-// is downloaded for the task, and that is a failure.
+// is downloaded for the task, and that is a failure. `is_root` as for find_place().
 [[nodiscard]] tl::expected<void, SetupFailure> fetch_artifacts(
-    const schema::Task& task, const drivers::AllocDir& directory, ArtifactStore& store,
-    const std::function<void()>& on_fetching, const std::stop_token& given_up = {});
+    const schema::Task& task, const drivers::AllocDir& directory, bool is_root,
+    ArtifactStore& store, const std::function<void()>& on_fetching,
+    const std::stop_token& given_up = {});
 
 }  // namespace drover::agent

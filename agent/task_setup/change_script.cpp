@@ -20,17 +20,15 @@ Result<void> run_in_task(drivers::Driver& driver, const drivers::TaskHandle& han
     receiver.on_output = [](std::string_view, bool) {};
     receiver.on_end = [ended](Result<int> code) { ended->set_value(std::move(code)); };
     const auto session = driver.exec(handle, command, std::move(receiver));
-    const std::string name = "change_script " + script.command() + ": ";
-    if (!session) return fail(session.error().code, name + session.error().message);
+    if (!session) return tl::unexpected{session.error()};
     (*session)->close_input();
     const Duration patience{script.timeout() > 0 ? script.timeout() : 5'000'000'000};
     if (end.wait_for(patience) != std::future_status::ready)
         return fail(Errc::timed_out,
-                    name + "it was ended after its timeout of " + duration_text(patience));
+                    "it was ended after its timeout of " + duration_text(patience));
     const Result<int> code = end.get();
-    if (!code) return fail(code.error().code, name + code.error().message);
-    if (*code != 0)
-        return fail(Errc::internal, name + "it ended with exit code " + std::to_string(*code));
+    if (!code) return tl::unexpected{code.error()};
+    if (*code != 0) return fail(Errc::internal, "it ended with exit code " + std::to_string(*code));
     return {};
 }
 

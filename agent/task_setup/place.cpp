@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cerrno>
@@ -39,7 +40,10 @@ Result<UniqueFd> step_into(const UniqueFd& parent, const std::string& name,
     if (!made && errno != EEXIST) return fail_errno("create", whole, errno);
     UniqueFd folder{::openat(parent.get(), name.c_str(), folder_flags)};
     if (!folder.valid()) return fail_errno("open", whole, errno);
-    if (made) give_to_owner_of(parent, folder);
+    if (made) {
+        give_to_owner_of(parent, folder);
+        (void)!::fchmod(folder.get(), drivers::readable_directory);
+    }
     return folder;
 }
 
@@ -71,7 +75,7 @@ Result<void> write_new(const UniqueFd& folder, const std::string& name, std::str
 }  // namespace
 
 Result<Place> find_place(const drivers::AllocDir& directory, const std::string& task,
-                         std::string_view path) {
+                         std::string_view path, bool is_root) {
     const std::string own = directory.task(task);
     std::string from = task;
     if (lies_in(path, directory.path())) {
@@ -99,9 +103,12 @@ Result<Place> find_place(const drivers::AllocDir& directory, const std::string& 
             parts.pop_back();
         }
     }
+    if (is_root && parts.size() > 1 && parts[0] == task && parts[1] == "alloc")
+        parts.erase(parts.begin());
     if (parts.empty() || (parts[0] != task && parts[0] != "alloc"))
         return refuse("is neither in the task's directory nor in the one that tasks share");
-    if (parts[0] == task && parts.size() > 1 && parts[1] == "executor")
+    const auto& kept = drivers::driver_folders;
+    if (parts[0] == task && parts.size() > 1 && std::ranges::find(kept, parts[1]) != kept.end())
         return refuse("is where the agent keeps what it knows of the task; choose another folder");
     Place place{parts[0] == task ? own : directory.shared(), {}};
     for (std::size_t i = 1; i < parts.size(); ++i)

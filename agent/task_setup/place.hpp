@@ -22,9 +22,10 @@ struct Place {
 };
 
 // `path` is relative to the task's folder, or absolute: as the host sees the allocation, or as a
-// task with a root of its own sees it (/local, /secrets, /alloc).
+// task with a root of its own sees it (/local, /secrets, /alloc). `is_root` says that the task's
+// folder is that root, so that "alloc" in it is the folder that tasks share.
 [[nodiscard]] Result<Place> find_place(const drivers::AllocDir& directory, const std::string& task,
-                                       std::string_view path);
+                                       std::string_view path, bool is_root = false);
 
 struct FileLook {
     unsigned mode = 0600;

@@ -19,11 +19,6 @@ using drivers::UniqueFd;
 
 constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
 
-struct Owner {
-    uid_t user{};
-    gid_t group{};
-};
-
 class Putter {
 public:
     Putter(Owner owner, bool moves) : owner_{owner}, moves_{moves} {}
@@ -71,7 +66,10 @@ private:
         const UniqueFd source{::openat(from.get(), name.c_str(), folder_flags)};
         const UniqueFd target{::openat(to.get(), as.c_str(), folder_flags)};
         if (!source.valid() || !target.valid()) return fail_errno("open", as, errno);
-        if (made) (void)!::fchown(target.get(), owner_.user, owner_.group);
+        if (made) {
+            (void)!::fchown(target.get(), owner_.user, owner_.group);
+            (void)!::fchmod(target.get(), drivers::readable_directory);
+        }
         return all(source, target);
     }
 
@@ -116,17 +114,25 @@ Owner owner_of(const UniqueFd& folder) {
 
 }  // namespace
 
-Result<void> put_tree(const std::string& from, const Place& to, bool moves) {
+Result<void> put_tree(const std::string& from, const Place& to, bool moves,
+                      std::optional<Owner> owner) {
     const UniqueFd source{::open(from.c_str(), folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
     const auto target = open_place(to);
     if (!target) return tl::unexpected{target.error()};
-    auto put = Putter{owner_of(*target), moves}.all(source, *target);
+    // The folders of the allocation itself have other modes, and keep their owners.
+    struct stat info{};
+    if (owner && ::fstat(target->get(), &info) == 0 &&
+        (info.st_mode & 07777U) == drivers::readable_directory) {
+        (void)!::fchown(target->get(), owner->user, owner->group);
+    }
+    auto put = Putter{owner.value_or(owner_of(*target)), moves}.all(source, *target);
     if (!put) return fail(put.error().code, to.whole() + ": " + put.error().message);
     return {};
 }
 
-Result<void> put_only_file(const std::string& from, const Place& to, bool moves) {
+Result<void> put_only_file(const std::string& from, const Place& to, bool moves,
+                           std::optional<Owner> owner) {
     const UniqueFd source{::open(from.c_str(), folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
     const auto names = Putter::names_in(source);
@@ -136,8 +142,8 @@ Result<void> put_only_file(const std::string& from, const Place& to, bool moves)
         return fail(Errc::invalid_argument, to.whole() + ": must be the path of one file");
     const auto target = open_place({to.root, above});
     if (!target) return tl::unexpected{target.error()};
-    return Putter{owner_of(*target), moves}.one(source, names[0], *target,
-                                                to.path.substr(slash + 1));
+    return Putter{owner.value_or(owner_of(*target)), moves}.one(source, names[0], *target,
+                                                                to.path.substr(slash + 1));
 }
 
 }  // namespace drover::agent

@@ -12,8 +12,8 @@
 
 namespace drover::agent {
 
-TaskSetups::TaskSetups(SetupRules rules, std::shared_ptr<const schema::Node> node,
-                       std::string region, TemplateWatch::Act act)
+TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
+                       TemplateWatch::Act act)
     : rules_{std::move(rules)},
       node_{std::move(node)},
       region_{std::move(region)},
@@ -21,16 +21,17 @@ TaskSetups::TaskSetups(SetupRules rules, std::shared_ptr<const schema::Node> nod
       watch_{std::move(act)} {}
 
 tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
-    const client::StartTask& start, bool own_root,
-    const std::function<void(std::string)>& on_progress, const std::stop_token& given_up) {
+    const client::StartTask& start, const std::function<void(std::string)>& on_progress,
+    const std::stop_token& given_up) {
     const schema::Task& task = *start.task;
     const drivers::AllocDir directory{rules_.alloc_dir, start.key.allocation.text()};
     PreparedTask prepared{task, {start.environment.begin(), start.environment.end()}, {}};
     auto done = put_payload(start);
-    if (done) done = find_volumes(start, own_root, prepared);
+    if (done) done = find_volumes(start, prepared);
     if (done)
         done = fetch_artifacts(
-            task, directory, artifacts_, [&] { on_progress("Downloading Artifacts"); }, given_up);
+            task, directory, isolation_of(task) == "chroot", artifacts_,
+            [&] { on_progress("Downloading Artifacts"); }, given_up);
     if (done) done = fill_templates(start, prepared);
     if (!done) return tl::unexpected{done.error()};
     return prepared;
@@ -45,36 +46,47 @@ TaskSetups::Step TaskSetups::put_payload(const client::StartTask& start) {
     return tl::unexpected{SetupFailure{"the dispatch payload: " + written.error().message, true}};
 }
 
-TaskSetups::Step TaskSetups::find_volumes(const client::StartTask& start, bool own_root,
+TaskSetups::Step TaskSetups::find_volumes(const client::StartTask& start,
                                           PreparedTask& prepared) const {
     if (start.task->volume_mounts().empty()) return {};
     const auto group = start.job->group(start.allocation->task_group());
     const auto index = prepared.environment.find("NOMAD_ALLOC_INDEX");
     auto mounts = mounts_of(*start.task, group.value_or(schema::TaskGroup{}),
                             index == prepared.environment.end() ? "0" : index->second,
-                            rules_.host_volumes, own_root);
+                            rules_.host_volumes, isolation_of(*start.task) != "none");
     if (!mounts) return tl::unexpected{SetupFailure{mounts.error().message, false}};
     prepared.mounts = std::move(*mounts);
     return {};
 }
 
-TemplateView TaskSetups::view_of(const client::TaskKey& key,
+std::string_view TaskSetups::isolation_of(const schema::Task& task) const {
+    const auto found = rules_.isolations.find(task.driver());
+    if (found == rules_.isolations.end()) return "none";
+    return found->second;
+}
+
+TemplateView TaskSetups::view_of(const client::TaskKey& key, const schema::Task& task,
                                  std::map<std::string, std::string> environment) const {
     // The text comes back as it is where nobody knows the name.
-    const auto of_node = [node = node_,
+    const auto of_node = [current = node_,
                           region = region_](const std::string& name) -> std::optional<std::string> {
         const std::string asked = "${" + name + "}";
+        const auto node = current();
         std::string known = client::Interpolation{*node, region}.text(asked);
         return known == asked ? std::nullopt : std::optional{std::move(known)};
     };
-    return {drivers::AllocDir{rules_.alloc_dir, key.allocation.text()}, key.task,
-            std::move(environment), of_node, rules_.templates};
+    return {drivers::AllocDir{rules_.alloc_dir, key.allocation.text()},
+            key.task,
+            std::move(environment),
+            of_node,
+            rules_.templates,
+            isolation_of(task) == "chroot"};
 }
 
 TaskSetups::Step TaskSetups::fill_templates(const client::StartTask& start,
                                             PreparedTask& prepared) {
     if (start.task->templates().empty()) return {};
-    const TemplateView view = view_of(start.key, prepared.environment);
+    const TemplateView view = view_of(start.key, *start.task, prepared.environment);
     std::vector<TemplateWatch::Watched> watched;
     std::map<std::string, std::string> added;
     for (const schema::Template& block : start.task->templates()) {
@@ -86,8 +98,16 @@ TaskSetups::Step TaskSetups::fill_templates(const client::StartTask& start,
         // A file that is not there yet may come, as from a task that prepares it.
         if (!filled)
             return refuse(filled.error().message, filled.error().code != Errc::unsupported);
-        if (const auto put = put_in_place(block, view, *filled); !put)
+        // The task may have edited the file. One that follows other files is kept up to date.
+        const bool keeps = start.keeps_templates && filled->files.empty();
+        if (auto there = keeps ? find_filled_in(block, view) : fail(Errc::not_found, "")) {
+            filled = std::move(there);
+        } else if (const auto put = put_in_place(block, view, *filled); !put) {
             return refuse(put.error().message, put.error().code != Errc::invalid_argument);
+        } else if (block.change_script().run_on_first_render()) {
+            prepared.scripts.push_back(
+                std::make_shared<schema::ChangeScript>(block.change_script()));
+        }
         if (block.envvars()) {
             auto variables = parse_env(filled->text);
             if (!variables) return refuse(variables.error().message, true);
@@ -96,12 +116,28 @@ TaskSetups::Step TaskSetups::fill_templates(const client::StartTask& start,
         watched.push_back({block, std::move(*filled)});
     }
     watch_.keep(start.key, view, std::move(watched));
-    if (added.empty()) return {};
-    client::Interpolation interpolation{*node_, region_};
-    interpolation.add_environment(added);
-    interpolation.apply(prepared.task);
-    for (auto& [name, value] : added) prepared.environment.insert_or_assign(name, std::move(value));
+    if (!added.empty()) add_variables(start, std::move(added), prepared);
     return {};
+}
+
+// The config is interpolated anew from the job's own text: a template's variable wins over one of
+// the same name that the engine has put in already, and no value is expanded twice.
+void TaskSetups::add_variables(const client::StartTask& start,
+                               std::map<std::string, std::string> added,
+                               PreparedTask& prepared) const {
+    added.merge(prepared.environment);
+    prepared.environment = std::move(added);
+    const auto node = node_();
+    client::Interpolation interpolation{*node, region_};
+    interpolation.add_environment(prepared.environment);
+    const auto group = start.job->group(start.allocation->task_group());
+    if (!group) return;
+    for (const schema::Task& written : group->tasks()) {
+        if (written.name() != start.key.task) continue;
+        *prepared.task.mutable_config() = written.config();
+        for (auto& pair : *prepared.task.mutable_config())
+            interpolation.apply(*pair.mutable_value());
+    }
 }
 
 void TaskSetups::started(const client::TaskKey& key) { watch_.started(key); }
@@ -110,7 +146,7 @@ void TaskSetups::recovered(const client::RecoverTask& task) {
     if (task.task->templates().empty()) return;
     std::map<std::string, std::string> environment;
     for (const auto& pair : task.task->env()) environment[pair.key()] = pair.value();
-    const TemplateView view = view_of(task.key, std::move(environment));
+    const TemplateView view = view_of(task.key, *task.task, std::move(environment));
     std::vector<TemplateWatch::Watched> watched;
     for (const schema::Template& block : task.task->templates()) {
         // What the task was started with, or was told of last, is what stands there. Where it would

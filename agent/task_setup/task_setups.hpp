@@ -25,6 +25,7 @@ struct PreparedTask {
     schema::Task task;  // its configuration knows the variables that templates have added
     std::map<std::string, std::string> environment;
     std::vector<drivers::TaskMount> mounts;
+    std::vector<client::ScriptPtr> scripts{};  // to run once it has started
 };
 
 struct SetupRules {
@@ -33,19 +34,21 @@ struct SetupRules {
     TemplateRules templates;
     ArtifactRules artifacts;
     HostVolumes host_volumes;
+    std::map<std::string, std::string> isolations;  // DriverCapabilities::isolation, by driver
 };
 
 class TaskSetups {
 public:
+    using CurrentNode = std::function<std::shared_ptr<const schema::Node>()>;
+
     // `act` carries out what a changed template wants; from a thread of its own.
-    TaskSetups(SetupRules rules, std::shared_ptr<const schema::Node> node, std::string region,
-               TemplateWatch::Act act);
+    TaskSetups(SetupRules rules, CurrentNode node, std::string region, TemplateWatch::Act act);
 
     // From any thread; may take as long as a download does, which `on_progress` is told of.
-    // `own_root`: the task sees /local, /secrets and /alloc. Once `given_up`, it downloads no more.
+    // Once `given_up`, it downloads no more.
     [[nodiscard]] tl::expected<PreparedTask, SetupFailure> prepare(
-        const client::StartTask& start, bool own_root,
-        const std::function<void(std::string)>& on_progress, const std::stop_token& given_up = {});
+        const client::StartTask& start, const std::function<void(std::string)>& on_progress,
+        const std::stop_token& given_up = {});
     // The task runs: its templates are kept up to date from now on.
     void started(const client::TaskKey& key);
     // It ran already when this agent started.
@@ -56,14 +59,16 @@ public:
 private:
     using Step = tl::expected<void, SetupFailure>;
     [[nodiscard]] Step put_payload(const client::StartTask& start);
-    [[nodiscard]] Step find_volumes(const client::StartTask& start, bool own_root,
-                                    PreparedTask& prepared) const;
+    [[nodiscard]] Step find_volumes(const client::StartTask& start, PreparedTask& prepared) const;
     [[nodiscard]] Step fill_templates(const client::StartTask& start, PreparedTask& prepared);
-    [[nodiscard]] TemplateView view_of(const client::TaskKey& key,
+    [[nodiscard]] TemplateView view_of(const client::TaskKey& key, const schema::Task& task,
                                        std::map<std::string, std::string> environment) const;
+    void add_variables(const client::StartTask& start, std::map<std::string, std::string> added,
+                       PreparedTask& prepared) const;
+    [[nodiscard]] std::string_view isolation_of(const schema::Task& task) const;
 
     SetupRules rules_;
-    std::shared_ptr<const schema::Node> node_;
+    CurrentNode node_;
     std::string region_;
     ArtifactStore artifacts_;
     TemplateWatch watch_;

@@ -7,6 +7,7 @@
 
 #include "agent/go_template/task_functions.hpp"
 #include "drivers/posix.hpp"
+#include "io/interface_template.hpp"
 
 namespace drover::agent {
 namespace {
@@ -16,7 +17,7 @@ constexpr std::size_t file_bytes_max = 64UL << 20U;
 Result<std::string> read_named(const std::string& path, const TemplateView& view,
                                RenderedTemplate& rendered) {
     const bool anywhere = view.rules.reads_anywhere && path.starts_with('/');
-    const auto place = find_place(view.directory, view.task, path);
+    const auto place = find_place(view.directory, view.task, path, view.is_root);
     if (place) {
         rendered.files[place->whole()] = trace_of(place->whole());
         auto text = read_place(*place);
@@ -77,6 +78,11 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
         return view.of_node ? view.of_node(name) : std::nullopt;
     };
     around.read_file = [&](const std::string& path) { return read_named(path, view, rendered); };
+    around.find_addresses = [](const std::string& query) {
+        return io::read_interfaces().and_then([&](const io::Interfaces& interfaces) {
+            return io::expand_template("{{ " + query + " }}", interfaces);
+        });
+    };
     around.now = now;
     around.denied = {view.rules.denied.begin(), view.rules.denied.end()};
     const auto functions = go_template::task_functions(std::move(around), options.style);
@@ -87,7 +93,7 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
 }
 
 Result<RenderedTemplate> find_filled_in(const schema::Template& block, const TemplateView& view) {
-    const auto place = find_place(view.directory, view.task, block.dest_path());
+    const auto place = find_place(view.directory, view.task, block.dest_path(), view.is_root);
     if (!place) return tl::unexpected{place.error()};
     auto text = read_place(*place);
     if (!text) return tl::unexpected{text.error()};
@@ -101,7 +107,7 @@ Result<RenderedTemplate> find_filled_in(const schema::Template& block, const Tem
 
 Result<void> put_in_place(const schema::Template& block, const TemplateView& view,
                           const RenderedTemplate& filled) {
-    const auto place = find_place(view.directory, view.task, block.dest_path());
+    const auto place = find_place(view.directory, view.task, block.dest_path(), view.is_root);
     if (!place) return fail(place.error().code, "destination " + place.error().message);
     auto look = look_of(block);
     if (!look) return tl::unexpected{look.error()};

@@ -23,6 +23,7 @@ struct TemplateView {
     std::map<std::string, std::string> environment;
     std::function<std::optional<std::string>(const std::string&)> of_node;  // attr.*, meta.*, ...
     TemplateRules rules;
+    bool is_root{};  // as for find_place()
 };
 
 struct RenderedTemplate {

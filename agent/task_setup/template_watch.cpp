@@ -19,7 +19,8 @@ void add_to(TemplateWish& wish, const schema::Template& block) {
     const std::string& mode = block.change_mode();
     if (mode != "noop") wish.splay = std::max(wish.splay, Duration{block.splay()});
     if (mode == "signal") wish.signals.insert(block.change_signal());
-    if (mode == "script") wish.scripts.push_back(block.change_script());
+    if (mode == "script")
+        wish.scripts.push_back(std::make_shared<schema::ChangeScript>(block.change_script()));
     if (mode.empty() || mode == "restart") wish.restart = true;
 }
 

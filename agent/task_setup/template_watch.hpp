@@ -21,7 +21,7 @@ namespace drover::agent {
 struct TemplateWish {
     bool restart{};
     std::set<std::string> signals{};
-    std::vector<schema::ChangeScript> scripts{};
+    std::vector<client::ScriptPtr> scripts{};
     Duration splay{};  // the longest
 
     [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }

@@ -23,6 +23,7 @@
 namespace drover::schema {
 class AllocNetworkStatus;
 class Allocation;
+class ChangeScript;
 class NetworkResource;
 class Node;
 class Request;
@@ -36,6 +37,7 @@ class SharedJob;
 
 using RequestPtr = std::shared_ptr<const schema::Request>;
 using ResponsePtr = std::shared_ptr<const schema::Response>;
+using ScriptPtr = std::shared_ptr<const schema::ChangeScript>;
 
 using Ticket = Strong<struct ClientTicketTag>;
 using StateWriteId = Strong<struct StateWriteIdTag>;
@@ -154,13 +156,21 @@ struct SignalAsked {
     std::string task;  // empty: all that run
     std::string signal;
 };
-// Files that the host wrote for a task have changed, its templates above all. The task begins anew
-// or gets signals, once a random part of the splay is over: not all tasks of a job do so at once.
+// Files that the host wrote for a task have changed, its templates above all. The task begins anew,
+// or gets signals and runs scripts, once a random part of the splay is over: not all tasks of a job
+// do so at once.
 struct TaskFilesChanged {
     TaskKey key;
     Duration splay{};
     bool restart{};
     std::vector<std::string> signals{};
+    std::vector<ScriptPtr> scripts{};
+};
+// The script of a template has run in its task.
+struct ScriptEnded {
+    TaskKey key;
+    ScriptPtr script;
+    std::string failure;  // empty: it succeeded
 };
 // How full the disk is that holds the allocations, and what some of them have of it.
 struct DisksMeasured {
@@ -181,11 +191,12 @@ struct HoursAsked {
     std::string task;  // empty: all
     Wish wish{};
 };
-using Input = std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared,
-                           GroundFailed, TaskStarted, TaskStartFailed, TaskExited, TaskRecovered,
-                           TaskRecoveryFailed, StateWritten, StateWriteFailed, NodeChanged,
-                           TaskProgress, RestartAsked, SignalAsked, TaskFilesChanged, DisksMeasured,
-                           GarbageAsked, HoursAsked, DataFetched, DataFetchFailed, DataProgress>;
+using Input =
+    std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared, GroundFailed,
+                 TaskStarted, TaskStartFailed, TaskExited, TaskRecovered, TaskRecoveryFailed,
+                 StateWritten, StateWriteFailed, NodeChanged, TaskProgress, RestartAsked,
+                 SignalAsked, TaskFilesChanged, DisksMeasured, GarbageAsked, HoursAsked,
+                 DataFetched, DataFetchFailed, DataProgress, ScriptEnded>;
 
 // ---- effects
 
@@ -242,6 +253,8 @@ struct StartTask {
     std::vector<std::pair<std::string, std::string>> environment;  // sorted by name
     // Of a dispatched job, to be put where the task's dispatch_payload says, below local/.
     std::optional<std::string> payload{};
+    // The task has run before, and its restart policy does not ask to fill in its templates again.
+    bool keeps_templates{};
 };
 struct RecoverTask {
     TaskKey key;
@@ -270,6 +283,12 @@ struct SignalTasks {
     std::string signal;
     std::vector<std::pair<TaskKey, TaskHandle>> tasks;
 };
+// Runs them inside the task, one after the other. ScriptEnded answers for each.
+struct RunScripts {
+    TaskKey key;
+    TaskHandle handle;
+    std::vector<ScriptPtr> scripts;
+};
 // To whoever asked.
 struct Answer {
     AskId ask;
@@ -279,6 +298,6 @@ using drover::Report;
 using drover::Severity;
 using Effect = std::variant<SendRequest, WriteState, PrepareGround, EndNetwork, DestroyGround,
                             StartTask, RecoverTask, StopTask, DestroyTask, SignalTasks, Answer,
-                            Report, FetchData, AbandonData>;
+                            Report, FetchData, AbandonData, RunScripts>;
 
 }  // namespace drover::client

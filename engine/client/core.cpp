@@ -231,6 +231,7 @@ void Client::Core::on_task(const News& news, Turn& turn) {
 void Client::Core::on(const TaskStarted& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskProgress& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskFilesChanged& news, Turn& turn) { on_task(news, turn); }
+void Client::Core::on(const ScriptEnded& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskStartFailed& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskExited& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskRecovered& news, Turn& turn) { on_task(news, turn); }

@@ -49,6 +49,7 @@ private:
     void on(const TaskStarted& news, Turn& turn);
     void on(const TaskProgress& news, Turn& turn);
     void on(const TaskFilesChanged& news, Turn& turn);
+    void on(const ScriptEnded& news, Turn& turn);
     void on(const TaskStartFailed& news, Turn& turn);
     void on(const TaskExited& news, Turn& turn);
     void on(const TaskRecovered& news, Turn& turn);

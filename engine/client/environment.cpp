@@ -42,17 +42,6 @@ std::string upper(std::string text) {
     return text;
 }
 
-// Shells take no other characters in the name of a variable.
-std::string clean(const std::string& name) {
-    std::string cleaned = name;
-    for (char& letter : cleaned) {
-        const bool fine = std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_' ||
-                          letter == '.';
-        if (!fine) letter = '_';
-    }
-    return cleaned;
-}
-
 void add_allocation(Variables& variables, const Config& config, const Assignment& assignment,
                     const schema::Job& job) {
     const auto& allocation = *assignment.allocation();
@@ -112,22 +101,28 @@ void add_limits(Variables& variables, const Assignment& assignment, const std::s
 }
 
 // Job, group and task, the closer one winning; each key also in capitals.
-void add_meta(Variables& variables, const Assignment& assignment, const schema::Job& job,
-              const schema::Task* task) {
+// Their values see what `known` knows, and it knows them afterwards.
+Variables add_meta(Interpolation& known, const Assignment& assignment, const schema::Job& job,
+                   const schema::Task* task) {
     Variables meta;
     for (const auto& pair : job.meta()) meta[pair.key()] = pair.value();
     for (const auto& pair : assignment.group().meta()) meta[pair.key()] = pair.value();
     if (task != nullptr) {
         for (const auto& pair : task->meta()) meta[pair.key()] = pair.value();
     }
+    for (auto& [key, value] : meta) value = known.text(value);
+    Variables variables;
     for (const auto& [key, value] : meta) variables["NOMAD_META_" + upper(key)] = value;
     for (const auto& [key, value] : meta) variables["NOMAD_META_" + key] = value;
+    known.add_environment(variables);
+    return variables;
 }
 
 // The address is one at which others reach the task, the port the one on which it listens.
 void add_port(Variables& variables, const std::string& label, const std::string& ip, int host_port,
               int inner_port) {
     variables["NOMAD_IP_" + label] = ip;
+    variables[(ip.find(':') == std::string::npos ? "NOMAD_IPv4_" : "NOMAD_IPv6_") + label] = ip;
     variables["NOMAD_PORT_" + label] = std::to_string(inner_port > 0 ? inner_port : host_port);
     variables["NOMAD_ADDR_" + label] = address(ip, host_port);
     variables["NOMAD_HOST_IP_" + label] = ip;
@@ -178,9 +173,9 @@ Interpolation group_interpolation(const Config& config, const Assignment& assign
     Variables variables;
     const schema::Job job = assignment.job()->head();
     add_allocation(variables, config, assignment, job);
-    add_meta(variables, assignment, job, nullptr);
     Interpolation known{*config.node, config.region};
     known.add_environment(variables);
+    add_meta(known, assignment, job, nullptr);
     return known;
 }
 
@@ -188,25 +183,29 @@ TaskEnvironment task_environment(const Config& config, const Assignment& assignm
                                  const std::string& name) {
     const auto task = assignment.task(name);
     Variables variables;
-    if (config.host_environment_drivers.contains(task->driver())) {
-        variables.insert(config.host_environment.begin(), config.host_environment.end());
-    }
     const schema::Job job = assignment.job()->head();
     add_identity(variables, config, assignment, job, name);
     add_limits(variables, assignment, name);
-    add_meta(variables, assignment, job, task.get());
     add_group_ports(variables, *assignment.allocation());
     add_task_ports(variables, *assignment.allocation(), name);
 
     Interpolation interpolation{*config.node, config.region};
     interpolation.add_environment(variables);
+    // Meta comes before the host's variables: the caller of a dispatch must not read those.
+    variables.merge(add_meta(interpolation, assignment, job, task.get()));
+    if (config.host_environment_drivers.contains(task->driver())) {
+        Variables inherited{config.host_environment.begin(), config.host_environment.end()};
+        std::erase_if(inherited, [&](const auto& one) { return variables.contains(one.first); });
+        interpolation.add_environment(inherited);
+        variables.merge(inherited);
+    }
     // The job's own variables see all of the above but not each other, and win over them.
     Variables own;
     for (const auto& pair : task->env()) own[pair.key()] = interpolation.text(pair.value());
     for (auto& [key, value] : own) variables[key] = std::move(value);
 
     Variables cleaned;
-    for (auto& [key, value] : variables) cleaned[clean(key)] = std::move(value);
+    for (auto& [key, value] : variables) cleaned[variable_name(key)] = std::move(value);
     interpolation.add_environment(cleaned);
     return {std::move(cleaned), std::move(interpolation)};
 }

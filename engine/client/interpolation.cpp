@@ -1,5 +1,7 @@
 #include "engine/client/interpolation.hpp"
 
+#include <cctype>
+
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
 
@@ -30,13 +32,23 @@ std::optional<std::string> value_of(const Pairs& pairs, std::string_view key) {
 
 }  // namespace
 
+std::string variable_name(std::string_view name) {
+    std::string cleaned{name};
+    for (char& letter : cleaned) {
+        if (std::isalnum(static_cast<unsigned char>(letter)) == 0 && letter != '.') letter = '_';
+    }
+    return cleaned;
+}
+
 void Interpolation::add_environment(const Variables& environment) {
     for (const auto& [name, value] : environment) environment_[name] = value;
 }
 
 std::optional<std::string> Interpolation::find(std::string_view name) const {
-    for (const std::string_view candidate : {name, variable_in(name)}) {
-        const auto variable = environment_.find(std::string{candidate});
+    const std::string_view plain = variable_in(name);
+    for (const std::string& candidate :
+         {std::string{name}, std::string{plain}, variable_name(plain)}) {
+        const auto variable = environment_.find(candidate);
         if (variable != environment_.end()) return variable->second;
     }
     if (name.starts_with("attr.")) return value_of(node_->attributes(), name.substr(5));

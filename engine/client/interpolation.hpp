@@ -15,6 +15,9 @@ class Node;
 
 namespace drover::client {
 
+// The name under which a task gets a variable: shells take only letters, digits, '_' and '.'.
+[[nodiscard]] std::string variable_name(std::string_view name);
+
 // It looks names up where they are: most texts have none in them. The node must outlive it.
 class Interpolation {
 public:
@@ -23,7 +26,8 @@ public:
     Interpolation(const schema::Node& node, std::string_view region)
         : node_{&node}, region_{region} {}
 
-    // Environment variables, known by their plain name and as env["NAME"].
+    // Environment variables, known by their plain name and as env["NAME"], and also by any name
+    // that variable_name() turns into theirs.
     void add_environment(const Variables& environment);
 
     [[nodiscard]] std::string text(std::string_view source) const;

@@ -124,6 +124,15 @@ schema::TaskEvent signaling(const std::string& signal) {
     return made;
 }
 
+schema::TaskEvent script_ended(const std::string& command, const std::string& failure,
+                               bool fails_task) {
+    const std::string name = "change_script " + command;
+    if (failure.empty()) return with_message("Task hook message", name + " succeeded");
+    auto made = with_message("Task hook failed", name + " failed: " + failure);
+    made.set_fails_task(fails_task);
+    return made;
+}
+
 schema::TaskEvent not_restarting(const std::string& reason) {
     auto made = event("Not Restarting", reason.empty() ? "Task exceeded restart policy" : reason);
     made.set_restart_reason(reason);

@@ -24,6 +24,9 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent restarting(Duration delay, const std::string& reason);
 [[nodiscard]] schema::TaskEvent restart_signaled(const std::string& reason = by_user);
 [[nodiscard]] schema::TaskEvent signaling(const std::string& signal);
+// An empty `failure` says that the script succeeded.
+[[nodiscard]] schema::TaskEvent script_ended(const std::string& command, const std::string& failure,
+                                             bool fails_task);
 [[nodiscard]] schema::TaskEvent not_restarting(const std::string& reason);
 [[nodiscard]] schema::TaskEvent waiting_shutdown_delay(Duration delay);
 [[nodiscard]] schema::TaskEvent skipping_shutdown_delay();

@@ -26,9 +26,13 @@ Duration kill_timeout_of(const schema::Task& task, const Config& config) {
     return std::clamp(Duration{asked}, Duration{}, std::max(config.kill_timeout_max, Duration{}));
 }
 
+const schema::RestartPolicy& restart_policy_of(const Assignment& assignment,
+                                               const schema::Task& task) {
+    return task.has_restart_policy() ? task.restart_policy() : assignment.group().restart_policy();
+}
+
 RestartRules rules_of(const Assignment& assignment, const schema::Task& task, TaskKind kind) {
-    const auto& policy =
-        task.has_restart_policy() ? task.restart_policy() : assignment.group().restart_policy();
+    const auto& policy = restart_policy_of(assignment, task);
     RestartRules rules;
     rules.attempts = static_cast<std::uint64_t>(std::max(policy.attempts(), 0));
     rules.interval = Duration{std::max<std::int64_t>(policy.interval(), 0)};
@@ -169,12 +173,15 @@ void TaskRunner::start(const Assignment& assignment, Turn& turn) {
     for (const auto& [name, value] : environment.variables) bytes += name.size() + value.size();
     turn.starting_bytes += bytes;
     phase_ = Starting{std::nullopt, bytes};
+    const bool keeps_templates =
+        state().started_at() != 0 && !restart_policy_of(assignment, *task).render_templates();
     turn.ask(StartTask{key(),
                        assignment.allocation(),
                        assignment.job(),
                        std::move(task),
                        {environment.variables.begin(), environment.variables.end()},
-                       std::move(payload)});
+                       std::move(payload),
+                       keeps_templates});
     if (kill_) turn.ask(StopTask{key(), {}, {}, {}});
 }
 
@@ -207,10 +214,16 @@ void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
     if (!is<Running>() || !is_latest(news.key)) return;  // the next start finds them as they are
     if (file_news_.empty()) {
         const Duration wait = turn.prng.between(Duration{}, std::max(news.splay, Duration{}));
-        file_news_.push_back({after(turn.now, wait), false, {}});
+        file_news_.push_back({after(turn.now, wait), false, {}, {}});
     }
     FileNews& known = file_news_.front();
     known.signals.insert(news.signals.begin(), news.signals.end());
+    for (const ScriptPtr& script : news.scripts) {
+        const auto is_same = [&](const ScriptPtr& other) {
+            return other->SerializeAsString() == script->SerializeAsString();
+        };
+        if (std::ranges::none_of(known.scripts, is_same)) known.scripts.push_back(script);
+    }
     if (!news.restart || known.restart) return;
     known.restart = true;
     // On disk: an agent that is restarted meanwhile restarts the task as well.
@@ -230,6 +243,16 @@ void TaskRunner::follow_files(const Assignment& assignment, Turn& turn) {
         note(events::signaling(signal), turn);
         turn.ask(SignalTasks{AskId{}, signal, {process()}});
     }
+    if (!news.scripts.empty()) turn.ask(RunScripts{key(), *handle_, news.scripts});
+}
+
+void TaskRunner::on(const ScriptEnded& news, const Assignment& assignment, Turn& turn) {
+    if (!is<Running>() || !is_latest(news.key)) return;  // its task's end has cut it short
+    const bool fails_task = !news.failure.empty() && news.script->fail_on_error();
+    note(events::script_ended(news.script->command(), news.failure, fails_task), turn);
+    if (!fails_task) return;
+    setup_failed_ = true;
+    kill(ShutdownDelay::wait, assignment, turn);
 }
 
 void TaskRunner::update(const Assignment& assignment) {

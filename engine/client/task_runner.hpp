@@ -58,6 +58,7 @@ public:
     void on(const TaskStarted& news, const Assignment& assignment, Turn& turn);
     void on(const TaskProgress& news, const Assignment& assignment, Turn& turn);
     void on(const TaskFilesChanged& news, Turn& turn);
+    void on(const ScriptEnded& news, const Assignment& assignment, Turn& turn);
     void on(const TaskStartFailed& news, const Assignment& assignment, Turn& turn);
     void on(const TaskExited& news, const Assignment& assignment, Turn& turn);
     void on(const TaskRecovered& news, const Assignment& assignment, Turn& turn);
@@ -171,6 +172,7 @@ private:
         Instant at;
         bool restart{};
         std::set<std::string> signals;
+        std::vector<ScriptPtr> scripts;
     };
     std::vector<FileNews> file_news_;  // one at most, and small where there is none
     bool has_hours_{};                 // it has a schedule, or somebody has paused it

@@ -187,6 +187,8 @@ void fill(wire::ClientEffect& out, const client::Effect& effect) {
                       fill(*task.mutable_handle(), handle);
                   }
               },
+              // Only TaskFilesChanged leads to it, and this boundary does not carry that input.
+              [](const client::RunScripts&) {},
               [&](const client::Answer& one) {
                   out.mutable_answer()->set_ask(one.ask.value());
                   if (!one.refusal) return;

@@ -46,6 +46,44 @@ TEST(ChangedFiles, each_signal_is_sent_once) {
     EXPECT_EQ(host.count<StartTask>(), 1);
 }
 
+ScriptPtr reload_script(bool fail_on_error) {
+    auto script = std::make_shared<schema::ChangeScript>();
+    script->set_command("reload");
+    script->set_fail_on_error(fail_on_error);
+    return script;
+}
+
+TEST(ChangedFiles, a_script_waits_for_the_splay_and_runs_once) {
+    ScriptedHost host;
+    host.place_and_run(1, {});
+    const TaskKey key = host.last<StartTask>().key;
+    for (int i = 0; i < 2; ++i)
+        host.happened.emplace_back(
+            TaskFilesChanged{key, minutes{5}, false, {}, {reload_script(false)}});
+    host.advance(std::chrono::milliseconds{10});
+    EXPECT_EQ(host.count<RunScripts>(), 0);
+    host.advance(minutes{5});
+    ASSERT_EQ(host.count<RunScripts>(), 1);
+    EXPECT_EQ(host.last<RunScripts>().scripts.size(), 1U);
+}
+
+TEST(ChangedFiles, a_script_that_fails_is_told_and_fails_its_task_only_if_it_says_so) {
+    ScriptedHost host;
+    host.place_and_run(1, {});
+    const TaskKey key = host.last<StartTask>().key;
+    host.happened.emplace_back(ScriptEnded{key, reload_script(false), "it ended with exit code 3"});
+    host.advance(seconds{2});
+    EXPECT_TRUE(host.runs(1, "web"));
+    const schema::TaskState state = host.task_state(1, "web");
+    EXPECT_EQ(state.events().rbegin()->display_message(),
+              "change_script reload failed: it ended with exit code 3");
+    host.happened.emplace_back(ScriptEnded{key, reload_script(true), "it ended with exit code 3"});
+    host.advance(minutes{1});
+    EXPECT_EQ(host.task_state(1, "web").state(), "dead");
+    EXPECT_TRUE(host.task_state(1, "web").failed());
+    EXPECT_EQ(host.count<StartTask>(), 1);
+}
+
 TEST(ChangedFiles, an_agent_that_dies_within_the_splay_restarts_the_task_afterwards) {
     ScriptedHost host;
     host.place_and_run(1, {});

@@ -108,6 +108,16 @@ TEST(Environment, tells_a_task_who_and_where_it_is) {
         << "another driver's tasks see nothing of the host";
 }
 
+TEST(Environment, meta_sees_the_node_and_the_allocation_but_not_the_hosts_variables) {
+    auto made = allocation();
+    add(made.mutable_job()->mutable_meta(), "place", "${node.unique.name} ${NOMAD_DC} ${PATH}");
+    auto& task = *made.mutable_job()->mutable_task_groups(0)->mutable_tasks(0);
+    add(task.mutable_env(), "BOTH", "${NOMAD_META_owner-team} ${PATH}");
+    auto seen = variables(made);
+    EXPECT_EQ(seen["NOMAD_META_place"], "node-7 dc2 ${PATH}");
+    EXPECT_EQ(seen["BOTH"], "a /bin");
+}
+
 TEST(Environment, names_ports_as_seen_from_inside_and_from_the_host) {
     auto made = allocation();
     auto* port = made.mutable_allocated_resources()->mutable_shared()->add_ports();
@@ -133,6 +143,8 @@ TEST(Environment, names_ports_as_seen_from_inside_and_from_the_host) {
     EXPECT_EQ(seen["NOMAD_IP_http"], "10.0.0.7");
     EXPECT_EQ(seen["NOMAD_HOST_ADDR_http"], "10.0.0.7:21000");
     EXPECT_EQ(seen["NOMAD_ALLOC_ADDR_http"], "172.26.0.2:80");
+    EXPECT_EQ(seen["NOMAD_IPv4_http"], "10.0.0.7");
+    EXPECT_EQ(seen["NOMAD_IPv6_admin"], "fd00::7");
     EXPECT_EQ(seen["NOMAD_PORT_admin"], "21001");
     EXPECT_EQ(seen["NOMAD_ADDR_admin"], "[fd00::7]:21001");
     EXPECT_EQ(seen["NOMAD_ADDR_db_sql"], "10.0.0.7:22000");

@@ -549,6 +549,10 @@ private:
         log.emplace_back(effect);
         for (const auto& [key, handle] : effect.tasks) EXPECT_EQ(handle, handle_of(key));
     }
+    void carry_out(const RunScripts& effect, int&) {
+        log.emplace_back(effect);
+        EXPECT_EQ(effect.handle, handle_of(effect.key));
+    }
     void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Report& effect, int&) { log.emplace_back(effect); }
 };
