@@ -58,7 +58,9 @@ private:
         const char first = text_[at_];
         if (first == '"' || first == '`') return quoted(first);
         if (skip('(')) {
+            if (++depth_ > depth_max) throw Refused{"parentheses are nested more than 32 deep"};
             Value inside = pipeline();
+            --depth_;
             if (!skip(')')) throw Refused{"a ( has no )"};
             return inside;
         }
@@ -110,6 +112,8 @@ private:
     const std::string& text_;
     const Interfaces& interfaces_;
     std::size_t at_{0};
+    static constexpr int depth_max = 32;  // jobs write such pipelines too
+    int depth_{0};
 };
 
 std::string trimmed(std::string text, bool left, bool right) {

@@ -120,6 +120,7 @@ TEST(InterfaceTemplate, says_what_can_stand_where_something_cannot) {
     names("{{ GetAllInterfaces | include \"kind\" \"x\" | attr \"name\" }}", "network");
     names("{{ GetAllInterfaces | sort \"age\" | attr \"name\" }}", "default");
     names("{{ GetAllInterfaces | limit \"few\" | attr \"name\" }}", "whole number");
+    names("{{ " + std::string(1'000'000, '(') + " }}", "nested more than");
     names("{{ GetInterfaceIP }}", "takes 1 argument");
     names("{{ attr \"address\" }}", "list of interfaces");
     names("{{ GetPrivateIP | attr \"address\" }}", "needs a list");
