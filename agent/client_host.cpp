@@ -29,7 +29,9 @@ ClientHost::ClientHost(Config config, AskServer ask, DataArrivals::Open open_dat
                 [this](client::Input news) { engine_->deliver(std::move(news)); }} {
     drivers_ = drivers::DriverRegistry::with_builtin(config_.client.drivers);
     for (const auto& name : drivers_.names()) {
-        if (!config_.client.offers_driver(name)) drivers_.remove(name);
+        if (!config_.client.offers_driver(name)) drivers_.withhold(name);
+        for (const std::string& warning : drivers_.find(name)->warnings())
+            log(LogLevel::warn, "client", "plugin \"" + name + "\": " + warning);
     }
 }
 

@@ -184,6 +184,12 @@ void ClientHost::start_task(client::StartTask&& asked) {
                                 "this node has no driver \"" + effect.task->driver() + "\"", false);
         }
         if (attach_task(effect, *driver)) return;
+        if (!drivers_.is_offered(effect.task->driver())) {
+            return start_failed(
+                effect.key,
+                "the options of this node's client exclude the driver " + effect.task->driver(),
+                false);
+        }
         if (config_.client.denies_user(effect.task->driver(), effect.task->user()))
             return start_failed(effect.key, user_refusal(*effect.task), false);
         const auto on_progress = [this, key = effect.key](std::string message) {

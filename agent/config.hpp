@@ -131,9 +131,9 @@ struct ClientBlock {
 
     // Globs of the agent's own variables that no task inherits.
     [[nodiscard]] std::vector<std::string> environment_denylist() const;
-    // By the options "driver.allowlist" and "driver.denylist".
+    // The options "driver.allowlist" and "driver.denylist" decide this.
     [[nodiscard]] bool offers_driver(const std::string& name) const;
-    // By the options "user.denylist" and "user.checked_drivers"; `user` as the task names it.
+    // The options "user.denylist" and "user.checked_drivers" decide this.
     [[nodiscard]] bool denies_user(const std::string& driver, const std::string& user) const;
 };
 

@@ -56,7 +56,7 @@ drivers::Config& inner_options(drivers::Config& options, const std::string& name
         options.try_emplace(name, drivers::Config{}).first->second.value);
 }
 
-// False where the text is not of the option's form.
+// The result is false where the text is not of the option's form.
 bool set_option(const std::vector<drivers::DriverOption>& known, std::string_view path,
                 const std::string& text, drivers::Config& options) {
     const std::string name{path.substr(0, path.find('.'))};
@@ -80,7 +80,7 @@ bool set_option(const std::vector<drivers::DriverOption>& known, std::string_vie
     return true;
 }
 
-// False where no driver knows the key.
+// The result is false where no driver knows the key.
 bool set_driver_option(ConfigBlock& block, const std::string& key, const std::string& text,
                        ClientBlock& client) {
     for (const drivers::DriverKind& kind : drivers::driver_kinds()) {
@@ -198,8 +198,9 @@ bool ClientBlock::denies_user(const std::string& driver, const std::string& user
     if (user.empty()) return false;
     if (!is_listed(list_option(options, checked_drivers, {"exec", "java", "qemu"}), driver))
         return false;
+    const std::string name = user.substr(0, user.find(':'));  // containers take "user:group"
     return std::ranges::any_of(list_option(options, denied_users, {"root"}),
-                               [&](const std::string& one) { return is_same_user(one, user); });
+                               [&](const std::string& one) { return is_same_user(one, name); });
 }
 
 }  // namespace drover::agent

@@ -41,6 +41,7 @@ EngineFacts look_at_engines(const drivers::DriverRegistry& registry) {
     EngineFacts found;
     for (const auto& name : registry.names()) {
         drivers::Driver& driver = *registry.find(name);
+        if (!registry.is_offered(name)) continue;
         if (driver.capabilities().isolation == "image") found[name] = driver.fingerprint();
     }
     return found;

@@ -26,7 +26,7 @@ NodeQuestions::NodeQuestions(const std::string& plugin_path, const drivers::Driv
                               [plugin_path] { return network::ask_plugins(plugin_path); });
     }
     for (const auto& name : drivers.names()) {
-        if (which == Which::slow && !is_slow(name)) continue;
+        if (!drivers.is_offered(name) || (which == Which::slow && !is_slow(name))) continue;
         const bool asks = which != Which::quick || !is_slow(name);
         drivers_.emplace(
             name, asks ? std::async(std::launch::async,

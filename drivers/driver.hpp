@@ -199,6 +199,8 @@ public:
                                                                     const ExecCommand& command,
                                                                     ExecReceiver receiver);
     [[nodiscard]] virtual DriverFingerprint fingerprint() = 0;
+    // The agent logs these at its start: each names an option that has no effect as it is set.
+    [[nodiscard]] virtual std::vector<std::string> warnings() const { return {}; }
     // Tells the id of the agent's node, by which a driver knows what a killed agent has left in a
     // container engine.
     virtual void serve_node(const std::string& /*id*/) {}

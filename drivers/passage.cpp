@@ -70,7 +70,7 @@ void give_contents(UniqueFd directory, const struct stat& former, uid_t user, gi
         constexpr int flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
         UniqueFd one{::openat(folder, entry->d_name, flags)};
         struct stat info{};
-        if (!one.valid() || ::fstat(one.get(), &info) != 0 || info.st_uid == user) continue;
+        if (!one.valid() || ::fstat(one.get(), &info) != 0) continue;
         if (S_ISREG(info.st_mode) && info.st_nlink > 1) continue;
         (void)!::fchown(one.get(), info.st_uid == former.st_uid ? user : info.st_uid,
                         info.st_gid == former.st_gid ? group : info.st_gid);

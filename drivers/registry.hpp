@@ -3,6 +3,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,16 +19,21 @@ public:
 
     void add(std::string name, std::unique_ptr<Driver> driver);
     void add_alias(std::string alias, std::string name);
-    void remove(const std::string& name) { drivers_.erase(name); }
+    // The node no longer offers the driver, which still finds and stops the tasks that it has.
+    void withhold(std::string name) { withheld_.insert(std::move(name)); }
 
     // Null for an unknown name.
     [[nodiscard]] Driver* find(std::string_view name) const;
     // Without aliases, in order.
     [[nodiscard]] std::vector<std::string> names() const;
+    [[nodiscard]] bool is_offered(const std::string& name) const {
+        return !withheld_.contains(name);
+    }
 
 private:
     std::map<std::string, std::unique_ptr<Driver>, std::less<>> drivers_;
     std::map<std::string, std::string, std::less<>> aliases_;
+    std::set<std::string> withheld_;
 };
 
 }  // namespace drover::drivers

@@ -191,7 +191,7 @@ JsonValue spaced(const Arguments& some) {
     return JsonValue{out};
 }
 
-// As Go's reflection names it.
+// The kinds have the names of Go's reflection.
 JsonValue kind_of(const Arguments& some) {
     const JsonValue& one = some.back();
     if (one.text() != nullptr) return "string";

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 
 #include "agent/task_setup/put_tree.hpp"
@@ -58,10 +59,16 @@ Result<drivers::UniqueFd> open_local(const fetch::Source& source,
     return open_file(*place);
 }
 
-// None for a user whom only the task's image knows.
+// A container's user may be "1000:1000". The result is none for a name that the host does not know.
 std::optional<Owner> user_of(const schema::Task& task, bool is_root) {
-    const auto ids = drivers::resolve_user(task.user().empty() && is_root ? "nobody" : task.user());
-    return ids ? std::optional{Owner{ids->user, ids->group}} : std::nullopt;
+    const std::string name = task.user().empty() && is_root ? "nobody" : task.user();
+    if (const auto ids = drivers::resolve_user(name)) return Owner{ids->user, ids->group};
+    Owner owner;
+    const char* const end = name.data() + name.size();
+    const auto user = std::from_chars(name.data(), end, owner.user);
+    if (user.ec != std::errc{} || (user.ptr != end && *user.ptr != ':')) return std::nullopt;
+    if (user.ptr != end) std::from_chars(user.ptr + 1, end, owner.group);
+    return owner;
 }
 
 Result<void> put(const schema::TaskArtifact& artifact, const Place& place, const Fetched& fetched,
@@ -124,9 +131,10 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
             return refuse(fetched->outcome.error, fetched->outcome.recoverable);
         const bool at_top = place->whole() == directory.task(task.name());
         if (const auto forged = at_top ? forged_folder(fetched) : std::nullopt)
-            return refuse("\"" + *forged +
-                              "\" is a name of the agent's there; choose a destination below local",
-                          false);
+            return refuse(
+                "it holds \"" + *forged +
+                    "\", a folder that the agent reserves; choose a destination below local",
+                false);
         const auto owner = artifact.chown() ? user_of(task, is_root) : std::nullopt;
         if (auto there = put(artifact, *place, fetched, store.is_last_user(fetched), owner); !there)
             return refuse(there.error().message, true);

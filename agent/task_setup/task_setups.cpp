@@ -98,8 +98,9 @@ TaskSetups::Step TaskSetups::fill_templates(const client::StartTask& start,
         // A file that is not there yet may come, as from a task that prepares it.
         if (!filled)
             return refuse(filled.error().message, filled.error().code != Errc::unsupported);
-        // The task may have edited the file. One that follows other files is kept up to date.
-        const bool keeps = start.keeps_templates && filled->files.empty();
+        // The task may have edited the file. One that follows other files is kept up to date, and
+        // so is one of variables: they reach the driver's config, which no task may choose.
+        const bool keeps = start.keeps_templates && filled->files.empty() && !block.envvars();
         if (auto there = keeps ? find_filled_in(block, view) : fail(Errc::not_found, "")) {
             filled = std::move(there);
         } else if (const auto put = put_in_place(block, view, *filled); !put) {
@@ -134,6 +135,12 @@ void TaskSetups::add_variables(const client::StartTask& start,
     if (!group) return;
     for (const schema::Task& written : group->tasks()) {
         if (written.name() != start.key.task) continue;
+        // The job names its own variables as it wrote them, with any characters.
+        for (const auto& pair : written.env()) {
+            const auto given = prepared.environment.find(client::variable_name(pair.key()));
+            if (given != prepared.environment.end())
+                interpolation.add_environment({{pair.key(), given->second}});
+        }
         *prepared.task.mutable_config() = written.config();
         for (auto& pair : *prepared.task.mutable_config())
             interpolation.apply(*pair.mutable_value());

@@ -31,6 +31,7 @@ struct ContainerOptions {
         Duration grace = std::chrono::minutes{5};  // for those that were made just now
         bool dry_run = false;
     } dangling{};
+    std::vector<std::string> warnings;  // of what the plugin block says in vain
     bool copies_output = true;
     bool tells_oom = true;  // the engine knows whether a container ended for want of memory
 };
@@ -79,6 +80,7 @@ public:
     Result<std::unique_ptr<ExecSession>> exec(const TaskHandle& handle, const ExecCommand& command,
                                               ExecReceiver receiver) override;
     DriverCapabilities capabilities() const override { return {true, true, "image"}; }
+    std::vector<std::string> warnings() const override { return options_.warnings; }
     void serve_node(const std::string& id) override;
     Result<void> validate(const TaskSpec& spec) const override;
 

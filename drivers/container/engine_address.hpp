@@ -20,6 +20,7 @@ struct EngineAddress {
     [[nodiscard]] bool uses_tls() const {
         return !authority.empty() || !certificate.empty() || !key.empty();
     }
+    friend bool operator==(const EngineAddress&, const EngineAddress&) = default;
     // "the container engine at ... does not answer: <why>"
     [[nodiscard]] std::string no_answer(std::string_view why) const;
     // Points a handle of libcurl at `path` of this engine.

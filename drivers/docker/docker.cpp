@@ -17,7 +17,8 @@ std::string variable_or_empty(const char* name) {
 }
 
 // Where the block names no endpoint, the variables of Docker's own command count.
-EngineAddress read_address(ConfigReader& reader, const Config& options) {
+EngineAddress read_address(ConfigReader& reader, const Config& options,
+                           std::vector<std::string>& warnings) {
     const auto endpoint = reader.text("endpoint");
     const std::string told = endpoint.value_or(variable_or_empty("DOCKER_HOST"));
     EngineAddress address = address_in(reader, "endpoint", told.empty() ? usual_socket : told);
@@ -25,12 +26,12 @@ EngineAddress read_address(ConfigReader& reader, const Config& options) {
     address.authority = text_in(options, {"tls", "ca"});
     address.certificate = text_in(options, {"tls", "cert"});
     address.key = text_in(options, {"tls", "key"});
+    if (address.uses_tls() && address.host.empty()) {
+        warnings.emplace_back("tls has no effect, because the endpoint is a unix socket");
+        return {.socket = address.socket};
+    }
     if (address.certificate.empty() != address.key.empty()) {
         reader.refuse("tls", "must name both cert and key, or neither");
-    }
-    if (address.uses_tls() && address.host.empty()) {
-        reader.refuse("tls",
-                      "needs an endpoint like \"tcp://127.0.0.1:2376\"; a socket has no TLS");
     }
     const std::string folder = variable_or_empty("DOCKER_CERT_PATH");
     if (!endpoint && !address.host.empty() && !address.uses_tls() && !folder.empty()) {
@@ -65,11 +66,9 @@ Result<PluginOptions> docker_options_of(const Config& options) {
     ConfigReader reader{"plugin \"docker\"", options};
     PluginOptions read;
     read_plugin(reader, options, read);
-    read.containers.address = read_address(reader, options);
+    read.containers.address = read_address(reader, options, read.containers.warnings);
     ContainerPolicy& policy = read.policy;
-    if (auto runtimes = reader.texts("allow_runtimes"); !runtimes.empty()) {
-        policy.runtimes = std::move(runtimes);
-    }
+    if (reader.has("allow_runtimes")) policy.runtimes = reader.texts("allow_runtimes");
     policy.gpu_runtime = reader.text("nvidia_runtime").value_or("nvidia");
     policy.pids_limit = reader.number("pids_limit").value_or(0);
     policy.oom_score_adjustment = reader.number("oom_score_adj").value_or(0);

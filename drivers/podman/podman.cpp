@@ -104,10 +104,14 @@ Result<std::vector<PluginOptions>> engines_of(const Config& options) {
         one.containers.engine_name = name;
         one.containers.address =
             address_in(reader, "socket_path", reader.text("socket_path").value_or(""));
-        if (std::ranges::any_of(engines, [&](const PluginOptions& other) {
-                return other.containers.engine_name == name;
-            })) {
-            reader.refuse("name", "is \"" + name + "\" in two blocks; rename one");
+        for (const PluginOptions& other : engines) {
+            if (other.containers.engine_name == name) {
+                reader.refuse("name", "is \"" + name + "\" in two blocks; rename one");
+            }
+            // Each would take the other's containers for dangling ones, and remove them.
+            if (other.containers.address == one.containers.address) {
+                reader.refuse("socket_path", "is the same in two blocks; remove one");
+            }
         }
         if (auto finished = reader.finish(); !finished) return tl::unexpected{finished.error()};
         engines.push_back(std::move(one));

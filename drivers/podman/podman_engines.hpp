@@ -15,7 +15,7 @@ inline constexpr const char* default_podman_engine = "default";
 
 class PodmanEngines : public Driver {
 public:
-    // At least one. Tasks that name none run on the one called "default", or else on the first.
+    // `engines` holds at least one. A task that names none runs on "default", or else on the first.
     explicit PodmanEngines(std::vector<PluginOptions> engines);
 
     Result<StartedTask> start(const TaskSpec& spec, ExitCallback on_exit) override;
@@ -28,7 +28,7 @@ public:
     Result<TaskStatus> inspect(const TaskHandle& handle) override;
     Result<std::unique_ptr<ExecSession>> exec(const TaskHandle& handle, const ExecCommand& command,
                                               ExecReceiver receiver) override;
-    // Healthy while any engine is; the attributes of each stand below "driver.podman.NAME".
+    // The driver is healthy while any engine is. Each has attributes below "driver.podman.NAME".
     DriverFingerprint fingerprint() override;
     void serve_node(const std::string& id) override;
     [[nodiscard]] DriverCapabilities capabilities() const override;

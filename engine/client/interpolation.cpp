@@ -46,8 +46,8 @@ void Interpolation::add_environment(const Variables& environment) {
 
 std::optional<std::string> Interpolation::find(std::string_view name) const {
     const std::string_view plain = variable_in(name);
-    for (const std::string& candidate :
-         {std::string{name}, std::string{plain}, variable_name(plain)}) {
+    const std::string own = plain.starts_with("NOMAD_") ? variable_name(plain) : std::string{plain};
+    for (const std::string& candidate : {std::string{name}, std::string{plain}, own}) {
         const auto variable = environment_.find(candidate);
         if (variable != environment_.end()) return variable->second;
     }

@@ -26,8 +26,8 @@ public:
     Interpolation(const schema::Node& node, std::string_view region)
         : node_{&node}, region_{region} {}
 
-    // Environment variables, known by their plain name and as env["NAME"], and also by any name
-    // that variable_name() turns into theirs.
+    // Environment variables, known by their plain name and as env["NAME"]. Those of the agent are
+    // also known with their labels as the job wrote them, such as NOMAD_PORT_my-port.
     void add_environment(const Variables& environment);
 
     [[nodiscard]] std::string text(std::string_view source) const;

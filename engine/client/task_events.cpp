@@ -10,6 +10,7 @@ namespace drover::client::events {
 namespace {
 
 constexpr std::string_view restart_signaled_type = "Restart Signaled";
+constexpr const char* hook_failed_type = "Task hook failed";
 
 schema::TaskEvent event(std::string type, std::string display_message) {
     schema::TaskEvent made;
@@ -128,7 +129,7 @@ schema::TaskEvent script_ended(const std::string& command, const std::string& fa
                                bool fails_task) {
     const std::string name = "change_script " + command;
     if (failure.empty()) return with_message("Task hook message", name + " succeeded");
-    auto made = with_message("Task hook failed", name + " failed: " + failure);
+    auto made = with_message(hook_failed_type, name + " failed: " + failure);
     made.set_fails_task(fails_task);
     return made;
 }
@@ -209,6 +210,13 @@ bool awaits_restart(const schema::TaskState& state) {
         const std::string& type = state.events(i).type();
         if (type == "Started") return false;
         if (type == restart_signaled_type) return true;
+    }
+    return false;
+}
+
+bool awaits_failure(const schema::TaskState& state) {
+    for (int i = state.events_size(); i-- > 0 && state.events(i).type() != "Started";) {
+        if (state.events(i).type() == hook_failed_type && state.events(i).fails_task()) return true;
     }
     return false;
 }

@@ -44,6 +44,9 @@ constexpr const char* by_user = "User requested a restart";
 // Whether somebody asked for a restart since the task was started last.
 [[nodiscard]] bool awaits_restart(const schema::TaskState& state);
 
+// Whether a script has failed the task since it was started last.
+[[nodiscard]] bool awaits_failure(const schema::TaskState& state);
+
 // Stamps the event and keeps only the newest ones.
 void append(schema::TaskState& state, schema::TaskEvent event, WallTime at, std::uint32_t kept);
 

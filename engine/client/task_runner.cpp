@@ -84,6 +84,8 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
         handle_attempt_ = record.handle_attempt();
     }
     restart_asked_ = stage_ == Record::STARTED && events::awaits_restart(state());
+    setup_failed_ = stage_ == Record::STARTED && events::awaits_failure(state());
+    if (setup_failed_) kill_ = ShutdownDelay::skip;
     if (stage_ == Record::ENDED) phase_ = Dead{StateWriteId{0}, false};
 }
 

@@ -134,6 +134,7 @@ TEST(ClientConfig, options_deny_users_and_drivers) {
     const ClientBlock usual;
     EXPECT_TRUE(usual.denies_user("exec", "root"));
     EXPECT_TRUE(usual.denies_user("java", "0"));
+    EXPECT_TRUE(usual.denies_user("java", "0:0"));
     EXPECT_FALSE(usual.denies_user("exec", "nobody"));
     EXPECT_FALSE(usual.denies_user("docker", "root"));
     EXPECT_TRUE(usual.offers_driver("qemu"));

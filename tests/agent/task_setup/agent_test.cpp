@@ -52,6 +52,14 @@ TEST_F(TaskFiles, a_restart_keeps_what_the_task_has_edited_unless_its_policy_ren
     expect_output("edit-true", "first\nfirst\n");
 }
 
+TEST_F(TaskFiles, a_task_cannot_choose_the_variables_of_its_next_start) {
+    run("choose",
+        "restart {\n attempts = 1\n delay = \"0s\"\n}\n"
+        "template {\n destination = \"local/env\"\n env = true\n data = \"DIR=/srv\"\n}",
+        "echo $DIR; echo DIR=/ > local/env; exit 1");
+    expect_output("choose", "/srv\n/srv\n");
+}
+
 TEST_F(TaskFiles, a_change_script_runs_in_the_task_and_its_end_is_an_event) {
     run("script", R"(template {
   destination = "local/a"

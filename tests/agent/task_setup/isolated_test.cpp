@@ -104,7 +104,7 @@ TEST_F(IsolatedFiles, an_archive_cannot_forge_the_records_of_a_driver) {
         "mkdir -p forged/executor/1; touch forged/executor/1/task; tar -C forged -czf forged.tgz "
         "executor");
     run_isolated("forger", artifact(url("forged.tgz"), "destination = \".\""), "true");
-    expect_event("forger", "\"executor\" is a name of the agent's");
+    expect_event("forger", "it holds \"executor\", a folder that the agent reserves");
 }
 
 }  // namespace

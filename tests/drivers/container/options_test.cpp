@@ -176,7 +176,10 @@ TEST(ContainerOptions, name_the_engine_in_every_form) {
               "[::1]:2376");
     for (const char* text : {"", "run/a", "unix://", "tcp://host", "tcp://a/b:1", "ssh://a:22"})
         EXPECT_FALSE(EngineAddress::parse(text)) << text;
-    EXPECT_FALSE(docker_options_of({{"endpoint", "/run/a"}, {"tls", Config{{"ca", "/ca.pem"}}}}));
+    const auto idle = docker_options_of({{"endpoint", "/run/a"}, {"tls", Config{{"ca", "/ca"}}}});
+    ASSERT_TRUE(idle.has_value());
+    EXPECT_FALSE(idle->containers.address.uses_tls());
+    EXPECT_EQ(idle->containers.warnings.size(), 1U);
 }
 
 TEST(ContainerOptions, without_effect_are_said_so) {

@@ -84,6 +84,20 @@ TEST(ChangedFiles, a_script_that_fails_is_told_and_fails_its_task_only_if_it_say
     EXPECT_EQ(host.count<StartTask>(), 1);
 }
 
+TEST(ChangedFiles, a_task_that_a_script_has_failed_stays_failed_when_its_agent_restarts) {
+    ScriptedHost host;
+    JobSpec spec;
+    spec.tasks.front().shutdown_delay = minutes{5};
+    host.place_and_run(1, spec);
+    host.happened.emplace_back(ScriptEnded{host.last<StartTask>().key, reload_script(true), "no"});
+    host.advance(seconds{1});
+    ASSERT_TRUE(host.runs(1, "web"));
+    host.restart_agent();
+    host.advance(minutes{10});
+    EXPECT_FALSE(host.runs(1, "web"));
+    EXPECT_TRUE(host.task_state(1, "web").failed());
+}
+
 TEST(ChangedFiles, an_agent_that_dies_within_the_splay_restarts_the_task_afterwards) {
     ScriptedHost host;
     host.place_and_run(1, {});

@@ -118,6 +118,13 @@ TEST(Environment, meta_sees_the_node_and_the_allocation_but_not_the_hosts_variab
     EXPECT_EQ(seen["BOTH"], "a /bin");
 }
 
+TEST(Environment, parameters_of_a_shell_are_no_variables) {
+    const Config known = config();
+    Interpolation interpolation{*known.node, ""};
+    interpolation.add_environment({{"_", "drover"}, {"A_b", "1"}, {"NOMAD_PORT_a_b", "80"}});
+    EXPECT_EQ(interpolation.text("${@} ${?} ${A-b} ${NOMAD_PORT_a-b}"), "${@} ${?} ${A-b} 80");
+}
+
 TEST(Environment, names_ports_as_seen_from_inside_and_from_the_host) {
     auto made = allocation();
     auto* port = made.mutable_allocated_resources()->mutable_shared()->add_ports();
