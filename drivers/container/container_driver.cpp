@@ -362,8 +362,8 @@ Result<void> ContainerDriver::watch(const Task& task, ExitCallback on_exit) {
         if (auto opened = logs->open(); !opened) return opened;
     }
     auto watch = std::make_shared<ContainerWatch>(
-        engine_.loop(), task.container, std::move(logs), std::move(memory),
-        [this, on_exit = std::move(on_exit)](TaskExit exit) {
+        engine_.loop(), task.container, wait_path(task.container), std::move(logs),
+        std::move(memory), [this, on_exit = std::move(on_exit)](TaskExit exit) {
             if (on_exit) reports_.deliver([on_exit, exit = std::move(exit)] { on_exit(exit); });
         });
     {

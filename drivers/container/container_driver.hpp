@@ -95,6 +95,10 @@ protected:
                                                      const std::string& folder);
     // Removes what enter_network has started for the task, in this agent or in one that was killed.
     virtual void remove_network_helpers(const TaskSpec&) {}
+    // The call that answers once the container has ended.
+    [[nodiscard]] virtual std::string wait_path(const std::string& container) const {
+        return "/containers/" + container + "/wait";
+    }
     [[nodiscard]] EngineApi& engine() { return engine_; }
     // What the engine tells of itself at `path`, for the fingerprint.
     [[nodiscard]] Result<ConfigValue> describe(std::string path);

@@ -34,11 +34,12 @@ TaskExit exit_of(const ConfigValue& container) {
     return exit;
 }
 
-ContainerWatch::ContainerWatch(HttpLoop& loop, std::string container,
+ContainerWatch::ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
                                std::unique_ptr<LogCopier> logs, std::unique_ptr<MemoryWatch> memory,
                                OnEnd on_end)
     : loop_{loop},
-      path_{"/containers/" + std::move(container)},
+      path_{"/containers/" + container},
+      wait_path_{std::move(wait_path)},
       logs_{std::move(logs)},
       memory_{std::move(memory)},
       on_end_{std::move(on_end)} {}
@@ -78,7 +79,7 @@ void ContainerWatch::later(Duration delay, Step step) {
 // ---- its end
 
 void ContainerWatch::wait() {
-    ask({.method = "POST", .path = path_ + "/wait"}, [this](const Result<HttpReply>& reply) {
+    ask({.method = "POST", .path = wait_path_}, [this](const Result<HttpReply>& reply) {
         // Whatever the answer is: the state of the container counts.
         if (reply && reply->status < 300) {
             inspect();

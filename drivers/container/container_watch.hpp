@@ -21,8 +21,9 @@ public:
     using OnEnd = std::function<void(TaskExit)>;
 
     // `memory` is null where the engine itself knows of a want of memory.
-    ContainerWatch(HttpLoop& loop, std::string container, std::unique_ptr<LogCopier> logs,
-                   std::unique_ptr<MemoryWatch> memory, OnEnd on_end);
+    ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
+                   std::unique_ptr<LogCopier> logs, std::unique_ptr<MemoryWatch> memory,
+                   OnEnd on_end);
 
     // Each may be called from any thread.
     void begin();
@@ -52,6 +53,7 @@ private:
 
     HttpLoop& loop_;
     std::string path_;
+    const std::string wait_path_;  // of the call that waits for its end
     std::unique_ptr<LogCopier> logs_;
     std::unique_ptr<MemoryWatch> memory_;
     OnEnd on_end_;

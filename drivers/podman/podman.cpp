@@ -189,6 +189,12 @@ Result<ContainerOrder> Podman::order_of(const TaskSpec& spec) const {
     return draft.take_order();
 }
 
+// Podman 4 serves Docker's call by polling without a pause: one task keeps a core busy, and a
+// hundred lock other clients out of its database. Its own call takes an interval.
+std::string Podman::wait_path(const std::string& container) const {
+    return "/v4.0.0/libpod/containers/" + container + "/wait?interval=500ms";
+}
+
 DriverFingerprint Podman::fingerprint() {
     using Health = DriverFingerprint::Health;
     const auto info = describe("/v4.0.0/libpod/info");

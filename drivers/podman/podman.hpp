@@ -17,6 +17,7 @@ public:
 
 protected:
     Result<ContainerOrder> order_of(const TaskSpec& spec) const override;
+    [[nodiscard]] std::string wait_path(const std::string& container) const override;
 
 private:
     ContainerPolicy policy_;

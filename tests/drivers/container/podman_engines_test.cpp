@@ -41,6 +41,13 @@ TEST_F(SeveralPodmans, a_task_runs_on_the_engine_it_names_and_is_found_there_aga
     EXPECT_EQ(other.container_count(), 0U);
 }
 
+TEST_F(SeveralPodmans, the_wait_for_an_end_names_an_interval) {
+    const ContainerTask task{root.path()};
+    const auto podman = driver();
+    ASSERT_TRUE(podman->start(task.spec, {}).has_value());
+    EXPECT_TRUE(eventually([&] { return usual.count("POST", "/wait?interval=") > 0; }));
+}
+
 TEST_F(SeveralPodmans, an_unknown_engine_is_refused_with_the_known_ones) {
     ContainerTask task{root.path()};
     task.spec.config["socket"] = "third";
