@@ -23,7 +23,7 @@ void NodeProcess::fetch_data(World& world, const client::FetchData& effect) {
                 world.now() + world.scenario.world.tasks.fetch.draw(prng_),
                 0};
     data_.fetching[effect.allocation] = fetch.number;
-    fetch_on(world, std::move(fetch));
+    fetch_on(world, fetch);
 }
 
 void NodeProcess::fetch_on(World& world, Fetch fetch) {
@@ -33,7 +33,7 @@ void NodeProcess::fetch_on(World& world, Fetch fetch) {
         if (node.agent_incarnation_ != agent) return;
         const auto known = node.data_.fetching.find(fetch.effect.allocation);
         if (known == node.data_.fetching.end() || known->second != fetch.number) return;
-        node.look_at(later, std::move(fetch));
+        node.look_at(later, fetch);
     });
 }
 
@@ -48,7 +48,7 @@ void NodeProcess::look_at(World& world, Fetch fetch) {
     if (world.now() < fetch.end) {
         fetch.bytes += bytes_a_look;
         tell(world, client::DataProgress{allocation, fetch.bytes});
-        return fetch_on(world, std::move(fetch));
+        return fetch_on(world, fetch);
     }
     data_.fetching.erase(allocation);
     const auto found = from.data_.kept.find(fetch.effect.previous);
