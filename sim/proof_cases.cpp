@@ -113,7 +113,7 @@ YAML::Node as_list(const YAML::Node& node) {
 
 class Writer {
 public:
-    Writer(const Proof& proof, YAML::Node base) : proof_{proof}, base_{std::move(base)} {}
+    Writer(const Proof& proof, YAML::Node base) : proof_{proof}, base_{base} {}
 
     // Everybody runs the old release at first.
     Result<void> add(const std::string& name, std::size_t servers, const Story& story) {
