@@ -38,6 +38,7 @@ public:
     // A step that takes no time.
     std::vector<Effect> step(Instant now, WallTime wall, std::vector<Input> inputs) {
         std::vector<Effect> effects;
+        effects.reserve(usual_effects);
         held_->engine.step(now, wall, std::move(inputs), effects);
         return effects;
     }
@@ -56,6 +57,8 @@ public:
     }
 
 private:
+    static constexpr std::size_t usual_effects = 4;  // a leader's heartbeats to four followers
+
     struct Held {
         Engine engine;
         std::vector<Effect> effects;

@@ -13,13 +13,13 @@ constexpr Duration wait = std::chrono::seconds{10};
 constexpr Duration patience = std::chrono::seconds{20};
 constexpr Duration wake_within = std::chrono::seconds{1};
 
-// All of it but what its server says of itself.
+// The list itself, without what its server says of itself.
 std::uint64_t content_of(const schema::Response& response) {
-    schema::Response told = response;
-    told.clear_request_id();
-    told.clear_last_contact_ns();
-    told.clear_known_leader();
-    return schema::hash128(told.SerializeAsString(), 0).low;
+    const auto* const body =
+        schema::Response::descriptor()->FindFieldByNumber(response.body_case());
+    if (body == nullptr) return 0;
+    const auto& list = schema::Response::GetReflection()->GetMessage(response, body);
+    return schema::hash128(list.SerializeAsString(), 0).low;
 }
 
 std::string name_of(schema::Query::KindCase list) {

@@ -17,6 +17,7 @@ namespace drover::sim {
 namespace {
 
 constexpr Duration patience = std::chrono::seconds{3};
+constexpr Duration agent_interval = std::chrono::seconds{4};
 
 std::string tell(const schema::Evaluation& one) {
     return "evaluation " + state::to_uuid(one.id()).text() + " of job " + one.job_id() + ", " +
@@ -130,9 +131,13 @@ void Waits::look_at_leader(World& world, const ServerProcess& server,
     }
 }
 
-// One agent at a time, and again those of whom something is not known.
+// One agent at a time, and each at most once in `agent_interval`.
 void Waits::look_at_agent(World& world) {
     if (world.nodes.empty()) return;
+    if (next_agent_ % world.nodes.size() == 0) {
+        if (world.now() < next_round_) return;
+        next_round_ = world.now() + agent_interval;
+    }
     const NodeProcess& node = world.nodes[next_agent_++ % world.nodes.size()];
     if (!node.agent_runs()) return;
     for (const auto& allocation : node.allocations()) {

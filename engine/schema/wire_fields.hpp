@@ -25,7 +25,8 @@ public:
     explicit WireFields(std::string_view bytes) : rest_{bytes} {}
 
     // None at the end, and where groups begin: these are unknown fields alone, and come last.
-    std::optional<WireField> next() {
+    // Inlined, since most callers use one part of a field and the rest is then never computed.
+    [[gnu::always_inline]] std::optional<WireField> next() {
         if (rest_.empty()) return std::nullopt;
         using Wire = google::protobuf::internal::WireFormatLite;
         const std::string_view from = rest_;

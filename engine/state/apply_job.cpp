@@ -141,9 +141,7 @@ void upsert_job(Context& context, schema::Job job) {
         job.set_status(stored->status());
     else
         context.begin_status(job);
-    auto row = std::make_shared<schema::Job>(std::move(job));
-    context.write.put<JobVersions>(row);
-    context.write.put<Jobs>(std::move(row));
+    context.write.put_newest_version(std::make_shared<schema::Job>(std::move(job)));
     prune_versions(context, key);
     context.touch_job(key);
 }

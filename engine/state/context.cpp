@@ -120,8 +120,7 @@ void Context::update_job_status(const JobKey& key) {
     row->set_status(status);
     row->set_modify_index(index());
     move_in_parent(*row, stored->status());
-    write.put<JobVersions>(row);
-    write.put<Jobs>(std::move(row));
+    write.put_newest_version(row);
 }
 
 void Context::leave_parent(const schema::Job& child) {

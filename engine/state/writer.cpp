@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "engine/base/ensure.hpp"
+#include "engine/schema/canonical.hpp"
 #include "engine/state/rows.hpp"
 
 namespace drover::state {
@@ -93,6 +94,17 @@ void TableWriter::follow(Deployments, const DeploymentPtr& before, const Deploym
     if (before) unindex_deployment(tables_.derived, *before);
     if (now) index_deployment(tables_.derived, now);
     changes_.of<Deployments>().push_back(now ? now : before);
+}
+
+void TableWriter::put_newest_version(const JobPtr& row) {
+    if (unhashed_ != nullptr) {
+        put<JobVersions>(row);
+        put<Jobs>(row);
+        return;
+    }
+    const std::string bytes = schema::canonical_bytes(*row);
+    put<JobVersions>(row, row_hash(JobVersions::table, bytes));
+    put<Jobs>(row, row_hash(Jobs::table, bytes));
 }
 
 void TableWriter::put_allocation(AllocationPtr row) {

@@ -54,6 +54,8 @@ public:
     void put(typename Kind::Pointer row);
     template <Plain Kind>
     void erase(const typename Kind::Key& key);
+    // A job's newest version is a row of two tables, and is serialised once for both.
+    void put_newest_version(const JobPtr& row);
 
     // Counts the reference to the row's job, whose record appears with its first allocation and
     // goes with its last.
@@ -67,6 +69,10 @@ public:
     void set_rehearsals(std::uint64_t rehearsals);
 
 private:
+    // `hash` is absent where hashing is put off.
+    template <Plain Kind>
+    void put(typename Kind::Pointer row, const std::optional<Digest>& hash);
+
     // What hangs on a row that came (no before), changed, or went (no now): the indexes, and the
     // note of the change.
     template <class Kind>
@@ -93,9 +99,16 @@ private:
 
 template <Plain Kind>
 void TableWriter::put(typename Kind::Pointer row) {
+    const auto hash =
+        unhashed_ == nullptr ? std::optional{row_hash(Kind::table, *row)} : std::nullopt;
+    put<Kind>(std::move(row), hash);
+}
+
+template <Plain Kind>
+void TableWriter::put(typename Kind::Pointer row, const std::optional<Digest>& hash) {
     const typename Kind::Key key = Kind::key(*row);
-    typename Kind::Stored stored{row, std::nullopt};
-    if (unhashed_ == nullptr) add(Kind::table, *(stored.hash = row_hash(Kind::table, *row)));
+    typename Kind::Stored stored{row, hash};
+    if (hash) add(Kind::table, *hash);
     const auto before = tables_.of<Kind>().put(key, std::move(stored));
     if (before && before->hash) subtract(Kind::table, *before->hash);
     if (unhashed_ != nullptr && (!before || before->hash)) unhashed_->of<Kind>().push_back(key);
