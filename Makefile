@@ -82,7 +82,7 @@ sanitize: deps ## the unit tests of engine and io with address and undefined-beh
 	ctest --preset asan-ubsan -j $(JOBS) -L unit
 
 .PHONY: determinism
-determinism: deps-clang ## the same seed, the same hash: two compilers, two levels of optimisation
+determinism: deps-clang ## the same seed, the same hash: two compilers, two levels of optimisation, earlier releases
 	bash sim/determinism $(JOBS)
 
 .PHONY: fuzz

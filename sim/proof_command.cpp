@@ -1,11 +1,13 @@
 #include "sim/proof_command.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 
 #include "sim/proof_report.hpp"
+#include "sim/proof_schemas.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario_file.hpp"
@@ -71,12 +73,19 @@ int prove_upgrade(const Arguments& arguments) {
         if (auto kept = keep(*cases, arguments.keep); !kept) return refuse(kept.error());
     }
     std::vector<ProofRow> rows;
-    bool holds = true;
-    for (const ProofCase& one : *cases) {
-        std::cerr << "[" << rows.size() + 1 << "/" << cases->size() << "] " << one.name << "\n";
-        rows.push_back(row_of(one, sweep(one.scenario, *seeds, {})));
-        holds = holds && rows.back().verdict == Class::pass;
+    if (auto compared = compare_schemas(*proof)) {
+        rows.push_back(std::move(*compared));
+    } else {
+        std::cerr << "sim upgrade-proof: fields and entry types are not compared, because "
+                  << compared.error().message << "; `make engine` writes that file\n";
     }
+    std::size_t done = 0;
+    for (const ProofCase& one : *cases) {
+        std::cerr << "[" << ++done << "/" << cases->size() << "] " << one.name << "\n";
+        rows.push_back(row_of(one, sweep(one.scenario, *seeds, {})));
+    }
+    const bool holds =
+        std::ranges::all_of(rows, [](const ProofRow& row) { return row.verdict == Class::pass; });
     std::cout << (arguments.json ? proof_as_json(*proof, rows) : proof_as_markdown(*proof, rows));
     return holds ? 0 : exit_proof;
 }

@@ -51,8 +51,8 @@ std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& r
         const std::string verdict{word_of(class_words, row.verdict)};
         out += "| " + row.name + " | " + std::to_string(row.runs) + " | " + verdict + " | ";
         if (!is_good(row)) {
-            out += cell("seed " + std::to_string(row.seed) + ", after " + row.step + ": " +
-                        row.check + ": " + row.message);
+            if (row.seed) out += "seed " + std::to_string(*row.seed) + ", ";
+            out += cell("after " + row.step + ": " + row.check + ": " + row.message);
         }
         out += " |\n";
     }
@@ -70,7 +70,7 @@ std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows)
                               {"runs", static_cast<std::int64_t>(row.runs)},
                               {"verdict", std::string{word_of(class_words, row.verdict)}}};
         if (!is_good(row)) {
-            way.emplace_back("seed", static_cast<std::int64_t>(row.seed));
+            if (row.seed) way.emplace_back("seed", static_cast<std::int64_t>(*row.seed));
             way.emplace_back("check", row.check);
             way.emplace_back("after_step", row.step);
             way.emplace_back("message", row.message);

@@ -1,6 +1,7 @@
 // What became of each way from one release to another, for people and for programs.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,7 @@ struct ProofRow {
     std::string name;
     std::uint64_t runs{};
     Class verdict{};
-    std::uint64_t seed{};  // of the first run that failed, and what it says:
+    std::optional<std::uint64_t> seed;  // of the first run that failed, and what it says:
     std::string check;
     std::string step;  // the last one of the timeline before that
     std::string message;

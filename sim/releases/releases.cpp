@@ -63,6 +63,13 @@ Result<const drover_engine_table*> Releases::find(const std::string& release) {
     return &known->second.table();
 }
 
+Result<std::filesystem::path> Releases::schema_of(const std::string& release) {
+    const std::lock_guard lock{mutex_};
+    auto library = library_of(release);
+    if (!library) return library;
+    return library->replace_filename("schema.protoset");
+}
+
 std::uint32_t level_of_release(std::string_view release) {
     std::uint32_t level = state::oldest_level;
     for (const auto& one : state::feature_levels()) {

@@ -25,6 +25,8 @@ public:
 
     // Any thread. The table lives as long as the process.
     [[nodiscard]] Result<const drover_engine_table*> find(const std::string& release);
+    // The record of its messages lies beside the library.
+    [[nodiscard]] Result<std::filesystem::path> schema_of(const std::string& release);
 
 private:
     [[nodiscard]] Result<std::filesystem::path> library_of(const std::string& release) const;
