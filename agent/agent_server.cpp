@@ -52,6 +52,11 @@ Result<void> Agent::Impl::start_transport() {
         receiver.on_output(std::move(last));
         return nullptr;
     };
+    here.ask = [this](server::RequestPtr request, OnResponse on_response) {
+        return ask(std::move(request), std::move(on_response));
+    };
+    here.abandon = [this](Asked asked) { abandon(asked); };
+    here.checks_access = config_.protection.acl.enabled;
     logs = std::make_unique<NodeService>(rounds, local_node, std::move(here), server != nullptr);
     io::TransportOptions options;
     options.self = {io::Lane::general,
@@ -250,12 +255,13 @@ void Agent::Impl::admit(const membership::Card& newcomer) {
     info.set_release(newcomer.release);
     info.set_level_min(newcomer.level_min);
     info.set_level_max(newcomer.level_max);
-    server->ask(std::move(request), [name = newcomer.name](const server::ResponsePtr& response) {
-        if (response->has_failure()) {
-            log(LogLevel::warn, "server.join",
-                name + " was not admitted: " + response->failure().message());
-        }
-    });
+    server->reception().ask_as_server(
+        std::move(*request), [name = newcomer.name](const server::ResponsePtr& response) {
+            if (response->has_failure()) {
+                log(LogLevel::warn, "server.join",
+                    name + " was not admitted: " + response->failure().message());
+            }
+        });
 }
 
 }  // namespace drover::agent

@@ -23,6 +23,10 @@ public:
         std::function<void(const TaskWish& wish, FileReceiver receiver)> fulfil;
         std::function<std::unique_ptr<RunningCommand>(CommandWish wish, CommandReceiver receiver)>
             run;
+        // As Backend's: the servers say who may use a stream.
+        std::function<Backend::Asked(server::RequestPtr, Backend::OnResponse)> ask;
+        std::function<void(Backend::Asked)> abandon;
+        bool checks_access{};
     };
 
     // `local_node` is this agent's node, if it is one. Streams for other nodes are passed on to

@@ -122,6 +122,7 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
 }
 
 void ServerHost::stop() {
+    reception_.stop();
     running_ = false;
     if (engine_) engine_->stop();
     queries_.stop();
@@ -201,6 +202,7 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.job_max_count = told.job_max_count;
     engine.tracked_job_versions = told.job_tracked_versions;
     engine.finalize_upgrades = told.finalize_upgrades;
+    engine.acl = config_.protection.acl;
     return engine;
 }
 
@@ -228,12 +230,20 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     engine_->start();
     engine_->deliver(server::TimePassed{});
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
+    reception_.start();
     return {};
 }
 
 // ---- requests
 
 std::uint64_t ServerHost::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+    return reception_.ask(std::move(request), std::move(on_response), wake);
+}
+
+void ServerHost::abandon(std::uint64_t asked) { reception_.abandon(asked); }
+
+std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_response,
+                                     io::Wake wake) {
     if (answer_by_itself(*request, on_response)) return 0;
     if (!running_) {
         on_response(failure(*request, Errc::no_leader, "No cluster leader"));
@@ -261,8 +271,9 @@ void ServerHost::step_aside(Duration patience) {
     // Outlives this call where no answer comes in time.
     auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
     auto answer = answered->get_future();
-    ask(std::move(request),
-        [answered](server::ResponsePtr response) { answered->set_value(std::move(response)); });
+    reception_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
+        answered->set_value(std::move(response));
+    });
     if (answer.wait_for(patience) != std::future_status::ready) {
         log(LogLevel::warn, "server.raft", "stopping as leader: no other server took over in time");
         return;
@@ -273,7 +284,7 @@ void ServerHost::step_aside(Duration patience) {
                                 : "leadership went to " + response->leader().name());
 }
 
-void ServerHost::abandon(std::uint64_t asked) {
+void ServerHost::abandon_in_engine(std::uint64_t asked) {
     if (asked == 0 || !running_) return;
     engine_->deliver(server::RequestAbandoned{server::Ticket{asked}});
     // The engine forgets it and answers no more: what is kept for its answer goes as well.

@@ -34,7 +34,22 @@ constexpr std::array routes{
     std::pair{std::string_view{"search"}, Route{route_search}},
     std::pair{std::string_view{"scaling"}, Route{route_scaling}},
     std::pair{std::string_view{"system"}, Route{route_system}},
+    std::pair{std::string_view{"acl"}, Route{route_acl}},
+    std::pair{std::string_view{"vars"}, Route{route_variables}},
+    std::pair{std::string_view{"var"}, Route{route_variable}},
 };
+
+// Routes one segment deeper. They are looked at first.
+struct InnerRoute {
+    std::string_view outer, name;
+    Route route;
+};
+constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introduction},
+                                  InnerRoute{"client", "identity", route_node_identity},
+                                  InnerRoute{"operator", "keyring", route_root_keyring},
+                                  InnerRoute{"agent", "keyring", route_gossip_keyring}};
+constexpr std::array<std::string_view, 6> login_routes{
+    "auth-method", "auth-methods", "binding-rule", "binding-rules", "oidc", "login"};
 
 // Without empty parts, "." and "..": what an address that was put together carelessly means.
 std::string cleaned(std::string_view path) {
@@ -75,6 +90,16 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
         return exchange->redirect(meant + exchange->request().target.substr(path.size()));
     }
     const auto& segments = exchange->request().segments;
+    if (!segments.empty() && segments[0] == ".well-known")
+        return route_well_known(exchange, Rest{segments.begin() + 1, segments.end()});
+    if (segments.size() >= 3 && segments[0] == "v1") {
+        for (const auto& [outer, name, route] : inner_routes) {
+            if (segments[1] == outer && segments[2] == name)
+                return route(exchange, Rest{segments.begin() + 3, segments.end()});
+        }
+        if (segments[1] == "acl" && std::ranges::count(login_routes, segments[2]) != 0)
+            return route_login(exchange, Rest{segments.begin() + 2, segments.end()});
+    }
     if (segments.size() >= 2 && segments[0] == "v1") {
         for (const auto& [name, route] : routes) {
             if (segments[1] != name) continue;

@@ -263,6 +263,20 @@ void Exchange::query(std::shared_ptr<schema::Request> request,
     if (fill_query(*request)) ask(std::move(request), std::move(then));
 }
 
+void Exchange::require(const std::string& need, std::function<void(Exchange&)> then,
+                       const std::string& allocation_id) {
+    if (!backend_.config().protection.acl.enabled) return then(*this);
+    auto request = envelope();
+    request->mutable_query()->mutable_check_access()->set_need(need);
+    request->mutable_query()->mutable_check_access()->set_allocation_id(allocation_id);
+    // Not ask(): `then` may still want the body.
+    (void)backend_.ask(std::move(request), [self = shared_from_this(), then = std::move(then)](
+                                               const server::ResponsePtr& response) {
+        if (response->has_failure()) return self->fail(*response);
+        then(*self);
+    });
+}
+
 bool Exchange::fill_query(schema::Request& request) {
     schema::Query& query = *request.mutable_query();
     if (const auto* index = parameter("index"); index != nullptr && !index->empty()) {

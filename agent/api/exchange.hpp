@@ -79,6 +79,11 @@ public:
     // parameter was malformed; the request is then answered already.
     void query(std::shared_ptr<schema::Request> request,
                std::function<void(Exchange&, const schema::Response&)> then);
+    // For what an agent does by itself: calls `then`, on any thread, if the servers allow the
+    // caller what schema::AccessCheck calls `need`, and answers the request if not. Without access
+    // control it calls `then` at once.
+    void require(const std::string& need, std::function<void(Exchange&)> then,
+                 const std::string& allocation_id = {});
 
 private:
     [[nodiscard]] bool fill_query(schema::Request& request);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/server/core.hpp"
+#include "engine/server/draft.hpp"
 #include "engine/server/job_trial.hpp"
 #include "engine/server/routing.hpp"
 #include "engine/state/query/query.hpp"
@@ -79,7 +80,13 @@ void Server::Core::finish_reads(Step& step) {
 }
 
 void Server::Core::finish_read(Step& step, RequestKey key) {
-    const Pending& pending = requests_.at(key);
+    Pending& pending = requests_.at(key);
+    if (is_write(*pending.request)) {  // see admit_write()
+        pending.has_caught_up = true;
+        requests_.move(key, Phase::held);
+        return route(step, key);
+    }
+    if (!admit_read(step, key)) return;
     if (pending.request->has_plan_job()) return plan_job(step, key);
     const schema::Query& query = pending.request->query();
     if (is_about_group(query)) {
@@ -129,7 +136,8 @@ void Server::Core::answer_query(Step& step, RequestKey key) {
                       pending.request,
                       group().last_contact(last_now_),
                       group().leader().has_value(),
-                      nullptr};
+                      nullptr,
+                      pending.caller};
     if (pending.request->query().has_snapshot()) {
         const raft::Index applied{view().applied_index()};
         const raft::Term term = raft_.term_at(applied).value_or(raft_.term());

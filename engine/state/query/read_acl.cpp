@@ -1,0 +1,168 @@
+// Policies, roles, tokens, auth methods and binding rules. A list never holds a secret.
+#include <array>
+
+#include "engine/state/query/listing.hpp"
+#include "engine/state/query/read.hpp"
+#include "engine/state/query/shown_acl.hpp"
+
+namespace drover::state {
+namespace {
+
+using Objects = schema::AclObjects;
+
+template <Plain Kind, class Add>
+void list_named(const Asked& asked, Add add) {
+    std::vector<typename Kind::Pointer> rows;
+    for (const typename Kind::Pointer& row : asked.view.tables().of<Kind>().all())
+        rows.push_back(row);
+    Objects& out = *asked.response.mutable_acl();
+    asked.response.set_next_token(list_by_name(
+        rows, asked.query, [&](const auto& row) { return asked.passes(row); },
+        [&](const auto& row) { add(out, *row); }));
+}
+
+template <Plain Kind, class Wanted, class Add>
+void list_with_ids(const Asked& asked, Wanted wanted, Add add) {
+    Objects& out = *asked.response.mutable_acl();
+    asked.response.set_next_token(list_by_id(
+        asked.view.tables().of<Kind>(), asked.query,
+        [&](const typename Kind::Pointer& row) { return wanted(row); },
+        [&](const typename Kind::Pointer& row) { add(out, *row); }));
+}
+
+void add_policy_stub(Objects& out, const schema::AclPolicy& policy) {
+    schema::AclPolicy& stub = *out.add_policies() = policy;
+    stub.clear_rules();
+}
+
+void list_acl_policies(const Asked& asked) { list_named<AclPolicies>(asked, add_policy_stub); }
+
+void list_own_policies(const Asked& asked) {
+    if (asked.caller == nullptr || asked.caller->may_do_everything())
+        return list_acl_policies(asked);
+    Objects& out = *asked.response.mutable_acl();
+    for (const std::string& name : asked.caller->policies) {
+        if (const auto policy = asked.view.find<AclPolicies>(name)) add_policy_stub(out, *policy);
+    }
+}
+
+void show_acl_policy(const Asked& asked) {
+    const auto row = asked.view.find<AclPolicies>(asked.query.acl_policy());
+    if (!row) return refuse(asked.response, Errc::not_found, "ACL policy not found");
+    *asked.response.mutable_acl()->add_policies() = *row;
+}
+
+void list_roles(const Asked& asked) {
+    list_with_ids<AclRoles>(
+        asked, [&](const auto& row) { return asked.passes(row); },
+        [&](Objects& out, const auto& row) { *out.add_roles() = shown(asked.view, row); });
+}
+
+void show_role(const Asked& asked) {
+    const auto row = asked.query.has_acl_role()
+                         ? asked.view.find<AclRoles>(to_uuid(asked.query.acl_role()))
+                         : role_by_name(asked.view, asked.query.acl_role_by_name());
+    if (!row) return refuse(asked.response, Errc::not_found, "ACL role not found");
+    *asked.response.mutable_acl()->add_roles() = shown(asked.view, *row);
+}
+
+schema::AclToken token_stub(const StateView& view, const schema::AclToken& token) {
+    schema::AclToken stub = shown(view, token);
+    stub.clear_secret_id();
+    return stub;
+}
+
+// The filter sees the stub, so that it cannot be used to guess a secret.
+void list_tokens(const Asked& asked) {
+    const bool only_global = asked.query.list_acl_tokens().only_global();
+    list_with_ids<AclTokens>(
+        asked,
+        [&](const auto& row) {
+            return (row->global() || !only_global) && asked.sight.sees(*row) &&
+                   (asked.filter == nullptr || asked.filter->matches(token_stub(asked.view, *row)));
+        },
+        [&](Objects& out, const auto& row) { *out.add_tokens() = token_stub(asked.view, row); });
+}
+
+void show_token(const Asked& asked) {
+    const bool has_token =
+        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::token;
+    const Uuid own = has_token ? asked.caller->id : Uuid{};
+    const auto row = asked.view.find<AclTokens>(
+        asked.query.has_acl_token() ? to_uuid(asked.query.acl_token()) : own);
+    if (!row) return refuse(asked.response, Errc::not_found, "ACL token not found");
+    *asked.response.mutable_acl()->add_tokens() = shown(asked.view, *row);
+}
+
+void list_auth_methods(const Asked& asked) {
+    list_named<AuthMethods>(asked, [](Objects& out, const schema::AclAuthMethod& method) {
+        schema::AclAuthMethod& stub = *out.add_auth_methods();
+        stub.set_name(method.name());
+        stub.set_type(method.type());
+        stub.set_is_default(method.is_default());
+        stub.set_create_index(method.create_index());
+        stub.set_modify_index(method.modify_index());
+    });
+}
+
+void show_auth_method(const Asked& asked) {
+    const auto row = asked.view.find<AuthMethods>(asked.query.auth_method());
+    if (!row) return refuse(asked.response, Errc::not_found, "ACL auth-method not found");
+    const bool is_server =
+        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::server;
+    *asked.response.mutable_acl()->add_auth_methods() = is_server ? *row : redacted(*row);
+}
+
+void list_binding_rules(const Asked& asked) {
+    list_with_ids<BindingRules>(
+        asked, [&](const auto& row) { return asked.passes(row); },
+        [](Objects& out, const auto& row) { *out.add_binding_rules() = row; });
+}
+
+void show_binding_rule(const Asked& asked) {
+    const auto row = asked.view.find<BindingRules>(to_uuid(asked.query.binding_rule()));
+    if (!row) return refuse(asked.response, Errc::not_found, "ACL binding rule not found");
+    *asked.response.mutable_acl()->add_binding_rules() = *row;
+}
+
+// These objects change seldom, so whoever waits for one is woken by any of its table.
+template <Table table>
+constexpr Read of(Query::KindCase kind, void (*answer)(const Asked&),
+                  const google::protobuf::Descriptor* (*listed)() = nullptr) {
+    return {kind, answer, index_of_all<table>, any_of<table>, listed};
+}
+
+constexpr std::array acl_read_table{
+    of<Table::acl_policies>(Query::kListAclPolicies, list_acl_policies, rows_of<schema::AclPolicy>),
+    of<Table::acl_policies>(Query::kOwnAclPolicies, list_own_policies),
+    of<Table::acl_policies>(Query::kAclPolicy, show_acl_policy),
+    of<Table::acl_roles>(Query::kListAclRoles, list_roles, rows_of<schema::AclRole>),
+    of<Table::acl_roles>(Query::kAclRole, show_role),
+    of<Table::acl_roles>(Query::kAclRoleByName, show_role),
+    of<Table::acl_tokens>(Query::kListAclTokens, list_tokens, rows_of<schema::AclToken>),
+    of<Table::acl_tokens>(Query::kAclToken, show_token),
+    of<Table::acl_tokens>(Query::kOwnAclToken, show_token),
+    // Anybody may list them, so no filter may look into their configuration.
+    of<Table::auth_methods>(Query::kListAuthMethods, list_auth_methods),
+    of<Table::auth_methods>(Query::kAuthMethod, show_auth_method),
+    of<Table::binding_rules>(Query::kListBindingRules, list_binding_rules,
+                             rows_of<schema::AclBindingRule>),
+    of<Table::binding_rules>(Query::kBindingRule, show_binding_rule),
+    // The answer is that it was not refused. A blocking one is refused as soon as a right is lost.
+    Read{Query::kCheckAccess, [](const Asked&) {},
+         [](const StateView& view, const Question&) -> IndexSource {
+             return {
+                 std::max({view.table_index(Table::acl_tokens), view.table_index(Table::acl_roles),
+                           view.table_index(Table::acl_policies)})};
+         },
+         [](const Question&) -> std::vector<WatchKey> {
+             return {watch_any(Table::acl_tokens), watch_any(Table::acl_roles),
+                     watch_any(Table::acl_policies)};
+         }},
+};
+
+}  // namespace
+
+std::span<const Read> acl_reads() { return acl_read_table; }
+
+}  // namespace drover::state
