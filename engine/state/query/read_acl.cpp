@@ -125,6 +125,40 @@ void show_binding_rule(const Asked& asked) {
     *asked.response.mutable_acl()->add_binding_rules() = *row;
 }
 
+// The agent must know where the allocation runs and which tasks it has. Whoever may not read its
+// job is told no more than that.
+void show_checked_allocation(const Asked& asked) {
+    const std::string& id = asked.query.check_access().allocation_id();
+    if (id.empty()) return;
+    const AllocationPtr row = asked.view.allocation(to_uuid(id));
+    if (!row) return refuse(asked.response, Errc::not_found, "alloc not found");
+    schema::Allocation& out = *asked.response.mutable_allocation() = shown(row->body);
+    *out.mutable_job() = *row->job;
+    if (asked.sight.sees(*row)) return;
+    schema::Allocation whole = std::move(out);
+    out.Clear();
+    out.set_id(whole.id());
+    out.set_namespace_(whole.namespace_());
+    out.set_node_id(whole.node_id());
+    out.set_job_id(whole.job_id());
+    out.set_task_group(whole.task_group());
+    out.set_client_status(whole.client_status());
+    out.set_desired_status(whole.desired_status());
+    *out.mutable_task_states() = whole.task_states();
+    for (auto& task : *out.mutable_task_states()) task.clear_events();
+    for (const schema::TaskGroup& group : row->job->task_groups()) {
+        if (group.name() != out.task_group()) continue;
+        schema::TaskGroup& outline = *out.mutable_job()->add_task_groups();
+        outline.set_name(group.name());
+        for (const schema::Task& task : group.tasks()) {
+            schema::Task& named = *outline.add_tasks();
+            named.set_name(task.name());
+            named.set_driver(task.driver());
+            if (task.has_lifecycle()) *named.mutable_lifecycle() = task.lifecycle();
+        }
+    }
+}
+
 // These objects change seldom, so whoever waits for one is woken by any of its table.
 template <Table table>
 constexpr Read of(Query::KindCase kind, void (*answer)(const Asked&),
@@ -148,8 +182,8 @@ constexpr std::array acl_read_table{
     of<Table::binding_rules>(Query::kListBindingRules, list_binding_rules,
                              rows_of<schema::AclBindingRule>),
     of<Table::binding_rules>(Query::kBindingRule, show_binding_rule),
-    // The answer is that it was not refused. A blocking one is refused as soon as a right is lost.
-    Read{Query::kCheckAccess, [](const Asked&) {},
+    // A blocking one is refused as soon as a right is lost.
+    Read{Query::kCheckAccess, show_checked_allocation,
          [](const StateView& view, const Question&) -> IndexSource {
              return {
                  std::max({view.table_index(Table::acl_tokens), view.table_index(Table::acl_roles),
