@@ -58,7 +58,7 @@ Result<void> Agent::Impl::start_transport() {
     here.abandon = [this](Asked asked) { abandon(asked); };
     here.checks_access = config_.protection.acl.enabled;
     logs = std::make_unique<NodeService>(rounds, local_node, std::move(here), server != nullptr);
-    io::TransportOptions options;
+    io::TransportOptions options = options_for(AgentPort::rpc);
     options.self = {io::Lane::general,
                     "",
                     config_.region,
@@ -69,13 +69,15 @@ Result<void> Agent::Impl::start_transport() {
                     protocol_version};
     if (server) options.listen = addressing().rpc.listen.front();
     io::TransportHandlers handlers;
-    handlers.on_message = [this](const io::Handshake& from, io::Lane, std::string bytes) {
+    handlers.on_message = [this](const io::Peer& from, io::Lane, std::string bytes) {
+        if (!allows(from, PeerAct::send_peer_message)) return;
         const auto id = Uuid::from_text(from.node);
         if (server && id)
             server->message(membership::raft_id_of(*id), from.address, std::move(bytes));
     };
-    handlers.on_request = [this](const io::Handshake&, std::string bytes,
+    handlers.on_request = [this](const io::Peer& from, std::string bytes,
                                  const io::Responder& responder) {
+        if (!allows(from, server ? PeerAct::send_request : PeerAct::name_servers)) return;
         if (server) return server->request(std::move(bytes), responder);
         link->told(bytes);
         responder.respond({});
@@ -83,8 +85,9 @@ Result<void> Agent::Impl::start_transport() {
     handlers.on_drained = [this] {
         if (server) server->drained();
     };
-    handlers.on_stream = [this](const io::Handshake&, const std::string& opening,
+    handlers.on_stream = [this](const io::Peer& from, const std::string& opening,
                                 io::Stream stream) {
+        if (!allows(from, PeerAct::open_stream)) return;
         logs->serve(*transport, opening, std::move(stream));
     };
     handlers.on_peer = [this](const io::PeerEvent& event) { peer_event(event); };
@@ -108,10 +111,8 @@ Result<void> Agent::Impl::start_transport() {
 void Agent::Impl::peer_event(const io::PeerEvent& event) {
     if (server) server->peer_event(event);
     if (link) link->peer_event(event);
-    if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event)) {
-        log(LogLevel::warn, "rpc",
-            "connection from " + rejected->remote + " was rejected: " + rejected->reason);
-    }
+    if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event))
+        refusals.rejected(rejected->remote, rejected->reason);
 }
 
 Result<void> Agent::Impl::start_server() {
@@ -164,7 +165,9 @@ Result<void> Agent::Impl::start_join() {
         server->said(known.raft_id, known.peer_address, known.told_at_ns);
     };
     handlers.on_greeting = [this](const membership::Card& from) { greeted(from); };
-    auto started = Join::start(where.serf.listen.front(), std::move(handshake),
+    io::TransportOptions options = options_for(AgentPort::serf);
+    options.listen = where.serf.listen.front();
+    auto started = Join::start(std::move(options), gossip_keyring, std::move(handshake),
                                config_.server_dir() + "/join-promise", std::move(handlers));
     if (!started) return tl::unexpected{started.error()};
     join = std::move(*started);
@@ -188,7 +191,8 @@ io::Handshake Agent::Impl::stranger() {
 // start_join: who is the first of a cluster needs retry_join.
 Result<void> Agent::Impl::join_somebody(const Addressing& where) {
     if (where.start_join.empty()) return {};
-    auto contact = Contact::start(where.start_join, stranger(), config_.server.join.retry_interval);
+    auto contact = Contact::start(where.start_join, stranger(), config_.server.join.retry_interval,
+                                  options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
     const auto met = (*contact)->wait(1);
     if (met) return {};
@@ -204,7 +208,8 @@ Result<void> Agent::Impl::limit_joining() {
     const Addressing where = addressing();
     const auto& addresses = server ? where.retry_join : where.servers;
     if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
-    auto contact = Contact::start(addresses, stranger(), block.retry_interval);
+    auto contact = Contact::start(addresses, stranger(), block.retry_interval,
+                                  options_for(server ? AgentPort::serf : AgentPort::rpc));
     if (!contact) return tl::unexpected{contact.error()};
     join_limit = std::make_unique<JoinLimit>(
         std::move(*contact), block.retry_max,

@@ -87,8 +87,11 @@ void Connection::encrypt() {
     });
 }
 
-// Whether its certificate, or that it has none, lets this peer in.
+// Whether its proof and its certificate, or that it has none, let this peer in.
 Result<void> Connection::admit() const {
+    if (core_.options.key) {
+        if (auto proven = core_.options.key->check(peer.proof); !proven) return proven;
+    }
     if (!core_.options.tls) return {};
     const TransportTls& tls = *core_.options.tls;
     if (!socket_.is_encrypted() && !tls.also_plain) {
@@ -102,6 +105,7 @@ Result<void> Connection::admit() const {
 void Connection::introduce() {
     Handshake ours = core_.options.self;
     ours.lane = lane;
+    if (core_.options.key) ours.proof = core_.options.key->prove();
     outbox.push_control(FrameKind::handshake, 0, encode_handshake(ours));
     flush();
 }
@@ -133,7 +137,7 @@ void Connection::received(std::size_t size) {
 }
 
 void Connection::on_frame(Frame frame) {
-    if (closed) return;
+    if (closed || close_after_write_) return;
     if (!established) return on_introduction(frame);
     switch (frame.kind) {
         case FrameKind::ping:
@@ -185,15 +189,17 @@ void Connection::on_introduction(const Frame& frame) {
         introduce();
     }
     established = true;
+    if (!dialled_) watch();  // the time for a handshake may be far longer than that for silence
     core_.connection_established(shared_from_this());
     if (link_) link_->established();
     flush();
 }
 
 void Connection::refuse(const Error& error) {
-    if (dialled_) return close(error.message);
-    outbox.push_control(FrameKind::refused, 0, error.message);
-    close_after_write_ = error.message;
+    const std::string reason = printable(error.message);  // it may quote the peer
+    if (dialled_) return close(reason);
+    outbox.push_control(FrameKind::refused, 0, reason);
+    close_after_write_ = reason;
     flush();
 }
 

@@ -118,6 +118,7 @@ struct Handshake {
     std::string release;
     std::uint32_t protocol_min{};
     std::uint32_t protocol_max{};
+    std::string proof = {};  // that the sender has a shared key; see TransportKey
 
     friend bool operator==(const Handshake&, const Handshake&) = default;
 };

@@ -166,12 +166,21 @@ struct TransportTls {
     std::function<Result<void>(const Peer& peer, bool dialled)> admits;
 };
 
+// Both ends show in their handshakes that they have a shared key, so an agent with a wrong key
+// learns it at once. A proof can be copied: the owner must still authenticate each payload.
+struct TransportKey {
+    std::function<std::string()> prove;
+    // The peer is told the error.
+    std::function<Result<void>(const std::string& proof)> check;
+};
+
 struct TransportOptions {
     Handshake self;                     // lane is ignored; an empty address is filled in
     // "host:port", port 0 for any; ":port" and "[::]:port" for all addresses of both families;
     // none: dial only.
     std::optional<std::string> listen;
     std::optional<TransportTls> tls;
+    std::optional<TransportKey> key;
     FrameLimits frames;
     std::size_t queue_bytes_max = std::size_t{256} << 20;         // waiting per connection
     std::size_t message_queue_bytes_max = std::size_t{64} << 20;  // of which one-way messages
