@@ -12,6 +12,9 @@ namespace {
 using AclChange = schema::AclChange;
 
 constexpr Duration one_time_lifetime = std::chrono::minutes{10};
+// Each request of a token looks at all its links.
+constexpr int acl_link_count_max = 1024;
+constexpr std::size_t linked_name_size_max = 128;
 
 // Nomad's tools expect its name for the object in front of the reason.
 Result<void> as_invalid(const char* what, Result<void> checked) {
@@ -24,6 +27,12 @@ Result<std::string> fresh_secret(const DraftContext& context) {
     const std::string& secret = context.request.authentication().vouched().fresh_secret();
     if (secret.empty()) return fail(Errc::internal, "the server's host gave no secret");
     return secret;
+}
+
+Result<void> check_link_count(int count, const char* what) {
+    if (count <= acl_link_count_max) return {};
+    return fail(Errc::invalid_argument, "it names " + std::to_string(count) + " " + what + "; " +
+                                            std::to_string(acl_link_count_max) + " are allowed");
 }
 
 Result<void> check_policy(const schema::AclPolicy& policy) {
@@ -42,6 +51,8 @@ Result<void> complete_role(const DraftContext& context, schema::AclRole& role) {
     if (role.policies().empty())
         return fail(Errc::invalid_argument,
                     "role 0 invalid: at least one policy should be specified");
+    if (auto good = check_link_count(role.policies_size(), "policies"); !good)
+        return as_invalid("role 0", good);
     schema::AclRole wanted = role;
     role.clear_policies();
     std::set<std::string> named;
@@ -76,6 +87,12 @@ Result<void> resolve_roles(const state::StateView& view, schema::AclToken& token
 
 Result<void> check_token(const schema::AclToken& token) {
     if (auto good = acl::check_token_name(token.name()); !good) return good;
+    if (auto good = check_link_count(token.policies_size(), "policies"); !good) return good;
+    if (auto good = check_link_count(token.roles_size(), "roles"); !good) return good;
+    // As in Nomad, a token may name a policy that does not exist.
+    for (const std::string& name : token.policies()) {
+        if (name.size() > linked_name_size_max) return acl::check_policy_name(name);
+    }
     const auto type = acl::parse_token_type(token.type());
     if (!type) return tl::unexpected{type.error()};
     return acl::check_token_rights(*type, static_cast<std::size_t>(token.policies_size()),
@@ -109,6 +126,9 @@ Result<void> complete_changed_token(const DraftContext& context, schema::AclToke
     if (!stored) return fail(Errc::not_found, "cannot find token " + accessor.text());
     if (token.global() != stored->global())
         return fail(Errc::invalid_argument, "cannot toggle global mode of " + accessor.text());
+    if (!token.secret_id().empty() && token.secret_id() != stored->secret_id())
+        return fail(Errc::invalid_argument,
+                    "token 0 invalid: cannot update the secret; create a new token");
     const bool moves_the_end =
         (token.expiration_ttl() != 0 && token.expiration_ttl() != stored->expiration_ttl()) ||
         (token.expiration_time() != 0 && token.expiration_time() != stored->expiration_time());

@@ -87,6 +87,9 @@ void list_tokens(const Asked& asked) {
 void show_token(const Asked& asked) {
     const bool has_token =
         asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::token;
+    const bool is_anonymous =
+        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::anonymous;
+    if (is_anonymous) return refuse(asked.response, Errc::permission_denied, "Permission denied");
     const Uuid own = has_token ? asked.caller->id : Uuid{};
     const auto row = asked.view.find<AclTokens>(
         asked.query.has_acl_token() ? to_uuid(asked.query.acl_token()) : own);
@@ -166,16 +169,33 @@ constexpr Read of(Query::KindCase kind, void (*answer)(const Asked&),
     return {kind, answer, index_of_all<table>, any_of<table>, listed};
 }
 
+// A token shows the names of its roles, and a role shows the policies that still exist. So the
+// answer changes with the table that it links to.
+template <Table table, Table linked>
+constexpr Read of_linked(Query::KindCase kind, void (*answer)(const Asked&),
+                         const google::protobuf::Descriptor* (*listed)() = nullptr) {
+    return {kind, answer,
+            [](const StateView& view, const Question&) -> IndexSource {
+                return {std::max(view.table_index(table), view.table_index(linked))};
+            },
+            [](const Question&) -> std::vector<WatchKey> {
+                return {watch_any(table), watch_any(linked)};
+            },
+            listed};
+}
+
 constexpr std::array acl_read_table{
     of<Table::acl_policies>(Query::kListAclPolicies, list_acl_policies, rows_of<schema::AclPolicy>),
     of<Table::acl_policies>(Query::kOwnAclPolicies, list_own_policies),
     of<Table::acl_policies>(Query::kAclPolicy, show_acl_policy),
-    of<Table::acl_roles>(Query::kListAclRoles, list_roles, rows_of<schema::AclRole>),
-    of<Table::acl_roles>(Query::kAclRole, show_role),
-    of<Table::acl_roles>(Query::kAclRoleByName, show_role),
-    of<Table::acl_tokens>(Query::kListAclTokens, list_tokens, rows_of<schema::AclToken>),
-    of<Table::acl_tokens>(Query::kAclToken, show_token),
-    of<Table::acl_tokens>(Query::kOwnAclToken, show_token),
+    of_linked<Table::acl_roles, Table::acl_policies>(Query::kListAclRoles, list_roles,
+                                                     rows_of<schema::AclRole>),
+    of_linked<Table::acl_roles, Table::acl_policies>(Query::kAclRole, show_role),
+    of_linked<Table::acl_roles, Table::acl_policies>(Query::kAclRoleByName, show_role),
+    of_linked<Table::acl_tokens, Table::acl_roles>(Query::kListAclTokens, list_tokens,
+                                                   rows_of<schema::AclToken>),
+    of_linked<Table::acl_tokens, Table::acl_roles>(Query::kAclToken, show_token),
+    of_linked<Table::acl_tokens, Table::acl_roles>(Query::kOwnAclToken, show_token),
     // Anybody may list them, so no filter may look into their configuration.
     of<Table::auth_methods>(Query::kListAuthMethods, list_auth_methods),
     of<Table::auth_methods>(Query::kAuthMethod, show_auth_method),
