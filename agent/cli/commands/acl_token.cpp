@@ -233,12 +233,14 @@ int report_acl_error(const std::string& doing, const Error& error) {
          "agent, and restart them."},
         {"ACL bootstrap already done",
          "If every management token is lost, write the reset index into the file "
-         "server/acl-bootstrap-reset below the data_dir of a server, and ask that server again."},
-        {"(Permission denied)", "Give the secret of a token in NOMAD_TOKEN or with -token."}};
+         "server/acl-bootstrap-reset below the data_dir of a server, and ask that server again."}};
     std::string message = "Error " + doing + ": " + error.message;
     for (const auto& [cause, step] : next_steps) {
         if (error.message.find(cause) != std::string::npos) message.append("\n").append(step);
     }
+    // A caller with a token is told what it lacks, after these words.
+    if (error.message.ends_with("(Permission denied)"))
+        message += "\nGive the secret of a token in NOMAD_TOKEN or with -token.";
     return report_error(message);
 }
 
