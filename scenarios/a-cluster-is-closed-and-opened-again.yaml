@@ -9,7 +9,7 @@ cluster:
 
 load:
   - job: {id: web, count: 4, at: 1s}
-  - client: {kind: cas-register, count: 2, keys: 2}
+  - client: {kind: cas-register, count: 2, keys: 2, rate: 10/s}
   - client: {kind: token-holder, count: 2, rate: 10/s}
 
 timeline:

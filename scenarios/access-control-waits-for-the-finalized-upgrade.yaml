@@ -22,7 +22,7 @@ phases:
 
 check:
   always:
-    - "count(token.accepted) == 0 or mark(step.finalize)"
+    - "mark(token.accepted) -> mark(step.finalize)"
     - "count(task.started) <= 2"
   sometimes:
     - "mark(token.accepted)"

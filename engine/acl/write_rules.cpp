@@ -122,9 +122,9 @@ Lack lack_for_write(const Case& asked) {
         case Request::kFinalizeUpgrade:
             return asked.precedes_tokens() ? Lack{} : asked.writing(Scope::operator_);
         case Request::kRemovePeer:
-            // `server force-leave` lets the server come back; `raft remove-peer` does not.
-            return request.remove_peer().departure() != schema::STAYS ? asked.writing(Scope::agent)
-                                                                      : Case::management();
+            // `server force-leave` gives a name; `raft remove-peer` gives an id or an address.
+            return request.remove_peer().name().empty() ? Case::management()
+                                                        : asked.writing(Scope::agent);
         case Request::kChangeAcl:
             return for_acl(asked, request.change_acl());
         case Request::kChangeVariable:

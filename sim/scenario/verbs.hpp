@@ -16,7 +16,7 @@ struct VerbForm {
     std::string_view name;
     Verb verb{};
     Actors actors{};
-    std::array<std::string_view, 7> keys{};
+    std::array<std::string_view, 8> keys{};
 
     [[nodiscard]] constexpr bool takes(std::string_view key) const {
         return std::find(keys.begin(), keys.end(), key) != keys.end();
