@@ -1,7 +1,9 @@
 // The client of this agent, the HTTP API, and what both ask.
 #include <utility>
 
+#include "agent/access_checks.hpp"
 #include "agent/agent_impl.hpp"
+#include "agent/api/audit_log.hpp"
 #include "agent/api/members.hpp"
 #include "agent/api/use_json.hpp"
 #include "agent/file_readings.hpp"
@@ -25,9 +27,38 @@ server::ResponsePtr failed_response(Errc code, std::string message) {
     return response;
 }
 
+Result<std::shared_ptr<AuditLog>> audit_log_for(const Config& config) {
+    if (!config.protection.audit.enabled) return std::shared_ptr<AuditLog>{};
+    return AuditLog::open(config.protection.audit, config.data_dir,
+                          [](const std::string& text) { log(LogLevel::warn, "audit", text); });
+}
+
+// The addresses of the servers are public, and the rest of the Raft configuration is not.
+void answer_peers_calls(Reception& reception) {
+    reception.on_call(peers_call, [&reception](const server::RequestPtr& call, auto reply) {
+        schema::Request question;
+        question.set_request_id(call->request_id());
+        question.mutable_query()->mutable_raft_configuration();
+        reception.ask_as_server(std::move(question), [reply](const server::ResponsePtr& response) {
+            const schema::Failure& failure = response->failure();
+            if (response->has_failure())
+                return reply(fail(static_cast<Errc>(failure.code()), failure.message()));
+            std::string lines;
+            for (const auto& peer : response->raft_configuration().servers())
+                lines += peer.address() + "\n";
+            reply(std::move(lines));
+        });
+    });
+}
+
 }  // namespace
 
+// This step also prepares what the API needs of its backend, on an agent without a client too.
 Result<void> Agent::Impl::start_client() {
+    auto audit = audit_log_for(config_);
+    if (!audit) return tl::unexpected{audit.error()};
+    audit_log_ = std::move(*audit);
+    if (server) answer_peers_calls(server->reception());
     if (!config_.client.enabled) return {};
     if (config_.client.drain_on_shutdown && !config_.leave_on_terminate &&
         !config_.leave_on_interrupt) {
@@ -51,8 +82,9 @@ Result<void> Agent::Impl::start_client() {
         };
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
-        const FileRequest kept{.allocation = allocation, .wanted = FileRequest::Wanted::kept};
-        return transport->open_stream(way_to(node), opening_for(node, kept), std::move(handlers));
+        return transport->open_stream(
+            way_to(node), opening_for_data(node, allocation, node_credential(config_, node_id)),
+            std::move(handlers));
     };
     auto started = ClientHost::start(config_, addressing().http.advertised, std::move(ask_server),
                                      std::move(open_data));
@@ -120,17 +152,19 @@ AgentFacts Agent::Impl::facts() const {
 
 std::unique_ptr<Reading> Agent::Impl::read_files(const Uuid& node, FileRequest request,
                                                  FileReceiver receiver) {
-    if (client && node == node_id) {
+    const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
+        if (!client || node != node_id) {
+            return ask_remotely(rounds, *transport, way_to(node), opening_for(node, request),
+                                std::move(watched));
+        }
         LocalFiles files = find_files(request);
         if (!files.directory.empty())
-            return read_local_files(rounds, std::move(files), std::move(request),
-                                    std::move(receiver));
-        receiver.on_end(
+            return read_local_files(rounds, std::move(files), request, std::move(watched));
+        watched.on_end(
             Error{Errc::not_found, "no files of this allocation are kept here any more"});
         return nullptr;
-    }
-    return ask_remotely(rounds, *transport, way_to(node), opening_for(node, request),
-                        std::move(receiver));
+    };
+    return logs->access().read(grant_for(request, {request.token}), std::move(receiver), begin);
 }
 
 LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
@@ -184,8 +218,11 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
 
 std::unique_ptr<RunningCommand> Agent::Impl::run(const Uuid& node, CommandWish wish,
                                                  CommandReceiver receiver) {
-    if (client && node == node_id) return client->run(std::move(wish), std::move(receiver));
-    return run_remotely(*transport, way_to(node), opening_for(node, wish), std::move(receiver));
+    const auto begin = [&](CommandReceiver watched) {
+        if (client && node == node_id) return client->run(wish, std::move(watched));
+        return run_remotely(*transport, way_to(node), opening_for(node, wish), std::move(watched));
+    };
+    return logs->access().run(grant_for(wish, {wish.token}), std::move(receiver), begin);
 }
 
 io::Target Agent::Impl::way_to(const Uuid& node) const {

@@ -14,6 +14,8 @@
 
 namespace drover::agent {
 
+class AccessChecks;
+
 // The other end of ask_remotely (file_readings.hpp).
 class NodeService {
 public:
@@ -36,7 +38,13 @@ public:
     NodeService(const NodeService&) = delete;
     NodeService& operator=(const NodeService&) = delete;
 
+    // With access control it asks the servers first, also for a stream that it only passes on.
     void serve(io::Transport& transport, const std::string& opening, io::Stream stream);
+
+    // The agent's own readings and commands are watched by the same checks.
+    [[nodiscard]] AccessChecks& access();
+    // The servers are asked nothing after it, so the transport may go.
+    void close();
 
 private:
     struct Impl;

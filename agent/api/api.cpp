@@ -85,6 +85,7 @@ Api::~Api() = default;
 void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
                                                      std::move(request), std::move(responder));
+    if (!exchange->admit()) return;
     const std::string& path = exchange->request().path;
     if (const std::string meant = cleaned(path); meant != path) {
         return exchange->redirect(meant + exchange->request().target.substr(path.size()));

@@ -158,6 +158,9 @@ void show_checked_allocation(const Asked& asked) {
             named.set_name(task.name());
             named.set_driver(task.driver());
             if (task.has_lifecycle()) *named.mutable_lifecycle() = task.lifecycle();
+            // Whoever may run any command in a task may run those that it has ready.
+            if (asked.query.check_access().need() == "alloc-exec")
+                *named.mutable_actions() = task.actions();
         }
     }
 }
