@@ -89,7 +89,9 @@ Agent::Impl::~Impl() {
     join.reset();
     // The transport's handlers use the server; the server's thread uses the transport.
     if (server) server->stop();
+    if (node_proofs) node_proofs->stop();
     transport.reset();
+    node_proofs.reset();
     logs.reset();
     link.reset();
     server.reset();

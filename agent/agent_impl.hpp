@@ -19,6 +19,7 @@
 #include "agent/gossip_keeper.hpp"
 #include "agent/gossip_keyring.hpp"
 #include "agent/join.hpp"
+#include "agent/node_proofs.hpp"
 #include "agent/node_service.hpp"
 #include "agent/own_certificate.hpp"
 #include "agent/peer_rights.hpp"
@@ -115,6 +116,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     std::unique_ptr<ServerHost> server;
     std::unique_ptr<NodeService> logs;
     std::unique_ptr<io::Transport> transport;
+    std::unique_ptr<NodeProofs> node_proofs;  // of a server with TLS and access control
     std::unique_ptr<ServerLink> link;
     std::unique_ptr<Join> join;
     std::unique_ptr<ClientHost> client;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/agent_impl.hpp"
+#include "agent/identity_file.hpp"
 #include "agent/known_servers.hpp"
 #include "agent/log.hpp"
 #include "agent/release.hpp"
@@ -68,6 +69,15 @@ Result<void> Agent::Impl::start_transport() {
                     protocol_version,
                     protocol_version};
     if (server) options.listen = addressing().rpc.listen.front();
+    if (!server && options.tls) {
+        const auto secret = load_identity(config_.client_dir() + "/secret-id",
+                                          "restore it, or remove it to register a new node");
+        if (!secret) return tl::unexpected{secret.error()};
+        options.self.proof = secret->text();
+    }
+    // Without access control the engine checks no node's secret, and a stream carries no token.
+    const bool doubts_nodes = server && options.tls && config_.protection.acl.enabled;
+    options.doubts_identities = doubts_nodes;
     io::TransportHandlers handlers;
     handlers.on_message = [this](const io::Peer& from, io::Lane, std::string bytes) {
         if (!allows(from, PeerAct::send_peer_message)) return;
@@ -95,6 +105,12 @@ Result<void> Agent::Impl::start_transport() {
     if (!opened) return tl::unexpected{opened.error()};
     // The handlers use it, so it must be in its place before they run.
     transport = std::move(*opened);
+    if (doubts_nodes) {
+        node_proofs = std::make_unique<NodeProofs>(
+            rounds, *transport, [this](server::RequestPtr request, OnResponse on_response) {
+                server->ask(std::move(request), std::move(on_response));
+            });
+    }
     if (!server) {
         KnownServers known{config_.client_dir() + "/servers", addressing().servers};
         auto remembered = known.load();
@@ -111,6 +127,7 @@ Result<void> Agent::Impl::start_transport() {
 void Agent::Impl::peer_event(const io::PeerEvent& event) {
     if (server) server->peer_event(event);
     if (link) link->peer_event(event);
+    if (node_proofs) node_proofs->peer_event(event);
     if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event))
         refusals.rejected(rejected->remote, rejected->reason);
 }

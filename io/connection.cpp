@@ -78,13 +78,24 @@ void Connection::encrypt() {
                     {});
     socket_.async_handshake([self = shared_from_this()](const boost::system::error_code& error) {
         if (self->closed) return;
-        if (!error) return self->begin();
+        if (!error) return self->begin_encrypted();
         const bool tries_plainly =
             self->core_.options.tls->also_plain && self->socket_.met_plain_speech();
         const auto link = tries_plainly ? std::exchange(self->link_, nullptr) : nullptr;
         self->close(self->socket_.reason(error));
         if (link) link->dial_plainly();
     });
+}
+
+// Our introduction may hold a secret, so the certificate of who was dialled is judged first.
+void Connection::begin_encrypted() {
+    peer.certificate = socket_.peer_certificate();
+    doubted = core_.options.doubts_identities;
+    if (const auto& admits = core_.options.tls->admits; dialled_ && admits) {
+        if (const Result<void> admitted = admits(peer, true); !admitted)
+            return refuse(admitted.error());
+    }
+    begin();
 }
 
 // Whether its proof and its certificate, or that it has none, let this peer in.
@@ -178,7 +189,6 @@ void Connection::on_introduction(const Frame& frame) {
         return refuse(agreed.error());
     }
     static_cast<Handshake&>(peer) = std::move(*theirs);
-    peer.certificate = socket_.peer_certificate();
     if (const Result<void> admitted = admit(); !admitted) return refuse(admitted.error());
     if (dialled_ && peer.lane != lane) return close("the lanes of the two ends differ");
     if (dialled_ && !link_->address.node.empty() && link_->address.node != peer.node)

@@ -131,9 +131,14 @@ public:
         handlers.on_peer = [this](const io::PeerEvent& event) {
             if (const auto* failed = std::get_if<io::DialFailed>(&event))
                 failures.add(failed->reason);
+            if (const auto* come = std::get_if<io::PeerConnected>(&event))
+                proofs.add(come->peer.proof);
         };
         handlers.on_request = [this](const io::Peer&, std::string bytes, const io::Responder&) {
             requests.add(std::move(bytes));
+        };
+        handlers.on_stream = [this](const io::Peer&, std::string opening, const io::Stream&) {
+            openings.add(std::move(opening));
         };
         transport = *io::Transport::start(std::move(options), std::move(handlers));
     }
@@ -151,7 +156,7 @@ public:
     }
 
     static constexpr const char* id = "0190a5c1-7d2e-7abc-8def-0123456789ab";
-    io::Collected<std::string> failures, requests;
+    io::Collected<std::string> failures, requests, openings, proofs;
     std::unique_ptr<io::Transport> transport;
 };
 

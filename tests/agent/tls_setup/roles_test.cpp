@@ -74,7 +74,48 @@ TEST(TlsDialling, a_node_takes_only_a_server_for_a_server) {
     ASSERT_TRUE(Rig::start(misled) && Rig::start(led));
     EXPECT_TRUE(logs(misled, "may not answer as a server"));
     EXPECT_TRUE(real.requests.wait_for_count(1));
-    EXPECT_TRUE(posing.requests.values().empty()) << "a registration holds the node's secret";
+    EXPECT_TRUE(posing.requests.values().empty() && posing.proofs.values().empty())
+        << "a handshake and a registration hold the node's secret";
+}
+
+// Such a request carries the token of whoever has asked.
+TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
+    Rig rig;
+    const std::string acl = "acl {\nenabled = true\n}\n";
+    const io::CredentialFiles of_node = rig.authority.issue(node_name);
+    Machine& server = rig.add_server(acl + tls_block(rig.authority.issue(server_name), strict_rpc));
+    Machine& node = rig.add_node(acl + tls_block(of_node, strict_rpc), server.rpc());
+    ASSERT_TRUE(Rig::start(server));
+    io::HttpClientOptions options;
+    options.address = server.url();
+    const auto http = std::move(*io::HttpClient::create(options));
+    std::string token;
+    ASSERT_TRUE(eventually([&] {
+        const auto made =
+            schema::parse_json(http->request("POST", "/v1/acl/bootstrap").value().body);
+        return made && !(token = cluster::text(*made, {"SecretID"})).empty();
+    }));
+    ASSERT_TRUE(Rig::start(node));
+    const std::string id =
+        cluster::content_of(node.directory() / "data/client/client-id").substr(0, 36);
+    const auto reaches_node = [&] {
+        return http->request("GET", "/v1/client/stats?node_id=" + id, {},
+                             {{"X-Nomad-Token", token}})
+                   .value()
+                   .status == 200;
+    };
+    ASSERT_TRUE(eventually(reaches_node));
+
+    TestPeer posing{of_node, "", [&](io::TransportOptions& own) {
+                        own.self.node = id;
+                        own.self.proof = TestPeer::id;
+                    }};
+    ASSERT_EQ(posing.ask(server.rpc()), "answered");
+    EXPECT_TRUE(logs(server, "claims to be node " + id + " without its secret"));
+    EXPECT_TRUE(reaches_node());
+    ASSERT_EQ(node.stop(), 0);
+    EXPECT_FALSE(reaches_node());
+    EXPECT_TRUE(posing.openings.values().empty());
 }
 
 TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_or_region) {
