@@ -9,6 +9,7 @@
 #include "agent/log.hpp"
 #include "agent/offline/peers_recovery.hpp"
 #include "agent/offline/read_disk.hpp"
+#include "agent/secrets/root_key.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
@@ -91,6 +92,9 @@ Result<void> guard_raft_version(const Config& config) {
 
 Result<std::unique_ptr<ServerHost>> ServerHost::open(const Config& config,
                                                      server::ServerInfoPtr self, OnHalt on_halt) {
+    if (const std::string& file = config.protection.keyring.key_file; !file.empty()) {
+        if (const auto key = secrets::read_key_file(file); !key) return tl::unexpected{key.error()};
+    }
     const std::string raft_dir = config.server_dir() + "/raft";
     // Before the store is opened: a copy of its files is made first.
     auto forced = offline::recover_by_peers_file(config.data_dir);

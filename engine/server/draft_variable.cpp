@@ -98,7 +98,7 @@ void tell_variable(const Written& written) {
     const auto row = written.after.find<state::Variables>(state::Variables::key(change.variable()));
     if (!row) return;
     *out.mutable_variable() = *row;
-    if (change.operation() != VariableChange::SET && change.operation() != VariableChange::ACQUIRE)
+    if (change.operation() == VariableChange::REKEY || row->sealed() != change.variable().sealed())
         out.mutable_variable()->clear_sealed();
 }
 

@@ -32,7 +32,13 @@ Result<void> set(Context& context, const Change& change, const schema::Variable*
         return fail(Errc::invalid_argument, "namespace " + quoted(row->namespace_()) +
                                                 " does not exist; make it with `namespace apply`");
     }
-    if (auto known = check_key(context.tables(), *row); !known) return known;
+    // A lock that is taken without items leaves the stored ones alone.
+    if (change.operation() != Change::ACQUIRE || !row->key_id().empty()) {
+        if (auto known = check_key(context.tables(), *row); !known) return known;
+    } else if (stored != nullptr) {
+        row->set_sealed(stored->sealed());
+        row->set_key_id(stored->key_id());
+    }
     if (change.operation() == Change::SET) {
         row->clear_lock();
         if (stored != nullptr && stored->has_lock()) *row->mutable_lock() = stored->lock();

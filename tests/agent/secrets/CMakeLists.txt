@@ -1,1 +1,1 @@
-# Tests of this folder
+drover_test(agent_secrets_test drover_agent agent_cluster)
