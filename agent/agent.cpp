@@ -82,6 +82,7 @@ Agent::Impl::~Impl() {
     http.clear();
     measuring.stop();
     api.reset();
+    if (logs) logs->close();
     client.reset();
     // A dev agent is the only server of its cluster: no other one could take over leadership.
     if (server && !config_.dev_mode) server->step_aside(hand_over_patience);

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/api/route_names.hpp"
 #include "agent/api/routes.hpp"
 
 namespace drover::agent {
@@ -109,6 +110,16 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
         }
     }
     exchange->fail(404, "");
+}
+
+std::vector<std::string> route_names() {
+    std::vector<std::string> names{"/.well-known"};
+    for (const auto& one : routes) names.push_back("/v1/" + std::string{one.first});
+    for (const InnerRoute& one : inner_routes)
+        names.push_back("/v1/" + std::string{one.outer} + "/" + std::string{one.name});
+    for (const std::string_view name : login_routes)
+        names.push_back("/v1/acl/" + std::string{name});
+    return names;
 }
 
 std::optional<std::string> raw_id(const std::string& text) {

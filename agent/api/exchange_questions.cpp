@@ -11,6 +11,9 @@ namespace {
 
 // No valid token comes near it, so one that is cut stays invalid.
 constexpr std::size_t token_bytes_max = 8192;
+constexpr const char* without_cluster =
+    "No cluster leader: this server is in no cluster, so it cannot check a token. Ask a member of "
+    "the cluster, or set server_join.retry_join";
 
 std::string plain_token(std::string_view text) {
     constexpr std::string_view blanks = " \t\r\n";
@@ -149,13 +152,16 @@ void Exchange::require_even_without_leader(const std::string& need,
     if (!checks_access()) return then(*this);
     Then go_on = unless_failed(
         [then = std::move(then)](Exchange& one, const schema::Response&) { then(one); });
-    consult(access_check(need),
-            [need, go_on = std::move(go_on)](Exchange& one, const schema::Response& response) {
-                if (!failed_with(response, Errc::no_leader)) return go_on(one, response);
-                auto again = one.access_check(need);
-                again->set_consistency(schema::STALE);
-                one.consult(std::move(again), go_on);
-            });
+    consult(access_check(need), [need, go_on = std::move(go_on)](Exchange& one,
+                                                                 const schema::Response& response) {
+        if (!failed_with(response, Errc::no_leader)) return go_on(one, response);
+        auto again = one.access_check(need);
+        again->set_consistency(schema::STALE);
+        one.consult(std::move(again), [go_on](Exchange& same, const schema::Response& last) {
+            if (!failed_with(last, Errc::no_leader)) return go_on(same, last);
+            same.fail(500, without_cluster);
+        });
+    });
 }
 
 // A response comes on a thread that other requests wait for.
