@@ -1,3 +1,4 @@
+find_package(CURL REQUIRED)
 find_package(spdlog REQUIRED)
 
 add_subdirectory(reading)
@@ -5,6 +6,7 @@ add_subdirectory(go_template)
 add_subdirectory(fetch)
 add_subdirectory(jwt)
 add_subdirectory(api)
+target_link_libraries(drover_api PRIVATE drover_jwt)  # it checks the keys of auth methods
 add_subdirectory(cli)
 add_subdirectory(offline)
 add_subdirectory(network)
@@ -25,7 +27,7 @@ add_custom_command(
 add_library(agent_generated STATIC ${out}/agent/node_request.pb.cc)
 target_link_libraries(agent_generated PUBLIC protobuf::libprotobuf)
 target_include_directories(agent_generated SYSTEM PUBLIC ${out})
-target_link_libraries(drover_agent PRIVATE agent_generated)
+target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl)
 file(GLOB setups CONFIGURE_DEPENDS task_setup/*.cpp secrets/*.cpp login/*.cpp)
 target_sources(drover_agent PRIVATE ${setups})
 

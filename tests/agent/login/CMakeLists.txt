@@ -1,1 +1,1 @@
-# Tests of this folder
+drover_test(agent_login_test drover_cli)
