@@ -136,8 +136,11 @@ void route_introduction(const ExchangePtr& exchange, const Rest& rest) {
     if (!payload) return exchange->fail(400, payload.error().message);
     auto request = identity_call(*exchange, secrets::introduction_call);
     request->mutable_host_call()->set_payload(schema::print_json(*payload));
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(object_with("JWT", response.host_answer()), &response);
+    // The server checks the right again. This check tells the audit log who has asked.
+    exchange->require("node:write", [request](Exchange& allowed) {
+        allowed.ask(request, [](Exchange& one, const schema::Response& response) {
+            one.answer(object_with("JWT", response.host_answer()), &response);
+        });
     });
 }
 
