@@ -179,7 +179,6 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
 
 AccessChecks::AccessChecks(Rounds& rounds, Servers servers, bool is_enabled)
     : is_enabled_{is_enabled}, impl_{std::make_shared<Impl>(std::move(servers))} {
-    if (!is_enabled_) return;
     turn_ = rounds.begin([impl = impl_] { return std::optional{impl->look()}; });
     const std::lock_guard lock{impl_->mutex};
     impl_->turn = turn_.get();

@@ -2,6 +2,7 @@
 // long as a following log or a command lasts.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
@@ -35,6 +36,8 @@ public:
     AccessChecks(const AccessChecks&) = delete;
     AccessChecks& operator=(const AccessChecks&) = delete;
 
+    // It counts for streams that begin from now on.
+    void set_enabled(bool is_enabled) { is_enabled_ = is_enabled; }
     // After it the servers are asked nothing, and no verdict is passed on.
     void close();
 
@@ -57,7 +60,7 @@ public:
 
 private:
     struct Impl;
-    const bool is_enabled_;
+    std::atomic<bool> is_enabled_;
     const std::shared_ptr<Impl> impl_;
     std::unique_ptr<Rounds::Turn> turn_;
 };

@@ -18,6 +18,10 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t measurement_bytes = 1024;
+constexpr const char* follows_servers_text =
+    "the servers have access control, so this agent checks tokens too. Set acl.enabled = true "
+    "here: "
+    "without it the agent checks none after a start until a server has answered";
 constexpr Duration ask_timeout = std::chrono::minutes{11};
 
 server::ResponsePtr failed_response(Errc code, std::string message) {
@@ -73,12 +77,22 @@ Result<void> Agent::Impl::start_client() {
                         [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
         };
     } else {
-        ask_server = [this](const client::RequestPtr& request, Duration timeout,
-                            const ClientHost::Reply& reply) {
-            link->ask(request, timeout,
-                      [reply](server::ResponsePtr response, std::string reason, bool) {
-                          reply(std::move(response), std::move(reason));
-                      });
+        // Only servers with access control name the caller in their answers.
+        const auto follow_servers = [this](const schema::Response& response) {
+            const bool is_named = !response.caller().empty();
+            if (config_.protection.acl.enabled || (!is_named && response.has_failure())) return;
+            if (servers_check_access_.exchange(is_named) == is_named) return;
+            logs->access().set_enabled(is_named);
+            if (is_named) log(LogLevel::warn, "client", follows_servers_text);
+        };
+        ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
+                                            const ClientHost::Reply& reply) {
+            link->ask(
+                request, timeout,
+                [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
+                    if (response) follow_servers(*response);
+                    reply(std::move(response), std::move(reason));
+                });
         };
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {

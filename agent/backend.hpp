@@ -3,6 +3,7 @@
 // implement a small one.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -126,9 +127,14 @@ public:
 
     // Null where this agent keeps no audit log.
     [[nodiscard]] const std::shared_ptr<AuditLog>& audit_log() const { return audit_log_; }
+    // An agent without access control of its own follows servers that have it.
+    [[nodiscard]] bool checks_access() const {
+        return config().protection.acl.enabled || servers_check_access_;
+    }
 
 protected:
-    std::shared_ptr<AuditLog> audit_log_;  // is set before the API starts
+    std::atomic<bool> servers_check_access_{false};  // as their last answer to the node showed
+    std::shared_ptr<AuditLog> audit_log_;            // is set before the API starts
 };
 
 // A HostCall that anybody may make. It is answered by the addresses of the servers, one a line.

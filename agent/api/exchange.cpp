@@ -62,7 +62,7 @@ Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers
       known_answers_{std::move(known_answers)},
       request_{std::move(request)},
       token_{token_of(request_)},
-      gate_{std::move(responder), !checks_access() || is_public(request_),
+      gate_{std::move(responder), !backend.config().protection.acl.enabled || is_public(request_),
             record_for(backend, request_, token_)} {}
 
 bool Exchange::admit() const {

@@ -40,7 +40,7 @@ public:
 
     // ---- the caller
 
-    [[nodiscard]] bool checks_access() const { return backend_.config().protection.acl.enabled; }
+    [[nodiscard]] bool checks_access() const { return backend_.checks_access(); }
     [[nodiscard]] const std::string& token() const { return token_; }
     // For the token in a web socket's first message. False where a header has named another one.
     [[nodiscard]] bool adopt_token(std::string_view text);

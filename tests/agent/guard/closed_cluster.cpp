@@ -12,8 +12,8 @@
 namespace drover::agent::cluster {
 namespace {
 
-constexpr const char* closed_settings = R"(
-acl { enabled = true }
+constexpr const char* acl_on = "acl { enabled = true }\n";
+constexpr const char* raw_exec_on = R"(
 plugin "raw_exec" {
   config { enabled = true }
 }
@@ -59,15 +59,17 @@ io::HttpResponse send(const Machine& to, const std::string& token, const std::st
 }
 
 ClosedCluster::ClosedCluster(const Options& options) {
-    const std::string settings = closed_settings + options.for_all;
+    const std::string settings = raw_exec_on + options.for_all;
     machines_.emplace_back("server", root_, ports_.first(),
-                           settings + "server {\n enabled = true\n bootstrap_expect = 1\n}\n" +
+                           settings + acl_on +
+                               "server {\n enabled = true\n bootstrap_expect = 1\n}\n" +
                                (options.server_runs_tasks ? "client { enabled = true }\n" : ""));
     for (std::size_t i = 1; i <= options.nodes; ++i) {
         machines_.emplace_back("node-" + std::to_string(i), root_,
                                static_cast<std::uint16_t>(ports_.first() + 3 * i),
-                               settings + "client {\n enabled = true\n servers = [\"" +
-                                   server().rpc() + "\"]\n" + options.for_client + "}\n");
+                               settings + (options.nodes_have_acl ? acl_on : "") +
+                                   "client {\n enabled = true\n servers = [\"" + server().rpc() +
+                                   "\"]\n" + options.for_client + "}\n");
     }
     io::TransportOptions caller;
     caller.self = {io::Lane::general, "", "global", "a test", "", "test", 1, 1};

@@ -32,6 +32,7 @@ public:
         std::string for_all{};     // at the top level of each configuration
         std::string for_client{};  // in the client block
         bool server_runs_tasks{};
+        bool nodes_have_acl{true};
     };
     // It is bootstrapped, and its nodes are ready. Throws where that does not happen.
     explicit ClosedCluster(const Options& options);

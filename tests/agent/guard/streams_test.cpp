@@ -212,6 +212,20 @@ TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
     }
 }
 
+TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
+    ClosedCluster cluster{{.nodes_have_acl = false}};
+    const std::string id = text(cluster.run_script("web", "exec sleep 3600"), {"ID"});
+    const Machine& node = cluster.node();
+    const Token reader = cluster.token_that_may(R"("read-job")");
+    EXPECT_EQ(send(node, "", "PUT", "/v1/client/gc").status, 403U);
+    EXPECT_EQ(send(node, "", "GET", "/v1/agent/self").status, 403U);
+    EXPECT_EQ(send(node, reader.secret, "GET", "/v1/client/fs/ls/" + id).status, 403U);
+    EXPECT_EQ(send(node, cluster.management.secret, "GET", "/v1/client/fs/ls/" + id).status, 200U);
+    const Session session{node, reader.secret, exec_target(id, R"(["/bin/true"])")};
+    EXPECT_EQ(session.answer.refusal.status, 403U);
+    EXPECT_PRED2(holds, content_of(node.log()), "Set acl.enabled = true here");
+}
+
 TEST(Streams, nodes_drain_themselves_and_fetch_data_with_their_own_secrets) {
     ClosedCluster cluster{{.nodes = 2,
                            .for_all = "leave_on_terminate = true\n",
