@@ -30,8 +30,8 @@ bool is_same_secret(std::string_view one, std::string_view other) {
     return difference == 0;
 }
 
-// A node that the cluster does not know is let through: the rules let it register, and nothing else
-// that it may ask about exists.
+// A node that the cluster does not know is let through: the rules let it register, and tell it
+// that it is unknown.
 Result<CallerPtr> of_node(const schema::Authentication& who, const state::StateView& view) {
     const auto id = Uuid::from_raw(who.node_id());
     if (!id || who.node_secret().empty()) return not_valid("Permission denied");

@@ -11,7 +11,8 @@ using Request = schema::Request;
 
 class NodeCase {
 public:
-    explicit NodeCase(const Case& asked) : asked_{asked}, own_{asked.caller.id} {}
+    explicit NodeCase(const Case& asked)
+        : asked_{asked}, own_{asked.caller.id}, stored_{asked.view.node(own_)} {}
 
     [[nodiscard]] bool may_ask() const {
         const Request& request = asked_.request;
@@ -33,12 +34,14 @@ public:
     }
 
     [[nodiscard]] bool lacks_introduction() const {
-        if (!asked_.request.has_register_node() || asked_.view.node(own_)) return false;
+        if (!asked_.request.has_register_node()) return false;
+        const schema::Node& node = asked_.request.register_node().node();
+        const std::string pool = node.node_pool().empty() ? "default" : node.node_pool();
+        // Another pool brings other jobs, so a move needs an introduction as a newcomer does.
+        if (stored_ && stored_->node_pool() == pool) return false;
         const schema::Vouched& vouched = asked_.request.authentication().vouched();
         if (!vouched.has_introduction()) return asked_.config.requires_introduction;
-        const schema::Node& node = asked_.request.register_node().node();
         const auto& allowed = vouched.introduction();
-        const std::string pool = node.node_pool().empty() ? "default" : node.node_pool();
         return pool != allowed.node_pool() ||
                (!allowed.node_name().empty() && allowed.node_name() != node.name());
     }
@@ -49,11 +52,11 @@ private:
             case Query::kNodeWork:
                 return is_itself(query.node_work().node_id());
             case Query::kNodeAllocations:
-                return is_itself(query.node_allocations());
+                return stored_ && is_itself(query.node_allocations());
             case Query::kNode:
                 return is_itself(query.node()) || inherits_from_node(state::to_uuid(query.node()));
             case Query::kAllocation:
-                return holds(query.allocation()) || inherits(query.allocation());
+                return (stored_ && holds(query.allocation())) || inherits(query.allocation());
             case Query::kCheckAccess:
                 return query.check_access().need() == "take-data" &&
                        inherits(query.check_access().allocation_id());
@@ -75,22 +78,25 @@ private:
     }
 
     [[nodiscard]] bool inherits(const std::string& allocation) const {
-        return !allocation.empty() &&
+        return stored_ && !allocation.empty() &&
                std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
                    return heir->body.previous_allocation() == allocation;
                });
     }
 
     [[nodiscard]] bool inherits_from_node(const Uuid& node) const {
-        return std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
-            const auto before =
-                asked_.view.allocation(state::to_uuid(heir->body.previous_allocation()));
-            return before && before->node_id == node;
-        });
+        return stored_ &&
+               std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
+                   const auto before =
+                       asked_.view.allocation(state::to_uuid(heir->body.previous_allocation()));
+                   return before && before->node_id == node;
+               });
     }
 
     const Case& asked_;
     Uuid own_;
+    // Null: nobody has checked its secret. What a collected node left behind is not the caller's.
+    state::NodePtr stored_;
 };
 
 }  // namespace

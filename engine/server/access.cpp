@@ -1,5 +1,7 @@
 // Where requests are authorised, and where locks are renewed. A read is judged when it is answered,
 // and a write on each server before that server proposes it or passes it on. See core.hpp.
+#include <utility>
+
 #include "engine/server/core.hpp"
 #include "engine/server/draft.hpp"
 
@@ -24,7 +26,11 @@ Result<void> Server::Core::authorise(const Step& step, Pending& pending) {
 bool Server::Core::admit_write(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     auto allowed = authorise(step, pending);
-    if (allowed) return true;
+    if (allowed) {
+        // A late answer to its question would route it a second time.
+        read_indexes_.leave(key, std::exchange(pending.context, 0));
+        return true;
+    }
     if (pending.has_caught_up || allowed.error().code != Errc::permission_denied) {
         refuse(step, key, std::move(allowed.error()));
     } else {

@@ -78,7 +78,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
         restored(step, result.unknown_sections);
     }
     if (leadership_) leadership_->leader.applied(index, *command, result, view(), step.moment());
-    if (leadership_) leadership_->expiries.changed(result.changes, view(), step.now);
+    if (leadership_) leadership_->expiries.applied(*command, result.changes, view(), step.now);
     learn_outcome(step, *command, result);
     if (const auto asked = settle_slots(step, entry)) {
         answer_written(step, *asked, *command, result);

@@ -4,6 +4,7 @@
 #include "engine/acl/policy/policy.hpp"
 #include "engine/acl/policy/workload.hpp"
 #include "engine/server/writes.hpp"
+#include "engine/state/bootstrap.hpp"
 #include "engine/state/query/shown_acl.hpp"
 
 namespace drover::server {
@@ -163,7 +164,8 @@ Result<void> complete_bootstrap(const DraftContext& context, AclChange::Bootstra
     if (auto made = complete_new_token(context, token); !made) return made;
     if (!chosen.empty()) token.set_secret_id(chosen);
     bootstrap.set_reset_index(context.request.authentication().vouched().bootstrap_reset_index());
-    return {};
+    // Anybody may ask, so a refusal must not cost an entry of the log.
+    return state::check_bootstrap(context.view.tables(), bootstrap.reset_index());
 }
 
 Result<void> complete_one_time_token(const DraftContext& context, schema::OneTimeToken& token) {

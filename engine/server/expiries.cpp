@@ -36,14 +36,16 @@ void Expiries::stop(const state::JobKey& variable) {
     timers_.erase(found);
 }
 
-void Expiries::changed(const state::Changes& changes, const state::StateView& view, Instant now) {
+// A holder whose time has run out may acquire the lock again with the same id.
+void Expiries::applied(const schema::Entry& entry, const state::Changes& changes,
+                       const state::StateView& view, Instant now) {
+    const bool acquires = entry.change_variable().operation() == schema::VariableChange::ACQUIRE;
     for (const auto& one : changes.of<state::Variables>()) {
         const state::JobKey key = state::Variables::key(*one);
         const auto row = view.find<state::Variables>(key);
-        const auto running = timers_.find(key);
         if (!row || !row->has_lock()) {
             stop(key);
-        } else if (running == timers_.end() || running->second.lock.id() != row->lock().id()) {
+        } else if (acquires) {
             start(key, row->lock(), now);
         }
     }
@@ -67,6 +69,9 @@ std::vector<control::EntryPtr> Expiries::due(const state::StateView& view, Insta
         releases_.emplace(timer.released, key);
         const auto entry = control::new_entry(mint);
         entry->mutable_change_variable()->set_operation(schema::VariableChange::RELEASE);
+        // It loses against an acquisition that is on its way.
+        entry->mutable_change_variable()->set_check_index(
+            view.find<state::Variables>(key)->modify_index());
         schema::Variable& variable = *entry->mutable_change_variable()->mutable_variable();
         variable.set_namespace_(key.namespace_);
         variable.set_path(key.id);

@@ -21,7 +21,8 @@ class Expiries {
 public:
     Expiries(const acl::Config& config, const state::StateView& view, Instant now);
 
-    void changed(const state::Changes& changes, const state::StateView& view, Instant now);
+    void applied(const schema::Entry& entry, const state::Changes& changes,
+                 const state::StateView& view, Instant now);
     // False where the lock has another id or its time has run out.
     [[nodiscard]] bool renew(const state::JobKey& variable, const std::string& lock, Instant now);
 

@@ -171,6 +171,15 @@ void Server::Core::job_planned(Step& step, const PlanForRequest& planned_for,
     schema::Response response = new_response(*requests_.at(planned_for.request).request);
     response.set_index(view().applied_index());
     fill_planned(response, planned_for, output);
+    const acl::Permissions& may = *requests_.at(planned_for.request).caller->permissions;
+    if (response.job_planned().has_annotations()) {
+        auto& evicted =
+            *response.mutable_job_planned()->mutable_annotations()->mutable_preempted_allocs();
+        const auto is_hidden = [&may](const schema::Allocation& one) {
+            return !may.allows(one.namespace_(), acl::NamespaceCapability::read_job);
+        };
+        evicted.erase(std::remove_if(evicted.begin(), evicted.end(), is_hidden), evicted.end());
+    }
     respond(step, planned_for.request, std::move(response));
 }
 

@@ -4,6 +4,7 @@
 
 #include "engine/schema/acl.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/bootstrap.hpp"
 
 namespace drover::state {
 namespace {
@@ -49,17 +50,8 @@ Result<void> put_token(Context& context, const schema::AclToken& token) {
     return store<AclTokens>(context, token, "ACL token");
 }
 
-// Nomad's tools read the reset index out of these words.
 Result<void> bootstrap(Context& context, const Change::Bootstrap& body) {
-    const auto* const done = context.tables().of<AclBootstraps>().find(AclBootstraps::only);
-    if (done != nullptr && (*done)->modify_index() != body.reset_index()) {
-        const std::string index = std::to_string((*done)->modify_index());
-        return fail(Errc::invalid_argument,
-                    body.reset_index() == 0
-                        ? "ACL bootstrap already done (reset index: " + index + ")"
-                        : "Invalid bootstrap reset index (specified " +
-                              std::to_string(body.reset_index()) + ", reset index: " + index + ")");
-    }
+    if (auto open = check_bootstrap(context.tables(), body.reset_index()); !open) return open;
     if (auto stored = put_token(context, body.token()); !stored) return stored;
     auto row = std::make_shared<schema::AclBootstrap>();
     row->set_modify_index(context.index());

@@ -13,6 +13,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/filter.hpp"
+#include "engine/state/query/job_stub.hpp"
 #include "engine/state/query/sight.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
@@ -86,6 +87,12 @@ bool Asked::passes(const Row& row) const {
     if (filter == nullptr) return true;
     if constexpr (std::is_same_v<Row, AllocationPtr>) {
         return filter->matches(shown(row->body));
+    } else if constexpr (std::is_same_v<Row, JobPtr>) {
+        // A filter over the whole job would tell it letter by letter.
+        if (sight.sees_inside(row->namespace_())) return filter->matches(*row);
+        schema::Job stub;
+        copy_job(*row, query, stub);
+        return filter->matches(stub);
     } else {
         return filter->matches(*row);
     }

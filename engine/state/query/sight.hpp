@@ -17,6 +17,11 @@ public:
           shows_whole_jobs_{!query.has_job_stubs()} {}
 
     [[nodiscard]] bool is_limited() const { return limited_ != nullptr; }
+    // Whether it may read the jobs of the namespace, and not only list them.
+    [[nodiscard]] bool sees_inside(std::string_view namespace_) const {
+        return limited_ == nullptr ||
+               limited_->permissions->allows(namespace_, acl::NamespaceCapability::read_job);
+    }
 
     template <class Row>
     [[nodiscard]] bool sees(const Row& row) const {

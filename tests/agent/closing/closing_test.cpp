@@ -96,7 +96,7 @@ TEST_F(Closing, a_cluster_is_closed_and_opened_again_without_a_restart_of_a_task
     ASSERT_NO_FATAL_FAILURE(start({}));
 
     ASSERT_NO_FATAL_FAILURE(restart(0, servers, {.tls = true, .accepts_plain = true}));
-    ASSERT_NO_FATAL_FAILURE(restart(servers, nodes, {.tls = true}));
+    ASSERT_NO_FATAL_FAILURE(restart(servers, nodes, {.acl = true, .tls = true}));
     // The leader makes the token, so it too must have access control by then.
     const Guards closed{.acl = true, .tls = true};
     for (std::size_t i = 0; i < servers; ++i) {
@@ -104,7 +104,6 @@ TEST_F(Closing, a_cluster_is_closed_and_opened_again_without_a_restart_of_a_task
         ASSERT_TRUE(eventually([&] { return agents.ask(i, "GET", "/v1/jobs").status == 403; }));
     }
     ASSERT_TRUE(eventually([&] { return agents.bootstrap(); }));
-    ASSERT_NO_FATAL_FAILURE(restart(servers, nodes, closed));
     expect_undisturbed();
     for (std::size_t i = 0; i < servers + nodes; ++i) EXPECT_EQ(status_without_token(i), 403U) << i;
 

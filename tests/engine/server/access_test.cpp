@@ -255,6 +255,54 @@ TEST_F(Access, a_workload_has_the_policies_of_exactly_its_job_until_it_ends) {
     EXPECT_EQ(failure_of(cluster.call(leader, read)), Errc::permission_denied);
 }
 
+TEST_F(Access, a_filter_shows_no_more_of_a_job_than_the_list_does) {
+    make_job_in("default", "web");
+    Request jobs;
+    jobs.mutable_query()->mutable_list_jobs();
+    jobs.mutable_query()->mutable_job_stubs();
+    jobs.mutable_query()->set_filter(R"(any TaskGroups as g { g.Count == 1 })");
+    const auto reader = token_with(R"(namespace "default" { policy = "read" })");
+    const auto lister = token_with(R"(namespace "default" { capabilities = ["list-jobs"] })");
+    EXPECT_EQ(call(reader.secret_id(), jobs).jobs().jobs_size(), 1);
+    EXPECT_EQ(call(lister.secret_id(), jobs).jobs().jobs_size(), 0);
+    jobs.mutable_query()->set_filter(R"(ID == "web")");
+    EXPECT_EQ(call(lister.secret_id(), jobs).jobs().jobs_size(), 1);
+}
+
+TEST_F(Access, a_second_bootstrap_leaves_nothing_in_the_log) {
+    Request again;
+    again.mutable_change_acl()->mutable_bootstrap();
+    const std::uint64_t before = cluster.server(leader).view().applied_index();
+    EXPECT_TRUE(call("", again).failure().message().starts_with("ACL bootstrap already done"));
+    EXPECT_EQ(cluster.server(leader).view().applied_index(), before);
+}
+
+TEST_F(Access, a_lock_that_is_acquired_again_during_its_delay_has_its_whole_time) {
+    Request key;
+    key.mutable_change_root_key()->mutable_add()->set_id(node_id(200).raw());
+    key.mutable_change_root_key()->mutable_add()->set_material("for the host");
+    ASSERT_EQ(call(root, key).failure().message(), "");
+    const auto is_refused = [&](schema::VariableChange::Operation operation, const char* id) {
+        Request request;
+        request.mutable_change_variable()->set_operation(operation);
+        schema::Variable& variable = *request.mutable_change_variable()->mutable_variable();
+        variable.set_path("leader");
+        variable.set_key_id(node_id(200).raw());
+        variable.mutable_lock()->set_id(id);  // its TTL and its delay are 15 s
+        const schema::Response response = call(root, request);
+        EXPECT_EQ(response.failure().message(), "");
+        return response.variable_written().conflict();
+    };
+    ASSERT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "first"));
+    cluster.run_for(40s);
+    EXPECT_TRUE(is_refused(schema::VariableChange::RENEW, "first"));
+    EXPECT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "first"));
+    cluster.run_for(10s);
+    EXPECT_TRUE(is_refused(schema::VariableChange::ACQUIRE, "second"));
+    cluster.run_for(40s);
+    EXPECT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "second"));
+}
+
 TEST_F(Access, an_expired_token_is_removed_after_an_hour) {
     (void)token_with(R"(node { policy = "read" })", 1min);
     const auto count = [&] {
