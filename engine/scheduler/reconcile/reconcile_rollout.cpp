@@ -104,7 +104,8 @@ bool GroupRun::is_complete() const {
         return one.second->body.deployment_id() == job_.result.current->id() &&
                one.second->body.deployment_status().healthy();
     });
-    const auto wanted = std::min<std::size_t>(state_.desired_total(), count_);
+    const auto wanted =
+        std::min<std::size_t>(static_cast<std::size_t>(state_.desired_total()), count_);
     if (static_cast<std::size_t>(healthy) < wanted) return false;
     return state_.desired_canaries() == 0 || state_.promoted();
 }
