@@ -14,6 +14,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/membership.pb.h"
 #include "engine/schema/peer.pb.h"
+#include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/snapshot.pb.h"
 #include "engine/schema/stream.pb.h"
 #include "engine/state/features.hpp"
@@ -121,7 +122,8 @@ Schema todays_schema() {
          {host::wire::Create::descriptor(), raft::wire::Append::descriptor(),
           schema::PeerEnvelope::descriptor(), schema::ClientAgentRecord::descriptor(),
           schema::ServerCard::descriptor(), schema::StateMeta::descriptor(),
-          schema::LogStreamOpening::descriptor(), schema::JobDiff::descriptor()}) {
+          schema::LogStreamOpening::descriptor(), schema::JobDiff::descriptor(),
+          schema::PeriodicLaunch::descriptor()}) {
         add_with_imports(*root->file(), added, all);
     }
     return all;
