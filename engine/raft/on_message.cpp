@@ -64,10 +64,11 @@ bool Raft::take_higher_term(Instant now, const Message& message) {
 }
 
 void Raft::answer_lower_term(const Message& message) {
-    if ((config_.check_quorum || config_.pre_vote) &&
+    if ((config_.check_quorum || config_.pre_vote || !promotable()) &&
         (is<MsgApp>(message) || is<MsgHeartbeat>(message))) {
         // A leader that our own, higher term keeps from reaching us: we cannot depose it by asking
-        // for votes while others honour its lease, so we tell it our term.
+        // for votes while others honour its lease, or while we may not stand, so we tell it our
+        // term.
         send_after_write(term_, message.from, MsgAppResp{});
     } else if (is<MsgPreVote>(message)) {
         // Silence could lock a group whose longer log sits at a lower term.
