@@ -46,6 +46,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     [[nodiscard]] Result<void> choose_addresses();
     [[nodiscard]] Result<void> load_secrets();
     [[nodiscard]] Result<void> describe_server();
+    [[nodiscard]] NodeService::Local local_services();
     [[nodiscard]] Result<void> start_transport();
     [[nodiscard]] Result<void> start_server();
     [[nodiscard]] Result<void> start_join();

@@ -38,8 +38,7 @@ Result<void> Agent::Impl::describe_server() {
     return {};
 }
 
-Result<void> Agent::Impl::start_transport() {
-    const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
+NodeService::Local Agent::Impl::local_services() {
     NodeService::Local here;
     here.find_files = [this](const FileRequest& request) { return find_files(request); };
     here.fulfil = [this](const TaskWish& wish, FileReceiver receiver) {
@@ -58,7 +57,12 @@ Result<void> Agent::Impl::start_transport() {
     };
     here.abandon = [this](Asked asked) { abandon(asked); };
     here.checks_access = config_.protection.acl.enabled;
-    logs = std::make_unique<NodeService>(rounds, local_node, std::move(here), server != nullptr);
+    return here;
+}
+
+Result<void> Agent::Impl::start_transport() {
+    const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
+    logs = std::make_unique<NodeService>(rounds, local_node, local_services(), server != nullptr);
     io::TransportOptions options = options_for(AgentPort::rpc);
     options.self = {io::Lane::general,
                     "",

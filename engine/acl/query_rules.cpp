@@ -66,9 +66,7 @@ Lack for_pool_nodes(const Case& asked, const std::string& pool) {
     return lack.empty() ? asked.reading(Scope::node) : lack;
 }
 
-}  // namespace
-
-Lack lack_for_query(const Case& asked) {
+std::optional<Lack> for_reading_jobs(const Case& asked) {
     using enum NamespaceCapability;
     const Query& query = asked.request.query();
     switch (query.kind_case()) {
@@ -103,6 +101,14 @@ Lack lack_for_query(const Case& asked) {
             return asked.for_list(list_scaling_policies);
         case Query::kScalingPolicy:
             return asked.of_scaling_policy(query.scaling_policy());
+        default:
+            return std::nullopt;
+    }
+}
+
+std::optional<Lack> for_reading_named(const Case& asked) {
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
         case Query::kListNodes:
         case Query::kNode:
         case Query::kNodeAllocations:
@@ -139,6 +145,14 @@ Lack lack_for_query(const Case& asked) {
             return for_token(asked, query.acl_token());
         case Query::kCheckAccess:
             return for_check(asked, query.check_access());
+        default:
+            return std::nullopt;
+    }
+}
+
+std::optional<Lack> for_reading_cluster(const Case& asked) {
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
         case Query::kLeader:
         case Query::kListAuthMethods:
             return {};
@@ -152,13 +166,16 @@ Lack lack_for_query(const Case& asked) {
             return asked.as_operator(OperatorCapability::keyring_read);
         case Query::kSnapshot:
             return asked.as_operator(OperatorCapability::snapshot_save);
-        case Query::kNodeWork:
-        case Query::kListAclTokens:
-        case Query::kAuthMethod:
-        case Query::kListBindingRules:
-        case Query::kBindingRule:
-        case Query::KIND_NOT_SET:
-            break;
+        default:
+            return std::nullopt;
+    }
+}
+
+}  // namespace
+
+Lack lack_for_query(const Case& asked) {
+    for (const auto rules : {for_reading_jobs, for_reading_named, for_reading_cluster}) {
+        if (auto lack = rules(asked)) return std::move(*lack);
     }
     return Case::management();
 }

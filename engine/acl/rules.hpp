@@ -1,7 +1,8 @@
-// What each kind of request needs of its caller. The rules are switches without a default, so a new
-// kind without a rule does not compile, and a kind of a later release is refused.
+// What each kind of request needs of its caller. A kind without a rule needs a management token,
+// and access_test.cpp lists every kind that is open to less.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 

@@ -79,9 +79,7 @@ Lack for_root_key(const Case& asked, const schema::RootKeyChange& change) {
     return Case::management();
 }
 
-}  // namespace
-
-Lack lack_for_write(const Case& asked) {
+std::optional<Lack> for_changing_jobs(const Case& asked) {
     using enum NamespaceCapability;
     const Request& request = asked.request;
     switch (request.body_case()) {
@@ -110,6 +108,14 @@ Lack lack_for_write(const Case& asked) {
         case Request::kUpdateDeployment:
             return asked.of_deployment(request.update_deployment().deployment_id(),
                                        capability_for(request.update_deployment().action()));
+        default:
+            return std::nullopt;
+    }
+}
+
+std::optional<Lack> for_changing_cluster(const Case& asked) {
+    const Request& request = asked.request;
+    switch (request.body_case()) {
         case Request::kUpdateNodeEligibility:
         case Request::kUpdateNodeDrain:
             return asked.writing(Scope::node);
@@ -131,24 +137,16 @@ Lack lack_for_write(const Case& asked) {
             return for_variable(asked, request.change_variable());
         case Request::kChangeRootKey:
             return for_root_key(asked, request.change_root_key());
-        case Request::kUpsertNamespace:
-        case Request::kDeleteNamespace:
-        case Request::kDeleteEvaluations:
-        case Request::kCollectGarbage:
-        case Request::kReconcileSummaries:
-        case Request::kTransferLeadership:
-        case Request::kRehearse:
-        case Request::kRestoreSnapshot:
-        case Request::kStageRestoration:
-        // No token is enough for the rest.
-        case Request::kRegisterServer:
-        case Request::kRegisterNode:
-        case Request::kUpdateNodeStatus:
-        case Request::kUpdateAllocations:
-        case Request::kHostCall:
-        case Request::kQuery:
-        case Request::BODY_NOT_SET:
-            break;
+        default:
+            return std::nullopt;
+    }
+}
+
+}  // namespace
+
+Lack lack_for_write(const Case& asked) {
+    for (const auto rules : {for_changing_jobs, for_changing_cluster}) {
+        if (auto lack = rules(asked)) return std::move(*lack);
     }
     return Case::management();
 }

@@ -1,6 +1,6 @@
 // Every request that may change the state, described once: how it becomes an entry of the log, and
-// what its answer holds. Whoever adds one adds a line to the list in writes.cpp, and the compiler
-// then asks for its rule in engine/acl/write_rules.cpp.
+// what its answer holds. Whoever adds one adds a line to the list in writes.cpp, and says in
+// engine/acl/write_rules.cpp who may make it; until then only a management token may.
 #pragma once
 
 #include "engine/server/draft.hpp"

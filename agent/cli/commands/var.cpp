@@ -18,7 +18,8 @@ namespace {
 using schema::JsonValue;
 
 constexpr const char* variable_hcl_notes =
-    R"(# `drover var put @FILE` writes this variable. A path on the command line wins over the one here.
+    R"(# `drover var put @FILE` writes this variable.
+# A path on the command line wins over the one here.
 # The tasks of a job may read nomad/jobs/JOB without any policy.
 )";
 constexpr const char* variable_hcl_example = R"(path      = "path/to/variable"

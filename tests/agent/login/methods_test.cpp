@@ -59,7 +59,8 @@ TEST_F(Methods, they_have_the_json_of_nomads_api) {
 
     const JsonValue rule =
         server.must_put("binding-rule", json_of(R"({"ID": "", "AuthMethod": "idp",
-        "Selector": "nomad_engineering_team in list.groups", "BindType": "role", "BindName": "a"})"));
+        "Selector": "nomad_engineering_team in list.groups",
+        "BindType": "role", "BindName": "a"})"));
     EXPECT_EQ(keys_of(rule),
               "ID Description AuthMethod Selector BindType BindName Hash CreateTime ModifyTime "
               "CreateIndex ModifyIndex");

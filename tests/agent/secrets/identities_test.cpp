@@ -17,7 +17,12 @@ job "web" {
       driver = "raw_exec"
       config {
         command = "/bin/sh"
-        args = ["-c", "trap 'touch local/told' HUP; printf %s $NOMAD_TOKEN > local/env; while :; do sleep 0.1; done"]
+        args = ["-c", <<-SCRIPT
+          trap 'touch local/told' HUP
+          printf %s $NOMAD_TOKEN > local/env
+          while :; do sleep 0.1; done
+        SCRIPT
+        ]
       }
       identity {
         env  = true
