@@ -1,0 +1,32 @@
+# Node agents are away just long enough to count as down, while short batch work ends and plans are slow. So an agent
+# often reports finished work while a plan that would do it again is being made.
+format: sim/1
+name: swarm-of-chores
+
+cluster:
+  servers: {count: 1}
+  nodes:
+    - {count: 3, cpu: 8, mem: 16GiB}
+  knobs: {heartbeat_ttl: 500ms}
+
+world:
+  scheduler: {plan: "uniform(500ms..2500ms)"}
+
+swarm:
+  families: [agent-crash, partition]
+  share: 100%
+  stability: {min: 1s, max: 3s}
+
+load:
+  - job: {id: chore, type: batch, count: 6, at: 1s, every: 8s, cpu: 100, run_for: 2500ms}
+
+timeline:
+  - {at: 4s, every: 8s, do: crash, target: node(random), restart: 2s}
+
+phases:
+  - {name: chaos, for: 1m}
+  - {name: liveness, converge: 5m}
+
+check:
+  sometimes:
+    - "mark(task.completed)"
