@@ -37,6 +37,8 @@ void list_root_keyring(const ExchangePtr& exchange) {
 void rotate_root_keyring(const ExchangePtr& exchange) {
     const auto full = exchange->truth("full");
     if (!full) return;
+    const auto force = exchange->truth("force");
+    if (!force) return;
     const auto publish_time = exchange->integer("publish_time", 0);
     if (!publish_time) return;
     if (*publish_time < 0)
@@ -44,6 +46,7 @@ void rotate_root_keyring(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     schema::RootKeyChange& change = *request->mutable_change_root_key();
     change.set_full(*full);
+    change.set_force(*force);
     change.mutable_add()->set_algorithm(exchange->text("algo"));
     change.mutable_add()->set_publish_time(*publish_time);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {

@@ -134,11 +134,15 @@ Result<JsonValue> Providers::send(const Endpoint& endpoint, const std::string& a
 
 Result<Document> Providers::document(const Endpoint& endpoint, Duration age_max) {
     const std::pair key{endpoint.url, endpoint.authorities};
+    // A failure is kept apart: anybody can cause a fetch, and it must not displace good keys.
+    const std::pair failed{endpoint.url + '\n', endpoint.authorities};
     {
         const std::lock_guard lock{mutex_};
-        if (const auto known = fetched_.find(key); known != fetched_.end()) {
-            const auto& [at, outcome] = known->second;
-            if (io::now() - at < (outcome ? age_max : failure_memory)) return outcome;
+        for (const auto& [name, age] :
+             {std::pair{key, age_max}, std::pair{failed, Duration{failure_memory}}}) {
+            const auto known = fetched_.find(name);
+            if (known != fetched_.end() && io::now() - known->second.at < age)
+                return known->second.outcome;
         }
     }
     auto answer = send(endpoint, {}, {});
@@ -146,7 +150,7 @@ Result<Document> Providers::document(const Endpoint& endpoint, Duration age_max)
         [](JsonValue json) { return std::make_shared<const JsonValue>(std::move(json)); });
     const std::lock_guard lock{mutex_};
     if (fetched_.size() >= documents_max) fetched_.clear();
-    fetched_.insert_or_assign(key, Fetched{io::now(), outcome});
+    fetched_.insert_or_assign(outcome ? key : failed, Fetched{io::now(), outcome});
     return outcome;
 }
 

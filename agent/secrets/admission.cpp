@@ -126,8 +126,12 @@ Result<void> Admission::prepare_keyring(schema::Request& request) {
     const bool rotates = request.has_change_root_key();
     if (auto may = inquiries_.require(request, rotates ? "keyring-rotate" : "keyring-read"); !may)
         return may;
-    if (const auto keys = keyring_.with_active_key(); !keys) return tl::unexpected{keys.error()};
+    const auto keys = keyring_.with_active_key();
+    if (!keys) return tl::unexpected{keys.error()};
     if (!rotates) return {};
+    // With a wrong or missing key file, it would make a key that no other server can use.
+    if (const auto active = (*keys)->active(); !active && !request.change_root_key().force())
+        return tl::unexpected{active.error()};
     schema::RootKey& added = *request.mutable_change_root_key()->mutable_add();
     auto key = keyring_.generate(added.algorithm());
     if (!key) return tl::unexpected{key.error()};

@@ -43,8 +43,12 @@ Result<std::string> IdentityCalls::answer(const schema::Request& call) {
     if (!claims) return tl::unexpected{claims.error()};
     const auto keys = keyring_.with_active_key();
     if (!keys) return tl::unexpected{keys.error()};
-    if (name == public_keys_call) return schema::print_json(public_key_set(**keys));
-    return sign_claims(**keys, *claims);
+    if (name != public_keys_call) return sign_claims(**keys, *claims);
+    // A verifier would keep the incomplete set. The cause names a file, and anybody may ask.
+    if (!(*keys)->active())
+        return fail(Errc::overloaded,
+                    "this server cannot use the active root key; ask another one");
+    return schema::print_json(public_key_set(**keys));
 }
 
 Result<JsonValue> IdentityCalls::claims_for(const schema::Request& call) {

@@ -69,16 +69,18 @@ struct Reception::Impl {
     std::map<Asked, Held> held{};
     Asked last_held{held_ticket_bit};
     std::unique_ptr<io::WorkerPool> key_work{};  // from its first use on
+    // Anybody can make a request wait for a key, and must not hold up the signing of identities.
+    std::unique_ptr<io::WorkerPool> held_work{};
     bool is_stopped{};
 
-    [[nodiscard]] bool offer(io::WorkerPool::Work work, std::size_t bytes) {
+    [[nodiscard]] bool offer(std::unique_ptr<io::WorkerPool>& pool, io::WorkerPool::Work work,
+                             std::size_t bytes) {
         const std::lock_guard lock{mutex};
         if (is_stopped) return false;
-        if (!key_work) {
-            key_work = std::make_unique<io::WorkerPool>(
+        if (!pool)
+            pool = std::make_unique<io::WorkerPool>(
                 io::WorkerPoolOptions{.threads = key_work_threads});
-        }
-        return key_work->offer(std::move(work), bytes + key_work_overhead);
+        return pool->offer(std::move(work), bytes + key_work_overhead);
     }
 
     void call(const server::RequestPtr& request, OnResponse on_response) {
@@ -126,7 +128,7 @@ struct Reception::Impl {
         const auto work = [this, request, doubt, response, on_response] {
             on_response(admission.release(*request, doubt, response, Patience::waits));
         };
-        if (offer(work, response->ByteSizeLong())) return;
+        if (offer(key_work, work, response->ByteSizeLong())) return;
         // A write has happened, and must not be told as refused.
         on_response(request->has_query()
                         ? secrets::refusal_of(request->request_id(), too_much_key_work())
@@ -151,7 +153,7 @@ struct Reception::Impl {
             const Asked asked = admit(request, answer, io::Wake::now, Patience::waits).value_or(0);
             change_held(ticket, [asked](Held& one) { one.in_engine = asked; });
         };
-        if (!offer(work, request->ByteSizeLong()))
+        if (!offer(held_work, work, request->ByteSizeLong()))
             answer(secrets::refusal_of(request->request_id(), too_much_key_work()));
         return ticket;
     }
@@ -175,8 +177,10 @@ Reception::Reception(const Config& config, Engine engine)
     for (const std::string& name : secrets::IdentityCalls::names()) {
         on_call(name, [this](const server::RequestPtr& call,
                              const std::function<void(Result<std::string>)>& reply) {
-            if (!impl_->offer([this, call, reply] { reply(impl_->identities.answer(*call)); },
-                              call->ByteSizeLong()))
+            if (!impl_->offer(
+                    impl_->key_work,
+                    [this, call, reply] { reply(impl_->identities.answer(*call)); },
+                    call->ByteSizeLong()))
                 reply(tl::unexpected{too_much_key_work()});
         });
     }
@@ -195,11 +199,14 @@ void Reception::stop() {
     impl_->inquiries.stop();
     impl_->keeper.reset();
     std::unique_ptr<io::WorkerPool> key_work;
+    std::unique_ptr<io::WorkerPool> held_work;
     {
         const std::lock_guard lock{impl_->mutex};
         impl_->is_stopped = true;
         key_work = std::move(impl_->key_work);
+        held_work = std::move(impl_->held_work);
     }
+    if (held_work) held_work->stop();
     if (key_work) key_work->stop();
 }
 
