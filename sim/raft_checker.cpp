@@ -109,6 +109,8 @@ void RaftChecker::check_leader(World& world, const ServerProcess& server, Memory
                                           std::to_string(term.value()));
     }
     if (committed_.empty() || committed_.back() == raft::Term{}) return;
+    // Votes that were long on their way elect a leader of a term that is over.
+    if (committed_.back() > term) return;
     const raft::Index last{committed_.size()};
     const auto held = server.term_at(last);
     const bool inside_snapshot = !held && last < server.first_index();

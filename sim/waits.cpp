@@ -118,8 +118,9 @@ void Waits::look_at_leader(World& world, const ServerProcess& server,
     std::map<std::string, Neglected> still;
     for (std::string& what : neglected(view, leader, judged_index_)) {
         const auto known = neglected_.find(what);
-        const Neglected one =
-            known != neglected_.end() ? known->second : Neglected{world.now(), server.last_index()};
+        Neglected one = known != neglected_.end() ? known->second : Neglected{world.now(), {}};
+        // The entry that ends it may be proposed at any time within the patience.
+        if (world.now() - one.since < patience) one.until = server.last_index();
         still.emplace(std::move(what), one);
     }
     neglected_ = std::move(still);
