@@ -21,10 +21,8 @@ namespace drover::agent {
 class Contact {
 public:
     // `self` is how this agent introduces itself; `interval` lies between two dials of an address.
-    // `options` bring TLS and the gossip key.
     [[nodiscard]] static Result<std::unique_ptr<Contact>> start(
-        const std::vector<std::string>& addresses, io::Handshake self, Duration interval,
-        io::TransportOptions options = {});
+        const std::vector<std::string>& addresses, io::Handshake self, Duration interval);
     ~Contact();
     Contact(const Contact&) = delete;
     Contact& operator=(const Contact&) = delete;

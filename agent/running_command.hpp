@@ -19,8 +19,6 @@ struct CommandWish {
     std::string task;
     std::vector<std::string> arguments;  // the program first
     bool tty{};
-    std::string token{};  // of the caller
-    bool sees_node{};     // its task has no file isolation, so it needs a further right
 };
 
 struct CommandInput {

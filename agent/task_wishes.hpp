@@ -32,7 +32,6 @@ struct TaskWish {
     bool all_tasks{};    // of a restart: also those that have ended
     std::string signal{};
     Hours hours{};
-    std::string token{};  // of the caller
 };
 
 // A backend that reaches the tasks of the cluster.

@@ -1,2 +1,2 @@
-drover_room(engine_acl engine_query engine_policy)
+drover_room(engine_acl engine_state)
 add_subdirectory(policy)

@@ -1,5 +1,4 @@
-// The tree behind a filter, and how it is read. Only filters and the selectors of binding rules
-// use it.
+// The tree behind a filter, and how it is read. Internal to engine/state.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +8,6 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
-#include "engine/schema/json_value.hpp"
 #include "engine/state/query/filter.hpp"
 
 namespace re2 {
@@ -44,8 +42,5 @@ struct Filter::Expression {
 using ExpressionPtr = std::shared_ptr<const Filter::Expression>;
 
 [[nodiscard]] Result<ExpressionPtr> read_filter(std::string_view text);
-// For an object without a schema. A member that it does not have counts as empty.
-[[nodiscard]] bool holds_for_json(const Filter::Expression& expression,
-                                  const schema::JsonValue& object);
 
 }  // namespace drover::state

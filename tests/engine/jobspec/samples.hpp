@@ -168,7 +168,6 @@ job "web" {
       identity {
         name = "db"
         aud  = ["db.example.com"]
-        file = true
         ttl  = "1h"
       }
       logs {
