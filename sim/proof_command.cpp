@@ -75,6 +75,8 @@ int prove_upgrade(const Arguments& arguments) {
     std::vector<ProofRow> rows;
     if (auto compared = compare_schemas(*proof)) {
         rows.push_back(std::move(*compared));
+    } else if (compared.error().code != Errc::not_found) {
+        return refuse(compared.error());
     } else {
         std::cerr << "sim upgrade-proof: fields and entry types are not compared, because "
                   << compared.error().message << "; `make engine` writes that file\n";

@@ -77,6 +77,8 @@ void RaftChecker::check_progress(World& world, const ServerProcess& server, Memo
 }
 
 void RaftChecker::check_commit(World& world, const ServerProcess& server, raft::Index before) {
+    raft::Index& highest = committed_by_term_[server.term()];
+    highest = std::max(highest, server.commit_index());
     for (std::uint64_t i = before.value() + 1; i <= server.commit_index().value(); ++i) {
         const auto term = server.term_at(raft::Index{i});
         if (committed_.size() < i) committed_.resize(i);
@@ -109,15 +111,22 @@ void RaftChecker::check_leader(World& world, const ServerProcess& server, Memory
                                           std::to_string(term.value()));
     }
     if (committed_.empty() || committed_.back() == raft::Term{}) return;
-    // Votes that were long on their way elect a leader of a term that is over.
-    if (committed_.back() > term) return;
-    const raft::Index last{committed_.size()};
+    raft::Index last{committed_.size()};
+    if (committed_.back() > term) {
+        // Delayed votes elected it after its term was over. It owes what earlier terms committed.
+        last = {};
+        for (const auto& [earlier, index] : committed_by_term_) {
+            if (earlier < term) last = std::max(last, index);
+        }
+    }
+    if (last == raft::Index{} || committed_[last.value() - 1] == raft::Term{}) return;
+    const raft::Term owed = committed_[last.value() - 1];
     const auto held = server.term_at(last);
     const bool inside_snapshot = !held && last < server.first_index();
-    if (!inside_snapshot && held != committed_.back()) {
+    if (!inside_snapshot && held != owed) {
         world.fail("leader-completeness",
                    name(server) + " was elected in term " + std::to_string(term.value()) +
-                       " without the committed entry at " + place(last, committed_.back()));
+                       " without the committed entry at " + place(last, owed));
     }
 }
 

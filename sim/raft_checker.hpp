@@ -44,6 +44,8 @@ private:
 
     std::map<std::uint32_t, Memory> memories_;
     std::map<raft::Term, std::uint32_t> leaders_;
+    // The highest commit index that a server had while it was in that term.
+    std::map<raft::Term, raft::Index> committed_by_term_;
     std::map<std::pair<raft::Index, raft::Term>, Written> written_;
     // Terms of the committed entries, from index 1 on; a term of 0 is not known (it came inside a
     // snapshot before any server was seen to commit it).

@@ -222,7 +222,6 @@ void ServerProcess::tell(World& world, server::Input input) {
         return;
     }
     std::vector<server::Input> inputs;
-    inputs.reserve(1);
     inputs.push_back(std::move(input));
     step(world, std::move(inputs));
 }

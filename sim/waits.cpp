@@ -17,7 +17,6 @@ namespace drover::sim {
 namespace {
 
 constexpr Duration patience = std::chrono::seconds{3};
-constexpr Duration agent_interval = std::chrono::seconds{4};
 
 std::string tell(const schema::Evaluation& one) {
     return "evaluation " + state::to_uuid(one.id()).text() + " of job " + one.job_id() + ", " +
@@ -119,7 +118,7 @@ void Waits::look_at_leader(World& world, const ServerProcess& server,
     for (std::string& what : neglected(view, leader, judged_index_)) {
         const auto known = neglected_.find(what);
         Neglected one = known != neglected_.end() ? known->second : Neglected{world.now(), {}};
-        // The entry that ends it may be proposed at any time within the patience.
+        // The leader has all of `patience` to propose the entry that ends the wait.
         if (world.now() - one.since < patience) one.until = server.last_index();
         still.emplace(std::move(what), one);
     }
@@ -132,13 +131,9 @@ void Waits::look_at_leader(World& world, const ServerProcess& server,
     }
 }
 
-// One agent at a time, and each at most once in `agent_interval`.
+// One agent at a time, and again those of whom something is not known.
 void Waits::look_at_agent(World& world) {
     if (world.nodes.empty()) return;
-    if (next_agent_ % world.nodes.size() == 0) {
-        if (world.now() < next_round_) return;
-        next_round_ = world.now() + agent_interval;
-    }
     const NodeProcess& node = world.nodes[next_agent_++ % world.nodes.size()];
     if (!node.agent_runs()) return;
     for (const auto& allocation : node.allocations()) {

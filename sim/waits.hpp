@@ -53,7 +53,6 @@ private:
     raft::Term term_;                             // of the leader that was looked at last
     std::map<std::string, Neglected> neglected_;  // by what the report calls it
     std::size_t next_agent_{};
-    Instant next_round_;              // through all agents
     std::map<Uuid, Instant> silent_;  // allocations whose agent does not say what they wait for
 };
 

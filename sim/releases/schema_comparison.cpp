@@ -110,7 +110,9 @@ Result<Schema> read_schema(const std::filesystem::path& file) {
     if (!in) return fail(Errc::not_found, file.string() + " cannot be read");
     Schema schema;
     if (!schema.ParseFromIstream(&in) || schema.file().empty())
-        return fail(Errc::corrupt, file.string() + " is not a set of Protobuf descriptors");
+        return fail(
+            Errc::corrupt,
+            file.string() + " is not a set of Protobuf descriptors; `make engine` writes it anew");
     return schema;
 }
 

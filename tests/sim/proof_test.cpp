@@ -2,9 +2,14 @@
 // releases_test.cpp.
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
 #include <set>
 
 #include "sim/proof_report.hpp"
+#include "sim/proof_schemas.hpp"
+#include "sim/releases/releases.hpp"
+#include "sim/releases/schema_comparison.hpp"
 
 namespace drover::sim {
 namespace {
@@ -67,6 +72,27 @@ load: {client: {kind: cas-register, count: 1, keys: 1}}
     const auto cases = proof_cases({"0.2.0", "HEAD", mine, "mine.yaml"});
     ASSERT_TRUE(cases) << cases.error().message;
     for (const ProofCase& one : *cases) EXPECT_FALSE(one.name.starts_with("agents")) << one.name;
+}
+
+TEST(UpgradeProof, a_renumbered_field_fails_the_first_row_in_both_directions) {
+    const auto folder = std::filesystem::path{testing::TempDir()} / "drover-renumbered-release";
+    std::filesystem::create_directories(folder);
+    Releases::all().add("0.2.9", folder / "libdrover_engine.so");
+    Schema earlier = todays_schema();
+    for (auto& file : *earlier.mutable_file()) {
+        for (auto& message : *file.mutable_message_type()) {
+            if (message.name() == "JobDeregistration") message.mutable_field(1)->set_number(99);
+        }
+    }
+    std::ofstream{folder / "schema.protoset"} << earlier.SerializeAsString();
+    for (const Proof& proof : {Proof{"0.2.9", "HEAD", {}, {}}, Proof{"HEAD", "0.2.9", {}, {}}}) {
+        const std::string table = proof_as_markdown(proof, {compare_schemas(proof).value()});
+        EXPECT_NE(table.find("| safety | after upgrade-1: schema: drover.schema.JobDeregistration."
+                             "job_id had number 99 and has 2 |"),
+                  std::string::npos)
+            << table;
+    }
+    std::filesystem::remove_all(folder);
 }
 
 TEST(UpgradeProof, a_failure_names_the_step_after_which_it_came) {

@@ -171,5 +171,14 @@ TEST(Vacuous, a_fault_that_never_happens_fails_the_run) {
     EXPECT_NE(report.message.find("t1"), std::string::npos);
 }
 
+// At 4621 a leader loses its quorum after it has proposed the end of a wait. At 5351 delayed votes
+// elect a leader whose term is over.
+TEST(Scenarios, the_judges_raise_no_false_alarm_at_seeds_where_they_once_did) {
+    for (const std::uint64_t seed : {4621U, 5351U}) {
+        const RunReport report = run(named("swarm"), seed, nullptr);
+        EXPECT_TRUE(report.as_expected) << seed << ": " << report.message;
+    }
+}
+
 }  // namespace
 }  // namespace drover::sim

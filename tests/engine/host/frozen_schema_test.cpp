@@ -42,7 +42,12 @@ protected:
 };
 
 TEST_P(FrozenSchema, every_field_of_the_release_is_understood_today) {
-    EXPECT_GT(then.file_size(), 15);
+    int fields = 0;
+    for (const auto& file : then.file()) {
+        if (file.package().starts_with("google.")) continue;
+        for (const auto& one : file.message_type()) fields += one.field_size();
+    }
+    EXPECT_GT(fields, 500);
     EXPECT_EQ(broken(), Lines{});
 }
 
