@@ -1,16 +1,19 @@
+find_package(CURL REQUIRED)
 find_package(spdlog REQUIRED)
 
 add_subdirectory(reading)
 add_subdirectory(go_template)
 add_subdirectory(fetch)
+add_subdirectory(jwt)
 add_subdirectory(api)
+target_link_libraries(drover_api PRIVATE drover_jwt)  # it checks the keys of auth methods
 add_subdirectory(cli)
 add_subdirectory(offline)
 add_subdirectory(network)
 add_subdirectory(moving)
 
-drover_room(drover_agent drover_go_template drover_fetch drover_network drover_moving drover_api drover_offline io drivers engine_server engine_client engine_membership
-            engine_scheduler engine_storage engine_jobspec spdlog::spdlog)
+drover_room(drover_agent drover_go_template drover_fetch drover_jwt drover_network drover_moving drover_api drover_offline io drivers engine_server engine_client engine_membership
+            engine_scheduler engine_storage engine_jobspec spdlog::spdlog OpenSSL::Crypto)
 
 set(out ${CMAKE_BINARY_DIR}/generated)
 file(MAKE_DIRECTORY ${out}/agent)
@@ -24,8 +27,8 @@ add_custom_command(
 add_library(agent_generated STATIC ${out}/agent/node_request.pb.cc)
 target_link_libraries(agent_generated PUBLIC protobuf::libprotobuf)
 target_include_directories(agent_generated SYSTEM PUBLIC ${out})
-target_link_libraries(drover_agent PRIVATE agent_generated)
-file(GLOB setups CONFIGURE_DEPENDS task_setup/*.cpp)
+target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl)
+file(GLOB setups CONFIGURE_DEPENDS task_setup/*.cpp secrets/*.cpp login/*.cpp)
 target_sources(drover_agent PRIVATE ${setups})
 
 # What tasks run under: a program of its own, which the agent carries with it.

@@ -13,6 +13,7 @@
 #include "agent/node.hpp"
 #include "agent/release.hpp"
 #include "agent/shutdown_drain.hpp"
+#include "agent/tls_settings.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/clock.hpp"
 #include "io/durable_file.hpp"
@@ -69,12 +70,19 @@ void Agent::leave(Duration patience) {
     if (impl_->server) impl_->server->leave(patience);
 }
 
+void Agent::reload(const TlsBlock& wanted) {
+    if (impl_->certificate) impl_->certificate->reload();
+    for (const auto& key : changed_keys(config().protection.tls, wanted))
+        log(LogLevel::warn, "agent", key + " has changed; restart the agent to apply it");
+}
+
 Agent::Impl::~Impl() {
     watch.reset();
     join_limit.reset();
     http.clear();
     measuring.stop();
     api.reset();
+    if (logs) logs->close();
     client.reset();
     // A dev agent is the only server of its cluster: no other one could take over leadership.
     if (server && !config_.dev_mode) server->step_aside(hand_over_patience);
@@ -82,7 +90,9 @@ Agent::Impl::~Impl() {
     join.reset();
     // The transport's handlers use the server; the server's thread uses the transport.
     if (server) server->stop();
+    if (node_proofs) node_proofs->stop();
     transport.reset();
+    node_proofs.reset();
     logs.reset();
     link.reset();
     server.reset();
@@ -98,9 +108,10 @@ Result<void> Agent::Impl::start() {
     // The engines need them; reading takes as long as opening the store.
     const auto zones = std::async(std::launch::async, io::time_zones);
     using Part = Result<void> (Impl::*)();
-    for (const Part part : {&Impl::prepare_directories, &Impl::choose_addresses,
-                            &Impl::describe_server, &Impl::start_transport, &Impl::start_server,
-                            &Impl::start_client, &Impl::start_http, &Impl::limit_joining}) {
+    for (const Part part :
+         {&Impl::prepare_directories, &Impl::choose_addresses, &Impl::load_secrets,
+          &Impl::describe_server, &Impl::start_transport, &Impl::start_server, &Impl::start_client,
+          &Impl::start_http, &Impl::limit_joining}) {
         if (auto done = (this->*part)(); !done) return done;
     }
     watch_interfaces();
@@ -149,8 +160,8 @@ Result<void> Agent::Impl::choose_addresses() {
     if (!found) return tl::unexpected{found.error()};
     addressing_ = std::move(*found);
     for (const auto& warning : addressing_.warnings) log(LogLevel::warn, "agent", warning);
-    const std::string open = warn_of_open_door(addressing_.http.listen);
-    if (!open.empty() && !config_.dev_mode) log(LogLevel::warn, "agent", open);
+    for (const auto& warning : protection_warnings(config_, addressing_))
+        log(LogLevel::warn, "agent", warning);
     return {};
 }
 

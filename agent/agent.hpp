@@ -34,6 +34,11 @@ public:
     // drains first, which has a deadline of its own.
     void leave(Duration patience);
 
+    // Reads the certificate, its key and the CA again, for connections from now on, and logs the
+    // outcome. `wanted` is the tls block as the files have it now: what differs is named in the
+    // log.
+    void reload(const TlsBlock& wanted);
+
     [[nodiscard]] const Config& config() const;
     // Where others reach its HTTP API.
     [[nodiscard]] std::string http_address() const;

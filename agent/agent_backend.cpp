@@ -1,9 +1,10 @@
 // The client of this agent, the HTTP API, and what both ask.
 #include <utility>
 
+#include "agent/access_checks.hpp"
 #include "agent/agent_impl.hpp"
+#include "agent/api/audit_log.hpp"
 #include "agent/api/members.hpp"
-#include "agent/api/restoration.hpp"
 #include "agent/api/use_json.hpp"
 #include "agent/file_readings.hpp"
 #include "agent/log.hpp"
@@ -17,6 +18,10 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t measurement_bytes = 1024;
+constexpr const char* follows_servers_text =
+    "the servers have access control, so this agent checks tokens too. Set acl.enabled = true "
+    "here: "
+    "without it the agent checks none after a start until a server has answered";
 constexpr Duration ask_timeout = std::chrono::minutes{11};
 
 server::ResponsePtr failed_response(Errc code, std::string message) {
@@ -26,9 +31,38 @@ server::ResponsePtr failed_response(Errc code, std::string message) {
     return response;
 }
 
+Result<std::shared_ptr<AuditLog>> audit_log_for(const Config& config) {
+    if (!config.protection.audit.enabled) return std::shared_ptr<AuditLog>{};
+    return AuditLog::open(config.protection.audit, config.data_dir,
+                          [](const std::string& text) { log(LogLevel::warn, "audit", text); });
+}
+
+// The addresses of the servers are public, and the rest of the Raft configuration is not.
+void answer_peers_calls(Reception& reception) {
+    reception.on_call(peers_call, [&reception](const server::RequestPtr& call, auto reply) {
+        schema::Request question;
+        question.set_request_id(call->request_id());
+        question.mutable_query()->mutable_raft_configuration();
+        reception.ask_as_server(std::move(question), [reply](const server::ResponsePtr& response) {
+            const schema::Failure& failure = response->failure();
+            if (response->has_failure())
+                return reply(fail(static_cast<Errc>(failure.code()), failure.message()));
+            std::string lines;
+            for (const auto& peer : response->raft_configuration().servers())
+                lines += peer.address() + "\n";
+            reply(std::move(lines));
+        });
+    });
+}
+
 }  // namespace
 
+// This step also prepares what the API needs of its backend, on an agent without a client too.
 Result<void> Agent::Impl::start_client() {
+    auto audit = audit_log_for(config_);
+    if (!audit) return tl::unexpected{audit.error()};
+    audit_log_ = std::move(*audit);
+    if (server) answer_peers_calls(server->reception());
     if (!config_.client.enabled) return {};
     if (config_.client.drain_on_shutdown && !config_.leave_on_terminate &&
         !config_.leave_on_interrupt) {
@@ -43,38 +77,33 @@ Result<void> Agent::Impl::start_client() {
                         [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
         };
     } else {
-        ask_server = [this](const client::RequestPtr& request, Duration timeout,
-                            const ClientHost::Reply& reply) {
-            link->ask(request, timeout,
-                      [reply](server::ResponsePtr response, std::string reason, bool) {
-                          reply(std::move(response), std::move(reason));
-                      });
+        // Only servers with access control name the caller in their answers.
+        const auto follow_servers = [this](const schema::Response& response) {
+            const bool is_named = !response.caller().empty();
+            if (config_.protection.acl.enabled || (!is_named && response.has_failure())) return;
+            if (servers_check_access_.exchange(is_named) == is_named) return;
+            logs->access().set_enabled(is_named);
+            if (is_named) log(LogLevel::warn, "client", follows_servers_text);
+        };
+        ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
+                                            const ClientHost::Reply& reply) {
+            link->ask(
+                request, timeout,
+                [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
+                    if (response) follow_servers(*response);
+                    reply(std::move(response), std::move(reason));
+                });
         };
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
-        const FileRequest kept{.allocation = allocation, .wanted = FileRequest::Wanted::kept};
-        return transport->open_stream(way_to(node), opening_for(node, kept), std::move(handlers));
+        return transport->open_stream(
+            way_to(node), opening_for_data(node, allocation, node_credential(config_, node_id)),
+            std::move(handlers));
     };
     auto started = ClientHost::start(config_, addressing().http.advertised, std::move(ask_server),
                                      std::move(open_data));
     if (!started) return tl::unexpected{started.error()};
     client = std::move(*started);
-    return {};
-}
-
-Result<void> Agent::Impl::start_http() {
-    api = std::make_unique<Api>(*this);
-    for (const auto& where : addressing().http.listen) {
-        io::HttpServerOptions options;
-        options.listen = where;
-        options.body_bytes_of_path["/v1/operator/snapshot"] = snapshot_bytes_max;
-        auto started = io::HttpServer::start(
-            std::move(options), [this](io::HttpRequest request, io::HttpResponder responder) {
-                api->handle(std::move(request), std::move(responder));
-            });
-        if (!started) return tl::unexpected{started.error()};
-        http.push_back(std::move(*started));
-    }
     return {};
 }
 
@@ -137,17 +166,19 @@ AgentFacts Agent::Impl::facts() const {
 
 std::unique_ptr<Reading> Agent::Impl::read_files(const Uuid& node, FileRequest request,
                                                  FileReceiver receiver) {
-    if (client && node == node_id) {
+    const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
+        if (!client || node != node_id) {
+            return ask_remotely(rounds, *transport, way_to(node), opening_for(node, request),
+                                std::move(watched));
+        }
         LocalFiles files = find_files(request);
         if (!files.directory.empty())
-            return read_local_files(rounds, std::move(files), std::move(request),
-                                    std::move(receiver));
-        receiver.on_end(
+            return read_local_files(rounds, std::move(files), request, std::move(watched));
+        watched.on_end(
             Error{Errc::not_found, "no files of this allocation are kept here any more"});
         return nullptr;
-    }
-    return ask_remotely(rounds, *transport, way_to(node), opening_for(node, request),
-                        std::move(receiver));
+    };
+    return logs->access().read(grant_for(request, {request.token}), std::move(receiver), begin);
 }
 
 LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
@@ -201,8 +232,11 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
 
 std::unique_ptr<RunningCommand> Agent::Impl::run(const Uuid& node, CommandWish wish,
                                                  CommandReceiver receiver) {
-    if (client && node == node_id) return client->run(std::move(wish), std::move(receiver));
-    return run_remotely(*transport, way_to(node), opening_for(node, wish), std::move(receiver));
+    const auto begin = [&](CommandReceiver watched) {
+        if (client && node == node_id) return client->run(wish, std::move(watched));
+        return run_remotely(*transport, way_to(node), opening_for(node, wish), std::move(watched));
+    };
+    return logs->access().run(grant_for(wish, {wish.token}), std::move(receiver), begin);
 }
 
 io::Target Agent::Impl::way_to(const Uuid& node) const {

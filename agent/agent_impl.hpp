@@ -16,9 +16,15 @@
 #include "agent/client_host.hpp"
 #include "agent/contact.hpp"
 #include "agent/file_readings.hpp"
+#include "agent/gossip_keeper.hpp"
+#include "agent/gossip_keyring.hpp"
 #include "agent/join.hpp"
+#include "agent/node_proofs.hpp"
 #include "agent/node_service.hpp"
+#include "agent/own_certificate.hpp"
+#include "agent/peer_rights.hpp"
 #include "agent/rounds.hpp"
+#include "agent/seldom_log.hpp"
 #include "agent/server_host.hpp"
 #include "agent/server_link.hpp"
 #include "io/http_server.hpp"
@@ -31,14 +37,16 @@ namespace drover::agent {
 constexpr std::uint32_t protocol_version = 1;
 constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // that wait for their turn
 
-struct Agent::Impl : Backend, TaskKeeper {
+struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     Impl(Config told, OnHalt halt) : config_{std::move(told)}, on_halt{std::move(halt)} {}
     ~Impl() override;
 
     [[nodiscard]] Result<void> start();
     [[nodiscard]] Result<void> prepare_directories();
     [[nodiscard]] Result<void> choose_addresses();
+    [[nodiscard]] Result<void> load_secrets();
     [[nodiscard]] Result<void> describe_server();
+    [[nodiscard]] NodeService::Local local_services();
     [[nodiscard]] Result<void> start_transport();
     [[nodiscard]] Result<void> start_server();
     [[nodiscard]] Result<void> start_join();
@@ -50,6 +58,10 @@ struct Agent::Impl : Backend, TaskKeeper {
 
     [[nodiscard]] std::string outsiders(const std::vector<Contact::Meeting>& meetings) const;
     [[nodiscard]] io::Handshake stranger();
+    // TLS, the gossip key and the limits of a transport that listens on such a port or dials one.
+    [[nodiscard]] io::TransportOptions options_for(AgentPort port) const;
+    // Logs a refusal.
+    [[nodiscard]] bool allows(const io::Peer& peer, PeerAct act);
 
     void found(const std::vector<membership::Card>& founders);
     void admit(const membership::Card& newcomer);
@@ -70,6 +82,7 @@ struct Agent::Impl : Backend, TaskKeeper {
     [[nodiscard]] AgentFacts facts() const override;
     [[nodiscard]] Uuid mint() override;
     [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& told) override;
+    [[nodiscard]] Result<KeyringReport> order_keyring(const KeyringOrder& order) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
     std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
                                         FileReceiver receiver) override;
@@ -97,9 +110,14 @@ struct Agent::Impl : Backend, TaskKeeper {
 
     // In the order of their building; taken down the other way round.
     Rounds rounds;  // readers of logs use it, and outlive it
+    const PeerRights rights{config_.region, config_.protection.tls.verify_server_hostname};
+    SeldomLog refusals{"rpc"};
+    std::unique_ptr<OwnCertificate> certificate;    // null without TLS
+    std::shared_ptr<GossipKeyring> gossip_keyring;  // null without a gossip key
     std::unique_ptr<ServerHost> server;
     std::unique_ptr<NodeService> logs;
     std::unique_ptr<io::Transport> transport;
+    std::unique_ptr<NodeProofs> node_proofs;  // of a server with TLS and access control
     std::unique_ptr<ServerLink> link;
     std::unique_ptr<Join> join;
     std::unique_ptr<ClientHost> client;

@@ -36,7 +36,8 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
         addresses.push_back(std::move(*complete));
     }
     const bool was_member = server->leader() != 0;
-    auto contact = Contact::start(addresses, stranger(), config_.server.join.retry_interval);
+    auto contact = Contact::start(addresses, stranger(), config_.server.join.retry_interval,
+                                  options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
     const auto meetings = (*contact)->meet_each();
     JoinOutcome joined;

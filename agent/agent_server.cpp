@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/agent_impl.hpp"
+#include "agent/identity_file.hpp"
 #include "agent/known_servers.hpp"
 #include "agent/log.hpp"
 #include "agent/release.hpp"
@@ -37,8 +38,7 @@ Result<void> Agent::Impl::describe_server() {
     return {};
 }
 
-Result<void> Agent::Impl::start_transport() {
-    const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
+NodeService::Local Agent::Impl::local_services() {
     NodeService::Local here;
     here.find_files = [this](const FileRequest& request) { return find_files(request); };
     here.fulfil = [this](const TaskWish& wish, FileReceiver receiver) {
@@ -52,8 +52,18 @@ Result<void> Agent::Impl::start_transport() {
         receiver.on_output(std::move(last));
         return nullptr;
     };
-    logs = std::make_unique<NodeService>(rounds, local_node, std::move(here), server != nullptr);
-    io::TransportOptions options;
+    here.ask = [this](server::RequestPtr request, OnResponse on_response) {
+        return ask(std::move(request), std::move(on_response));
+    };
+    here.abandon = [this](Asked asked) { abandon(asked); };
+    here.checks_access = config_.protection.acl.enabled;
+    return here;
+}
+
+Result<void> Agent::Impl::start_transport() {
+    const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
+    logs = std::make_unique<NodeService>(rounds, local_node, local_services(), server != nullptr);
+    io::TransportOptions options = options_for(AgentPort::rpc);
     options.self = {io::Lane::general,
                     "",
                     config_.region,
@@ -63,14 +73,25 @@ Result<void> Agent::Impl::start_transport() {
                     protocol_version,
                     protocol_version};
     if (server) options.listen = addressing().rpc.listen.front();
+    if (!server && options.tls) {
+        const auto secret = load_identity(config_.client_dir() + "/secret-id",
+                                          "restore it, or remove it to register a new node");
+        if (!secret) return tl::unexpected{secret.error()};
+        options.self.proof = secret->text();
+    }
+    // Without access control the engine checks no node's secret, and a stream carries no token.
+    const bool doubts_nodes = server && options.tls && config_.protection.acl.enabled;
+    options.doubts_identities = doubts_nodes;
     io::TransportHandlers handlers;
-    handlers.on_message = [this](const io::Handshake& from, io::Lane, std::string bytes) {
+    handlers.on_message = [this](const io::Peer& from, io::Lane, std::string bytes) {
+        if (!allows(from, PeerAct::send_peer_message)) return;
         const auto id = Uuid::from_text(from.node);
         if (server && id)
             server->message(membership::raft_id_of(*id), from.address, std::move(bytes));
     };
-    handlers.on_request = [this](const io::Handshake&, std::string bytes,
+    handlers.on_request = [this](const io::Peer& from, std::string bytes,
                                  const io::Responder& responder) {
+        if (!allows(from, server ? PeerAct::send_request : PeerAct::name_servers)) return;
         if (server) return server->request(std::move(bytes), responder);
         link->told(bytes);
         responder.respond({});
@@ -78,8 +99,9 @@ Result<void> Agent::Impl::start_transport() {
     handlers.on_drained = [this] {
         if (server) server->drained();
     };
-    handlers.on_stream = [this](const io::Handshake&, const std::string& opening,
+    handlers.on_stream = [this](const io::Peer& from, const std::string& opening,
                                 io::Stream stream) {
+        if (!allows(from, PeerAct::open_stream)) return;
         logs->serve(*transport, opening, std::move(stream));
     };
     handlers.on_peer = [this](const io::PeerEvent& event) { peer_event(event); };
@@ -87,6 +109,12 @@ Result<void> Agent::Impl::start_transport() {
     if (!opened) return tl::unexpected{opened.error()};
     // The handlers use it, so it must be in its place before they run.
     transport = std::move(*opened);
+    if (doubts_nodes) {
+        node_proofs = std::make_unique<NodeProofs>(
+            rounds, *transport, [this](server::RequestPtr request, OnResponse on_response) {
+                server->ask(std::move(request), std::move(on_response));
+            });
+    }
     if (!server) {
         KnownServers known{config_.client_dir() + "/servers", addressing().servers};
         auto remembered = known.load();
@@ -103,10 +131,9 @@ Result<void> Agent::Impl::start_transport() {
 void Agent::Impl::peer_event(const io::PeerEvent& event) {
     if (server) server->peer_event(event);
     if (link) link->peer_event(event);
-    if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event)) {
-        log(LogLevel::warn, "rpc",
-            "connection from " + rejected->remote + " was rejected: " + rejected->reason);
-    }
+    if (node_proofs) node_proofs->peer_event(event);
+    if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event))
+        refusals.rejected(rejected->remote, rejected->reason);
 }
 
 Result<void> Agent::Impl::start_server() {
@@ -159,7 +186,9 @@ Result<void> Agent::Impl::start_join() {
         server->said(known.raft_id, known.peer_address, known.told_at_ns);
     };
     handlers.on_greeting = [this](const membership::Card& from) { greeted(from); };
-    auto started = Join::start(where.serf.listen.front(), std::move(handshake),
+    io::TransportOptions options = options_for(AgentPort::serf);
+    options.listen = where.serf.listen.front();
+    auto started = Join::start(std::move(options), gossip_keyring, std::move(handshake),
                                config_.server_dir() + "/join-promise", std::move(handlers));
     if (!started) return tl::unexpected{started.error()};
     join = std::move(*started);
@@ -183,7 +212,8 @@ io::Handshake Agent::Impl::stranger() {
 // start_join: who is the first of a cluster needs retry_join.
 Result<void> Agent::Impl::join_somebody(const Addressing& where) {
     if (where.start_join.empty()) return {};
-    auto contact = Contact::start(where.start_join, stranger(), config_.server.join.retry_interval);
+    auto contact = Contact::start(where.start_join, stranger(), config_.server.join.retry_interval,
+                                  options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
     const auto met = (*contact)->wait(1);
     if (met) return {};
@@ -199,7 +229,8 @@ Result<void> Agent::Impl::limit_joining() {
     const Addressing where = addressing();
     const auto& addresses = server ? where.retry_join : where.servers;
     if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
-    auto contact = Contact::start(addresses, stranger(), block.retry_interval);
+    auto contact = Contact::start(addresses, stranger(), block.retry_interval,
+                                  options_for(server ? AgentPort::serf : AgentPort::rpc));
     if (!contact) return tl::unexpected{contact.error()};
     join_limit = std::make_unique<JoinLimit>(
         std::move(*contact), block.retry_max,
@@ -250,12 +281,13 @@ void Agent::Impl::admit(const membership::Card& newcomer) {
     info.set_release(newcomer.release);
     info.set_level_min(newcomer.level_min);
     info.set_level_max(newcomer.level_max);
-    server->ask(std::move(request), [name = newcomer.name](const server::ResponsePtr& response) {
-        if (response->has_failure()) {
-            log(LogLevel::warn, "server.join",
-                name + " was not admitted: " + response->failure().message());
-        }
-    });
+    server->reception().ask_as_server(
+        std::move(*request), [name = newcomer.name](const server::ResponsePtr& response) {
+            if (response->has_failure()) {
+                log(LogLevel::warn, "server.join",
+                    name + " was not admitted: " + response->failure().message());
+            }
+        });
 }
 
 }  // namespace drover::agent

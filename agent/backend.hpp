@@ -3,6 +3,7 @@
 // implement a small one.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -16,6 +17,8 @@
 #include "engine/server/boundary.hpp"
 
 namespace drover::agent {
+
+class AuditLog;
 
 // A server as `server members` shows it.
 struct Member {
@@ -66,6 +69,7 @@ struct FileRequest {
     Wanted wanted = Wanted::output;
     std::string path{};  // of anything else than output
     std::optional<std::int64_t> limit{};
+    std::string token{};  // of the caller
 };
 // later: the receiver has no room now and wants the same chunk again; never: it has gone.
 enum class Taken : std::uint8_t { yes, later, never };
@@ -120,6 +124,20 @@ public:
     // and the facts about a file come as JSON.
     virtual std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
                                                 FileReceiver receiver) = 0;
+
+    // Null where this agent keeps no audit log.
+    [[nodiscard]] const std::shared_ptr<AuditLog>& audit_log() const { return audit_log_; }
+    // An agent without access control of its own follows servers that have it.
+    [[nodiscard]] bool checks_access() const {
+        return config().protection.acl.enabled || servers_check_access_;
+    }
+
+protected:
+    std::atomic<bool> servers_check_access_{false};  // as their last answer to the node showed
+    std::shared_ptr<AuditLog> audit_log_;            // is set before the API starts
 };
+
+// A HostCall that anybody may make. It is answered by the addresses of the servers, one a line.
+constexpr const char* peers_call = "status.peers";
 
 }  // namespace drover::agent

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/client_identity.hpp"
 #include "agent/log.hpp"
 #include "agent/node.hpp"
 #include "agent/node_engines.hpp"
@@ -97,6 +98,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
     SetupRules rules;
     rules.alloc_dir = config_.alloc_dir();
+    rules.client_dir = config_.client_dir();
     rules.fetch_dir = config_.data_dir + "/artifacts";
     rules.templates = config_.client.templates;
     rules.artifacts = config_.client.artifacts;
@@ -105,7 +107,8 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
         rules.isolations[name] = drivers_.find(name)->capabilities().isolation;
     setups_ = std::make_unique<TaskSetups>(
         std::move(rules), [this] { return this->node(); }, config_.region,
-        [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); });
+        [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); },
+        calls_as_node(ask_, *node_, config_.region));
     return {};
 }
 
@@ -158,7 +161,10 @@ Result<void> ClientHost::restore() {
     disk_watch_ = std::make_unique<DiskWatch>(config_.alloc_dir(), config_.client.gc_interval,
                                               [this](client::DisksMeasured measured) {
                                                   engine_->deliver(std::move(measured));
-                                                  work_.deliver([this] { follow_engines(); });
+                                                  work_.deliver([this] {
+                                                      follow_engines();
+                                                      setups_->identities().renew_node_identity();
+                                                  });
                                               });
     return {};
 }
@@ -238,7 +244,7 @@ void ClientHost::carry_out(client::Effect& effect) {
 }
 
 void ClientHost::send_request(const client::SendRequest& effect) {
-    ask_(effect.request, Duration{effect.request->timeout_ns()},
+    ask_(with_introduction(effect.request, config_), Duration{effect.request->timeout_ns()},
          [this, door = door_, ticket = effect.ticket](client::ResponsePtr response,
                                                       std::string reason) {
              const std::lock_guard lock{door->mutex};

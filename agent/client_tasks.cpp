@@ -206,7 +206,7 @@ void ClientHost::start_task(client::StartTask&& asked) {
         if (started) {
             starting_.end(effect.key);
             note_running(effect.key, started->handle);
-            setups_->started(effect.key);
+            setups_->started(effect);
             const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
             engine_->deliver(client::TaskStarted{effect.key, handle});
             if (!prepared->scripts.empty()) run_scripts({effect.key, handle, prepared->scripts});
@@ -263,6 +263,7 @@ void ClientHost::destroy_task(const client::DestroyTask& effect) {
             const std::lock_guard lock{running_mutex_};
             running_.erase(effect.key);
         }
+        setups_->ended(effect.key);  // its exit may have been told before its start
         if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
             log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);
         }

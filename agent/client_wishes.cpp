@@ -43,8 +43,12 @@ void ClientHost::tell_hours(const TaskWish& wish, OnHours on_hours) {
 }
 
 void ClientHost::act(const client::TaskKey& key, const TemplateWish& wish) {
-    engine_->deliver(client::TaskFilesChanged{
-        key, wish.splay, wish.restart, {wish.signals.begin(), wish.signals.end()}, wish.scripts});
+    engine_->deliver(client::TaskFilesChanged{key,
+                                              wish.splay,
+                                              wish.restart,
+                                              {wish.signals.begin(), wish.signals.end()},
+                                              wish.scripts,
+                                              wish.is_of_identity});
 }
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {

@@ -122,10 +122,6 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
                   "csi_volume_claim_gc_interval",
                   "csi_volume_claim_gc_threshold",
                   "csi_plugin_gc_threshold",
-                  "acl_token_gc_threshold",
-                  "root_key_gc_interval",
-                  "root_key_gc_threshold",
-                  "root_key_rotation_threshold",
                   "rejoin_after_leave",
                   "non_voting_server",
                   "redundancy_zone",
@@ -138,9 +134,7 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
                   "job_default_priority",
                   "job_max_priority",
                   "job_max_source_size",
-                  "oidc_issuer",
                   "start_timeout",
-                  "client_introduction",
                   "license_path",
                   "license_env",
                   "log_file",
@@ -229,7 +223,7 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
         {"alloc_mounts_dir", "host_volumes_dir", "host_volume_plugin_dir", "common_plugin_dir",
          "network_speed", "cpu_disable_dmidecode", "client_min_port", "client_max_port",
          "gc_volumes_on_node_gc", "no_host_uuid", "nomad_service_discovery", "users",
-         "node_max_allocs", "fingerprint", "default_ineligible", "intro_token", "log_file"},
+         "node_max_allocs", "fingerprint", "default_ineligible", "log_file"},
         idle);
     block.finish();
 }
@@ -252,37 +246,22 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     if (auto ports = root.block("ports")) read_ports(*ports, config.ports);
     if (auto addresses = root.block("addresses")) read_addresses(*addresses, config.addresses);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
-    if (auto acl = root.block("acl")) read_acl(*acl, config.protection, idle);
-    if (auto tls = root.block("tls")) read_tls(*tls, config.protection, idle);
+    read_protection(root, config.protection, idle);
     if (auto server = root.block("server")) {
-        server->read("encrypt", config.protection.gossip_key);
+        read_server_protection(*server, config.protection);
         read_server(*server, config.server, idle);
     }
-    if (auto client = root.block("client")) read_client(*client, config.client, idle);
+    if (auto client = root.block("client")) {
+        read_client_protection(*client, config.protection);
+        read_client(*client, config.client, idle);
+    }
     if (auto autopilot = root.block("autopilot"))
         read_autopilot(*autopilot, config.server.autopilot, idle);
     read_plugins(root, config.client, idle);
-    root.accept({"plugin_dir",
-                 "log_include_location",
-                 "log_file",
-                 "log_rotate_duration",
-                 "log_rotate_bytes",
-                 "log_rotate_max_files",
-                 "enable_syslog",
-                 "syslog_facility",
-                 "disable_update_check",
-                 "disable_anonymous_signature",
-                 "eventlog",
-                 "limits",
-                 "rpc",
-                 "keyring",
-                 "audit",
-                 "reporting",
-                 "sentinel",
-                 "consul",
-                 "vault",
-                 "ui",
-                 "telemetry"},
+    root.accept({"plugin_dir", "log_include_location", "log_file", "log_rotate_duration",
+                 "log_rotate_bytes", "log_rotate_max_files", "enable_syslog", "syslog_facility",
+                 "disable_update_check", "disable_anonymous_signature", "eventlog", "rpc",
+                 "reporting", "sentinel", "consul", "vault", "ui", "telemetry"},
                 idle);
     root.finish();
 }
@@ -296,10 +275,14 @@ std::vector<KnownKey> known_keys() {
     const auto inside = [](const char* name, hcl::Object object) {
         return hcl::Object{{name, hcl::Value::object(std::move(object))}};
     };
-    ConfigBlock root{source,
-                     {},
-                     {{"plugin", hcl::Value::object(std::move(plugins))},
-                      {"client", hcl::Value::object(inside("host_network", inside("NAME", {})))}}};
+    ConfigBlock root{
+        source,
+        {},
+        {{"plugin", hcl::Value::object(std::move(plugins))},
+         {"keyring", hcl::Value::object(inside("aead", {}))},
+         {"audit", hcl::Value::object({{"sink", hcl::Value::object(inside("NAME", {}))},
+                                       {"filter", hcl::Value::object(inside("NAME", {}))}})},
+         {"client", hcl::Value::object(inside("host_network", inside("NAME", {})))}}};
     Config config;
     std::vector<std::string> idle;
     read_configuration(root, config, idle);

@@ -6,9 +6,9 @@
 namespace drover::agent {
 
 Result<std::unique_ptr<Contact>> Contact::start(const std::vector<std::string>& addresses,
-                                                io::Handshake self, Duration interval) {
+                                                io::Handshake self, Duration interval,
+                                                io::TransportOptions options) {
     std::unique_ptr<Contact> contact{new Contact};
-    io::TransportOptions options;
     options.self = std::move(self);
     options.redial_min = options.redial_max = interval;
     io::TransportHandlers handlers;

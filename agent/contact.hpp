@@ -21,8 +21,10 @@ namespace drover::agent {
 class Contact {
 public:
     // `self` is how this agent introduces itself; `interval` lies between two dials of an address.
+    // `options` bring TLS and the gossip key.
     [[nodiscard]] static Result<std::unique_ptr<Contact>> start(
-        const std::vector<std::string>& addresses, io::Handshake self, Duration interval);
+        const std::vector<std::string>& addresses, io::Handshake self, Duration interval,
+        io::TransportOptions options = {});
     ~Contact();
     Contact(const Contact&) = delete;
     Contact& operator=(const Contact&) = delete;

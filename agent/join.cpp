@@ -3,7 +3,9 @@
 #include <filesystem>
 #include <utility>
 
+#include "agent/gossip_rotation.hpp"
 #include "agent/log.hpp"
+#include "agent/seldom_log.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/wire.hpp"
 #include "io/clock.hpp"
@@ -15,6 +17,10 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t promise_size_max = 1 << 20;
+// Far more than the cards of all servers need; strangers can reach this port.
+constexpr std::size_t join_message_bytes_max = std::size_t{4} << 20;
+constexpr Duration keyring_patience = std::chrono::seconds{5};
+constexpr std::string_view join_purpose = "join";
 
 // The handshake takes one input at a time; the engine thread hands over batches.
 struct Handshaking {
@@ -43,25 +49,26 @@ struct Join::Impl {
     using Engine = io::EngineThread<Handshaking, membership::Input, membership::Effect>;
 
     void carry_out(membership::Effect& effect) {
-        std::visit(Match{[&](membership::SendMessage& one) {
-                             transport->send(io::Address{one.address}, io::Lane::general,
-                                             membership::encode(one.message));
-                         },
-                         [&](membership::SavePromise& one) { save(one.saved); },
-                         [&](membership::FormCluster& one) {
-                             handlers.on_decided(std::move(one.servers));
-                         },
-                         [&](membership::AwaitCluster&) { handlers.on_decided({}); },
-                         [&](membership::AdmitServer& one) {
-                             handlers.on_newcomer(std::move(one.newcomer));
-                         },
-                         [&](membership::ServerHeardOf& one) {
-                             if (handlers.on_card) handlers.on_card(std::move(one.card));
-                         },
-                         [&](membership::Report& one) {
-                             log(level_of(one.severity), "server.join", one.text);
-                         }},
-                   effect);
+        std::visit(
+            Match{
+                [&](membership::SendMessage& one) {
+                    std::string bytes = membership::encode(one.message);
+                    if (keyring) bytes = keyring->seal(bytes, join_purpose);
+                    transport->send(io::Address{one.address}, io::Lane::general, std::move(bytes));
+                },
+                [&](membership::SavePromise& one) { save(one.saved); },
+                [&](membership::FormCluster& one) { handlers.on_decided(std::move(one.servers)); },
+                [&](membership::AwaitCluster&) { handlers.on_decided({}); },
+                [&](membership::AdmitServer& one) {
+                    handlers.on_newcomer(std::move(one.newcomer));
+                },
+                [&](membership::ServerHeardOf& one) {
+                    if (handlers.on_card) handlers.on_card(std::move(one.card));
+                },
+                [&](membership::Report& one) {
+                    log(level_of(one.severity), "server.join", one.text);
+                }},
+            effect);
     }
 
     // A promise that is not durable is never confirmed, and so never given.
@@ -75,11 +82,11 @@ struct Join::Impl {
     }
 
     void receive(const std::string& bytes) {
-        auto message = membership::decode(bytes);
-        if (!message) {
-            log(LogLevel::warn, "server.join", message.error().message);
-            return;
-        }
+        const auto plain = keyring ? keyring->unseal(bytes, join_purpose) : std::optional{bytes};
+        if (!plain)
+            return refusals.warn("a message was dropped: no gossip key of this server decrypts it");
+        auto message = membership::decode(*plain);
+        if (!message) return refusals.warn(message.error().message);
         const auto* const hello = std::get_if<membership::Hello>(&*message);
         if (hello != nullptr && handlers.on_greeting) handlers.on_greeting(hello->from);
         (void)engine->offer(membership::MessageReceived{std::move(*message)}, bytes.size());
@@ -90,16 +97,22 @@ struct Join::Impl {
             if (up->dialled) engine->deliver(membership::AddressAnswered{up->address});
         } else if (const auto* failed = std::get_if<io::DialFailed>(&event)) {
             engine->deliver(membership::AddressFailed{failed->address.text, failed->reason});
+        } else if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event)) {
+            refusals.rejected(rejected->remote, rejected->reason);
         }
     }
 
     std::string promise_file;
     JoinHandlers handlers;
+    std::shared_ptr<GossipKeyring> keyring;
+    SeldomLog refusals{"server.join"};
     std::unique_ptr<Engine> engine;
     std::unique_ptr<io::Transport> transport;
 };
 
-Result<std::unique_ptr<Join>> Join::start(const std::string& listen, membership::Config config,
+Result<std::unique_ptr<Join>> Join::start(io::TransportOptions options,
+                                          std::shared_ptr<GossipKeyring> keyring,
+                                          membership::Config config,
                                           const std::string& promise_file, JoinHandlers handlers) {
     auto saved = load_promise(promise_file);
     if (!saved) return tl::unexpected{saved.error()};
@@ -108,12 +121,12 @@ Result<std::unique_ptr<Join>> Join::start(const std::string& listen, membership:
     auto impl = std::make_unique<Impl>();
     impl->promise_file = promise_file;
     impl->handlers = std::move(handlers);
+    impl->keyring = keyring;
     config.self.told_at_ns = io::wall_now().value();
     const membership::Card& self = config.self;
-    io::TransportOptions options;
     options.self = {io::Lane::general, "",           self.region, self.id.text(),
                     self.join_address, self.release, 1,           1};
-    options.listen = listen;
+    options.frames.message_bytes_max = options.frames.assembly_bytes_max = join_message_bytes_max;
     impl->engine = std::make_unique<Impl::Engine>(
         Handshaking{
             membership::Membership{std::move(config), std::move(*saved), io::now(), Prng{*seed}}},
@@ -125,6 +138,13 @@ Result<std::unique_ptr<Join>> Join::start(const std::string& listen, membership:
                                                        const std::string& bytes) {
         raw->receive(bytes);
     };
+    if (keyring) {
+        transport_handlers.on_request = [keyring](const io::Handshake&, const std::string& bytes,
+                                                  const io::Responder& responder) {
+            if (auto answer = answer_keyring_request(*keyring, bytes))
+                responder.respond(std::move(*answer));
+        };
+    }
     transport_handlers.on_peer = [raw = impl.get()](const io::PeerEvent& event) {
         raw->peer_event(event);
     };
@@ -144,6 +164,11 @@ Join::~Join() {
 
 void Join::greet(std::vector<std::string> addresses) {
     impl_->engine->deliver(membership::JoinRequested{std::move(addresses)});
+}
+
+void Join::ask(const std::string& address, std::string bytes, io::RequestCallback callback) {
+    impl_->transport->request(io::Address{address}, std::move(bytes), keyring_patience,
+                              std::move(callback));
 }
 
 void Join::became_member() { impl_->engine->deliver(membership::BecameMember{}); }

@@ -7,8 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "agent/gossip_keyring.hpp"
 #include "engine/base/result.hpp"
 #include "engine/membership/membership.hpp"
+#include "io/transport.hpp"
 
 namespace drover::agent {
 
@@ -27,8 +29,10 @@ struct JoinHandlers {
 
 class Join {
 public:
-    // `listen` is "host:port"; what was promised is kept in `promise_file`.
-    [[nodiscard]] static Result<std::unique_ptr<Join>> start(const std::string& listen,
+    // `options` say where to listen and how to admit peers. With a `keyring`, every message is
+    // encrypted. What was promised is kept in `promise_file`.
+    [[nodiscard]] static Result<std::unique_ptr<Join>> start(io::TransportOptions options,
+                                                             std::shared_ptr<GossipKeyring> keyring,
                                                              membership::Config config,
                                                              const std::string& promise_file,
                                                              JoinHandlers handlers);
@@ -38,6 +42,8 @@ public:
 
     // Greets servers at these serf addresses too, from now on.
     void greet(std::vector<std::string> addresses);
+    // A request to the keyring of the server at this serf address.
+    void ask(const std::string& address, std::string bytes, io::RequestCallback callback);
     void became_member();
     // The server has left its cluster, or was taken for dead, and may come back: it asks for that
     // until became_member().

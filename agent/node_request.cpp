@@ -4,9 +4,20 @@
 
 #include "agent/node_request.pb.h"
 #include "engine/schema/stream.pb.h"
+#include "io/durable_file.hpp"
 
 namespace drover::agent {
 namespace {
+
+// Messages that follow each other are read as one, and earlier releases pass this one over.
+std::string caller_bytes(const Credential& who) {
+    if (who.token.empty() && who.node_id.empty()) return {};
+    wire::NodeRequest opening;
+    opening.mutable_caller()->set_token(who.token);
+    opening.mutable_caller()->set_node_id(who.node_id);
+    opening.mutable_caller()->set_node_secret(who.node_secret);
+    return opening.SerializeAsString();
+}
 
 std::string opening_for_output(const Uuid& node, const FileRequest& request) {
     schema::LogStreamOpening opening;
@@ -17,7 +28,7 @@ std::string opening_for_output(const Uuid& node, const FileRequest& request) {
     opening.set_follow(request.follow);
     opening.set_from_end(request.from_end);
     opening.set_offset(request.offset);
-    return opening.SerializeAsString();
+    return opening.SerializeAsString() + caller_bytes({request.token});
 }
 
 FileRequest read(const wire::ReadFile& told) {
@@ -54,15 +65,28 @@ std::optional<TaskWish> read_hours(const Uuid& allocation, const wire::NodeReque
 
 }  // namespace
 
+Credential node_credential(const Config& config, const Uuid& node) {
+    const auto text = io::read_file(config.client_dir() + "/secret-id", 0, 36);
+    const auto secret = text ? Uuid::from_text(*text) : std::nullopt;
+    if (!secret) return {};
+    return {.node_id = node.raw(), .node_secret = secret->text()};
+}
+
+std::string opening_for_data(const Uuid& node, const Uuid& allocation, const Credential& heir) {
+    wire::NodeRequest opening;
+    opening.set_node_id(node.raw());
+    opening.set_allocation_id(allocation.raw());
+    opening.mutable_send_data();
+    return opening.SerializeAsString() + caller_bytes(heir);
+}
+
 std::string opening_for(const Uuid& node, const FileRequest& request) {
     if (request.wanted == FileRequest::Wanted::output) return opening_for_output(node, request);
+    if (request.wanted == FileRequest::Wanted::kept)
+        return opening_for_data(node, request.allocation, {request.token});
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
     opening.set_allocation_id(request.allocation.raw());
-    if (request.wanted == FileRequest::Wanted::kept) {
-        opening.mutable_send_data();
-        return opening.SerializeAsString();
-    }
     wire::ReadFile& file = *opening.mutable_read_file();
     file.set_wanted(static_cast<wire::ReadFile::Wanted>(request.wanted));
     file.set_path(request.path);
@@ -70,7 +94,7 @@ std::string opening_for(const Uuid& node, const FileRequest& request) {
     file.set_from_end(request.from_end);
     file.set_offset(request.offset);
     if (request.limit) file.set_limit(*request.limit);
-    return opening.SerializeAsString();
+    return opening.SerializeAsString() + caller_bytes({request.token});
 }
 
 std::string opening_for(const Uuid& node, const TaskWish& wish) {
@@ -96,7 +120,7 @@ std::string opening_for(const Uuid& node, const TaskWish& wish) {
         opening.mutable_signal_tasks()->set_task(wish.task);
         opening.mutable_signal_tasks()->set_signal(wish.signal);
     }
-    return opening.SerializeAsString();
+    return opening.SerializeAsString() + caller_bytes({wish.token});
 }
 
 std::string opening_for(const Uuid& node, const CommandWish& wish) {
@@ -107,7 +131,7 @@ std::string opening_for(const Uuid& node, const CommandWish& wish) {
     command.set_task(wish.task);
     for (const auto& argument : wish.arguments) command.add_arguments(argument);
     command.set_tty(wish.tty);
-    return opening.SerializeAsString();
+    return opening.SerializeAsString() + caller_bytes({wish.token});
 }
 
 std::optional<NodeRequest> read_opening(const std::string& bytes) {
@@ -115,6 +139,7 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
     wire::NodeRequest other;
     if (!output.ParseFromString(bytes) || !other.ParseFromString(bytes)) return std::nullopt;
     NodeRequest request{Uuid::from_raw(output.node_id()), {}, {}, {}};
+    request.who = {other.caller().token(), other.caller().node_id(), other.caller().node_secret()};
     const auto allocation = Uuid::from_raw(output.allocation_id());
     if (!allocation) return request;
     if (other.has_restart_tasks()) {

@@ -10,6 +10,18 @@
 
 namespace drover::agent {
 
+// Who asks: a token, or a node with its secret, or nobody.
+struct Credential {
+    std::string token{};
+    std::string node_id{};  // 16 raw bytes
+    std::string node_secret{};
+};
+// Of this agent's own node, which has started. It is nobody's where the secret cannot be read.
+[[nodiscard]] Credential node_credential(const Config& config, const Uuid& node);
+
+// A node asks another one for what the tasks of an allocation have kept.
+[[nodiscard]] std::string opening_for_data(const Uuid& node, const Uuid& allocation,
+                                           const Credential& heir);
 [[nodiscard]] std::string opening_for(const Uuid& node, const FileRequest& request);
 [[nodiscard]] std::string opening_for(const Uuid& node, const TaskWish& wish);
 [[nodiscard]] std::string opening_for(const Uuid& node, const CommandWish& wish);
@@ -19,6 +31,7 @@ struct NodeRequest {
     std::optional<FileRequest> file;
     std::optional<TaskWish> wish;        // instead
     std::optional<CommandWish> command;  // instead
+    Credential who{};
 };
 // None where the bytes cannot be decoded.
 [[nodiscard]] std::optional<NodeRequest> read_opening(const std::string& bytes);

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "agent/access_checks.hpp"
 #include "agent/file_readings.hpp"
 #include "agent/node_request.hpp"
 #include "agent/pieces.hpp"
@@ -20,7 +21,8 @@ struct NodeService::Impl {
         : rounds{looks},
           local_node{std::move(node)},
           here{std::move(local)},
-          passes_on{is_server} {}
+          passes_on{is_server},
+          access{looks, {here.ask, here.abandon}, here.checks_access} {}
 
     // One stream that is being answered from local files.
     struct Served {
@@ -38,15 +40,17 @@ struct NodeService::Impl {
 
     using Begin = std::function<std::unique_ptr<Reading>(FileReceiver receiver)>;
     void serve_here(const io::Stream& stream, const Begin& begin);
-    void serve_file(FileRequest request, const io::Stream& stream);
+    void serve_file(FileRequest request, const Grant& grant, const io::Stream& stream);
     void fulfil_here(const TaskWish& wish, const io::Stream& stream);
+    void serve_allowed(const NodeRequest& request, const Grant& grant, const io::Stream& stream);
     void pass_on(io::Transport& transport, const Uuid& node, const std::string& opening,
-                 io::Stream stream);
+                 const Grant& grant, const io::Stream& stream);
 
     Rounds& rounds;
     std::string local_node;
     Local here;
     bool passes_on{};
+    AccessChecks access;
     const std::shared_ptr<AllServed> served = std::make_shared<AllServed>();
 };
 
@@ -65,8 +69,8 @@ void refuse(const io::Stream& stream, Errc code, const std::string& message) {
     end_with(stream, Error{code, message});
 }
 
-// Two streams joined back to back, on the transport's thread. Room is given to one side only for
-// what the other has taken, so a slow reader slows the node down and nothing piles up here.
+// Two streams joined back to back. Room is given to one side only for what the other has taken, so
+// a slow reader slows the node down and nothing piles up here.
 struct Joined {
     struct Way {
         std::optional<io::Stream>& from;
@@ -85,6 +89,8 @@ struct Joined {
         }
         bool ends{};  // after what waits
     };
+    std::mutex mutex;  // guards all of it: the servers' verdicts come on any thread
+    AccessChecks::Watch watch;
     std::optional<io::Stream> near, far;
     Way back{far, near}, forth{near, far};
 
@@ -106,6 +112,12 @@ struct Joined {
         if (far) far->reset("the reader has disconnected");
         far.reset();
     }
+    void cut(const Error& refusal) {
+        for (std::optional<io::Stream>* side : {&near, &far}) {
+            if (*side) (*side)->reset(refusal.message);
+            side->reset();
+        }
+    }
 };
 
 }  // namespace
@@ -126,7 +138,8 @@ void NodeService::Impl::sweep_soon(const std::shared_ptr<AllServed>& served) {
     std::thread{[served] { served->sweep(); }}.detach();
 }
 
-void NodeService::Impl::serve_file(FileRequest request, const io::Stream& stream) {
+void NodeService::Impl::serve_file(FileRequest request, const Grant& grant,
+                                   const io::Stream& stream) {
     LocalFiles files = here.find_files(request);
     if (files.directory.empty()) {
         const bool is_kept = request.wanted == FileRequest::Wanted::kept;
@@ -135,7 +148,10 @@ void NodeService::Impl::serve_file(FileRequest request, const io::Stream& stream
             is_kept ? "its node has removed them" : "this node does not hold the allocation");
     }
     serve_here(stream, [&](FileReceiver receiver) {
-        return read_local_files(rounds, std::move(files), std::move(request), std::move(receiver));
+        return access.read(grant, std::move(receiver), [&](FileReceiver watched) {
+            return read_local_files(rounds, std::move(files), std::move(request),
+                                    std::move(watched));
+        });
     });
 }
 
@@ -180,48 +196,81 @@ void NodeService::Impl::fulfil_here(const TaskWish& wish, const io::Stream& stre
                        [stream](const std::optional<Error>& error) { end_with(stream, error); }});
 }
 
+void NodeService::Impl::serve_allowed(const NodeRequest& request, const Grant& grant,
+                                      const io::Stream& stream) {
+    if (request.wish) {
+        fulfil_here(*request.wish, stream);
+    } else if (request.command) {
+        answer_with_command(stream, [&](CommandReceiver receiver) {
+            return access.run(grant, std::move(receiver), [&](CommandReceiver watched) {
+                return here.run(*request.command, std::move(watched));
+            });
+        });
+    } else if (request.file) {
+        serve_file(*request.file, grant, stream);
+    } else {
+        refuse(stream, Errc::not_found, "this node does not hold the allocation");
+    }
+}
+
 void NodeService::Impl::pass_on(io::Transport& transport, const Uuid& node,
-                                const std::string& opening, io::Stream stream) {
-    auto joined = std::make_shared<Joined>();
+                                const std::string& opening, const Grant& grant,
+                                const io::Stream& stream) {
+    const auto joined = std::make_shared<Joined>();
+    const auto locked = [joined](auto handler) {
+        return [joined, handler](auto&&... told) {
+            const std::lock_guard lock{joined->mutex};
+            handler(*joined, told...);
+        };
+    };
+    using End = std::optional<Error>;
+    const std::lock_guard lock{joined->mutex};
     joined->near = stream;
-    io::StreamHandlers far;
-    far.on_data = [joined](std::string bytes) { joined->back.forward(std::move(bytes)); };
-    far.on_end = [joined](const std::optional<Error>& error) { joined->far_ended(error); };
-    far.on_writable = [joined] { joined->forth.forward({}); };
-    joined->far = transport.open_stream(io::Node{node.text()}, opening, std::move(far));
-    stream.start({[joined](std::string bytes) { joined->forth.forward(std::move(bytes)); },
-                  [joined](std::optional<Error>) { joined->near_ended(); },
-                  [joined] { joined->back.forward({}); }});
+    joined->far = transport.open_stream(
+        io::Node{node.text()}, opening,
+        {locked([](Joined& both, std::string& bytes) { both.back.forward(std::move(bytes)); }),
+         locked([](Joined& both, const End& error) { both.far_ended(error); }),
+         locked([](Joined& both) { both.forth.forward({}); })});
+    stream.start(
+        {locked([](Joined& both, std::string& bytes) { both.forth.forward(std::move(bytes)); }),
+         locked([](Joined& both, const End&) { both.near_ended(); }),
+         locked([](Joined& both) { both.back.forward({}); })});
+    joined->watch = access.watch(grant, [weak = std::weak_ptr{joined}](const Error& refusal) {
+        const auto both = weak.lock();
+        if (!both) return;
+        const std::lock_guard inside{both->mutex};
+        both->cut(refusal);
+    });
 }
 
 NodeService::NodeService(Rounds& rounds, std::string local_node, Local here, bool passes_on)
     : impl_{std::make_unique<Impl>(rounds, std::move(local_node), std::move(here), passes_on)} {}
 
 NodeService::~NodeService() {
+    close();
     const std::lock_guard lock{impl_->served->mutex};
     impl_->served->list.clear();
 }
 
+AccessChecks& NodeService::access() { return impl_->access; }
+
+void NodeService::close() { impl_->access.close(); }
+
 void NodeService::serve(io::Transport& transport, const std::string& bytes, io::Stream stream) {
-    auto request = read_opening(bytes);
-    if (!request) {
-        refuse(stream, Errc::invalid_argument, "the stream's opening cannot be decoded");
-    } else if (!request->node ||
-               (request->node->text() != impl_->local_node && !impl_->passes_on)) {
-        refuse(stream, Errc::not_found, "this agent does not know the node");
-    } else if (request->node->text() != impl_->local_node) {
-        impl_->pass_on(transport, *request->node, bytes, std::move(stream));
-    } else if (request->wish) {
-        impl_->fulfil_here(*request->wish, stream);
-    } else if (request->command) {
-        answer_with_command(stream, [&](CommandReceiver receiver) {
-            return impl_->here.run(std::move(*request->command), std::move(receiver));
-        });
-    } else if (request->file) {
-        impl_->serve_file(std::move(*request->file), stream);
-    } else {
-        refuse(stream, Errc::not_found, "this node does not hold the allocation");
-    }
+    const auto request = read_opening(bytes);
+    if (!request)
+        return refuse(stream, Errc::invalid_argument, "the stream's opening cannot be decoded");
+    const bool is_here = request->node && request->node->text() == impl_->local_node;
+    if (!request->node || (!is_here && !impl_->passes_on))
+        return refuse(stream, Errc::not_found, "this agent does not know the node");
+    impl_->access.check(*request, is_here,
+                        [impl = impl_.get(), &transport, bytes, wanted = *request, is_here,
+                         opened = std::move(stream)](const Result<Grant>& grant) {
+                            if (!grant)
+                                return refuse(opened, grant.error().code, grant.error().message);
+                            if (is_here) return impl->serve_allowed(wanted, *grant, opened);
+                            impl->pass_on(transport, *wanted.node, bytes, *grant, opened);
+                        });
 }
 
 }  // namespace drover::agent

@@ -14,6 +14,8 @@
 
 namespace drover::agent {
 
+class AccessChecks;
+
 // The other end of ask_remotely (file_readings.hpp).
 class NodeService {
 public:
@@ -23,6 +25,10 @@ public:
         std::function<void(const TaskWish& wish, FileReceiver receiver)> fulfil;
         std::function<std::unique_ptr<RunningCommand>(CommandWish wish, CommandReceiver receiver)>
             run;
+        // As Backend's: the servers say who may use a stream.
+        std::function<Backend::Asked(server::RequestPtr, Backend::OnResponse)> ask;
+        std::function<void(Backend::Asked)> abandon;
+        bool checks_access{};
     };
 
     // `local_node` is this agent's node, if it is one. Streams for other nodes are passed on to
@@ -32,7 +38,13 @@ public:
     NodeService(const NodeService&) = delete;
     NodeService& operator=(const NodeService&) = delete;
 
+    // With access control it asks the servers first, also for a stream that it only passes on.
     void serve(io::Transport& transport, const std::string& opening, io::Stream stream);
+
+    // The agent's own readings and commands are watched by the same checks.
+    [[nodiscard]] AccessChecks& access();
+    // The servers are asked nothing after it, so the transport may go.
+    void close();
 
 private:
     struct Impl;

@@ -19,6 +19,8 @@ struct CommandWish {
     std::string task;
     std::vector<std::string> arguments;  // the program first
     bool tty{};
+    std::string token{};  // of the caller
+    bool sees_node{};     // its task has no file isolation, so it needs a further right
 };
 
 struct CommandInput {

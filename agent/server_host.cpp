@@ -9,6 +9,7 @@
 #include "agent/log.hpp"
 #include "agent/offline/peers_recovery.hpp"
 #include "agent/offline/read_disk.hpp"
+#include "agent/secrets/root_key.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
@@ -91,6 +92,9 @@ Result<void> guard_raft_version(const Config& config) {
 
 Result<std::unique_ptr<ServerHost>> ServerHost::open(const Config& config,
                                                      server::ServerInfoPtr self, OnHalt on_halt) {
+    if (const std::string& file = config.protection.keyring.key_file; !file.empty()) {
+        if (const auto key = secrets::read_key_file(file); !key) return tl::unexpected{key.error()};
+    }
     const std::string raft_dir = config.server_dir() + "/raft";
     // Before the store is opened: a copy of its files is made first.
     auto forced = offline::recover_by_peers_file(config.data_dir);
@@ -122,6 +126,7 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
 }
 
 void ServerHost::stop() {
+    reception_.stop();
     running_ = false;
     if (engine_) engine_->stop();
     queries_.stop();
@@ -201,6 +206,7 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.job_max_count = told.job_max_count;
     engine.tracked_job_versions = told.job_tracked_versions;
     engine.finalize_upgrades = told.finalize_upgrades;
+    engine.acl = config_.protection.acl;
     return engine;
 }
 
@@ -228,12 +234,20 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     engine_->start();
     engine_->deliver(server::TimePassed{});
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
+    reception_.start();
     return {};
 }
 
 // ---- requests
 
 std::uint64_t ServerHost::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+    return reception_.ask(std::move(request), std::move(on_response), wake);
+}
+
+void ServerHost::abandon(std::uint64_t asked) { reception_.abandon(asked); }
+
+std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_response,
+                                     io::Wake wake) {
     if (answer_by_itself(*request, on_response)) return 0;
     if (!running_) {
         on_response(failure(*request, Errc::no_leader, "No cluster leader"));
@@ -261,8 +275,9 @@ void ServerHost::step_aside(Duration patience) {
     // Outlives this call where no answer comes in time.
     auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
     auto answer = answered->get_future();
-    ask(std::move(request),
-        [answered](server::ResponsePtr response) { answered->set_value(std::move(response)); });
+    reception_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
+        answered->set_value(std::move(response));
+    });
     if (answer.wait_for(patience) != std::future_status::ready) {
         log(LogLevel::warn, "server.raft", "stopping as leader: no other server took over in time");
         return;
@@ -273,7 +288,7 @@ void ServerHost::step_aside(Duration patience) {
                                 : "leadership went to " + response->leader().name());
 }
 
-void ServerHost::abandon(std::uint64_t asked) {
+void ServerHost::abandon_in_engine(std::uint64_t asked) {
     if (asked == 0 || !running_) return;
     engine_->deliver(server::RequestAbandoned{server::Ticket{asked}});
     // The engine forgets it and answers no more: what is kept for its answer goes as well.

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agent/config.hpp"
+#include "agent/secrets/reception.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/membership/address_book.hpp"
 #include "engine/membership/boundary.hpp"
@@ -79,6 +80,8 @@ public:
     std::uint64_t ask(server::RequestPtr request, OnResponse on_response,
                       io::Wake wake = io::Wake::now);
     void abandon(std::uint64_t asked);
+    // Every ask() passes it. This agent's own work asks it as a server.
+    [[nodiscard]] Reception& reception() { return reception_; }
 
     // ---- from the transport, on its thread
 
@@ -115,6 +118,8 @@ private:
 
     [[nodiscard]] Result<void> recover();
     [[nodiscard]] server::Config engine_config(std::vector<server::ServerInfoPtr> bootstrap) const;
+    std::uint64_t ask_engine(server::RequestPtr request, OnResponse on_response, io::Wake wake);
+    void abandon_in_engine(std::uint64_t asked);
     void note_membership(const server::Server& engine);
     void perform(server::Server& engine, std::vector<server::Effect>& effects);
     void carry_out(server::Effect& effect);
@@ -178,6 +183,13 @@ private:
     std::vector<std::unique_ptr<SchedulingWorker>> schedulers_;
     io::WorkerPool snapshotting_{{.threads = 1}};
     std::unique_ptr<Engine> engine_;
+    Reception reception_{
+        config_,
+        {[this](server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+             return ask_engine(std::move(request), std::move(on_response), wake);
+         },
+         [this](std::uint64_t asked) { abandon_in_engine(asked); },
+         [this] { return leader_ == raft_id_; }}};
 };
 
 }  // namespace drover::agent

@@ -19,7 +19,8 @@ bool is_repeatable(const schema::Request& request) { return request.has_query();
 
 std::string trouble_with(const std::string& server, const io::RequestFailure& failure) {
     // The port on which servers find each other answers, and takes no requests.
-    if (failure.reason.find("takes no requests") != std::string::npos) {
+    if (failure.reason.find("takes no requests") != std::string::npos ||
+        failure.reason.find("the serf port") != std::string::npos) {
         return server +
                " is a server's serf port: a node agent needs the one for RPC, by default 4647, in "
                "client.servers, client.server_join or -servers";

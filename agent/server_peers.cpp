@@ -163,8 +163,9 @@ void ServerHost::leave(Duration patience) {
     // Outlives this call where no answer comes in time.
     auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
     auto answer = answered->get_future();
-    ask(std::move(request),
-        [answered](server::ResponsePtr response) { answered->set_value(std::move(response)); });
+    reception_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
+        answered->set_value(std::move(response));
+    });
     if (answer.wait_for(patience) != std::future_status::ready) {
         log(LogLevel::warn, "server.members",
             "stopping as a member: nobody confirmed in time that this server may leave");

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "agent/log.hpp"
+#include "agent/node_request.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/schema/request.pb.h"
 
@@ -19,7 +20,11 @@ constexpr Duration answer_timeout = std::chrono::seconds{5};
 constexpr Duration start_timeout = std::chrono::seconds{10};  // outlasts an election
 constexpr Duration deadline_grace = std::chrono::seconds{5};
 
-Result<server::ResponsePtr> ask_servers(Backend& backend, schema::Request request) {
+Result<server::ResponsePtr> ask_servers(Backend& backend, const Uuid& node,
+                                        schema::Request request) {
+    const Credential own = node_credential(backend.config(), node);
+    request.mutable_authentication()->set_node_id(own.node_id);
+    request.mutable_authentication()->set_node_secret(own.node_secret);
     request.set_request_id(backend.mint().raw());
     request.set_region(backend.config().region);
     request.set_namespace_("*");
@@ -49,7 +54,7 @@ Result<void> start_drain(Backend& backend, const Uuid& node, const ShutdownDrain
     reason.set_value("the agent is shutting down");
     const auto began = Clock::now();
     while (true) {
-        const auto answer = ask_servers(backend, request);
+        const auto answer = ask_servers(backend, node, request);
         if (answer) return {};
         if (Clock::now() - began >= start_timeout)
             return fail(answer.error().code, "the drain did not start: " + answer.error().message);
@@ -67,10 +72,10 @@ bool is_stopping(const schema::Allocation& allocation) {
 bool is_drained(Backend& backend, const Uuid& node) {
     schema::Request request;
     request.mutable_query()->set_node(node.raw());
-    const auto row = ask_servers(backend, request);
+    const auto row = ask_servers(backend, node, request);
     if (!row || (*row)->node().has_drain_strategy()) return false;
     request.mutable_query()->set_node_allocations(node.raw());
-    const auto list = ask_servers(backend, request);
+    const auto list = ask_servers(backend, node, request);
     if (!list) return false;
     const auto& allocations = (*list)->allocations().allocations();
     return std::none_of(allocations.begin(), allocations.end(), is_stopping);

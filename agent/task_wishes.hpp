@@ -32,6 +32,7 @@ struct TaskWish {
     bool all_tasks{};    // of a restart: also those that have ended
     std::string signal{};
     Hours hours{};
+    std::string token{};  // of the caller
 };
 
 // A backend that reaches the tasks of the cluster.

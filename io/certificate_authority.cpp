@@ -139,6 +139,24 @@ Result<KeyPair> make_authority(const AuthorityWish& wish, WallTime now) {
     return KeyPair{pem_of(made.get()), pem_of(key.get())};
 }
 
+std::vector<std::string> permitted_domains(const std::string& pem) {
+    const auto certificates = openssl::certificates_in(pem);
+    if (certificates.empty()) return {};
+    const std::unique_ptr<NAME_CONSTRAINTS, openssl::Free<::NAME_CONSTRAINTS_free>> limits{
+        static_cast<NAME_CONSTRAINTS*>(::X509_get_ext_d2i(certificates.front().get(),
+                                                          NID_name_constraints, nullptr, nullptr))};
+    std::vector<std::string> domains;
+    for (int i = 0; limits && i < sk_GENERAL_SUBTREE_num(limits->permittedSubtrees); ++i) {
+        const GENERAL_NAME* const name =
+            sk_GENERAL_SUBTREE_value(limits->permittedSubtrees, i)->base;
+        if (name->type != GEN_DNS) continue;
+        domains.emplace_back(
+            reinterpret_cast<const char*>(::ASN1_STRING_get0_data(name->d.dNSName)),
+            static_cast<std::size_t>(::ASN1_STRING_length(name->d.dNSName)));
+    }
+    return domains;
+}
+
 Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateWish& wish,
                                  WallTime now) {
     const auto issuers = openssl::certificates_in(authority.certificate);

@@ -29,6 +29,8 @@ struct AuthorityWish {
     std::vector<std::string> domains{};
 };
 [[nodiscard]] Result<KeyPair> make_authority(const AuthorityWish& wish, WallTime now);
+// The domains to which the first certificate of a PEM text is limited; empty: it signs for any.
+[[nodiscard]] std::vector<std::string> permitted_domains(const std::string& pem);
 
 struct CertificateWish {
     std::string common_name{};

@@ -78,7 +78,7 @@ void Connection::encrypt() {
                     {});
     socket_.async_handshake([self = shared_from_this()](const boost::system::error_code& error) {
         if (self->closed) return;
-        if (!error) return self->begin();
+        if (!error) return self->begin_encrypted();
         const bool tries_plainly =
             self->core_.options.tls->also_plain && self->socket_.met_plain_speech();
         const auto link = tries_plainly ? std::exchange(self->link_, nullptr) : nullptr;
@@ -87,8 +87,22 @@ void Connection::encrypt() {
     });
 }
 
-// Whether its certificate, or that it has none, lets this peer in.
+// Our introduction may hold a secret, so the certificate of who was dialled is judged first.
+void Connection::begin_encrypted() {
+    peer.certificate = socket_.peer_certificate();
+    doubted = core_.options.doubts_identities;
+    if (const auto& admits = core_.options.tls->admits; dialled_ && admits) {
+        if (const Result<void> admitted = admits(peer, true); !admitted)
+            return refuse(admitted.error());
+    }
+    begin();
+}
+
+// Whether its proof and its certificate, or that it has none, let this peer in.
 Result<void> Connection::admit() const {
+    if (core_.options.key) {
+        if (auto proven = core_.options.key->check(peer.proof); !proven) return proven;
+    }
     if (!core_.options.tls) return {};
     const TransportTls& tls = *core_.options.tls;
     if (!socket_.is_encrypted() && !tls.also_plain) {
@@ -102,6 +116,7 @@ Result<void> Connection::admit() const {
 void Connection::introduce() {
     Handshake ours = core_.options.self;
     ours.lane = lane;
+    if (core_.options.key) ours.proof = core_.options.key->prove();
     outbox.push_control(FrameKind::handshake, 0, encode_handshake(ours));
     flush();
 }
@@ -133,7 +148,7 @@ void Connection::received(std::size_t size) {
 }
 
 void Connection::on_frame(Frame frame) {
-    if (closed) return;
+    if (closed || close_after_write_) return;
     if (!established) return on_introduction(frame);
     switch (frame.kind) {
         case FrameKind::ping:
@@ -174,7 +189,6 @@ void Connection::on_introduction(const Frame& frame) {
         return refuse(agreed.error());
     }
     static_cast<Handshake&>(peer) = std::move(*theirs);
-    peer.certificate = socket_.peer_certificate();
     if (const Result<void> admitted = admit(); !admitted) return refuse(admitted.error());
     if (dialled_ && peer.lane != lane) return close("the lanes of the two ends differ");
     if (dialled_ && !link_->address.node.empty() && link_->address.node != peer.node)
@@ -185,15 +199,17 @@ void Connection::on_introduction(const Frame& frame) {
         introduce();
     }
     established = true;
+    if (!dialled_) watch();  // the time for a handshake may be far longer than that for silence
     core_.connection_established(shared_from_this());
     if (link_) link_->established();
     flush();
 }
 
 void Connection::refuse(const Error& error) {
-    if (dialled_) return close(error.message);
-    outbox.push_control(FrameKind::refused, 0, error.message);
-    close_after_write_ = error.message;
+    const std::string reason = printable(error.message);  // it may quote the peer
+    if (dialled_) return close(reason);
+    outbox.push_control(FrameKind::refused, 0, reason);
+    close_after_write_ = reason;
     flush();
 }
 

@@ -20,6 +20,8 @@ tl::unexpected<Error> refused(const std::string& file, const std::string& why) {
 
 Result<std::string> read_pem(const std::string& file) {
     auto text = read_file(file, 0, file_size_max);
+    if (text && (text->starts_with("\xff\xfe") || text->starts_with("\xfe\xff")))
+        return refused(file, "is saved as UTF-16; save it as UTF-8");
     if (text) return text;
     if (text.error().code == Errc::not_found)
         return refused(file, "there is no such file; correct its path");

@@ -118,6 +118,7 @@ struct Handshake {
     std::string release;
     std::uint32_t protocol_min{};
     std::uint32_t protocol_max{};
+    std::string proof = {};  // a secret, or a sign of one: see TransportKey, Transport::confirm
 
     friend bool operator==(const Handshake&, const Handshake&) = default;
 };

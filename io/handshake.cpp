@@ -68,6 +68,7 @@ std::string encode_handshake(const Handshake& handshake) {
                                     &handshake.address, &handshake.release}) {
         append_text(bytes, *text);
     }
+    if (!handshake.proof.empty()) append_text(bytes, handshake.proof);
     return bytes;
 }
 
@@ -90,6 +91,7 @@ Result<Handshake> decode_handshake(std::string_view bytes) {
         return fail(Errc::corrupt, "handshake: unknown lane " + std::to_string(lane));
     }
     handshake.lane = static_cast<Lane>(lane);
+    handshake.proof = reader.text();  // empty where the handshake ends before it
     return handshake;
 }
 

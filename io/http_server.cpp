@@ -106,8 +106,7 @@ void HttpServer::Impl::accept(Acceptor& acceptor) {
             ++connection_count;
             asio::post(loop.context, [this, &loop, socket] {
                 Remote remote = remote_of(*socket);
-                admit(loop, HttpSocket{std::move(*socket)}, std::move(remote.text),
-                      seats.take(remote.address));
+                admit(loop, HttpSocket{std::move(*socket)}, std::move(remote.text), remote.address);
             });
         }
         accept(acceptor);
@@ -115,12 +114,15 @@ void HttpServer::Impl::accept(Acceptor& acceptor) {
 }
 
 void HttpServer::Impl::admit(HttpLoop& loop, HttpSocket socket, std::string remote,
-                             Seats::Seat seat) {
+                             const asio::ip::address& from) {
     if (loop.stopping) return;
+    Seats::Seat seat = seats.take(from);
+    const bool is_surplus = seat == nullptr;
+    if (is_surplus) seat = refusals.take(from);
     const auto session = std::make_shared<HttpSession>(*this, loop, std::move(socket),
                                                        std::move(remote), std::move(seat));
     loop.sessions.insert(session);
-    session->start(options.tls != nullptr && !options.listen.starts_with(unix_scheme));
+    session->start(options.tls != nullptr && !options.listen.starts_with(unix_scheme), is_surplus);
 }
 
 void HttpServer::Impl::shut_down() {

@@ -64,11 +64,10 @@ void HttpSession::expire_after(Duration timeout) {
 
 // ---- beginning
 
-void HttpSession::start(bool encrypted) {
-    if (seat_ == nullptr) {
-        return encrypted ? close() : reject(429, "too many connections from this address");
-    }
-    if (!encrypted) return read_request();
+void HttpSession::start(bool encrypted, bool is_surplus) {
+    if (seat_ == nullptr) return close();
+    is_surplus_ = is_surplus;
+    if (!encrypted) return begin_requests();
     expire_after(server_.options.handshake_timeout);
     // Who dials speaks first, and how it does shows what it speaks.
     socket_.next_layer().async_wait(
@@ -85,12 +84,18 @@ void HttpSession::encrypt() {
     socket_.async_handshake([self = shared_from_this()](const boost::system::error_code& error) {
         if (self->closed_) return;
         if (error) return self->close();
-        self->read_request();
+        self->begin_requests();
     });
 }
 
 void HttpSession::turn_away_plain_speech() {
     reject(400, "this agent speaks HTTPS here: write https:// in front of its address");
+}
+
+void HttpSession::begin_requests() {
+    if (!is_surplus_) return read_request();
+    reject(429,
+           "Your IP is issuing too many concurrent connections, please rate limit your calls\n");
 }
 
 // ---- reading

@@ -76,7 +76,8 @@ public:
     HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket socket, std::string remote,
                 Seats::Seat seat);
 
-    void start(bool encrypted);
+    // `is_surplus`: its address has too many connections, and it is only told so.
+    void start(bool encrypted, bool is_surplus);
     void close();
     [[nodiscard]] std::uint64_t turn() const { return turn_; }
 
@@ -102,6 +103,7 @@ private:
 
     void encrypt();
     void turn_away_plain_speech();
+    void begin_requests();
     void read_request();
     void on_header(const boost::system::error_code& error);
     void read_body();
@@ -138,6 +140,7 @@ private:
     bool chunked_ = false;    // HTTP/1.0 gets the bare bytes of a stream
     bool watching_ = false;
     bool closed_ = false;
+    bool is_surplus_ = false;
     After after_ = After::nothing;
     std::size_t lingered_ = 0;
     std::deque<Piece> pieces_;
@@ -156,11 +159,14 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
     [[nodiscard]] std::size_t body_bytes_max_of(std::string_view target) const;
     template <class Acceptor>
     void accept(Acceptor& acceptor);
-    void admit(HttpLoop& loop, HttpSocket socket, std::string remote, Seats::Seat seat);
+    void admit(HttpLoop& loop, HttpSocket socket, std::string remote,
+               const asio::ip::address& from);
     void shut_down();
 
     HttpServerOptions options;
     Seats seats;
+    // A refusal holds a connection for a moment as well. Beyond these it is closed without a word.
+    Seats refusals{32};
     std::size_t body_bytes_max{};  // of any path
     Handler handler;
     std::string address;

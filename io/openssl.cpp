@@ -5,6 +5,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <array>
 #include <ctime>
 
@@ -26,7 +27,10 @@ std::string common_name(const X509_NAME* of) {
 WallTime wall_time(const ASN1_TIME* time) {
     std::tm parts{};
     if (::ASN1_TIME_to_tm(time, &parts) != 1) return {};
-    return WallTime{std::chrono::nanoseconds{std::chrono::seconds{::timegm(&parts)}}.count()};
+    // A certificate without an end names the year 9999, which nanoseconds cannot count.
+    constexpr std::time_t seconds_max = 9'000'000'000;
+    const std::chrono::seconds since{std::clamp<std::time_t>(::timegm(&parts), 0, seconds_max)};
+    return WallTime{std::chrono::nanoseconds{since}.count()};
 }
 
 std::string serial_of(const X509* certificate) {

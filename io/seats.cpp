@@ -6,7 +6,9 @@ namespace drover::io {
 
 Seats::Seat Seats::take(const boost::asio::ip::address& address) {
     const boost::asio::ip::address whose = plain(address);
-    if (per_address_ == 0 || whose.is_loopback()) return taken_;
+    const bool is_localhost = whose == boost::asio::ip::address_v4::loopback() ||
+                              whose == boost::asio::ip::address_v6::loopback();
+    if (per_address_ == 0 || is_localhost) return taken_;
     const std::lock_guard lock{taken_->mutex};
     std::size_t& count = taken_->counts[whose];
     if (count >= per_address_) return nullptr;

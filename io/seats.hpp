@@ -1,6 +1,6 @@
 // How many connections one address may have at a time, so that no single machine takes them all.
-// Processes of this machine are not counted: they can have as many addresses as they like. For the
-// files of this folder: it names Asio.
+// 127.0.0.1 and ::1 are not counted: a process of this machine can have as many addresses as it
+// likes. For the files of this folder: it names Asio.
 #pragma once
 
 #include <boost/asio/ip/address.hpp>

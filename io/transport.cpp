@@ -173,6 +173,9 @@ std::shared_ptr<Connection> Core::find(const Node& node) const {
     const auto found = nodes.find(node.id);
     if (found == nodes.end()) return nullptr;
     // The newest: an older one may be what is left of a machine that came back.
+    for (auto one = found->second.rbegin(); one != found->second.rend(); ++one) {
+        if (auto open = one->lock(); open && !open->doubted) return open;
+    }
     return found->second.back().lock();
 }
 
@@ -293,7 +296,8 @@ void Core::open_stream(const std::shared_ptr<Stream::State>& stream, std::uint64
     std::shared_ptr<Connection> open;
     if (const auto* node = std::get_if<Node>(&to)) {
         open = find(*node);
-        if (!open) return refuse(Errc::not_found, "node " + node->id + " is not connected");
+        if (!open || open->doubted)
+            return refuse(Errc::not_found, "node " + node->id + " is not connected");
     } else {
         const std::shared_ptr<Link> via = link(std::get<Address>(to), Lane::general);
         if (via->phase == Link::Phase::pausing) return refuse(Errc::not_found, via->last_failure);
@@ -397,6 +401,17 @@ void Transport::keep(const Address& address) {
         const std::shared_ptr<Link> kept = core->link(address, Lane::general);
         kept->kept = true;
         kept->use();
+    });
+}
+
+void Transport::confirm(const Node& node, std::string proof) {
+    impl_->post([core = impl_.get(), node, proof = std::move(proof)] {
+        const auto found = core->nodes.find(node.id);
+        if (found == core->nodes.end()) return;
+        for (const auto& weak : found->second) {
+            if (const auto open = weak.lock(); open && open->peer.proof == proof)
+                open->doubted = false;
+        }
     });
 }
 

@@ -162,8 +162,17 @@ struct TransportTls {
     // cluster changes from the one to the other.
     bool also_plain{};
     // Whether to talk to whoever has introduced itself; it is told the reason. None: to everybody
-    // with a certificate.
+    // with a certificate. A dialled peer is also asked about before it is told anything, and then
+    // has only its certificate.
     std::function<Result<void>(const Peer& peer, bool dialled)> admits;
+};
+
+// Both ends show in their handshakes that they have a shared key, so an agent with a wrong key
+// learns it at once. A proof can be copied: the owner must still authenticate each payload.
+struct TransportKey {
+    std::function<std::string()> prove;
+    // The peer is told the error.
+    std::function<Result<void>(const std::string& proof)> check;
 };
 
 struct TransportOptions {
@@ -172,6 +181,9 @@ struct TransportOptions {
     // none: dial only.
     std::optional<std::string> listen;
     std::optional<TransportTls> tls;
+    std::optional<TransportKey> key;
+    // No stream is opened to Node{id} over an encrypted connection until confirm() has named it.
+    bool doubts_identities = false;
     FrameLimits frames;
     std::size_t queue_bytes_max = std::size_t{256} << 20;         // waiting per connection
     std::size_t message_queue_bytes_max = std::size_t{64} << 20;  // of which one-way messages
@@ -229,6 +241,8 @@ public:
 
     // Keeps a general connection to this address open, so that its owner can ask us; until drop.
     void keep(const Address& address);
+    // The open connections that came with this identity and this proof are really that node's.
+    void confirm(const Node& node, std::string proof);
     // Closes dialled connections to this address and forgets it.
     void drop(const Address& address);
     // This machine's addresses have changed: connections over one that it has no more are closed,

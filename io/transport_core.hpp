@@ -97,6 +97,7 @@ public:
     Peer peer;
     Lane lane;
     bool established = false;
+    bool doubted = false;  // see TransportOptions::doubts_identities
     bool closed = false;
     std::string remote;
     std::set<RequestId> outgoing;
@@ -106,6 +107,7 @@ public:
 private:
     void begin();
     void encrypt();
+    void begin_encrypted();
     [[nodiscard]] Result<void> admit() const;
     void read();
     void received(std::size_t size);

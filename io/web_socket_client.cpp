@@ -119,11 +119,15 @@ Result<WebSocketClient::Answer> WebSocketClient::open(const HttpClientOptions& o
     if (error == websocket::error::upgrade_declined) {
         answer.refusal.status = response.result_int();
         answer.refusal.body = response.body();
+        for (const auto& field : response) {
+            answer.refusal.headers.emplace_back(std::string{field.name_string()},
+                                                std::string{field.value()});
+        }
         return answer;
     }
     if (error) {
-        return fail(Errc::unknown_outcome,
-                    "error reading the answer of " + options.address + ": " + error.message());
+        return fail(Errc::unknown_outcome, "error reading the answer of " + options.address + ": " +
+                                               line->stream.next_layer().reason(error));
     }
     impl->state = std::make_shared<WebSocket::State>(impl, impl->loop, std::move(handlers));
     impl->loop.restart();

@@ -175,6 +175,7 @@ void Faults::perform_on_server(World& world, const Step& step, std::uint32_t ser
             crash(world, server, step.persist, std::nullopt);
             if (step.raft_protocol) process.configure_raft_protocol(*step.raft_protocol);
             if (step.release) process.configure_release(*step.release);
+            if (step.acl) process.configure_acl(*step.acl);
             if (step.level) process.configure_level(*step.level);
             restart_server(world, server, step.restart.value_or(std::chrono::milliseconds{500}));
             break;

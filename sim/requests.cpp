@@ -1,5 +1,6 @@
 #include "sim/requests.hpp"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -26,6 +27,18 @@ std::string_view outcome_of(const Answer& answer) {
     if (answer.never_sent) return "refused connection";
     if (answer.response == nullptr) return "no answer";
     return answer.response->has_failure() ? "failure" : "answered";
+}
+
+bool has_access_control(const World& world) {
+    const auto closes = [](const Step& step) { return step.acl.value_or(false); };
+    return world.scenario.cluster.knobs.acl.value_or(false) ||
+           std::ranges::any_of(world.scenario.timeline, closes);
+}
+
+// The operators of a scenario may do everything, also before there is a token.
+server::RequestPtr vouched(schema::Request request) {
+    request.mutable_authentication()->mutable_vouched()->set_server(true);
+    return std::make_shared<const schema::Request>(std::move(request));
 }
 
 }  // namespace
@@ -60,6 +73,7 @@ void Requests::arrive(World& world, std::uint64_t id, server::RequestPtr request
         return;
     }
     open->second.delivered = true;
+    if (!request->has_authentication() && has_access_control(world)) request = vouched(*request);
     server.tell(world, server::RequestReceived{server::Ticket{id}, std::move(request)});
 }
 

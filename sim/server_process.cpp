@@ -56,6 +56,7 @@ server::Config ServerProcess::configuration(const World& world) const {
     config.self = std::make_shared<const schema::ServerInfo>(info());
     config.bootstrap = all_;
     config.supported_level = level_;
+    config.acl.enabled = checks_access(world);
     if (knobs.tick) config.raft.tick = *knobs.tick;
     if (knobs.election_ticks) config.raft.election_ticks = *knobs.election_ticks;
     if (knobs.heartbeat_ttl) {
@@ -86,6 +87,10 @@ server::Config ServerProcess::configuration(const World& world) const {
     config.raft.sabotage.commit_old_term = scenario.sabotage.commit_old_term;
     config.raft.sabotage.acknowledge_early = scenario.sabotage.acknowledge_early;
     return config;
+}
+
+bool ServerProcess::checks_access(const World& world) const {
+    return release_.empty() && acl_.value_or(world.scenario.cluster.knobs.acl.value_or(false));
 }
 
 schema::ServerInfo ServerProcess::info() const {

@@ -41,6 +41,9 @@ public:
     void crash_in_next_write(Duration restart_after) { crash_in_write_ = {restart_after, false}; }
     // From now on, or from its next start on, it listens at another address.
     void move(World& world);
+    void configure_acl(bool enabled) { acl_ = enabled; }
+    // Earlier releases have no access control.
+    [[nodiscard]] bool checks_access(const World& world) const;
     void configure_raft_protocol(std::uint32_t protocol) { raft_protocol_ = protocol; }
     void configure_level(std::uint32_t level) { level_ = level; }
     // From its next start on; empty: today's, whose engine is linked in.
@@ -118,6 +121,7 @@ private:
     Disk disk_;
     std::optional<std::string> version_file_;
     std::uint32_t raft_protocol_{3};
+    std::optional<bool> acl_;  // none: as the knob says
     std::uint32_t level_{};
     membership::AddressBook book_;  // of the process, as the engine
     std::string release_;

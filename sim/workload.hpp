@@ -25,6 +25,7 @@ public:
     void start(World& world);
     // No further operation is begun; those under way end as they will.
     void stop() { stopped_ = true; }
+    [[nodiscard]] bool stopped() const { return stopped_; }
 
     // Registers a job of the scenario again, with another count where one is given.
     // Broken: its tasks fail from now on. It moves to another pool where one is named.

@@ -17,6 +17,7 @@
 #include "sim/event_queue.hpp"
 #include "sim/faults.hpp"
 #include "sim/greetings.hpp"
+#include "sim/lock_holders.hpp"
 #include "sim/marks.hpp"
 #include "sim/members.hpp"
 #include "sim/network.hpp"
@@ -29,6 +30,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/server_process.hpp"
 #include "sim/swarm.hpp"
+#include "sim/token_holders.hpp"
 #include "sim/trace.hpp"
 #include "sim/workload.hpp"
 
@@ -95,6 +97,8 @@ public:
     std::vector<NodeProcess> nodes;
     Workload workload;
     Readers readers;
+    TokenHolders token_holders;
+    LockHolders lock_holders;
     Members members;
     Drains drains;
     Rollouts rollouts;

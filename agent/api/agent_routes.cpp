@@ -1,4 +1,4 @@
-// The agent itself, the servers behind it, and the regions.
+// The agent itself, the Raft group behind it, and the regions.
 #include <algorithm>
 
 #include "agent/api/members.hpp"
@@ -19,6 +19,32 @@ const Member* own_member(const AgentFacts& facts) {
     return found == facts.members.end() ? nullptr : &*found;
 }
 
+// No agent keeps a token or a policy, so the times for which Nomad's do are zero.
+JsonValue acl_json(const acl::Config& settings) {
+    return JsonValue::Object{{"Enabled", settings.enabled},
+                             {"TokenTTL", 0},
+                             {"PolicyTTL", 0},
+                             {"RoleTTL", 0},
+                             {"ReplicationToken", ""},
+                             {"TokenMinExpirationTTL", settings.token_lifetime.shortest.count()},
+                             {"TokenMaxExpirationTTL", settings.token_lifetime.longest.count()}};
+}
+
+JsonValue tls_json(const TlsBlock& tls) {
+    return JsonValue::Object{{"EnableHTTP", tls.http},
+                             {"EnableRPC", tls.rpc},
+                             {"VerifyServerHostname", tls.verify_server_hostname},
+                             {"VerifyHTTPSClient", tls.verify_https_client},
+                             {"RPCUpgradeMode", tls.rpc_upgrade_mode},
+                             {"CAFile", tls.ca_file},
+                             {"CertFile", tls.cert_file},
+                             {"KeyFile", tls.key_file},
+                             {"TLSCipherSuites", tls.cipher_suites},
+                             {"TLSMinVersion", tls.min_version},
+                             {"TLSPreferServerCipherSuites", tls.prefer_server_cipher_suites}};
+}
+
+// Each field is named here, so that no secret of the configuration is shown by accident.
 JsonValue config_json(const Config& config) {
     const auto ports = [](const Ports& told) {
         return JsonValue::Object{
@@ -47,7 +73,9 @@ JsonValue config_json(const Config& config) {
                                      {"NodePool", config.client.node_pool},
                                      {"AllocDir", config.alloc_dir()},
                                      {"StateDir", config.client_dir()}}},
-        {"ACL", JsonValue::Object{{"Enabled", false}}},
+        {"ACL", acl_json(config.protection.acl)},
+        {"TLSConfig", tls_json(config.protection.tls)},
+        {"Audit", JsonValue::Object{{"Enabled", config.protection.audit.enabled}}},
         {"Vault", JsonValue::Object{{"Enabled", JsonValue{}}, {"Token", ""}}},
         {"Consul", JsonValue::Object{}},
         {"Version", JsonValue::Object{{"Version", std::string{claimed_version}},
@@ -57,8 +85,8 @@ JsonValue config_json(const Config& config) {
                                       {"Drover", std::string{release}}}}};
 }
 
-void agent_self(const ExchangePtr& exchange) {
-    const Backend& backend = exchange->backend();
+void agent_self(Exchange& exchange) {
+    const Backend& backend = exchange.backend();
     const AgentFacts facts = backend.facts();
     JsonValue stats = JsonValue::Object{};
     if (!facts.server_id.empty()) {
@@ -84,7 +112,7 @@ void agent_self(const ExchangePtr& exchange) {
                                     {"registered", facts.client_healthy ? "true" : "false"}});
     }
     const Member* const self = own_member(facts);
-    exchange->answer(
+    exchange.answer(
         JsonValue::Object{{"config", config_json(backend.config())},
                           {"member", self == nullptr ? JsonValue::Object{} : member_json(*self)},
                           {"stats", std::move(stats)}});
@@ -103,10 +131,10 @@ void answer_members(Exchange& exchange, const std::vector<Member>& members) {
 }
 
 // A server of release 0.2.0 tells who is a member, and not how they are.
-void listed_members(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
+void listed_members(Exchange& exchange) {
+    auto request = exchange.envelope();
     request->mutable_query()->mutable_list_servers();
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+    exchange.ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         std::vector<Member> members;
         for (const auto& server : response.servers().servers()) {
             members.push_back(member_of(server));
@@ -118,19 +146,15 @@ void listed_members(const ExchangePtr& exchange) {
 }
 
 // An agent without a server asks one how it sees the others.
-void agent_members(const ExchangePtr& exchange) {
-    Backend& backend = exchange->backend();
-    const AgentFacts facts = backend.facts();
-    if (!facts.server_id.empty()) return answer_members(*exchange, facts.members);
-    auto request = exchange->envelope();
+void agent_members(Exchange& exchange) {
+    const AgentFacts facts = exchange.backend().facts();
+    if (!facts.server_id.empty()) return answer_members(exchange, facts.members);
+    auto request = exchange.envelope();
     request->mutable_query()->mutable_members();
-    const auto asked =
-        backend.ask(std::move(request), [exchange](const server::ResponsePtr& response) {
-            if (!response->has_members()) return listed_members(exchange);
-            answer_members(*exchange,
-                           members_of(response->members(), exchange->backend().config()));
-        });
-    exchange->responder().on_disconnect([&backend, asked] { backend.abandon(asked); });
+    exchange.consult(std::move(request), [](Exchange& one, const schema::Response& response) {
+        if (!response.has_members()) return listed_members(one);
+        answer_members(one, members_of(response.members(), one.backend().config()));
+    });
 }
 
 void agent_health(const ExchangePtr& exchange) {
@@ -169,31 +193,11 @@ void route_agent(const ExchangePtr& exchange, const Rest& rest) {
     if (rest[0] == "force-leave") return route_force_leave(exchange);
     if (rest[0] == "join") return route_join(exchange);
     if (!exchange->is_get()) return exchange->invalid_method();
-    if (rest[0] == "self") return agent_self(exchange);
-    if (rest[0] == "members") return agent_members(exchange);
+    if (rest[0] == "self") return exchange->require_even_without_leader("agent:read", agent_self);
+    if (rest[0] == "members")
+        return exchange->require_even_without_leader("node:read", agent_members);
     if (rest[0] == "health") return agent_health(exchange);
     exchange->fail(404, "");
-}
-
-void route_status(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() != 1 || (rest[0] != "leader" && rest[0] != "peers"))
-        return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    auto request = exchange->envelope();
-    if (rest[0] == "leader") {
-        request->mutable_query()->mutable_leader();
-        return exchange->ask(std::move(request),
-                             [](Exchange& one, const schema::Response& response) {
-                                 one.answer(response.leader().address());
-                             });
-    }
-    request->mutable_query()->mutable_raft_configuration();
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array peers;
-        for (const auto& peer : response.raft_configuration().servers())
-            peers.emplace_back(peer.address());
-        one.answer(std::move(peers));
-    });
 }
 
 namespace {

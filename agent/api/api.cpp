@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/api/route_names.hpp"
 #include "agent/api/routes.hpp"
 
 namespace drover::agent {
@@ -34,7 +35,22 @@ constexpr std::array routes{
     std::pair{std::string_view{"search"}, Route{route_search}},
     std::pair{std::string_view{"scaling"}, Route{route_scaling}},
     std::pair{std::string_view{"system"}, Route{route_system}},
+    std::pair{std::string_view{"acl"}, Route{route_acl}},
+    std::pair{std::string_view{"vars"}, Route{route_variables}},
+    std::pair{std::string_view{"var"}, Route{route_variable}},
 };
+
+// Routes one segment deeper. They are looked at first.
+struct InnerRoute {
+    std::string_view outer, name;
+    Route route;
+};
+constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introduction},
+                                  InnerRoute{"client", "identity", route_node_identity},
+                                  InnerRoute{"operator", "keyring", route_root_keyring},
+                                  InnerRoute{"agent", "keyring", route_gossip_keyring}};
+constexpr std::array<std::string_view, 6> login_routes{
+    "auth-method", "auth-methods", "binding-rule", "binding-rules", "oidc", "login"};
 
 // Without empty parts, "." and "..": what an address that was put together carelessly means.
 std::string cleaned(std::string_view path) {
@@ -70,11 +86,22 @@ Api::~Api() = default;
 void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
                                                      std::move(request), std::move(responder));
+    if (!exchange->admit()) return;
     const std::string& path = exchange->request().path;
     if (const std::string meant = cleaned(path); meant != path) {
         return exchange->redirect(meant + exchange->request().target.substr(path.size()));
     }
     const auto& segments = exchange->request().segments;
+    if (!segments.empty() && segments[0] == ".well-known")
+        return route_well_known(exchange, Rest{segments.begin() + 1, segments.end()});
+    if (segments.size() >= 3 && segments[0] == "v1") {
+        for (const auto& [outer, name, route] : inner_routes) {
+            if (segments[1] == outer && segments[2] == name)
+                return route(exchange, Rest{segments.begin() + 3, segments.end()});
+        }
+        if (segments[1] == "acl" && std::ranges::count(login_routes, segments[2]) != 0)
+            return route_login(exchange, Rest{segments.begin() + 2, segments.end()});
+    }
     if (segments.size() >= 2 && segments[0] == "v1") {
         for (const auto& [name, route] : routes) {
             if (segments[1] != name) continue;
@@ -83,6 +110,16 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
         }
     }
     exchange->fail(404, "");
+}
+
+std::vector<std::string> route_names() {
+    std::vector<std::string> names{"/.well-known"};
+    for (const auto& one : routes) names.push_back("/v1/" + std::string{one.first});
+    for (const InnerRoute& one : inner_routes)
+        names.push_back("/v1/" + std::string{one.outer} + "/" + std::string{one.name});
+    for (const std::string_view name : login_routes)
+        names.push_back("/v1/acl/" + std::string{name});
+    return names;
 }
 
 std::optional<std::string> raw_id(const std::string& text) {

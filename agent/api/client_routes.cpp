@@ -1,6 +1,7 @@
 // What a node tells about itself: the use of the machine and of its allocations.
 #include "agent/api/command_routes.hpp"
 #include "agent/api/file_answer.hpp"
+#include "agent/api/needs.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/task_routes.hpp"
 
@@ -24,7 +25,9 @@ void ask_node(const ExchangePtr& exchange, Kind kind) {
         return exchange->fail(400, "No local Node and node_id not provided");
     const auto node = Uuid::from_text(named.empty() ? own : named);
     if (!node) return exchange->fail(404, "Unknown node \"" + named + "\"");
-    answer(exchange, *node, {{}, kind});
+    const TaskWish wish{{}, kind};
+    exchange->require(need_for(wish),
+                      [exchange, id = *node, wish](Exchange&) { answer(exchange, id, wish); });
 }
 
 void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind kind) {
@@ -32,9 +35,7 @@ void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind k
     if (!id) return exchange->fail(404, "Unknown allocation \"" + text + "\"");
     TaskWish wish{*id, kind};
     if (kind != Kind::collect_allocation) wish.task = exchange->text("task");
-    auto request = exchange->envelope();
-    request->mutable_query()->set_allocation(id->raw());
-    exchange->ask(std::move(request),
+    exchange->ask(exchange->allocation_question(*id, need_for(wish)),
                   [exchange, wish](Exchange&, const schema::Response& response) {
                       const auto node = Uuid::from_raw(response.allocation().node_id());
                       if (node) return answer(exchange, *node, wish);

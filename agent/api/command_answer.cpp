@@ -3,6 +3,7 @@
 #include <mutex>
 #include <utility>
 
+#include "agent/api/needs.hpp"
 #include "agent/queue_of.hpp"
 #include "agent/task_wishes.hpp"
 #include "engine/schema/json_text.hpp"
@@ -16,6 +17,7 @@ using schema::JsonValue;
 constexpr std::uint16_t normal_end = 1000;
 constexpr std::uint16_t refused = 1008;
 constexpr std::uint16_t failed = 1011;
+constexpr unsigned switched = 101;  // the status of a web socket that has opened
 constexpr int terminal_side_max = 65535;
 
 struct Status {
@@ -78,8 +80,8 @@ Result<CommandInput> input_of(const std::string& message) {
 
 class CommandAnswer : public std::enable_shared_from_this<CommandAnswer> {
 public:
-    CommandAnswer(ExchangePtr exchange, std::shared_ptr<schema::Request> question, FindCommand find)
-        : exchange_{std::move(exchange)}, question_{std::move(question)}, find_{std::move(find)} {}
+    CommandAnswer(ExchangePtr exchange, const Uuid& allocation, FindCommand find)
+        : exchange_{std::move(exchange)}, allocation_{allocation}, find_{std::move(find)} {}
 
     void start() {
         exchange_->responder().on_disconnect([weak = weak_from_this()] {
@@ -91,23 +93,39 @@ public:
         }
         const auto waits = exchange_->truth("ws_handshake");
         if (!waits) return;
-        if (!*waits) return ask();
+        if (!*waits) return find();
         // A browser can send its token only in the first message.
         expects_token_ = true;
         open();
     }
 
 private:
-    void ask() {
-        exchange_->backend().ask(
-            question_, [self = shared_from_this()](const server::ResponsePtr& response) {
-                if (response->has_failure()) {
-                    const schema::Failure& failure = response->failure();
-                    return self->refuse({static_cast<Errc>(failure.code()), failure.message()});
-                }
-                auto place = self->find_(*response);
-                if (!place) return self->refuse(place.error());
-                self->run(std::move(*place));
+    void ask(std::shared_ptr<schema::Request> question,
+             std::function<void(CommandAnswer&, const schema::Response&)> then) {
+        exchange_->consult(std::move(question), [self = shared_from_this(), then = std::move(then)](
+                                                    Exchange&, const schema::Response& response) {
+            if (!response.has_failure()) return then(*self, response);
+            self->refuse(
+                {static_cast<Errc>(response.failure().code()), response.failure().message()});
+        });
+    }
+
+    void find() {
+        ask(exchange_->allocation_question(allocation_, need_for_commands), &CommandAnswer::found);
+    }
+
+    void found(const schema::Response& response) {
+        auto place = find_(response);
+        if (!place) return refuse(place.error());
+        CommandWish& wish = place->wish;
+        wish.token = exchange_->token();
+        const bool runs_here = place->node.text() == exchange_->backend().facts().node_id;
+        wish.sees_node =
+            exchange_->checks_access() && sees_node(response.allocation(), wish.task, runs_here);
+        if (!wish.sees_node) return run(std::move(*place));
+        ask(exchange_->access_check(need_for_node_commands, allocation_.raw()),
+            [allowed = std::move(*place)](CommandAnswer& self, const schema::Response&) {
+                self.run(allowed);
             });
     }
 
@@ -132,11 +150,12 @@ private:
 
     void open() {
         const auto self = shared_from_this();  // until the web socket ends
-        auto opened = exchange_->responder().upgrade(
-            {[self](const std::string& message) { self->heard(message); },
-             [self] { self->output_.go_on(); },
-             [self](const io::WebSocketEnd&) { self->leave(); }});
-        web_socket_.emplace(std::move(opened));
+        io::WebSocketHandlers handlers{[self](const std::string& message) { self->heard(message); },
+                                       [self] { self->output_.go_on(); },
+                                       [self](const io::WebSocketEnd&) { self->leave(); }};
+        const Gate& gate = exchange_->responder();
+        web_socket_.emplace(expects_token_ ? gate.upgrade_for_token(std::move(handlers))
+                                           : gate.upgrade(std::move(handlers)));
         web_socket_->next();
     }
 
@@ -156,10 +175,10 @@ private:
                 refused, "the first message must be {\"version\":1,\"auth_token\":\"...\"}");
         }
         const JsonValue* const token = json->find("auth_token");
-        if (token != nullptr && token->text() != nullptr && !token->text()->empty())
-            question_->mutable_authentication()->set_token(*token->text());
+        if (token != nullptr && token->text() != nullptr && !exchange_->adopt_token(*token->text()))
+            return refuse({Errc::invalid_argument, "auth_token differs from the header's token"});
         web_socket_->next();
-        ask();
+        find();
     }
 
     bool give_input(const CommandInput& input) {
@@ -183,6 +202,7 @@ private:
             return true;
         }
         if (!web_socket_) open();
+        exchange_->responder().conclude(switched);
         if (!output.bytes.empty() || output.exit_code) {
             const auto written = web_socket_->write(json_of(output));
             if (!written && written.error().code == Errc::overloaded) return false;
@@ -196,8 +216,9 @@ private:
 
     void refuse(const Error& error) {
         const Status status = status_of(error.code);
-        if (web_socket_) return web_socket_->close(status.web_socket, error.message);
-        exchange_->fail(status.http, error.message);
+        if (!web_socket_) return exchange_->fail(status.http, error.message);
+        exchange_->responder().conclude(status.http, error.message);
+        web_socket_->close(status.web_socket, error.message);
     }
 
     void leave() {
@@ -208,7 +229,7 @@ private:
     }
 
     const ExchangePtr exchange_;
-    const std::shared_ptr<schema::Request> question_;
+    const Uuid allocation_;
     const FindCommand find_;
     bool expects_token_ = false;
     std::optional<io::WebSocket> web_socket_;
@@ -222,9 +243,8 @@ private:
 
 }  // namespace
 
-void answer_with_command(const ExchangePtr& exchange, std::shared_ptr<schema::Request> question,
-                         FindCommand find) {
-    std::make_shared<CommandAnswer>(exchange, std::move(question), std::move(find))->start();
+void answer_with_command(const ExchangePtr& exchange, const Uuid& allocation, FindCommand find) {
+    std::make_shared<CommandAnswer>(exchange, allocation, std::move(find))->start();
 }
 
 }  // namespace drover::agent

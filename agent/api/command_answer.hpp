@@ -19,9 +19,9 @@ struct CommandPlace {
 // asker's.
 using FindCommand = std::function<Result<CommandPlace>(const schema::Response& response)>;
 
-// Puts `question` to the servers and runs what `find` makes of the response. What goes wrong before
-// the command runs is an ordinary answer, unless the asker wants the web socket first.
-void answer_with_command(const ExchangePtr& exchange, std::shared_ptr<schema::Request> question,
-                         FindCommand find);
+// Asks the servers for the allocation and the caller's rights, and runs what `find` makes of the
+// response. What goes wrong before the command runs is an ordinary answer, unless the asker wants
+// the web socket first.
+void answer_with_command(const ExchangePtr& exchange, const Uuid& allocation, FindCommand find);
 
 }  // namespace drover::agent

@@ -101,9 +101,7 @@ void route_job_action(const ExchangePtr& exchange, const std::string& job) {
     if (!tty) return;
     if (action.empty()) return exchange->fail(400, "must provide action name");
     if (!id) return exchange->fail(400, "must provide a valid allocID");
-    auto question = exchange->envelope();
-    question->mutable_query()->set_allocation(id->raw());
-    answer_with_command(exchange, std::move(question),
+    answer_with_command(exchange, *id,
                         [job, group = exchange->text("group"), action,
                          wish = CommandWish{*id, exchange->text("task"), {}, *tty}](
                             const schema::Response& response) {
@@ -140,10 +138,8 @@ void route_client_exec(const ExchangePtr& exchange, const std::string& allocatio
     auto arguments = arguments_of(exchange->text("command"));
     if (!arguments) return exchange->fail(400, arguments.error().message);
     CommandWish wish{*id, exchange->text("task"), std::move(*arguments), *tty};
-    auto question = exchange->envelope();
-    question->mutable_query()->set_allocation(id->raw());
     answer_with_command(
-        exchange, std::move(question),
+        exchange, *id,
         [wish = std::move(wish)](const schema::Response& response) -> Result<CommandPlace> {
             const auto node = Uuid::from_raw(response.allocation().node_id());
             if (!node) return unknown_allocation(wish.allocation);

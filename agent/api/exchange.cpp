@@ -1,8 +1,8 @@
 #include "agent/api/exchange.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
-#include <mutex>
 
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
@@ -12,6 +12,7 @@ namespace {
 
 constexpr Duration wait_default = std::chrono::minutes{5};
 constexpr Duration wait_max = std::chrono::minutes{5};
+constexpr std::size_t denied_bytes_max = 1024;
 
 unsigned status_of(Errc code) {
     switch (code) {
@@ -38,39 +39,20 @@ std::string error_text(const schema::Failure& failure) {
     return failure.message();
 }
 
-// The first entry of a log changes no table: what has that index has never changed, and clients
-// know that as 0.
-std::string index_text(const schema::Response& response) {
-    return std::to_string(response.index() <= 1 ? 0 : response.index());
+// The only routes that may succeed without the servers' judgement of their caller.
+bool is_public(const io::HttpRequest& request) {
+    constexpr std::array<std::string_view, 4> paths{"/v1/agent/health", "/v1/regions",
+                                                    "/v1/status/leader", "/v1/status/peers"};
+    std::string_view path = request.path;
+    if (path.ends_with('/')) path.remove_suffix(1);
+    return std::ranges::find(paths, path) != paths.end();
 }
 
-// What is kept for an answer, until it comes or nobody waits for it any more.
-class Waiting {
-public:
-    using Then = std::function<void(Exchange&, const schema::Response&)>;
-    Waiting(std::shared_ptr<Exchange> exchange, Then then)
-        : kept_{std::move(exchange), std::move(then)} {}
-
-    void answer(const schema::Response& response) {
-        const auto [exchange, then] = take();
-        if (!exchange) return;
-        if (response.has_failure()) {
-            exchange->fail(response);
-        } else {
-            then(*exchange, response);
-        }
-    }
-    void forget() { (void)take(); }
-
-private:
-    using Kept = std::pair<std::shared_ptr<Exchange>, Then>;
-    Kept take() {
-        const std::lock_guard lock{mutex_};
-        return std::exchange(kept_, {});
-    }
-    std::mutex mutex_;
-    Kept kept_;
-};
+std::unique_ptr<AuditRecord> record_for(Backend& backend, const io::HttpRequest& request,
+                                        const std::string& token) {
+    if (!backend.audit_log()) return nullptr;
+    return AuditRecord::of(backend.audit_log(), backend.mint(), request, token);
+}
 
 }  // namespace
 
@@ -79,7 +61,15 @@ Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers
     : backend_{backend},
       known_answers_{std::move(known_answers)},
       request_{std::move(request)},
-      responder_{std::move(responder)} {}
+      token_{token_of(request_)},
+      gate_{std::move(responder), !backend.config().protection.acl.enabled || is_public(request_),
+            record_for(backend, request_, token_)} {}
+
+bool Exchange::admit() const {
+    if (!gate_.record_ || gate_.record_->begin()) return true;
+    fail(503, "this agent refuses requests while it cannot write its audit log; its log says why");
+    return false;
+}
 
 // ---- parameters
 
@@ -149,7 +139,7 @@ std::optional<schema::JsonValue> Exchange::body() {
 void Exchange::send(unsigned status, std::string body, io::HttpFields headers) const {
     if (status == 200) warn_of_idle_parameters(headers);
     add_own_headers(headers);
-    responder_.respond({status, std::move(headers), std::move(body)});
+    gate_.respond({status, std::move(headers), std::move(body)});
 }
 
 void Exchange::warn_of_idle_parameters(io::HttpFields& headers) const {
@@ -165,17 +155,37 @@ void Exchange::add_own_headers(io::HttpFields& headers) const {
         headers.emplace_back(name, value);
 }
 
+// The first entry of a log changes no table: what has that index has never changed, and clients
+// know that as 0. Nomad says 1 for the tables of access control.
+std::string Exchange::index_text(const schema::Response& response) const {
+    if (response.index() > 1) return std::to_string(response.index());
+    return request_.path.starts_with("/v1/acl/") ? "1" : "0";
+}
+
+void Exchange::send_failure(unsigned status, const std::string& text,
+                            io::HttpFields headers) const {
+    headers.emplace(headers.begin(), "Content-Type", "text/plain; charset=utf-8");
+    const std::string opening = std::string{permission_denied} + ": ";
+    if (status != 403 || !text.starts_with(opening)) return send(status, text, std::move(headers));
+    // It may quote what the caller sent, and clients reject a header with control characters.
+    std::string lack = text.substr(opening.size(), denied_bytes_max);
+    std::ranges::replace_if(lack, [](char c) { return c < ' ' || c > '~'; }, '?');
+    headers.emplace_back(denied_header, std::move(lack));
+    send(status, std::string{permission_denied}, std::move(headers));
+}
+
 void Exchange::fail(unsigned status, const std::string& text) const {
-    send(status, text, {{"Content-Type", "text/plain; charset=utf-8"}});
+    send_failure(status, text, {});
 }
 
 // Whoever looks for something that is not there yet can wait for it from this index on.
 void Exchange::fail(const schema::Response& response) const {
     const schema::Failure& failure = response.failure();
-    io::HttpFields headers{{"Content-Type", "text/plain; charset=utf-8"}};
+    io::HttpFields headers;
     if (is_get() && failure.code() == static_cast<std::uint32_t>(Errc::not_found))
         headers.emplace_back("X-Nomad-Index", index_text(response));
-    send(status_of(static_cast<Errc>(failure.code())), error_text(failure), std::move(headers));
+    send_failure(status_of(static_cast<Errc>(failure.code())), error_text(failure),
+                 std::move(headers));
 }
 
 io::HttpFields Exchange::json_headers(const schema::Response* response,
@@ -209,7 +219,7 @@ io::HttpBody Exchange::begin_answer(const schema::Response& response) const {
     io::HttpFields headers = json_headers(&response, "");
     warn_of_idle_parameters(headers);
     add_own_headers(headers);
-    return responder_.stream(200, std::move(headers));
+    return gate_.stream(200, std::move(headers));
 }
 
 void Exchange::answer_file(const std::string& bytes, io::HttpFields headers,
@@ -225,43 +235,7 @@ void Exchange::answer_empty(const schema::Response* response) const {
     send(200, {}, std::move(headers));
 }
 
-// ---- questions
-
-std::shared_ptr<schema::Request> Exchange::envelope() const {
-    auto request = std::make_shared<schema::Request>();
-    request->set_request_id(backend_.mint().raw());
-    const std::string region = text("region");
-    request->set_region(region.empty() || region == "global" ? backend_.config().region : region);
-    const std::string namespace_ = text("namespace");
-    request->set_namespace_(namespace_.empty() ? "default" : namespace_);
-    if (const auto* token = io::find_header(request_.headers, "X-Nomad-Token")) {
-        request->mutable_authentication()->set_token(*token);
-    } else if (const auto* bearer = io::find_header(request_.headers, "Authorization")) {
-        if (bearer->size() > 7) request->mutable_authentication()->set_token(bearer->substr(7));
-    }
-    return request;
-}
-
-// The body may be large and the answer a long time in coming: what was wanted of it is in the
-// question.
-void Exchange::ask(std::shared_ptr<schema::Request> request,
-                   std::function<void(Exchange&, const schema::Response&)> then) {
-    drop(request_.body);
-    const auto self = shared_from_this();  // the answer may come, and be given, before this returns
-    const auto waiting = std::make_shared<Waiting>(self, std::move(then));
-    const Backend::Asked asked = backend_.ask(
-        std::move(request),
-        [waiting](const server::ResponsePtr& response) { waiting->answer(*response); });
-    responder_.on_disconnect([&backend = backend_, asked, waiting] {
-        waiting->forget();
-        backend.abandon(asked);
-    });
-}
-
-void Exchange::query(std::shared_ptr<schema::Request> request,
-                     std::function<void(Exchange&, const schema::Response&)> then) {
-    if (fill_query(*request)) ask(std::move(request), std::move(then));
-}
+// ---- the parameters of a read
 
 bool Exchange::fill_query(schema::Request& request) {
     schema::Query& query = *request.mutable_query();

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/api/gate.hpp"
 #include "agent/api/known_answers.hpp"
 #include "agent/backend.hpp"
 #include "engine/schema/json_value.hpp"
@@ -19,15 +20,30 @@
 
 namespace drover::agent {
 
+// From X-Nomad-Token, or else from Authorization with the scheme Bearer; empty where there is none.
+[[nodiscard]] std::string token_of(const io::HttpRequest& request);
+
 class Exchange : public std::enable_shared_from_this<Exchange> {
 public:
+    using Then = std::function<void(Exchange&, const schema::Response&)>;
+
     Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers, io::HttpRequest request,
              io::HttpResponder responder);
 
     [[nodiscard]] const io::HttpRequest& request() const { return request_; }
-    [[nodiscard]] const io::HttpResponder& responder() const { return responder_; }
+    [[nodiscard]] const Gate& responder() const { return gate_; }
     [[nodiscard]] Backend& backend() const { return backend_; }
     [[nodiscard]] KnownAnswers& known_answers() const { return *known_answers_; }
+
+    // False where the audit log cannot take the request, which is then answered.
+    [[nodiscard]] bool admit() const;
+
+    // ---- the caller
+
+    [[nodiscard]] bool checks_access() const { return backend_.checks_access(); }
+    [[nodiscard]] const std::string& token() const { return token_; }
+    // For the token in a web socket's first message. False where a header has named another one.
+    [[nodiscard]] bool adopt_token(std::string_view text);
 
     // ---- parameters
 
@@ -50,7 +66,7 @@ public:
     // As it came, and nothing stays here: it may be large.
     [[nodiscard]] std::string take_body() { return std::move(request_.body); }
 
-    // ---- answers; exactly one
+    // ---- answers; exactly one. With access control a success needs a question first (gate.hpp).
 
     void fail(unsigned status, const std::string& text) const;
     void fail(const schema::Response& response) const;  // which has a failure
@@ -73,25 +89,44 @@ public:
     // An envelope with region, namespace, token and a fresh id.
     [[nodiscard]] std::shared_ptr<schema::Request> envelope() const;
     // Asks, answers failures by itself, and hands every other response to `then`, on any thread.
-    void ask(std::shared_ptr<schema::Request> request,
-             std::function<void(Exchange&, const schema::Response&)> then);
+    void ask(std::shared_ptr<schema::Request> request, Then then);
+    // As ask(), but `then` gets failures too, and the body stays.
+    void consult(std::shared_ptr<schema::Request> request, Then then);
     // The same for a read: fills in index, wait, stale, prefix and paging first. False where a
     // parameter was malformed; the request is then answered already.
-    void query(std::shared_ptr<schema::Request> request,
-               std::function<void(Exchange&, const schema::Response&)> then);
+    void query(std::shared_ptr<schema::Request> request, Then then);
+    // For what an agent does by itself: calls `then`, on any thread, if the servers allow the
+    // caller what schema::AccessCheck calls `need`, and answers the request if not. Without access
+    // control it calls `then` at once.
+    void require(const std::string& need, std::function<void(Exchange&)> then,
+                 const std::string& allocation_id = {});
+    // For what helps to mend a cluster: without a leader the asked server judges by its own state.
+    void require_even_without_leader(const std::string& need, std::function<void(Exchange&)> then);
+    // For work that takes long, such as parsing. `check` is made by access_check().
+    void work_if_allowed(std::shared_ptr<schema::Request> check,
+                         std::function<void(const std::shared_ptr<Exchange>&)> work);
+
+    [[nodiscard]] std::shared_ptr<schema::Request> access_check(
+        const std::string& need, const std::string& allocation_id = {}) const;
+    // It is answered by the allocation and its job, if the caller has `need` in their namespace.
+    [[nodiscard]] std::shared_ptr<schema::Request> allocation_question(
+        const Uuid& id, const std::string& need) const;
 
 private:
+    [[nodiscard]] std::string index_text(const schema::Response& response) const;
     [[nodiscard]] bool fill_query(schema::Request& request);
     void send(unsigned status, std::string body, io::HttpFields headers) const;
     [[nodiscard]] io::HttpFields json_headers(const schema::Response* response,
                                               const std::string& next_token) const;
+    void send_failure(unsigned status, const std::string& text, io::HttpFields headers) const;
     void add_own_headers(io::HttpFields& headers) const;
     void warn_of_idle_parameters(io::HttpFields& headers) const;
 
     Backend& backend_;
     std::shared_ptr<KnownAnswers> known_answers_;  // an exchange may outlive the API
     io::HttpRequest request_;
-    io::HttpResponder responder_;
+    std::string token_;
+    Gate gate_;
     mutable std::set<std::string, std::less<>> asked_for_;
 };
 

@@ -148,6 +148,7 @@ private:
 
 void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
                        FileForm form) {
+    request.token = exchange->token();
     // Before its first line a task has no file that could be missing.
     const bool waits = request.follow && request.wanted == Wanted::output;
     std::make_shared<FileAnswer>(exchange, form)
@@ -164,6 +165,7 @@ namespace {
 void answer_wish(const ExchangePtr& exchange, const Uuid& node, TaskWish wish, FileForm form) {
     auto* const keeper = dynamic_cast<TaskKeeper*>(&exchange->backend());
     if (keeper == nullptr) return exchange->fail(500, "this agent does not reach any task");
+    wish.token = exchange->token();
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
             [&](FileReceiver receiver) {

@@ -1,22 +1,13 @@
 // Files of allocations: the output of their tasks, what lies in their directories, and an archive
 // of what the tasks keep for the next allocation.
 #include "agent/api/file_answer.hpp"
+#include "agent/api/needs.hpp"
 #include "agent/api/routes.hpp"
 
 namespace drover::agent {
 namespace {
 
 using Wanted = FileRequest::Wanted;
-
-bool has_task(const schema::Allocation& allocation, const std::string& task) {
-    for (const auto& group : allocation.job().task_groups()) {
-        if (group.name() != allocation.task_group()) continue;
-        for (const auto& one : group.tasks()) {
-            if (one.name() == task) return true;
-        }
-    }
-    return false;
-}
 
 // A task that never started has no log: only a request that follows the log can wait for one.
 bool may_have_written(const schema::Allocation& allocation, const std::string& task) {
@@ -53,14 +44,13 @@ void read_logs(const ExchangePtr& exchange, const std::string& allocation) {
     if (!read_origin(exchange, wanted)) return;
     wanted.follow = *follow;
     wanted.offset = *offset;
-    auto request = exchange->envelope();
-    request->mutable_query()->set_allocation(id->raw());
+    auto request = exchange->allocation_question(*id, need_for(wanted));
     exchange->ask(std::move(request), [exchange, wanted, plain = *plain](
                                           Exchange&, const schema::Response& response) {
         const auto node = Uuid::from_raw(response.allocation().node_id());
         if (!node)
             return exchange->fail(404, "Unknown allocation \"" + wanted.allocation.text() + "\"");
-        if (!has_task(response.allocation(), wanted.task))
+        if (task_in(response.allocation(), wanted.task) == nullptr)
             return exchange->fail(400, "unknown task name \"" + wanted.task + "\"");
         if (!wanted.follow && !may_have_written(response.allocation(), wanted.task)) {
             return exchange->fail(
@@ -90,8 +80,7 @@ std::optional<FileRequest> file_request(const ExchangePtr& exchange, const std::
 }
 
 void read_file(const ExchangePtr& exchange, const FileRequest& wanted, FileForm form) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_allocation(wanted.allocation.raw());
+    auto request = exchange->allocation_question(wanted.allocation, need_for(wanted));
     exchange->ask(
         std::move(request), [exchange, wanted, form](Exchange&, const schema::Response& response) {
             const auto node = Uuid::from_raw(response.allocation().node_id());

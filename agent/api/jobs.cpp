@@ -110,7 +110,6 @@ void list_jobs(const ExchangePtr& exchange) {
 }
 
 void parse_job(const ExchangePtr& exchange) {
-    if (!exchange->is_write()) return exchange->invalid_method();
     const auto body = exchange->body();
     if (!body) return;
     const JsonValue* const text = member_of(*body, "JobHCL");
@@ -128,6 +127,22 @@ void parse_job(const ExchangePtr& exchange) {
     if (!parsed->job.has_name()) parsed->job.set_name(parsed->job.id());
     if (truth_of(*body, "Canonicalize")) jobspec::canonicalise(parsed->job);
     exchange->answer(schema::to_json_value(parsed->job));
+}
+
+void validate(const Exchange& exchange, schema::Job job) {
+    jobspec::canonicalise(job);
+    const jobspec::Validation validation = jobspec::review(job, host_rules());
+    JsonValue::Array errors;
+    for (const auto& error : validation.errors) errors.emplace_back(error);
+    exchange.answer(JsonValue::Object{
+        {"DriverConfigValidated", true},
+        {"ValidationErrors", errors.empty() ? JsonValue{} : JsonValue{std::move(errors)}},
+        {"Error",
+         validation.errors.empty() ? std::string{} : jobspec::error_text(validation.errors)},
+        {"Warnings", jobspec::warning_text(validation.warnings)},
+        {"Index", 0},
+        {"LastContact", 0},
+        {"KnownLeader", false}});
 }
 
 }  // namespace
@@ -149,7 +164,10 @@ void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> re
 }
 
 void route_jobs(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.size() == 1 && rest[0] == "parse") return parse_job(exchange);
+    if (rest.size() == 1 && rest[0] == "parse") {
+        if (!exchange->is_write()) return exchange->invalid_method();
+        return exchange->work_if_allowed(exchange->access_check("parse-job"), parse_job);
+    }
     if (!rest.empty()) return exchange->fail(404, "");
     if (exchange->is_get()) return list_jobs(exchange);
     if (exchange->is_write()) return register_job(exchange, nullptr);
@@ -163,19 +181,11 @@ void route_validate(const ExchangePtr& exchange, const Rest& rest) {
     if (!body) return;
     auto job = draft_of(*exchange, *body);
     if (!job) return;
-    jobspec::canonicalise(*job);
-    const jobspec::Validation validation = jobspec::review(*job, host_rules());
-    JsonValue::Array errors;
-    for (const auto& error : validation.errors) errors.emplace_back(error);
-    exchange->answer(JsonValue::Object{
-        {"DriverConfigValidated", true},
-        {"ValidationErrors", errors.empty() ? JsonValue{} : JsonValue{std::move(errors)}},
-        {"Error",
-         validation.errors.empty() ? std::string{} : jobspec::error_text(validation.errors)},
-        {"Warnings", jobspec::warning_text(validation.warnings)},
-        {"Index", 0},
-        {"LastContact", 0},
-        {"KnownLeader", false}});
+    auto check = exchange->access_check("read-job");
+    settle_namespace(*exchange, *body, *check, *job);
+    exchange->work_if_allowed(std::move(check), [draft = std::move(*job)](const ExchangePtr& one) {
+        validate(*one, draft);
+    });
 }
 
 // ---- one job; its id may hold slashes, so what is asked of it is the last segment

@@ -29,8 +29,10 @@ void route_join(const ExchangePtr& exchange) {
                                                    {"error", joined->error},
                                                    {"warning", joined->warning}});
     };
-    if (!exchange->backend().offer(join))
-        exchange->fail(429, "this server is already joining others; try again in a few seconds");
+    exchange->require_even_without_leader("agent:write", [join](Exchange& one) {
+        if (!one.backend().offer(join))
+            one.fail(429, "this server is already joining others; try again in a few seconds");
+    });
 }
 
 }  // namespace drover::agent

@@ -39,14 +39,16 @@ public:
 
 private:
     void begin(const schema::Response& response) {
-        if (response.unchanged() && known_) return exchange_->answer(*known_, response);
+        if (response.unchanged() && known_ && !response.filtered())
+            return exchange_->answer(*known_, response);
         const bool goes_on = request_->query().turn_size() != 0 && !response.next_token().empty();
         if (!goes_on) {
             auto answer = std::make_shared<const KnownAnswer>(
                 KnownAnswer{response.index(), response.next_token(),
                             schema::print_json(items_(response), pretty_)});
             exchange_->answer(*answer, response);
-            if (state::is_list(request_->query()))
+            // What a caller may see changes without the list's index.
+            if (state::is_list(request_->query()) && !response.filtered())
                 exchange_->known_answers().keep(name_, std::move(answer));
             return;
         }

@@ -37,7 +37,11 @@ std::vector<std::string> names(const Rows& rows) {
 }
 
 constexpr std::array kinds{
-    Kind{"jobs", false, [](schema::Query& query) { query.mutable_list_jobs(); },
+    Kind{"jobs", false,
+         [](schema::Query& query) {
+             query.mutable_list_jobs();
+             query.mutable_job_stubs();
+         },
          [](const schema::Response& response) {
              std::vector<std::string> ids;
              for (const auto& job : response.jobs().jobs()) ids.push_back(job.id());
@@ -62,6 +66,12 @@ constexpr std::array kinds{
     Kind{
         "namespaces", false, [](schema::Query& query) { query.mutable_list_namespaces(); },
         [](const schema::Response& response) { return names(response.namespaces().namespaces()); }},
+    Kind{"vars", false, [](schema::Query& query) { query.mutable_list_variables(); },
+         [](const schema::Response& response) {
+             std::vector<std::string> paths;
+             for (const auto& row : response.variables().variables()) paths.push_back(row.path());
+             return paths;
+         }},
 };
 
 bool may_begin_uuid(const std::string& prefix) {
@@ -83,17 +93,31 @@ public:
         kind.ask(*request->mutable_query());
         request->mutable_query()->set_prefix(prefix_);
         request->mutable_query()->set_per_page(matches_max + 1);
-        exchange_->ask(std::move(request), [self = shared_from_this(), &kind](
-                                               Exchange&, const schema::Response& response) {
-            self->take(kind, response);
-            self->next();
-        });
+        exchange_->consult(
+            std::move(request),
+            [self = shared_from_this(), &kind](Exchange& one, const schema::Response& response) {
+                if (!response.has_failure()) {
+                    self->take(kind, response);
+                } else if (!self->may_leave_out(kind, response)) {
+                    return one.fail(response);
+                }
+                self->next();
+            });
     }
 
 private:
     [[nodiscard]] bool is_wanted(const Kind& kind) const {
         if (kind.by_uuid && !may_begin_uuid(prefix_)) return false;
         return wanted_ == "all" || wanted_ == kind.name;
+    }
+    // A search of all kinds leaves out what the caller may not see, and what servers of release
+    // 0.2.0 do not know. A credential that is not valid has no caller.
+    bool may_leave_out(const Kind& kind, const schema::Response& response) {
+        if (wanted_ != "all") return false;
+        if (response.failure().code() != static_cast<std::uint32_t>(Errc::permission_denied))
+            return std::string_view{kind.name} == "vars";
+        refusal_ = response;
+        return !response.caller().empty();
     }
     void take(const Kind& kind, const schema::Response& response) {
         const std::vector<std::string> ids = kind.ids(response);
@@ -104,6 +128,7 @@ private:
         last_ = response;
     }
     void finish() {
+        if (refusal_.has_failure() && matches_.object()->empty()) return exchange_->fail(refusal_);
         JsonValue json = JsonValue::Object{{"Matches", matches_}, {"Truncations", truncations_}};
         add_query_meta(json, last_);
         exchange_->answer(json, &last_);
@@ -114,7 +139,7 @@ private:
     std::size_t at_ = 0;
     JsonValue matches_ = JsonValue::Object{};
     JsonValue truncations_ = JsonValue::Object{};
-    schema::Response last_;
+    schema::Response last_, refusal_;
 };
 
 std::string text_of(const JsonValue& body, std::string_view name) {
@@ -137,9 +162,12 @@ void route_search(const ExchangePtr& exchange, const Rest& rest) {
         return exchange->fail(400,
                               "Context \"" + wanted +
                                   "\": must be all, allocs, deployment, evals, jobs, namespaces, "
-                                  "node_pools or nodes");
+                                  "node_pools, nodes or vars");
     }
-    std::make_shared<Search>(exchange, text_of(*body, "Prefix"), std::move(wanted))->next();
+    const auto search =
+        std::make_shared<Search>(exchange, text_of(*body, "Prefix"), std::move(wanted));
+    // A prefix that no id can have is answered without a further question.
+    exchange->require("known", [search](Exchange&) { search->next(); });
 }
 
 }  // namespace drover::agent

@@ -24,7 +24,8 @@ void save(const ExchangePtr& exchange) {
 
 void route_snapshot(const ExchangePtr& exchange) {
     if (exchange->is_get()) return save(exchange);
-    if (exchange->is_write()) return restore_snapshot(exchange);
+    if (exchange->is_write())
+        return exchange->work_if_allowed(exchange->access_check("management"), restore_snapshot);
     exchange->invalid_method();
 }
 

@@ -1,6 +1,7 @@
 #include "agent/api/task_routes.hpp"
 
 #include "agent/api/file_answer.hpp"
+#include "agent/api/needs.hpp"
 #include "drivers/signals.hpp"
 
 namespace drover::agent {
@@ -87,9 +88,7 @@ void route_client_tasks(const ExchangePtr& exchange, const std::string& allocati
     auto wish = wish_in(exchange, what, *body);
     if (!wish) return;
     wish->allocation = *id;
-    auto request = exchange->envelope();
-    request->mutable_query()->set_allocation(id->raw());
-    exchange->ask(std::move(request),
+    exchange->ask(exchange->allocation_question(*id, need_for(*wish)),
                   [exchange, wish = *wish](Exchange&, const schema::Response& response) {
                       const auto node = Uuid::from_raw(response.allocation().node_id());
                       if (node) return answer_when_done(exchange, *node, wish);

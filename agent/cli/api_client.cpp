@@ -16,7 +16,8 @@ std::string setting(const Flags& flags, std::string_view flag) {
 }
 
 std::string trimmed(std::string text) {
-    while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
+    while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == ' '))
+        text.pop_back();
     return text;
 }
 
@@ -27,11 +28,54 @@ bool has_port(std::string_view address, std::string_view port) {
     return address.ends_with(port);
 }
 
+Result<io::HttpsOptions> https_options(const Flags& flags) {
+    io::HttpsOptions https;
+    https.files = {setting(flags, "ca-cert"), setting(flags, "ca-path"),
+                   setting(flags, "client-cert"), setting(flags, "client-key")};
+    https.server_name = setting(flags, "tls-server-name");
+    const std::string skips = setting(flags, "tls-skip-verify");
+    const auto is_one_of = [&](std::initializer_list<std::string_view> words) {
+        return std::ranges::find(words, skips) != words.end();
+    };
+    const bool is_on = is_one_of({"1", "t", "T", "true", "True", "TRUE"});
+    if (!is_on && !is_one_of({"", "0", "f", "F", "false", "False", "FALSE"})) {
+        return fail(Errc::invalid_argument,
+                    "NOMAD_SKIP_VERIFY \"" + skips + "\": write true or false");
+    }
+    https.skips_verification = is_on || flags.on("insecure");
+    return https;
+}
+
+// The socket names the cause; only the command line knows which of its options is the remedy.
+std::string_view remedy_for_tls(const std::string& message) {
+    constexpr std::string_view own_certificate =
+        ". Name a certificate that the cluster's CA has signed with -client-cert and -client-key, "
+        "or NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY; `drover tls cert create -cli` makes one.";
+    constexpr std::string_view plain = ". Write http:// in front of the address.";
+    constexpr std::pair<std::string_view, std::string_view> remedies[]{
+        {"wants a certificate", own_certificate},
+        {"refuses this one's certificate", own_certificate},
+        {"a CA that this side does not believe",
+         ". Name the cluster's CA with -ca-cert or NOMAD_CACERT."},
+        {"the certificate of the other side names",
+         ". Give one of its names with -tls-server-name or NOMAD_TLS_SERVER_NAME."},
+        {"the certificate of the other side has expired",
+         ". Replace the agent's certificate and send the agent SIGHUP."},
+        {"does not speak TLS", plain},
+        {"it may not use it", plain}};
+    for (const auto& [cause, remedy] : remedies) {
+        if (message.find(cause) != std::string::npos) return remedy;
+    }
+    return {};
+}
+
 // "Not found" is what an agent says, and never that there is none.
 tl::unexpected<Error> unanswered(Error error, std::string_view address) {
     if (has_port(address, ":4647") || has_port(address, ":4648")) {
         error.message += (error.message.ends_with('?') ? "" : ".");
         error.message += " That is a port on which agents talk to each other; HTTP has 4646.";
+    } else {
+        error.message += remedy_for_tls(error.message);
     }
     if (error.code != Errc::not_found) return tl::unexpected{std::move(error)};
     if (address == usual_address) error.message += " `drover agent -dev` starts one.";
@@ -40,8 +84,11 @@ tl::unexpected<Error> unanswered(Error error, std::string_view address) {
 
 tl::unexpected<Error> unexpected(const io::HttpResponse& response) {
     const Errc code = response.status == 404 ? Errc::not_found : Errc::internal;
-    return fail(code, "Unexpected response code: " + std::to_string(response.status) + " (" +
-                          trimmed(response.body) + ")");
+    std::string message = "Unexpected response code: " + std::to_string(response.status) + " (" +
+                          trimmed(response.body) + ")";
+    const std::string* const lacking = io::find_header(response.headers, "X-Drover-Denied");
+    if (response.status == 403 && lacking != nullptr) message += ": " + *lacking;
+    return fail(code, std::move(message));
 }
 
 }  // namespace
@@ -54,13 +101,15 @@ const std::vector<FlagSpec>& client_flags() {
         {"token", true, "secret of an ACL token", "NOMAD_TOKEN"},
         {"no-color", false, "no colours"},
         {"force-color", false, ""},
-        {"ca-cert", true, ""},
-        {"ca-path", true, ""},
-        {"client-cert", true, ""},
-        {"client-key", true, ""},
-        {"tls-server-name", true, ""},
-        {"tls-skip-verify", false, ""},
-        {"insecure", false, ""},
+        {"ca-cert", true, "PEM file of the CA that signed the agent's certificate", "NOMAD_CACERT"},
+        {"ca-path", true, "folder of such files", "NOMAD_CAPATH"},
+        {"client-cert", true, "PEM file of a certificate to show the agent", "NOMAD_CLIENT_CERT"},
+        {"client-key", true, "PEM file of that certificate's key", "NOMAD_CLIENT_KEY"},
+        {"tls-server-name", true,
+         "name that the agent's certificate must have (default: the address)",
+         "NOMAD_TLS_SERVER_NAME"},
+        {"tls-skip-verify", false, "do not check the agent's certificate", "NOMAD_SKIP_VERIFY"},
+        {"insecure", false, "the same as -tls-skip-verify"},
     };
     return flags;
 }
@@ -75,7 +124,11 @@ Result<ApiClient> ApiClient::create(const Flags& flags) {
     client.namespace_ = setting(flags, "namespace");
     io::HttpClientOptions options;
     options.address = client.address_;
-    const std::string token = setting(flags, "token");
+    auto https = https_options(flags);
+    if (!https) return tl::unexpected{https.error()};
+    options.https = std::move(*https);
+    // A token that comes from a file may bring the end of its line along.
+    const std::string token = trimmed(setting(flags, "token"));
     if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
     client.options_ = options;
     auto http = io::HttpClient::create(std::move(options));

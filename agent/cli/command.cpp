@@ -80,13 +80,21 @@ int usage_error(const Command& command, const std::string& message) {
                         command.error_code);
 }
 
-// Nomad's command line reads them, so people who come from there have them set.
-void warn_of_idle_variables() {
-    for (const char* const name :
-         {"NOMAD_CACERT", "NOMAD_CAPATH", "NOMAD_CLIENT_CERT", "NOMAD_CLIENT_KEY",
-          "NOMAD_TLS_SERVER_NAME", "NOMAD_SKIP_VERIFY", "NOMAD_HTTP_AUTH"}) {
-        if (std::getenv(name) != nullptr)
-            std::cerr << "Warning: " << name << " has no effect in this release\n";
+// Whoever names a certificate expects an encrypted connection.
+void warn_of_idle_settings(const Flags& flags, const std::string& address) {
+    if (std::getenv("NOMAD_HTTP_AUTH") != nullptr)
+        std::cerr << "Warning: NOMAD_HTTP_AUTH has no effect in this release\n";
+    if (!address.starts_with("http://")) return;
+    for (const FlagSpec& flag : client_flags()) {
+        const bool is_for_tls = flag.name.starts_with("ca-") || flag.name.starts_with("client-") ||
+                                flag.name.starts_with("tls-") || flag.name == "insecure";
+        if (!is_for_tls) continue;
+        const bool is_flag = flags.value(flag.name) != nullptr;
+        const char* const variable = std::getenv(std::string{flag.variable}.c_str());
+        if (!is_flag && (variable == nullptr || *variable == '\0')) continue;
+        std::cerr << "Warning: " << (is_flag ? "-" : "") << (is_flag ? flag.name : flag.variable)
+                  << " has no effect, because the address does not begin with https://\n";
+        return;
     }
 }
 
@@ -114,11 +122,11 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
                                         : "takes " + std::string{command.usage});
     }
     if (!command.uses_api) return command.run({*flags, nullptr});
-    warn_of_idle_variables();
     auto api = ApiClient::create(*flags);
     if (!api)
         return report_error("Error initializing client: " + api.error().message,
                             command.error_code);
+    warn_of_idle_settings(*flags, api->address());
     return command.run({*flags, &*api});
 }
 

@@ -33,7 +33,19 @@ std::vector<Command> in_table_order() {
                                 scaling_commands,
                                 server_commands,
                                 status_commands,
-                                system_commands}) {
+                                system_commands,
+                                acl_token_commands,
+                                acl_policy_commands,
+                                acl_role_commands,
+                                acl_auth_method_commands,
+                                acl_binding_rule_commands,
+                                login_commands,
+                                var_commands,
+                                var_lock_commands,
+                                operator_root_keyring_commands,
+                                operator_gossip_keyring_commands,
+                                node_identity_commands,
+                                tls_commands}) {
         for (auto& command : of_noun()) all.push_back(std::move(command));
     }
     return all;
@@ -68,6 +80,10 @@ const std::vector<Noun>& nouns() {
         {"eval", "Look at the evaluations, in which the scheduler decides"},
         {"server", "List servers, join them and remove them"},
         {"namespace", "Keep the jobs of several teams apart"},
+        {"var", "Keep secrets and settings, and take locks"},
+        {"acl", "Say who may do what: tokens, policies, roles, ways to log in"},
+        {"login", "Get a token from an identity provider"},
+        {"tls", "Make certificates for a cluster"},
         {"scaling", "Look at the scaling policies of jobs"},
         {"operator", "Back up, upgrade and repair the servers"},
         {"system", "Clean up"},

@@ -3,8 +3,8 @@
 
 data_dir = "/var/lib/drover"
 
-# Whoever reaches the agent's ports can run programs on this machine: there is no access control. For a cluster
-# of several machines, write the address that this one has in a network that you trust.
+# Whoever reaches the agent's ports can run programs on this machine, until acl and tls blocks close them. For a
+# cluster of several machines, write the address that this one has in a network that you trust.
 bind_addr = "127.0.0.1"
 
 # A machine that only runs tasks has no such block.

@@ -13,12 +13,13 @@
 namespace drover::agent {
 
 TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
-                       TemplateWatch::Act act)
+                       TemplateWatch::Act act, CallServer call)
     : rules_{std::move(rules)},
       node_{std::move(node)},
       region_{std::move(region)},
       artifacts_{rules_.artifacts, rules_.fetch_dir},
-      watch_{std::move(act)} {}
+      watch_{act},
+      identities_{rules_.alloc_dir, rules_.client_dir, std::move(call), std::move(act)} {}
 
 tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
     const client::StartTask& start, const std::function<void(std::string)>& on_progress,
@@ -32,6 +33,8 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
         done = fetch_artifacts(
             task, directory, isolation_of(task) == "chroot", artifacts_,
             [&] { on_progress("Downloading Artifacts"); }, given_up);
+    // After downloads, which may take longer than an identity lives; templates may use it.
+    if (done) done = give_identities(start, prepared, on_progress, given_up);
     if (done) done = fill_templates(start, prepared);
     if (!done) return tl::unexpected{done.error()};
     return prepared;
@@ -56,6 +59,16 @@ TaskSetups::Step TaskSetups::find_volumes(const client::StartTask& start,
                             rules_.host_volumes, isolation_of(*start.task) != "none");
     if (!mounts) return tl::unexpected{SetupFailure{mounts.error().message, false}};
     prepared.mounts = std::move(*mounts);
+    return {};
+}
+
+TaskSetups::Step TaskSetups::give_identities(const client::StartTask& start, PreparedTask& prepared,
+                                             const std::function<void(std::string)>& on_progress,
+                                             const std::stop_token& given_up) {
+    auto added = identities_.prepare(
+        {start.key, *start.task, isolation_of(*start.task) == "chroot"}, on_progress, given_up);
+    if (!added) return tl::unexpected{added.error()};
+    if (!added->empty()) add_variables(start, std::move(*added), prepared);
     return {};
 }
 
@@ -147,12 +160,16 @@ void TaskSetups::add_variables(const client::StartTask& start,
     }
 }
 
-void TaskSetups::started(const client::TaskKey& key) { watch_.started(key); }
+void TaskSetups::started(const client::StartTask& start) {
+    watch_.started(start.key);
+    identities_.runs({start.key, *start.task, isolation_of(*start.task) == "chroot"});
+}
 
 void TaskSetups::recovered(const client::RecoverTask& task) {
+    auto environment =
+        identities_.runs({task.key, *task.task, isolation_of(*task.task) == "chroot"});
     if (task.task->templates().empty()) return;
-    std::map<std::string, std::string> environment;
-    for (const auto& pair : task.task->env()) environment[pair.key()] = pair.value();
+    for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
     const TemplateView view = view_of(task.key, *task.task, std::move(environment));
     std::vector<TemplateWatch::Watched> watched;
     for (const schema::Template& block : task.task->templates()) {
@@ -171,10 +188,14 @@ void TaskSetups::recovered(const client::RecoverTask& task) {
     watch_.started(task.key);
 }
 
-void TaskSetups::ended(const client::TaskKey& key) { watch_.forget(key); }
+void TaskSetups::ended(const client::TaskKey& key) {
+    watch_.forget(key);
+    identities_.forget(key);
+}
 
 void TaskSetups::stop() {
     watch_.stop();
+    identities_.stop();
     artifacts_.stop();
 }
 

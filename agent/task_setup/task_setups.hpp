@@ -1,5 +1,6 @@
 // What happens before a task starts, step by step: the payload of a dispatched job, volumes,
-// artifacts, templates. And after it: templates whose files change are filled in again.
+// artifacts, identities, templates. And after it: templates whose files change are filled in again,
+// and identities are renewed.
 #pragma once
 
 #include <functional>
@@ -9,6 +10,7 @@
 #include <string>
 
 #include "agent/task_setup/artifacts.hpp"
+#include "agent/task_setup/task_identities.hpp"
 #include "agent/task_setup/template_file.hpp"
 #include "agent/task_setup/template_watch.hpp"
 #include "drivers/driver.hpp"
@@ -30,6 +32,7 @@ struct PreparedTask {
 
 struct SetupRules {
     std::string alloc_dir;
+    std::string client_dir;
     std::string fetch_dir;  // for downloads; on the same file system
     TemplateRules templates;
     ArtifactRules artifacts;
@@ -42,24 +45,29 @@ public:
     using CurrentNode = std::function<std::shared_ptr<const schema::Node>()>;
 
     // `act` carries out what a changed template wants; from a thread of its own.
-    TaskSetups(SetupRules rules, CurrentNode node, std::string region, TemplateWatch::Act act);
+    TaskSetups(SetupRules rules, CurrentNode node, std::string region, TemplateWatch::Act act,
+               CallServer call);
 
     // From any thread; may take as long as a download does, which `on_progress` is told of.
     // Once `given_up`, it downloads no more.
     [[nodiscard]] tl::expected<PreparedTask, SetupFailure> prepare(
         const client::StartTask& start, const std::function<void(std::string)>& on_progress,
         const std::stop_token& given_up = {});
-    // The task runs: its templates are kept up to date from now on.
-    void started(const client::TaskKey& key);
+    // The task runs: its templates and identities are kept up to date from now on.
+    void started(const client::StartTask& start);
     // It ran already when this agent started.
     void recovered(const client::RecoverTask& task);
     void ended(const client::TaskKey& key);
     void stop();
+    [[nodiscard]] const TaskIdentities& identities() const { return identities_; }
 
 private:
     using Step = tl::expected<void, SetupFailure>;
     [[nodiscard]] Step put_payload(const client::StartTask& start);
     [[nodiscard]] Step find_volumes(const client::StartTask& start, PreparedTask& prepared) const;
+    [[nodiscard]] Step give_identities(const client::StartTask& start, PreparedTask& prepared,
+                                       const std::function<void(std::string)>& on_progress,
+                                       const std::stop_token& given_up);
     [[nodiscard]] Step fill_templates(const client::StartTask& start, PreparedTask& prepared);
     [[nodiscard]] TemplateView view_of(const client::TaskKey& key, const schema::Task& task,
                                        std::map<std::string, std::string> environment) const;
@@ -72,6 +80,7 @@ private:
     std::string region_;
     ArtifactStore artifacts_;
     TemplateWatch watch_;
+    TaskIdentities identities_;
 };
 
 }  // namespace drover::agent

@@ -23,6 +23,7 @@ struct TemplateWish {
     std::set<std::string> signals{};
     std::vector<client::ScriptPtr> scripts{};
     Duration splay{};  // the longest
+    bool is_of_identity{};
 
     [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
 };

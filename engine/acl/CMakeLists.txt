@@ -1,2 +1,2 @@
-drover_room(engine_acl engine_state)
+drover_room(engine_acl engine_query engine_policy)
 add_subdirectory(policy)

@@ -165,6 +165,7 @@ struct TaskFilesChanged {
     bool restart{};
     std::vector<std::string> signals{};
     std::vector<ScriptPtr> scripts{};
+    bool is_of_identity{};  // one that was renewed, and no template
 };
 // The script of a template has run in its task.
 struct ScriptEnded {

@@ -229,7 +229,10 @@ void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
     if (!news.restart || known.restart) return;
     known.restart = true;
     // On disk: an agent that is restarted meanwhile restarts the task as well.
-    note(events::restart_signaled("Template with change_mode restart re-rendered"), turn);
+    note(events::restart_signaled(news.is_of_identity
+                                      ? "Identity with change_mode restart renewed"
+                                      : "Template with change_mode restart re-rendered"),
+         turn);
 }
 
 void TaskRunner::follow_files(const Assignment& assignment, Turn& turn) {

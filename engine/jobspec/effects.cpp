@@ -42,12 +42,12 @@ constexpr std::array table{
           "max_run_duration stop_after_client_disconnect max_client_disconnect scaling "
           "prevent_reschedule_on_lost",
           "services consul"},
-    // The identity that every task has is there to be shown; one that a job asks for is not.
-    Parts{"Task",
-          "name driver user lifecycle config constraints affinities env resources restart_policy "
-          "meta kill_timeout log_config artifacts templates dispatch_payload volume_mounts leader "
-          "shutdown_delay kill_signal scaling_policies secrets identity schedule actions",
-          "services vault consul csi_plugin_config kind identities"},
+    Parts{
+        "Task",
+        "name driver user lifecycle config constraints affinities env resources restart_policy "
+        "meta kill_timeout log_config artifacts templates dispatch_payload volume_mounts leader "
+        "shutdown_delay kill_signal scaling_policies secrets identity identities schedule actions",
+        "services vault consul csi_plugin_config kind"},
     Parts{"Template",
           "source_path dest_path embedded_tmpl change_mode change_script change_signal once splay "
           "perms uid gid left_delim right_delim envvars err_missing_key wait",
@@ -60,8 +60,8 @@ constexpr std::array table{
           "device cidr ip mbits"},
     Parts{"Resources", "cpu cores memory_mb memory_max_mb networks devices numa",
           "disk_mb secrets_mb iops"},
-    Parts{"WorkloadIdentity", "name audience service_name",
-          "change_mode change_signal env file filepath ttl extra_claims"},
+    Parts{"WorkloadIdentity", "name audience change_mode change_signal env file filepath ttl",
+          "service_name extra_claims"},
 };
 // All of these work, whole.
 constexpr std::array working_messages{

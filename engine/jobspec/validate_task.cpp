@@ -7,6 +7,23 @@
 namespace drover::jobspec {
 namespace {
 
+// Warnings, since release 0.2.0 accepted all of these.
+void warn_of_identity(const schema::WorkloadIdentity& identity, Findings& findings) {
+    const std::string& mode = identity.change_mode();
+    if (!identity.env() && !identity.file())
+        findings.warning("the task does not get it: set env or file");
+    if (identity.audience().empty())
+        findings.warning("it has no aud, so every service that trusts the cluster may accept it");
+    if (!mode.empty() && !is_one_of(mode, {"noop", "restart", "signal"})) {
+        findings.warning("change_mode " + quoted(mode) +
+                         " has no effect: write noop, restart or signal");
+    } else if (!mode.empty() && mode != "noop" && identity.ttl() == 0) {
+        findings.warning("change_mode has no effect without a ttl");
+    }
+    if (identity.env() && identity.ttl() > 0 && mode != "restart")
+        findings.warning("the token in env expires after the ttl: set change_mode to restart");
+}
+
 void validate_identities(const schema::Task& task, Findings findings) {
     std::set<std::string> names;
     for (const schema::WorkloadIdentity& identity : task.identities()) {
@@ -20,7 +37,13 @@ void validate_identities(const schema::Task& task, Findings findings) {
                        "change_mode signal needs change_signal");
         of_one.require(identity.filepath().empty() || identity.file(),
                        "filepath needs file = true");
+        warn_of_identity(identity, of_one);
     }
+    const schema::WorkloadIdentity& own = task.identity();
+    if (!own.change_mode().empty() && own.change_mode() != "noop")
+        findings.at("identity").warning("change_mode has no effect: this one is never renewed");
+    if (!own.filepath().empty() && !own.file())
+        findings.at("identity").warning("filepath has no effect without file = true");
     findings.require(task.identity().ttl() == 0, "the default identity cannot have a ttl");
 }
 

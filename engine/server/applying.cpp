@@ -19,6 +19,10 @@ control::EntryPtr command_of(const raft::Entry& entry, const Slots& slots) {
     return parsed;
 }
 
+bool holds_secrets(const schema::Entry& entry) {
+    return entry.has_change_acl() || entry.has_change_variable();
+}
+
 }  // namespace
 
 void Server::Core::apply_committed(Step& step, const std::vector<raft::Entry>& entries) {
@@ -74,6 +78,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
         restored(step, result.unknown_sections);
     }
     if (leadership_) leadership_->leader.applied(index, *command, result, view(), step.moment());
+    if (leadership_) leadership_->expiries.applied(*command, result.changes, view(), step.now);
     learn_outcome(step, *command, result);
     if (const auto asked = settle_slots(step, entry)) {
         answer_written(step, *asked, *command, result);
@@ -109,6 +114,11 @@ void Server::Core::learn_outcome(Step& step, const schema::Entry& command,
     // The leader alone knows how long a node may be silent.
     const auto body = pending->request->body_case();
     if (body == schema::Request::kRegisterNode || body == schema::Request::kUpdateNodeStatus) {
+        pending->fate_hidden = true;
+        return;
+    }
+    // Anybody can choose a request's id, so an entry with secrets answers nobody: the leader does.
+    if (holds_secrets(command)) {
         pending->fate_hidden = true;
         return;
     }

@@ -28,6 +28,10 @@ class SchedulerOutput;
 class ServerInfo;
 }  // namespace drover::schema
 
+namespace drover::acl {
+struct Caller;
+}  // namespace drover::acl
+
 namespace drover::server {
 
 using RequestPtr = std::shared_ptr<const schema::Request>;
@@ -195,6 +199,7 @@ struct AnswerQuery {
     Duration last_contact{};
     bool known_leader{};
     std::shared_ptr<const SaveSnapshot> file{};  // where a snapshot file is what was asked for
+    std::shared_ptr<const acl::Caller> caller{};  // null: lists hold everything
 };
 // Who the servers are and where they listen, whenever that changes.
 struct UpdatePeers {

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/acl/authorise.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/control/leader.hpp"
 #include "engine/raft/raft.hpp"
@@ -23,6 +24,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/applied_state.hpp"
 #include "engine/server/belonging.hpp"
+#include "engine/server/expiries.hpp"
 #include "engine/server/group.hpp"
 #include "engine/server/group_answers.hpp"
 #include "engine/server/known_servers.hpp"
@@ -72,6 +74,7 @@ private:
         control::Leader leader;
         Steering steering;
         std::optional<Instant> next_level_check;  // none: nothing changed that could raise it
+        Expiries expiries;
         [[nodiscard]] Instant next_deadline() const;
     };
     // A leader's snapshot is loaded when it is heard, so that one that cannot be is never accepted.
@@ -156,6 +159,12 @@ private:
     [[nodiscard]] schema::Response new_response(const schema::Request& request) const;
     void send_answer(Step& step, const Origin& origin, schema::Response response);
 
+    // access.cpp; a request that is not admitted is answered, or waits to be judged again
+    [[nodiscard]] Result<void> authorise(const Step& step, Pending& pending);
+    [[nodiscard]] bool admit_write(Step& step, RequestKey key);
+    [[nodiscard]] bool admit_read(Step& step, RequestKey key);
+    void renew_lock(Step& step, RequestKey key);
+
     // hand_over.cpp
     void hand_over(Step& step, RequestKey key);
     void settle_hand_overs(Step& step);
@@ -205,6 +214,7 @@ private:
     Registration registration_;
     GroupNews news_;
 
+    acl::Authoriser authoriser_{config_.acl};
     Slots slots_;
     Requests requests_;
     ParkedReads parked_;

@@ -18,6 +18,8 @@ std::shared_ptr<schema::Entry> entry_for(const DraftContext& context) {
     } else {
         entry->mutable_actor()->set_kind(who.token().empty() ? schema::Actor::ANONYMOUS
                                                              : schema::Actor::TOKEN);
+        if (context.caller->kind == acl::Caller::Kind::token)
+            entry->mutable_actor()->set_name(context.caller->id.text());
     }
     return entry;
 }

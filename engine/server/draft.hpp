@@ -8,6 +8,8 @@
 #include <optional>
 #include <string>
 
+#include "engine/acl/callers.hpp"
+#include "engine/acl/policy/limits.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time_zone.hpp"
 #include "engine/control/mint.hpp"
@@ -23,6 +25,8 @@ struct DraftContext {
     control::Mint mint;
     const TimeZones* zones = nullptr;     // null: UTC only
     std::int64_t job_max_count = 50'000;  // of all groups of a job together
+    acl::CallerPtr caller = acl::unchecked_caller();
+    acl::LifetimeBounds token_lifetime{};
 };
 
 struct Draft {
@@ -66,6 +70,14 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_delete_namespace(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_restore_snapshot(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_stage_restoration(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_acl(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_variable(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_root_key(const DraftContext& context);
+// Each checks what a request wrote and completes it for the log; draft_login.cpp.
+[[nodiscard]] Result<void> complete_auth_method(const DraftContext& context,
+                                                schema::AclAuthMethod& method);
+[[nodiscard]] Result<void> complete_binding_rule(const DraftContext& context,
+                                                 schema::AclBindingRule& rule);
 
 // But for what the cluster itself adds to it.
 [[nodiscard]] bool same_server(schema::ServerInfo a, schema::ServerInfo b);

@@ -179,6 +179,8 @@ Result<Draft> draft_register_job(const DraftContext& context) {
         return tl::unexpected{due.error()};
     }
     job.set_submit_time(context.mint.wall.value());
+    if (context.caller->kind == acl::Caller::Kind::token)
+        job.set_nomad_token_id(context.caller->id.text());
     auto entry = entry_for(context);
     auto& body = *entry->mutable_register_job();
     if (!only_a_parent(job)) {

@@ -39,7 +39,7 @@ Result<void> check_identity_ttl(const std::string& told) {
     if (ttl && (ttl->count() == 0 || *ttl == usual)) return {};
     return fail(Errc::invalid_argument,
                 "node_identity_ttl " + quoted(told) +
-                    " would have no effect: nodes have no identities that could end in this "
+                    " would have no effect: the identity of a node lasts 24h in this "
                     "release; leave it out");
 }
 

@@ -34,7 +34,7 @@ control::EntryPtr with_settings(control::EntryPtr entry, const Config& config,
 
 Instant Server::Core::Leadership::next_deadline() const {
     Instant next = steering.next_deadline();
-    for (const auto& other : {leader.next_deadline(), next_level_check}) {
+    for (const auto& other : {leader.next_deadline(), next_level_check, expiries.next_deadline()}) {
         if (other) next = std::min(next, *other);
     }
     return next;
@@ -55,7 +55,8 @@ void Server::Core::follow_role(Step& step) {
             {config_.control, state_.config(), prng_.stream("leader", term.value()), view(),
              step.moment()},
             {{config_.control.autopilot, config_.raft.heartbeat_interval(), step.now}, step.now},
-            step.now};
+            step.now,
+            {config_.acl, view(), step.now}};
         offer_workers();
         retry_held(step);
         again_ = true;
@@ -67,6 +68,10 @@ void Server::Core::follow_role(Step& step) {
 }
 
 void Server::Core::work_as_leader(Step& step) {
+    if (!leadership_) return;
+    // What is not proposed now is due again later.
+    for (const auto& entry : leadership_->expiries.due(view(), step.now, {step.wall, id_prng_}))
+        (void)propose(step, entry, std::nullopt);
     while (leadership_) {
         control::Leader& leader = leadership_->leader;
         control::Orders orders = leader.work(view(), step.moment());

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "engine/acl/policy/caller.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/server/boundary.hpp"
@@ -59,6 +60,8 @@ struct Pending {
     std::uint64_t context{};                  // of its read index
     std::uint64_t read_index{};               // once it is confirmed
     std::string warnings{};
+    acl::CallerPtr caller{};     // once it was judged, and its credential is valid
+    bool has_caught_up = false;  // a write that was about to be refused has passed a read index
 };
 
 // The latest writes that other servers passed on and that were taken up here.

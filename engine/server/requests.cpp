@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/acl/authorise.hpp"
 #include "engine/base/match.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/feature_level.hpp"
@@ -31,7 +30,7 @@ void fill_failure(schema::Response& response, Error why) {
 
 // `bytes`: of all requests that wait here, with this one.
 Result<void> check_admission(const schema::Request& request, std::uint64_t bytes,
-                             const Config& config, const state::StateView& view) {
+                             const Config& config) {
     if (bytes > config.pending_request_bytes_max) {
         return fail(Errc::overloaded,
                     "too many requests are waiting on this server; try again later");
@@ -42,8 +41,9 @@ Result<void> check_admission(const schema::Request& request, std::uint64_t bytes
                                            "\": this server is in \"" + config.self->region() +
                                            "\"; name that region, or ask an agent of the other");
     }
-    const Write* const write = find_write(request);
-    return acl::authorise(write != nullptr ? write->right : acl::Right::read, request, view);
+    if (request.has_host_call())
+        return fail(Errc::unsupported, "this server's host does not know the call");
+    return {};
 }
 
 bool nothing_was_proposed(const schema::Response& response) {
@@ -57,7 +57,7 @@ bool nothing_was_proposed(const schema::Response& response) {
 void Server::Core::accept(Step& step, Origin origin, RequestPtr request) {
     if (requests_.is_repeated(origin)) return;
     const std::uint64_t bytes = request->ByteSizeLong() + request_overhead_bytes;
-    if (auto may = check_admission(*request, requests_.bytes() + bytes, config_, view()); !may) {
+    if (auto may = check_admission(*request, requests_.bytes() + bytes, config_); !may) {
         schema::Response response = new_response(*request);
         fill_failure(response, std::move(may.error()));
         return send_answer(step, origin, std::move(response));
@@ -77,6 +77,8 @@ void Server::Core::accept(Step& step, Origin origin, RequestPtr request) {
 
 void Server::Core::route(Step& step, RequestKey key) {
     Route route = route_of(requests_.at(key), group(), leadership_.has_value());
+    const bool acts = route.way != Route::Way::refuse && route.way != Route::Way::hold;
+    if (acts && is_write(*requests_.at(key).request) && !admit_write(step, key)) return;
     switch (route.way) {
         case Route::Way::refuse:
             return refuse(step, key, std::move(*route.why));
@@ -119,12 +121,15 @@ void Server::Core::execute(Step& step, RequestKey key) {
                           *request,
                           {step.wall, id_prng_},
                           config_.control.zones.get(),
-                          config_.job_max_count});
+                          config_.job_max_count,
+                          pending.caller,
+                          config_.acl.token_lifetime});
     if (!drafted) {
         return refuse(step, key, std::move(drafted.error()));
     }
     pending.warnings = std::move(drafted->warnings);
     if (!drafted->entry) {
+        if (request->has_change_variable()) return renew_lock(step, key);
         schema::Response response = new_response(*request);
         fill_unchanged(response, *request, view());
         heard_of_node(step, *request, response);
@@ -242,7 +247,8 @@ void Server::Core::expire(Step& step, RequestKey key) {
                 step, key,
                 {Errc::timed_out, "leadership was given up, and no new leader is known yet"});
         case Phase::parked:
-            return answer_query(step, key);
+            if (admit_read(step, key)) answer_query(step, key);
+            return;
     }
 }
 
@@ -257,6 +263,8 @@ void Server::Core::answer_written(Step& step, RequestKey key, const schema::Entr
             response.mutable_job_written()->set_warnings(pending.warnings);
         }
         heard_of_node(step, *pending.request, response);
+    } else if (entry.has_change_variable() && result.error.code == Errc::conflict) {
+        tell_variable_conflict({*pending.request, entry, view(), response}, *pending.caller);
     } else {
         fill_refused(response, *pending.request, result.error);
     }
@@ -315,7 +323,9 @@ void Server::Core::refuse(Step& step, RequestKey key, Error why) {
 }
 
 void Server::Core::respond(Step& step, RequestKey key, schema::Response response) {
-    const Origin origin = requests_.at(key).origin;
+    const Pending& pending = requests_.at(key);
+    const Origin origin = pending.origin;
+    if (config_.acl.enabled && pending.caller) response.set_caller(pending.caller->name);
     forget(key);
     send_answer(step, origin, std::move(response));
 }

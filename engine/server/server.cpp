@@ -48,8 +48,10 @@ ResponsePtr answer(const AnswerQuery& query) {
         response->set_snapshot_file(snapshot_file(*query.file));
         response->set_index(query.view.applied_index());
     } else {
-        state::query(query.view, namespace_of(*query.request), query.request->query(), *response);
+        state::query(query.view, namespace_of(*query.request), query.request->query(), *response,
+                     query.caller.get());
     }
+    if (query.caller) response->set_caller(query.caller->name);
     response->set_request_id(query.request->request_id());
     response->set_last_contact_ns(query.last_contact.count());
     response->set_known_leader(query.known_leader);

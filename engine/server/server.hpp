@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/acl/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/config.hpp"
@@ -72,6 +73,8 @@ struct Config {
     // As leader, raise the cluster's level as soon as every server supports a higher one. Else an
     // operator does, who may want to be able to go back.
     bool finalize_upgrades = false;
+
+    acl::Config acl;
 };
 
 struct DurableState {

@@ -7,89 +7,91 @@
 namespace drover::server {
 namespace {
 
-using acl::Right;
 using Request = schema::Request;
 
 constexpr std::array writes{
     // ---- jobs
-    Write{Request::kRegisterJob, Right::submit_jobs, draft_register_job, tell_registered_job},
-    Write{Request::kDeregisterJob, Right::submit_jobs, draft_deregister_job,
+    Write{Request::kRegisterJob, draft_register_job, tell_registered_job},
+    Write{Request::kDeregisterJob, draft_deregister_job,
           [](const Written& written) {
               const auto& body = written.entry.deregister_job();
               tell_job(written, {body.namespace_(), body.job_id()});
           }},
-    Write{Request::kEvaluateJob, Right::submit_jobs, draft_evaluate_job,
+    Write{Request::kEvaluateJob, draft_evaluate_job,
           [](const Written& written) {
               tell_job(written,
                        {namespace_of(written.request), written.request.evaluate_job().job_id()});
           }},
-    Write{Request::kRevertJob, Right::submit_jobs, draft_revert_job, tell_registered_job},
-    Write{Request::kSetJobStability, Right::submit_jobs, draft_set_job_stability,
+    Write{Request::kRevertJob, draft_revert_job, tell_registered_job},
+    Write{Request::kSetJobStability, draft_set_job_stability,
           [](const Written& written) {
               const auto& body = written.entry.change_job_stability();
               tell_job(written, {body.namespace_(), body.job_id()});
           }},
-    Write{Request::kTagJobVersion, Right::submit_jobs, draft_tag_job_version, tell_tagged_version},
-    Write{Request::kScaleJob, Right::scale_jobs, draft_scale_job,
+    Write{Request::kTagJobVersion, draft_tag_job_version, tell_tagged_version},
+    Write{Request::kScaleJob, draft_scale_job,
           [](const Written& written) {
               tell_job(written,
                        {namespace_of(written.request), written.request.scale_job().job_id()});
           }},
-    Write{Request::kDispatchJob, Right::dispatch_jobs, draft_dispatch_job, tell_dispatched_job},
-    Write{Request::kForcePeriodicJob, Right::submit_jobs, draft_force_periodic_job,
-          tell_registered_job},
+    Write{Request::kDispatchJob, draft_dispatch_job, tell_dispatched_job},
+    Write{Request::kForcePeriodicJob, draft_force_periodic_job, tell_registered_job},
 
     // ---- what came of them
-    Write{Request::kStopAllocation, Right::stop_allocations, draft_stop_allocation,
-          tell_stopped_allocation},
-    Write{Request::kUpdateAllocations, Right::act_as_node, draft_update_allocations},
-    Write{Request::kUpdateDeployment, Right::submit_jobs, draft_update_deployment, tell_deployment},
-    Write{Request::kDeleteEvaluations, Right::operate, draft_delete_evaluations,
+    Write{Request::kStopAllocation, draft_stop_allocation, tell_stopped_allocation},
+    Write{Request::kUpdateAllocations, draft_update_allocations},
+    Write{Request::kUpdateDeployment, draft_update_deployment, tell_deployment},
+    Write{Request::kDeleteEvaluations, draft_delete_evaluations,
           [](const Written& written) {
               written.response.mutable_evaluations_deleted()->set_count(
                   static_cast<std::uint64_t>(written.entry.reap().evaluation_ids_size()));
           }},
-    Write{Request::kCollectGarbage, Right::operate, draft_collect_garbage},
-    Write{Request::kReconcileSummaries, Right::operate, draft_reconcile_summaries},
+    Write{Request::kCollectGarbage, draft_collect_garbage},
+    Write{Request::kReconcileSummaries, draft_reconcile_summaries},
 
     // ---- nodes
-    Write{Request::kRegisterNode, Right::act_as_node, draft_register_node,
+    Write{Request::kRegisterNode, draft_register_node,
           [](const Written& written) {
               tell_node(written, written.entry.register_node().evaluations());
           }},
-    Write{Request::kUpdateNodeStatus, Right::act_as_node, draft_node_status,
+    Write{Request::kUpdateNodeStatus, draft_node_status,
           [](const Written& written) {
               tell_node(written, written.entry.change_node_status().evaluations());
           }},
-    Write{Request::kUpdateNodeEligibility, Right::write_nodes, draft_node_eligibility,
+    Write{Request::kUpdateNodeEligibility, draft_node_eligibility,
           [](const Written& written) {
               tell_node(written, written.entry.change_node_eligibility().evaluations());
           }},
-    Write{Request::kUpdateNodeDrain, Right::write_nodes, draft_node_drain,
+    Write{Request::kUpdateNodeDrain, draft_node_drain,
           [](const Written& written) {
               tell_node(written, written.entry.change_node_drain().evaluations());
           }},
-    Write{Request::kUpsertNodePool, Right::write_node_pools, draft_upsert_node_pool},
-    Write{Request::kDeleteNodePool, Right::write_node_pools, draft_delete_node_pool},
-    Write{Request::kUpsertNamespace, Right::write_namespaces, draft_upsert_namespace},
-    Write{Request::kDeleteNamespace, Right::write_namespaces, draft_delete_namespace},
+    Write{Request::kUpsertNodePool, draft_upsert_node_pool},
+    Write{Request::kDeleteNodePool, draft_delete_node_pool},
+    Write{Request::kUpsertNamespace, draft_upsert_namespace},
+    Write{Request::kDeleteNamespace, draft_delete_namespace},
+
+    // ---- access and secrets
+    Write{Request::kChangeAcl, draft_change_acl, tell_acl},
+    Write{Request::kChangeVariable, draft_change_variable, tell_variable},
+    Write{Request::kChangeRootKey, draft_change_root_key, tell_root_key},
 
     // ---- the cluster
-    Write{Request::kRegisterServer, Right::act_as_server, draft_register_server},
-    Write{Request::kTransferLeadership, Right::operate},
-    Write{Request::kRemovePeer, Right::operate},
-    Write{Request::kFinalizeUpgrade, Right::operate, draft_finalize_upgrade,
+    Write{Request::kRegisterServer, draft_register_server},
+    Write{Request::kTransferLeadership},
+    Write{Request::kRemovePeer},
+    Write{Request::kFinalizeUpgrade, draft_finalize_upgrade,
           [](const Written& written) {
               written.response.mutable_upgrade_finalized()->set_level(
                   written.after.feature_level());
           }},
-    Write{Request::kRehearse, Right::operate, draft_rehearsal},
-    Write{Request::kSetSchedulerConfiguration, Right::operate, draft_scheduler_configuration,
+    Write{Request::kRehearse, draft_rehearsal},
+    Write{Request::kSetSchedulerConfiguration, draft_scheduler_configuration,
           [](const Written& written) {
               written.response.mutable_scheduler_configuration_set()->set_updated(true);
           }},
-    Write{Request::kStageRestoration, Right::operate, draft_stage_restoration},
-    Write{Request::kRestoreSnapshot, Right::operate, draft_restore_snapshot,
+    Write{Request::kStageRestoration, draft_stage_restoration},
+    Write{Request::kRestoreSnapshot, draft_restore_snapshot,
           [](const Written& written) {
               written.response.mutable_snapshot_restored()->set_index(
                   written.after.applied_index());

@@ -1,8 +1,8 @@
-// Every request that may change the state, described once: who may make it, how it becomes an entry
-// of the log, and what its answer holds. Whoever adds one adds a line to the list in writes.cpp.
+// Every request that may change the state, described once: how it becomes an entry of the log, and
+// what its answer holds. Whoever adds one adds a line to the list in writes.cpp, and says in
+// engine/acl/write_rules.cpp who may make it; until then only a management token may.
 #pragma once
 
-#include "engine/acl/right.hpp"
 #include "engine/server/draft.hpp"
 
 namespace drover::server {
@@ -17,7 +17,6 @@ struct Written {
 
 struct Write {
     schema::Request::BodyCase body;
-    acl::Right right;
     // Null: no entry of the log is drafted for it, since it is about the log itself.
     Result<Draft> (*draft)(const DraftContext& context) = nullptr;
     // Null: there is nothing more to tell than the index.
@@ -35,6 +34,11 @@ void tell_dispatched_job(const Written& written);
 void tell_tagged_version(const Written& written);
 void tell_stopped_allocation(const Written& written);
 void tell_deployment(const Written& written);
+void tell_acl(const Written& written);       // draft_acl.cpp
+void tell_variable(const Written& written);  // draft_variable.cpp, as the next two
+void tell_root_key(const Written& written);
+// The answer to a lost race: what the caller may see of the stored variable.
+void tell_variable_conflict(const Written& written, const acl::Caller& caller);
 template <class Evaluations>
 void tell_node(const Written& written, const Evaluations& evaluations) {
     schema::NodeWritten& node = *written.response.mutable_node_written();

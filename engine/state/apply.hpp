@@ -156,5 +156,8 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::FeatureLevelChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::Rehearsal& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RestorationPiece& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::AclChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::VariableChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::RootKeyChange& body);
 
 }  // namespace drover::state

@@ -53,6 +53,10 @@ Result<void> check_namespace_unused(const Tables& tables, const std::string& nam
         if (job->namespace_() != name) break;
         if (!is_over(*job)) return in_use(what, "job " + quoted(job->id()) + " is in it", remedy);
     }
+    const auto variable = tables.of<Variables>().lower_bound({name, ""});
+    if (!variable.at_end() && variable.key().namespace_ == name)
+        return in_use(what, "variable " + quoted(variable.key().id) + " is in it",
+                      "purge it first");
     // Of purged jobs, whose allocations have yet to be stopped.
     const auto jobs = tables.derived.jobs_in_use.from({name, ""});
     for (auto at = jobs.begin(); at != jobs.end() && at.key().namespace_ == name; ++at) {

@@ -18,8 +18,9 @@ constexpr std::array<std::uint32_t, 7> second_types{
     schema::Entry::kReconcileSummaries, schema::Entry::kTagJobVersion,
     schema::Entry::kChangeNodePool,     schema::Entry::kChangeNamespace,
     schema::Entry::kNoteScaling};
-constexpr std::array<std::uint32_t, 2> third_types{schema::Entry::kNoteDeparture,
-                                                   schema::Entry::kStageRestoration};
+constexpr std::array<std::uint32_t, 5> third_types{
+    schema::Entry::kNoteDeparture, schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
+    schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 4> levels{
@@ -34,8 +35,8 @@ constexpr std::array<FeatureLevel, 4> levels{
         second_types},
     FeatureLevel{3, "0.3.0",
                  "servers that leave, or are removed because they are dead, and are taken in again "
-                 "when they come back, and snapshots of any size that are restored into a running "
-                 "cluster",
+                 "when they come back, snapshots of any size that are restored into a running "
+                 "cluster, access control, variables, and the keys of workload identities",
                  third_types},
     FeatureLevel{rehearsal_level, "after 0.3.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};

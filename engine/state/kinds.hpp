@@ -18,8 +18,17 @@
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
+class AclAuthMethod;
+class AclBindingRule;
+class AclBootstrap;
+class AclPolicy;
+class AclRole;
+class AclToken;
 class JobSubmission;
+class OneTimeToken;
 class RestorationPiece;
+class RootKey;
+class Variable;
 }  // namespace drover::schema
 
 namespace drover::state {
@@ -43,6 +52,15 @@ enum class Table : std::uint8_t {
     scaling_events = 13,  // below a job
     restoration_pieces = 14,
     job_submissions = 15,  // beside the versions of jobs
+    acl_policies = 16,
+    acl_roles = 17,
+    acl_tokens = 18,
+    one_time_tokens = 19,
+    acl_bootstrap = 20,
+    auth_methods = 21,
+    binding_rules = 22,
+    variables = 23,
+    root_keys = 24,
 };
 
 // ---- what a row is found by
@@ -198,10 +216,75 @@ struct JobSubmissions : Kind<Table::job_submissions, schema::JobSubmission, Sour
     static constexpr std::string_view name = "job_submissions";
 };
 
+struct AclPolicies : Kind<Table::acl_policies, schema::AclPolicy, ByName> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "acl_policies";
+};
+
+struct AclRoles : Kind<Table::acl_roles, schema::AclRole, ById> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "acl_roles";
+};
+
+struct ByAccessor {
+    using Key = Uuid;
+    static Key key(const auto& row) { return to_uuid(row.accessor_id()); }
+    static bool is_sound(const auto& row) { return Uuid::from_raw(row.accessor_id()).has_value(); }
+};
+struct AclTokens : Kind<Table::acl_tokens, schema::AclToken, ByAccessor> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "acl_tokens";
+};
+
+struct ByOneTimeSecret : ByName {
+    static Key key(const auto& row) { return row.one_time_secret_id(); }
+};
+struct OneTimeTokens : Kind<Table::one_time_tokens, schema::OneTimeToken, ByOneTimeSecret> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "one_time_tokens";
+};
+
+struct OnlyRow {
+    using Key = std::uint32_t;
+    static constexpr Key only = 0;
+    static Key key(const auto&) { return only; }
+    static bool is_sound(const auto&) { return true; }
+};
+struct AclBootstraps : Kind<Table::acl_bootstrap, schema::AclBootstrap, OnlyRow> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "acl_bootstrap";
+};
+
+struct AuthMethods : Kind<Table::auth_methods, schema::AclAuthMethod, ByName> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "auth_methods";
+};
+
+struct BindingRules : Kind<Table::binding_rules, schema::AclBindingRule, ById> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "binding_rules";
+};
+
+// The path stands in the place of a job's id.
+struct ByPath : ByJob {
+    static Key key(const auto& row) { return {row.namespace_(), row.path()}; }
+};
+struct Variables : Kind<Table::variables, schema::Variable, ByPath> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "variables";
+};
+
+struct RootKeys : Kind<Table::root_keys, schema::RootKey, ById> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "root_keys";
+};
+
 // In the order of their numbers, which is that of the sections of a snapshot.
-using Kinds = std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations,
-                         AllocationJobs, Deployments, Servers, PeriodicLaunches, NodePools,
-                         Namespaces, ScalingEvents, RestorationPieces, JobSubmissions>;
+using Kinds =
+    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
+               Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
+               RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
+               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys>;
 
 // Rows are messages, stored as they are. Only those of allocations and their jobs are not.
 template <class Kind>

@@ -63,6 +63,12 @@ Result<void> dispatch(Context& context, const schema::Entry& entry) {
             return apply_body(context, entry.note_departure());
         case Body::kStageRestoration:
             return apply_body(context, entry.stage_restoration());
+        case Body::kChangeAcl:
+            return apply_body(context, entry.change_acl());
+        case Body::kChangeVariable:
+            return apply_body(context, entry.change_variable());
+        case Body::kChangeRootKey:
+            return apply_body(context, entry.change_root_key());
         case Body::kRestoreState:
         case Body::BODY_NOT_SET:
             break;

@@ -64,6 +64,7 @@ using ActiveDeployments = CowTree<OwnedKey<JobKey>, Present>;
 using UsageByNode = CowTree<Uuid, Usage>;
 using FactsByNode = CowTree<Uuid, NodeFacts>;
 using ScalingPolicies = CowTree<Uuid, ScalingPolicyPtr>;
+using AccessorsBySecret = CowTree<std::string, Uuid>;
 using WorkByNode = CowTree<Uuid, std::shared_ptr<const NodeWork>>;
 
 struct Derived {
@@ -80,6 +81,7 @@ struct Derived {
     WorkByNode work_by_node;
     FactsByNode node_facts;
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling
+    AccessorsBySecret accessors_by_secret;
 };
 
 // Rows are found by their kind: `tables.of<Nodes>().find(id)`.

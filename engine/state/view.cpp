@@ -47,6 +47,7 @@ void Tables::freeze() {
     derived.node_facts.freeze();
     derived.jobs_in_use.freeze();
     derived.scaling_policies.freeze();
+    derived.accessors_by_secret.freeze();
 }
 
 StateView::StateView() : tables_{no_tables()} {}

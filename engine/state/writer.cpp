@@ -70,6 +70,14 @@ void TableWriter::follow(Nodes, const NodePtr& before, const NodePtr& now) {
     changes_.of<Nodes>().push_back(now ? now : before);
 }
 
+void TableWriter::follow(AclTokens, const AclTokens::Pointer& before,
+                         const AclTokens::Pointer& now) {
+    AccessorsBySecret& accessors = tables_.derived.accessors_by_secret;
+    if (before) accessors.erase(before->secret_id());
+    if (now) accessors.put(now->secret_id(), AclTokens::key(*now));
+    changes_.of<AclTokens>().push_back(now ? now : before);
+}
+
 void TableWriter::follow(Jobs, const JobPtr& before, const JobPtr& now) {
     index_job(tables_.derived, before.get(), now.get());
     changes_.of<Jobs>().push_back(now ? now : before);

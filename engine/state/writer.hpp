@@ -84,6 +84,7 @@ private:
     void follow(JobVersions, const JobPtr& before, const JobPtr& now);
     void follow(Evaluations, const EvaluationPtr& before, const EvaluationPtr& now);
     void follow(Deployments, const DeploymentPtr& before, const DeploymentPtr& now);
+    void follow(AclTokens, const AclTokens::Pointer& before, const AclTokens::Pointer& now);
 
     void touched(Table table);
     void add(Table table, const Digest& hash);

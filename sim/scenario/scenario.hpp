@@ -71,6 +71,7 @@ struct Knobs {
     std::optional<Duration> request_timeout;
     // Elections without pre-vote and lease: rarer states are reached without them.
     std::optional<bool> plain_elections;
+    std::optional<bool> acl;
     std::optional<bool> eager_appends;  // every proposal is sent at once, by itself
     std::optional<bool> early_apply;    // what is committed is applied before it is durable here
     std::optional<std::uint32_t> schedulers;      // scheduling workers of each server
@@ -367,6 +368,7 @@ struct Step {
     std::optional<Duration> gap;      // rolling: the targets one after the other, this far apart
     std::vector<Selector> from, to;   // one-way partition: nothing passes from these to those
     std::optional<std::uint32_t> raft_protocol;
+    std::optional<bool> acl;
     std::optional<std::uint32_t> level;
     std::optional<std::string> release;  // empty: this build's
     std::optional<Duration> deadline;  // drain; absent: none, 0: at once

@@ -90,6 +90,7 @@ void read_knobs(Section& section, Knobs& knobs) {
         knobs.max_inflight_messages = static_cast<std::uint32_t>(*limit);
     }
     knobs.plain_elections = section.boolean("plain_elections");
+    knobs.acl = section.boolean("acl");
     knobs.eager_appends = section.boolean("eager_appends");
     knobs.early_apply = section.boolean("early_apply");
     if (const auto workers = section.number("schedulers", 0, 64)) {
@@ -324,8 +325,8 @@ ClientLoad read_client(Section& section) {
     ClientLoad client;
     client.position = section.position();
     client.kind = section.required_text("kind");
-    (void)section.choice("kind", {"cas-register", "watcher"});
-    if (client.kind == "watcher" && section.has("keys"))
+    (void)section.choice("kind", {"cas-register", "watcher", "token-holder", "lock-holder"});
+    if (client.kind != "cas-register" && section.has("keys"))
         section.refuse("keys", "only with kind cas-register");
     client.count = static_cast<std::uint32_t>(section.number("count", 1, 1000).value_or(1));
     client.keys = static_cast<std::uint32_t>(section.number("keys", 1, 1000).value_or(1));

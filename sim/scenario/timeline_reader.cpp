@@ -124,6 +124,7 @@ void read_shape(Section& section, const TargetReader& targets, Step& step) {
 // What upgrade and downgrade lead to: level: 2, or raft_protocol: 3, or to: 3, or to:
 // raft_protocol=3.
 void read_version(Section& section, Step& step) {
+    step.acl = section.boolean("acl");
     step.release = read_release(section);
     if (step.release && section.has("level"))
         section.refuse("level", "a release has the level that it has; write one of them");
@@ -185,12 +186,13 @@ void check_completeness(const Section& section, const VerbForm& form, const Step
     need(form.actors == Actors::nobody || !step.targets.empty() || step.one_way(), "a target");
     need(!form.takes("name") || !step.name.empty(), "the key \"name\"");
     need(!form.takes("job") || !step.job.empty(), "the key \"job\", the id of a job under load");
-    need(!form.takes("level") || step.level || step.release || step.raft_protocol,
+    need(!form.takes("level") || step.level || step.release || step.raft_protocol || step.acl,
          "what it leads to: release: 0.2.0, level: 3, or raft_protocol: 2 or 3");
     const bool has_nodes =
         std::any_of(step.targets.begin(), step.targets.end(), std::mem_fn(&Selector::means_nodes));
     need(!form.takes("level") || !has_nodes || step.release,
          "the key \"release\" for a node: levels and Raft protocols are of servers");
+    need(!step.acl || !has_nodes, "servers for the key \"acl\": they alone judge requests");
     need(step.verb != Verb::scale_job || step.count, "the key \"count\"");
     need(step.verb != Verb::delay || step.distribution, "the key \"delay\", such as 50ms");
     need(step.verb != Verb::loss || step.chance.ppm != 0 || step.distribution,

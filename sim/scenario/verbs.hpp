@@ -16,7 +16,7 @@ struct VerbForm {
     std::string_view name;
     Verb verb{};
     Actors actors{};
-    std::array<std::string_view, 7> keys{};
+    std::array<std::string_view, 8> keys{};
 
     [[nodiscard]] constexpr bool takes(std::string_view key) const {
         return std::find(keys.begin(), keys.end(), key) != keys.end();
@@ -45,11 +45,11 @@ inline constexpr std::array verb_forms{
     VerbForm{"upgrade",
              Verb::upgrade,
              Actors::both,
-             {"release", "level", "raft_protocol", "to", "restart", "persist", "gap"}},
+             {"release", "level", "raft_protocol", "acl", "to", "restart", "persist", "gap"}},
     VerbForm{"downgrade",
              Verb::downgrade,
              Actors::both,
-             {"release", "level", "raft_protocol", "to", "restart", "persist", "gap"}},
+             {"release", "level", "raft_protocol", "acl", "to", "restart", "persist", "gap"}},
     VerbForm{"finalize", Verb::finalize, Actors::servers, {"gap"}},
     VerbForm{"rehearse", Verb::rehearse, Actors::servers, {"gap"}},
     VerbForm{

@@ -23,6 +23,8 @@ TEST(Seats, are_not_counted_for_this_machine_or_without_a_limit) {
     Seats one{1}, any{0};
     const auto here = one.take(make_address("127.0.0.1"));
     EXPECT_TRUE(here && one.take(make_address("127.0.0.1")) && one.take(make_address("::1")));
+    const auto other = one.take(make_address("127.0.0.2"));
+    EXPECT_TRUE(other && !one.take(make_address("127.0.0.2")));
     const auto there = any.take(make_address("10.0.0.1"));
     EXPECT_TRUE(there && any.take(make_address("10.0.0.1")));
 }

@@ -88,6 +88,9 @@ Result<void> apply_flags(Config& config, const Flags& flags) {
     take_text(flags, "preferred-address-family", config.client.preferred_address_family);
     take_text(flags, "alloc-dir", config.client.alloc_dir);
     take_text(flags, "state-dir", config.client.state_dir);
+    take_text(flags, "encrypt", config.protection.gossip_key);
+    take_text(flags, "client-intro-token", config.protection.identity.introduction_token);
+    config.protection.acl.enabled = flags.on("acl-enabled", config.protection.acl.enabled);
     config.log_json = flags.on("log-json", config.log_json);
     config.server.enabled = flags.on("server", config.server.enabled);
     config.client.enabled = flags.on("client", config.client.enabled);
@@ -140,8 +143,13 @@ void print_banner(const Agent& agent) {
                       {"                    Server", config.server.enabled ? "true" : "false"},
                       {"                   Version", std::string{release}}})
               << "\n";
-    if (const auto node = agent.node(); config.dev_mode && node)
+    const auto node = agent.node();
+    if (config.dev_mode && config.protection.tls.http) {
+        std::cout << "==> The API speaks HTTPS. In another terminal:\n\n"
+                  << "    export NOMAD_ADDR=https://" << agent.http_address() << "\n\n";
+    } else if (config.dev_mode && node) {
         std::cout << dev_welcome(agent.http_address(), missing_here(*node, geteuid() == 0));
+    }
     std::cout << "==> Drover agent started! Log data will stream in below:\n" << std::endl;
 }
 
@@ -176,6 +184,19 @@ void leave(Agent& agent, const sigset_t& signals, pthread_t waiting) {
     leaving.join();
 }
 
+// The certificates are read again even where the configuration has an error now.
+void reload_agent(Agent& agent, const Flags& flags) {
+    log(LogLevel::info, "agent",
+        "SIGHUP: certificates are reloaded; other settings need a restart");
+    const auto config = load(flags);
+    if (!config) {
+        log(LogLevel::error, "agent",
+            "the agent would not start with its configuration as it is now: " +
+                config.error().message);
+    }
+    agent.reload(config ? config->protection.tls : agent.config().protection.tls);
+}
+
 int agent_command(const Invocation& invocation) {
     const ServiceManager manager;
     auto config = load(invocation.flags);
@@ -199,7 +220,7 @@ int agent_command(const Invocation& invocation) {
         sigwait(&signals, &received);
         if (received == SIGHUP) {
             manager.reloading();
-            log(LogLevel::info, "agent", "SIGHUP: nothing is reloaded in this release");
+            reload_agent(**agent, invocation.flags);
             manager.ready("HTTP at " + (*agent)->http_address());
             continue;
         }
@@ -225,7 +246,7 @@ std::vector<Command> agent_commands() {
          .summary = "Run an agent: a server, a client, or both",
          .help =
              "The agent runs until it gets SIGINT or SIGTERM. Tasks go on without it, except in "
-             "dev mode.",
+             "dev mode. SIGHUP makes it read its TLS certificates again.",
          .flags = {{"dev", false,
                     "a server and a client in one, which keep nothing: to try things"},
                    {"config", true, "configuration file or folder (HCL or JSON); repeatable"},
@@ -244,6 +265,10 @@ std::vector<Command> agent_commands() {
                    {"retry-join", true, "serf address to try until it answers; repeatable"},
                    {"retry-interval", true, "time between two tries (default 1s, of a client 15s)"},
                    {"retry-max", true, "tries before the agent gives up (default 0: no limit)"},
+                   {"encrypt", true,
+                    "gossip key, in base64; it encrypts what servers send to the serf port"},
+                   {"acl-enabled", false, "turn access control on"},
+                   {"client-intro-token", true, "token with which a new node introduces itself"},
                    {"servers", true, "RPC address of a server, for clients; repeatable"},
                    {"node-class", true, "class of the node"},
                    {"node-pool", true, "pool of the node (default \"default\")"},

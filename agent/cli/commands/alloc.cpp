@@ -8,6 +8,7 @@
 #include "agent/cli/commands/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -204,13 +205,13 @@ int alloc_stop(const Invocation& invocation) {
         std::cout << evaluation << "\n";
         return 0;
     }
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
 std::string task_for_logs(const Invocation& invocation, const JsonValue& allocation) {
     if (const auto* named = invocation.flags.value("task")) return *named;
-    return meant_task(invocation.arguments().size() == 2 ? invocation.arguments()[1] : "",
-                      allocation);
+    return task_to_act_on(invocation.arguments().size() == 2 ? invocation.arguments()[1] : "",
+                          allocation);
 }
 
 // The last `count` lines of a text that may lack the final newline.
@@ -227,7 +228,7 @@ std::string last_lines(const std::string& text, std::size_t count) {
 }
 
 int alloc_logs(const Invocation& invocation) {
-    const auto allocation = meant_allocation(invocation, "alloc logs");
+    const auto allocation = allocation_to_act_on(invocation, "alloc logs");
     if (!allocation) return 1;
     const std::string task = task_for_logs(invocation, *allocation);
     if (task.empty()) return 1;

@@ -3,6 +3,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/remote_session.hpp"
 #include "agent/cli/text.hpp"
 
@@ -14,10 +15,10 @@ using schema::JsonValue;
 int alloc_exec(const Invocation& invocation) {
     const auto options = session_options(invocation.flags);
     if (!options) return 1;
-    const auto allocation = meant_allocation(invocation, "alloc exec");
+    const auto allocation = allocation_to_act_on(invocation, "alloc exec");
     if (!allocation) return 1;
     const std::string* const named = invocation.flags.value("task");
-    const std::string task = meant_task(named == nullptr ? "" : *named, *allocation);
+    const std::string task = task_to_act_on(named == nullptr ? "" : *named, *allocation);
     if (task.empty()) return 1;
     const auto& arguments = invocation.arguments();
     JsonValue::Array command;

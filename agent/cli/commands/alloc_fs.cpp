@@ -7,6 +7,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -114,7 +115,7 @@ int print_content(const Invocation& invocation, const std::string& allocation,
 }
 
 int alloc_fs(const Invocation& invocation) {
-    const auto allocation = meant_allocation(invocation, "alloc fs");
+    const auto allocation = allocation_to_act_on(invocation, "alloc fs");
     if (!allocation) return 1;
     const std::string id = text(*allocation, "ID");
     const std::string path = invocation.arguments().size() == 2 ? invocation.arguments()[1] : "/";

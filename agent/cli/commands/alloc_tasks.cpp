@@ -5,6 +5,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/text.hpp"
 
 namespace drover::agent::cli {
@@ -18,7 +19,7 @@ std::string named_task(const Invocation& invocation) {
 }
 
 int tell(const Invocation& invocation, const std::string& what, const JsonValue& wish) {
-    const auto allocation = meant_allocation(invocation, "alloc " + what);
+    const auto allocation = allocation_to_act_on(invocation, "alloc " + what);
     if (!allocation) return 1;
     const auto reply =
         invocation.api->put("/v1/client/allocation/" + text(*allocation, "ID") + "/" + what, wish);
@@ -43,9 +44,9 @@ int alloc_signal(const Invocation& invocation) {
 }
 
 int show_hours(const Invocation& invocation) {
-    const auto allocation = meant_allocation(invocation, "alloc pause");
+    const auto allocation = allocation_to_act_on(invocation, "alloc pause");
     if (!allocation) return 1;
-    const std::string task = meant_task(named_task(invocation), *allocation);
+    const std::string task = task_to_act_on(named_task(invocation), *allocation);
     if (task.empty()) return 1;
     const auto reply = invocation.api->get(
         "/v1/client/allocation/" + text(*allocation, "ID") + "/pause", {{"task", task}});

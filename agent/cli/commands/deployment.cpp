@@ -4,6 +4,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 
@@ -75,7 +76,7 @@ int follow(const Invocation& invocation, const JsonValue& written) {
     const std::string evaluation = text(written, "EvalID");
     if (evaluation.empty() || invocation.flags.on("detach")) return 0;
     std::cout << "\n";
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
 std::string named(const Invocation& invocation, const JsonValue& deployment) {
@@ -103,7 +104,7 @@ int promote_deployment(const Invocation& invocation, const std::string& id) {
         if (!evaluation.empty()) std::cout << "Evaluation ID: " << evaluation << "\n";
         return 0;
     }
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
 std::string deployment_rows(const JsonValue& deployments, bool verbose) {

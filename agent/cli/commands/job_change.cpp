@@ -5,6 +5,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 
@@ -46,7 +47,7 @@ int follow(const Invocation& invocation, const JsonValue& written) {
         std::cout << "Evaluation ID: " << evaluation << "\n";
         return 0;
     }
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
 // The group that is named, or the only one; empty, with the reason told, when that is not clear.
@@ -61,7 +62,7 @@ std::string group_to_scale(const Invocation& invocation, const JsonValue& job) {
 }
 
 int job_eval(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
+    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
     const bool force = invocation.flags.on("force-reschedule");
@@ -76,7 +77,7 @@ int job_eval(const Invocation& invocation) {
                   << "\"\n";
         return 0;
     }
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
 int job_revert(const Invocation& invocation) {
@@ -99,7 +100,9 @@ int job_revert(const Invocation& invocation) {
 }
 
 int job_scale(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
+    const std::string& named = invocation.arguments()[0];
+    const bool names_group = invocation.arguments().size() == 3;
+    const auto job = names_group ? job_to_act_on(invocation, named) : find_job(invocation, named);
     if (!job) return 1;
     const std::string group = group_to_scale(invocation, *job);
     if (group.empty()) return 1;
@@ -152,7 +155,7 @@ bool means_it(const Invocation& invocation, const std::string& told, const std::
 }
 
 int stop_one(const Invocation& invocation, const std::string& told) {
-    const auto job = find_job(invocation, told);
+    const auto job = job_to_act_on(invocation, told);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
     if (!means_it(invocation, told, id)) return 0;
@@ -170,7 +173,7 @@ int stop_one(const Invocation& invocation, const std::string& told) {
         std::cout << evaluation << "\n";
         return 0;
     }
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
 int job_stop(const Invocation& invocation) {

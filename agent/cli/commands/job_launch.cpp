@@ -7,6 +7,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/schema/json_text.hpp"
@@ -73,11 +74,11 @@ Result<JsonValue> dispatch_body(const Invocation& invocation, const std::string&
 int follow(const Invocation& invocation, const std::string& evaluation) {
     if (evaluation.empty() || invocation.flags.on("detach")) return 0;
     std::cout << "\n";
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
 int job_dispatch(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
+    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
     const auto body = dispatch_body(invocation, id);
@@ -99,7 +100,7 @@ int job_dispatch(const Invocation& invocation) {
 }
 
 int job_periodic_force(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
+    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const auto reply = invocation.api->put(path_of(text(*job, "ID")) + "/periodic/force",
                                            JsonValue{JsonValue::Object{}});
@@ -144,7 +145,7 @@ int job_tag_apply(const Invocation& invocation) {
 int job_tag_unset(const Invocation& invocation) {
     const auto* name = invocation.flags.value("name");
     if (name == nullptr) return report_error("-name is missing: name the tag to take away");
-    const auto job = find_job(invocation, invocation.arguments()[0]);
+    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
     const auto reply =

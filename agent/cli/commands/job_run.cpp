@@ -10,6 +10,7 @@
 #include "agent/cli/job_file.hpp"
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -145,7 +146,7 @@ int job_run(const Invocation& invocation) {
         if (!evaluation.empty()) std::cout << "Evaluation ID: " << evaluation << "\n";
         return 0;
     }
-    return monitor_evaluation(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
+    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
 // Whether the plan neither places, changes nor keeps anything.

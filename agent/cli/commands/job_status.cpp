@@ -7,6 +7,7 @@
 #include "agent/cli/job_diff.hpp"
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -138,6 +139,10 @@ int print_children(ApiClient& api, const JsonValue& job, const std::string& path
     }
     const std::string id = text(job, "ID");
     const auto children = api.list("/v1/jobs", {{"prefix", id + "/"}});
+    if (!children && is_refusal(children.error())) {
+        std::cout << "\nListing its children needs the capability list-jobs.\n";
+        return 0;
+    }
     if (!children) return report_error("Error querying jobs: " + children.error().message);
     std::vector<Row> rows{{"ID", "Status", "Submit Date"}};
     const JsonValue::Array none;

@@ -4,6 +4,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 
@@ -69,7 +70,7 @@ std::string scaling_event_rows(const JsonValue& status, bool verbose) {
 namespace {
 
 int job_scaling_events(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
+    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const auto reply = invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/scale");
     if (!reply) return report_error("Error listing scaling events: " + reply.error().message);

@@ -21,7 +21,7 @@ int any_status(const Invocation& invocation) {
     if (!reply) return report_error("Error querying search: " + reply.error().message);
     std::vector<std::pair<std::string, std::string>> found;
     for (const auto& [kind, ids] : object(reply->json, "Matches")) {
-        if (ids.array() == nullptr) continue;
+        if (ids.array() == nullptr || kind == "vars") continue;  // a variable has no status
         for (const auto& id : *ids.array()) {
             if (id.text() == nullptr) continue;
             const bool first = found.empty() || found.front().second != told;

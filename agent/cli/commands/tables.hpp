@@ -33,6 +33,18 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> server_commands();
 [[nodiscard]] std::vector<Command> status_commands();
 [[nodiscard]] std::vector<Command> system_commands();
+[[nodiscard]] std::vector<Command> acl_token_commands();
+[[nodiscard]] std::vector<Command> acl_policy_commands();
+[[nodiscard]] std::vector<Command> acl_role_commands();
+[[nodiscard]] std::vector<Command> acl_auth_method_commands();
+[[nodiscard]] std::vector<Command> acl_binding_rule_commands();
+[[nodiscard]] std::vector<Command> login_commands();
+[[nodiscard]] std::vector<Command> var_commands();
+[[nodiscard]] std::vector<Command> var_lock_commands();
+[[nodiscard]] std::vector<Command> operator_root_keyring_commands();
+[[nodiscard]] std::vector<Command> operator_gossip_keyring_commands();
+[[nodiscard]] std::vector<Command> node_identity_commands();
+[[nodiscard]] std::vector<Command> tls_commands();
 
 inline constexpr FlagSpec json_flag{"json", false, "print the API's JSON"};
 inline constexpr FlagSpec template_flag{"t", true, "print that JSON through a Go template"};

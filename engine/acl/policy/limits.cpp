@@ -51,12 +51,12 @@ Result<TokenType> parse_token_type(std::string_view text) {
 Result<void> check_token_rights(TokenType type, std::size_t policies, std::size_t roles) {
     const bool some = policies + roles != 0;
     if (type == TokenType::client && !some) {
-        return refuse("a client token needs a policy or a role: name at least one");
+        return refuse("client token missing policies or roles: name at least one");
     }
     if (type == TokenType::management && some) {
         return refuse(
-            "a management token has no policies or roles, because it may do everything: leave them "
-            "out, or make it a client token");
+            "management token cannot be associated with policies or roles, because it may do "
+            "everything: leave them out, or make it a client token");
     }
     return {};
 }

@@ -1,1 +1,1 @@
-drover_room(engine_query engine_state PkgConfig::RE2)
+drover_room(engine_query engine_state engine_policy PkgConfig::RE2)

@@ -155,12 +155,18 @@ const JsonValue* part_of(const JsonValue& value, const std::string& part) {
     return value.object() == nullptr ? nullptr : value.find(part);
 }
 
-bool holds(const Filter::Expression& expression, const pb::Message& object,
+// One of the two is given.
+struct FilteredObject {
+    const pb::Message* message{};
+    const JsonValue* json{};
+};
+
+bool holds(const Filter::Expression& expression, const FilteredObject& object,
            const NamedValue* names);
 
 // any: whether the part holds for one element; all: whether it holds for each.
 bool holds_within(const Filter::Expression& expression, const JsonValue& value,
-                  const pb::Message& object, const NamedValue* names) {
+                  const FilteredObject& object, const NamedValue* names) {
     const auto fits = [&](const JsonValue& key, const JsonValue& one) {
         const NamedValue place{expression.key_name, key, names};
         const NamedValue both{expression.value_name, one, &place};
@@ -180,7 +186,7 @@ bool holds_within(const Filter::Expression& expression, const JsonValue& value,
     return !wanted;
 }
 
-bool holds(const Filter::Expression& expression, const pb::Message& object,
+bool holds(const Filter::Expression& expression, const FilteredObject& object,
            const NamedValue* names) {
     const auto part_holds = [&](const ExpressionPtr& part) { return holds(*part, object, names); };
     if (expression.kind == Kind::any_of) return std::ranges::any_of(expression.parts, part_holds);
@@ -189,10 +195,13 @@ bool holds(const Filter::Expression& expression, const pb::Message& object,
     const NamedValue* named = names;
     while (named != nullptr && named->name != expression.selector.front()) named = named->outer;
     // Blank where it is a secret: nobody learns one by asking for its letters.
-    const JsonValue member =
-        named != nullptr ? JsonValue{} : schema::to_json_member(object, expression.selector[0]);
+    const JsonValue member = named != nullptr || object.message == nullptr
+                                 ? JsonValue{}
+                                 : schema::to_json_member(*object.message, expression.selector[0]);
     const JsonValue nothing;
     const JsonValue* value = named != nullptr ? &named->value : &member;
+    if (named == nullptr && object.json != nullptr)
+        value = part_of(*object.json, expression.selector[0]);
     for (std::size_t i = 1; i < expression.selector.size() && value != nullptr; ++i)
         value = part_of(*value, expression.selector[i]);
     if (value == nullptr) value = &nothing;
@@ -215,7 +224,11 @@ Result<Filter> Filter::parse(std::string_view text, const google::protobuf::Desc
 }
 
 bool Filter::matches(const google::protobuf::Message& object) const {
-    return holds(*root_, object, nullptr);
+    return holds(*root_, {.message = &object}, nullptr);
+}
+
+bool holds_for_json(const Filter::Expression& expression, const JsonValue& object) {
+    return holds(expression, {.json = &object}, nullptr);
 }
 
 }  // namespace drover::state

@@ -1,4 +1,5 @@
-// The tree behind a filter, and how it is read. Internal to engine/state.
+// The tree behind a filter, and how it is read. Only filters and the selectors of binding rules
+// use it.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "engine/schema/json_value.hpp"
 #include "engine/state/query/filter.hpp"
 
 namespace re2 {
@@ -42,5 +44,8 @@ struct Filter::Expression {
 using ExpressionPtr = std::shared_ptr<const Filter::Expression>;
 
 [[nodiscard]] Result<ExpressionPtr> read_filter(std::string_view text);
+// For an object without a schema. A member that it does not have counts as empty.
+[[nodiscard]] bool holds_for_json(const Filter::Expression& expression,
+                                  const schema::JsonValue& object);
 
 }  // namespace drover::state

@@ -12,6 +12,9 @@
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
 
+namespace drover::acl {
+struct Caller;
+}  // namespace drover::acl
 namespace drover::schema {
 class Query;
 class Response;
@@ -22,9 +25,9 @@ namespace drover::state {
 // Fills the body of the response, its index and next_token, and its failure where there is one (an
 // object that does not exist has an index too: one can wait for it to appear). `namespace_` is the
 // request's; "*" in lists means all. Answers Errc::unsupported for queries that are not about the
-// state, and for filters of anything but a list.
+// state, and for filters of anything but a list. Lists hold what `caller` may see; null sees all.
 void query(const StateView& view, std::string_view namespace_, const schema::Query& query,
-           schema::Response& response);
+           schema::Response& response, const acl::Caller* caller = nullptr);
 
 // Whether the query lists a whole table: Query.known_index, turn_size and per_page are for those.
 [[nodiscard]] bool is_list(const schema::Query& query);

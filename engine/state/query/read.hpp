@@ -13,6 +13,8 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/filter.hpp"
+#include "engine/state/query/job_stub.hpp"
+#include "engine/state/query/sight.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
 
@@ -34,7 +36,10 @@ struct Asked : Question {
     const StateView& view;
     const Filter* filter;  // null: a list holds everything
     schema::Response& response;
+    const acl::Caller* caller;  // null: nobody asks who it is
+    Sight sight{caller, query};
 
+    // Whether the row belongs into the list: the caller may see it, and the filter matches.
     template <class Row>
     [[nodiscard]] bool passes(const Row& row) const;
 };
@@ -65,6 +70,8 @@ std::span<const Read> node_reads();
 std::span<const Read> name_reads();  // node pools and namespaces
 std::span<const Read> scaling_reads();
 std::span<const Read> cluster_reads();
+std::span<const Read> acl_reads();
+std::span<const Read> variable_reads();  // and root keys
 
 // ---- what many of them do
 
@@ -76,9 +83,16 @@ void refuse(schema::Response& response, Errc code, std::string message);
 
 template <class Row>
 bool Asked::passes(const Row& row) const {
+    if (!sight.sees(*row)) return false;
     if (filter == nullptr) return true;
     if constexpr (std::is_same_v<Row, AllocationPtr>) {
         return filter->matches(shown(row->body));
+    } else if constexpr (std::is_same_v<Row, JobPtr>) {
+        // A filter over the whole job would tell it letter by letter.
+        if (sight.sees_inside(row->namespace_())) return filter->matches(*row);
+        schema::Job stub;
+        copy_job(*row, query, stub);
+        return filter->matches(stub);
     } else {
         return filter->matches(*row);
     }

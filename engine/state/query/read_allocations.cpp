@@ -15,15 +15,17 @@ namespace {
 class Collector {
 public:
     explicit Collector(const Asked& asked)
-        : query_{asked.query}, into_{*asked.response.mutable_allocations()} {}
+        : query_{asked.query}, sight_{asked.sight}, into_{*asked.response.mutable_allocations()} {}
 
     void add(const AllocationPtr& row) {
+        if (!sight_.sees(*row)) return;
         *into_.add_allocations() = shown(row->body);
         add_job(*row);
     }
     // For its node, to which it is no matter why it was placed there, and for lists, which do not
     // show it.
     void add_without_metrics(const AllocationPtr& row) {
+        if (!sight_.sees(*row)) return;
         AllocationChange change;
         change.set(schema::Allocation::kMetricsFieldNumber, "");
         *into_.add_allocations() = shown(change.applied_to(row->body));
@@ -36,6 +38,7 @@ private:
     }
 
     const Query& query_;
+    const Sight& sight_;
     schema::AllocationList& into_;
     std::set<const schema::Job*> seen_;  // only asked, never walked
 };

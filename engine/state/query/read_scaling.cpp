@@ -28,7 +28,7 @@ void list_policies(const Asked& asked) {
     const auto wanted = [&](const ScalingPolicyPtr& row) {
         return (asked.namespace_ == "*" || target_of(*row, "Namespace") == asked.namespace_) &&
                (wish.job_id().empty() || target_of(*row, "Job") == wish.job_id()) &&
-               row->type().starts_with(wish.type());
+               row->type().starts_with(wish.type()) && asked.sight.sees(*row);
     };
     auto& out = *asked.response.mutable_scaling_policies();
     asked.response.set_next_token(

@@ -15,8 +15,9 @@ namespace {
 const Read* find_read(const Query& query) {
     static const auto all = [] {
         std::map<Query::KindCase, const Read*> by_kind;
-        for (const auto reads : {job_reads(), allocation_reads(), evaluation_reads(), node_reads(),
-                                 name_reads(), scaling_reads(), cluster_reads()}) {
+        for (const auto reads :
+             {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
+              scaling_reads(), cluster_reads(), acl_reads(), variable_reads()}) {
             for (const Read& read : reads) by_kind.emplace(read.kind, &read);
         }
         return by_kind;
@@ -51,6 +52,13 @@ Result<std::optional<Filter>> filter_of(const Read& read, const Query& query) {
     return std::move(*filter);
 }
 
+// Whoever knows a node's secret can speak as that node.
+void hide_node_secrets(schema::Response& response) {
+    if (response.has_node()) response.mutable_node()->clear_secret_id();
+    if (!response.has_nodes()) return;
+    for (schema::Node& node : *response.mutable_nodes()->mutable_nodes()) node.clear_secret_id();
+}
+
 }  // namespace
 
 void refuse(schema::Response& response, Errc code, std::string message) {
@@ -71,9 +79,12 @@ bool is_list(const Query& query) {
 }
 
 void query(const StateView& view, std::string_view namespace_, const Query& query,
-           schema::Response& response) {
+           schema::Response& response, const acl::Caller* caller) {
     response.set_index(watch_index(view, namespace_, query));
-    if (is_known(view, query, response.index())) return response.set_unchanged(true);
+    // What a caller may see changes without the list's index.
+    response.set_filtered(Sight{caller, query}.is_limited());
+    if (!response.filtered() && is_known(view, query, response.index()))
+        return response.set_unchanged(true);
     const Read* const read = find_read(query);
     if (read == nullptr) {
         return refuse(response, Errc::unsupported,
@@ -81,7 +92,16 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
     }
     const auto filter = filter_of(*read, query);
     if (!filter) return refuse(response, filter.error().code, filter.error().message);
-    read->answer({{namespace_, query}, view, *filter ? &**filter : nullptr, response});
+    // A turn ends at any row, and its token would name one that the caller may not see.
+    std::optional<Query> in_one_turn;
+    if (response.filtered() && query.turn_size() != 0) in_one_turn.emplace(query).clear_turn_size();
+    read->answer({{namespace_, in_one_turn ? *in_one_turn : query},
+                  view,
+                  *filter ? &**filter : nullptr,
+                  response,
+                  caller});
+    if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked)
+        hide_node_secrets(response);
 }
 
 std::uint64_t watch_index(const StateView& view, std::string_view namespace_, const Query& query) {

@@ -1,43 +1,70 @@
-// What promises to keep others out, and is not there yet, is refused by name.
+// Settings that promise to keep others out: what cannot work is refused by name, and a way in that
+// stays open is warned of.
 #include "agent/protection.hpp"
 
 #include <gtest/gtest.h>
 
 #include "agent/config.hpp"
+#include "agent/own_certificate.hpp"
+#include "agent/tls_settings.hpp"
 
 namespace drover::agent {
 namespace {
 
-std::string trouble(const std::vector<std::string>& files) {
+const std::string tls_files = "ca_file = \"ca\"\ncert_file = \"cert\"\nkey_file = \"key\"\n";
+const std::string acl_on = "acl {\nenabled = true\n}\n";
+
+Config protected_by(const std::string& text) {
     Config config;
     config.server.enabled = true;
     config.data_dir = "/var/lib/drover";
-    for (const auto& text : files) {
-        const auto merged = merge_text(config, "agent.hcl", text);
-        EXPECT_TRUE(merged) << merged.error().message;
-    }
-    const auto checked = check(config);
+    const auto merged = merge_text(config, "agent.hcl", text);
+    EXPECT_TRUE(merged) << merged.error().message;
+    return config;
+}
+
+std::string refusal_of_protection(const std::string& text) {
+    const auto checked = check(protected_by(text));
     return checked ? "" : checked.error().message;
 }
 
-TEST(Protection, is_refused_by_name_where_it_is_promised) {
-    const std::pair<const char*, const char*> promises[] = {
-        {"acl {\n  enabled = true\n}", "acl.enabled"},
-        {"tls {\n  http = true\n}", "tls.http"},
-        {"tls {\n  rpc = true\n  ca_file = \"ca.pem\"\n}", "tls.rpc"},
-        {"server {\n  encrypt = \"cg8StVXbQJ0gPvMd9o7yrg==\"\n}", "server.encrypt"},
-    };
-    for (const auto& [text, named] : promises) {
-        const std::string message = trouble({text});
-        EXPECT_TRUE(message.starts_with(named)) << message;
-        EXPECT_NE(message.find("the setting would protect nothing"), std::string::npos) << message;
-    }
+std::string warnings_of_protection(const std::string& text, const std::string& host = "10.0.0.1") {
+    Addressing addresses;
+    addresses.http.listen = {host + ":4646"};
+    addresses.rpc.listen = {host + ":4647"};
+    std::string all;
+    for (const auto& one : protection_warnings(protected_by(text), addresses)) all += one + "\n";
+    return all;
 }
 
-TEST(Protection, is_not_missed_where_nobody_asks_for_it) {
-    EXPECT_EQ(trouble({"acl {\n  enabled = false\n}\ntls {\n  http = false\n}"}), "");
-    EXPECT_EQ(trouble({"acl {\n  enabled = true\n}", "acl {\n  enabled = false\n}"}), "")
-        << "the later file holds";
+TEST(Protection, is_refused_by_name_where_it_cannot_work) {
+    const std::pair<std::string, std::string> promises[] = {
+        {"tls {\nhttp = true\n}", "tls.http = true needs tls.cert_file"},
+        {"tls {\nrpc = true\ncert_file = \"c\"\n}", "tls.rpc = true needs tls.key_file"},
+        {"tls {\nrpc = true\ncert_file = \"c\"\nkey_file = \"k\"\n}",
+         "tls.rpc = true needs tls.ca_file"},
+        {"tls {\nhttp = true\nverify_https_client = true\ncert_file = \"c\"\nkey_file = \"k\"\n}",
+         "tls.verify_https_client = true needs tls.ca_file"},
+        {"tls {\nrpc = true\ntls_min_version = \"1.3\"\n" + tls_files + "}",
+         "tls.tls_min_version \"1.3\""},
+        {"server {\nencrypt = \"no key\"\n}", "server.encrypt: the key is not base64"},
+        {"server {\nencrypt = \"AAAA\"\n}", "server.encrypt: the key has 3 bytes"},
+    };
+    for (const auto& [text, named] : promises) {
+        const std::string message = refusal_of_protection(text);
+        EXPECT_TRUE(message.starts_with(named)) << message;
+    }
+    EXPECT_EQ(refusal_of_protection(acl_on + "tls {\nhttp = true\nrpc = true\n" + tls_files + "}"),
+              "");
+    EXPECT_EQ(refusal_of_protection("tls {\nhttp = false\n}"), "");
+}
+
+TEST(Protection, passes_version_and_cipher_suites_on_to_the_sockets) {
+    const io::TlsRules rules = rules_of(
+        protected_by("tls {\ntls_min_version = \"tls13\"\ntls_cipher_suites = \"A, B,C\"\n}")
+            .protection.tls);
+    EXPECT_EQ(rules.oldest, io::TlsRules::Version::tls13);
+    EXPECT_EQ(rules.cipher_suites, (std::vector<std::string>{"A", "B", "C"}));
 }
 
 TEST(Protection, is_warned_of_once_others_can_reach_the_agent) {
@@ -45,6 +72,42 @@ TEST(Protection, is_warned_of_once_others_can_reach_the_agent) {
     const std::string open = warn_of_open_door({"127.0.0.1:4646", "10.0.0.1:4646"});
     EXPECT_NE(open.find("10.0.0.1:4646"), std::string::npos) << open;
     EXPECT_NE(warn_of_open_door({"[::]:4646"}), "");
+}
+
+TEST(Protection, names_each_way_in_that_stays_open_and_each_setting_without_effect) {
+    const auto tls = [](const std::string& keys) { return "tls {\n" + tls_files + keys + "}\n"; };
+    const std::string rpc = "rpc = true\nverify_server_hostname = true\n";
+    const std::string http = "http = true\nverify_https_client = true\n";
+    const std::pair<std::string, std::string> gaps[] = {
+        {"", "access control is off: anyone who can reach 10.0.0.1:4646"},
+        {tls(http), "access control is off: anyone who can reach 10.0.0.1:4647"},
+        {acl_on + tls(http), "access control is on, but RPC is not encrypted"},
+        {acl_on + tls(rpc), "access control is on, but tokens reach 10.0.0.1:4646 unencrypted"},
+        {acl_on + tls(http + "rpc = true\n"), "tls.verify_server_hostname is off"},
+        {acl_on + tls(http + rpc + "rpc_upgrade_mode = true\n"), "tls.rpc_upgrade_mode is on"},
+        {tls(rpc + "verify_https_client = true\n"), "tls.verify_https_client has no effect"},
+        {tls(http + rpc + "tls_min_version = \"tls10\"\n"), "tls.tls_min_version = tls10 has no"},
+    };
+    for (const auto& [text, named] : gaps)
+        EXPECT_TRUE(warnings_of_protection(text).starts_with(named))
+            << warnings_of_protection(text);
+    EXPECT_EQ(warnings_of_protection(acl_on + tls(rpc + "http = true\n")), "");
+    EXPECT_EQ(warnings_of_protection(tls(rpc + http)), "");
+    EXPECT_EQ(warnings_of_protection(acl_on, "127.0.0.1"), "");
+}
+
+TEST(Protection, tells_of_a_certificate_30_days_or_a_third_of_its_life_before_its_end) {
+    const auto day = [](int number) { return WallTime{1} + std::chrono::days{number}; };
+    const auto trouble = [&](int life, int today) {
+        return validity_trouble({.begins = day(1), .ends = day(1 + life)}, day(1 + today))
+            .value_or("");
+    };
+    EXPECT_EQ(trouble(365, 334), "");
+    EXPECT_TRUE(trouble(365, 336).starts_with("expires at 1971-01-02"));
+    EXPECT_EQ(trouble(6, 3), "");
+    EXPECT_TRUE(trouble(6, 5).starts_with("expires at"));
+    EXPECT_TRUE(trouble(6, 7).starts_with("has expired"));
+    EXPECT_TRUE(trouble(6, -1).starts_with("is not valid before"));
 }
 
 }  // namespace

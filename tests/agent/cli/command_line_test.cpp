@@ -101,11 +101,11 @@ TEST(CommandLine, every_command_is_listed_under_its_noun) {
 }
 
 TEST(CommandLine, a_variable_without_effect_is_named) {
-    ASSERT_EQ(::setenv("NOMAD_CACERT", "ca.pem", 1), 0);
+    ASSERT_EQ(::setenv("NOMAD_HTTP_AUTH", "user:password", 1), 0);
     const std::string address = "-address=http://127.0.0.1:" + std::to_string(free_port());
     const Outcome warned = type({"job", "status", address});
-    ::unsetenv("NOMAD_CACERT");
-    const std::string warning = "Warning: NOMAD_CACERT has no effect in this release\n";
+    ::unsetenv("NOMAD_HTTP_AUTH");
+    const std::string warning = "Warning: NOMAD_HTTP_AUTH has no effect in this release\n";
     EXPECT_TRUE(warned.error.starts_with(warning)) << warned.error;
     EXPECT_EQ(type({"job", "status", address}).error.find(warning), std::string::npos);
 }

@@ -44,7 +44,11 @@ TEST(HangUp, a_second_crowd_of_clients_finds_the_memory_that_the_first_one_left)
     const Crowd crowd = usual_crowd();
     // What is freed is to be seen at once, and not to be kept for the next plan.
     ::setenv("MIMALLOC_DECOMMIT_DELAY", "0", 1);
-    LoneServer server{""};
+    // A crowd comes from one address, and not from 127.0.0.1.
+    LoneServer server{"", [](const Machine& machine) {
+                          std::ofstream{machine.directory() / "agent.hcl", std::ios::app}
+                              << "limits {\n  http_max_conns_per_client = 0\n}\n";
+                      }};
     server.register_jobs(1);
     const pid_t process = process_of(server.machine());
     ASSERT_GT(process, 0);

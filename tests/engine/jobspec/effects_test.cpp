@@ -82,10 +82,11 @@ TEST(Effects, each_part_that_does_nothing_is_named_with_its_place) {
     for (const char* line :
          {"group \"g\": service has no effect in this release\n", "network: device has no effect",
           "group \"g\", task \"t\", template: vault_grace has no effect in this release\n",
-          "task \"t\": vault has no effect", "identity"}) {
+          "task \"t\": vault has no effect"}) {
         EXPECT_NE(text.find(line), std::string::npos) << line << "is not in\n" << text;
     }
     EXPECT_EQ(text.find("ephemeral_disk"), std::string::npos) << text;
+    EXPECT_EQ(text.find("identity"), std::string::npos) << text;
 }
 
 }  // namespace

@@ -168,6 +168,7 @@ job "web" {
       identity {
         name = "db"
         aud  = ["db.example.com"]
+        file = true
         ttl  = "1h"
       }
       logs {

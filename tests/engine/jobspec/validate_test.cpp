@@ -30,6 +30,17 @@ TEST(Validate, the_samples_are_right) {
     }
 }
 
+TEST(Validate, an_identity_that_would_not_reach_or_outlast_its_task_is_warned_of) {
+    schema::Job job = right(samples::docker_web);
+    auto& identity = *job.mutable_task_groups(0)->mutable_tasks(0)->mutable_identities(0);
+    identity.set_file(false);
+    EXPECT_NE(warning_text(validate(job).warnings).find("set env or file"), std::string::npos);
+    identity.set_env(true);
+    EXPECT_NE(warning_text(validate(job).warnings).find("to restart"), std::string::npos);
+    identity.set_change_mode("restart");
+    EXPECT_EQ(warning_text(validate(job).warnings), "");
+}
+
 TEST(Validate, an_empty_dispatch_payload_hurts_only_where_jobs_are_dispatched) {
     schema::Job job = right(samples::periodic_batch);
     job.mutable_task_groups(0)->mutable_tasks(0)->mutable_dispatch_payload();

@@ -191,6 +191,29 @@ TEST(Election, learners_do_not_stand_but_vote_when_asked) {
     EXPECT_TRUE(solo.take<MsgVoteResp>(2).at(0).granted);
 }
 
+// It never asks for votes, so nothing else would tell the leader why it is not heard.
+TEST(Election, a_learner_tells_a_leader_of_an_older_term_its_own_also_in_plain_elections) {
+    DurableState state = durable(5);
+    state.snapshot->conf = {{RaftId{2}, RaftId{3}}, {RaftId{1}}, {}, {}, false};
+    Config config;
+    config.pre_vote = config.check_quorum = false;
+    Solo solo{state, config};
+    solo.receive(2, 4, MsgHeartbeat{});
+    solo.sync();
+    EXPECT_EQ(solo.take<MsgAppResp>(2).size(), 1U);
+}
+
+TEST(Election, a_voter_tells_its_term_to_a_leader_that_it_would_never_ask_for_a_vote) {
+    Config config;
+    config.pre_vote = config.check_quorum = false;
+    Solo solo{durable(5), config};
+    solo.receive(2, 4, MsgHeartbeat{});
+    solo.receive(9, 4, MsgHeartbeat{});
+    solo.sync();
+    EXPECT_TRUE(solo.take<MsgAppResp>(2).empty());
+    EXPECT_EQ(solo.take<MsgAppResp>(9).size(), 1U);
+}
+
 TEST(Election, nobody_stands_with_an_unapplied_configuration_change) {
     DurableState state = durable(1);
     state.entries = {{Term{1}, Index{2}, EntryKind::conf_change,

@@ -1,0 +1,252 @@
+// `acl auth-method`: the identity providers that people and programs may log in with.
+#include <algorithm>
+#include <iostream>
+
+#include "agent/api/login_json.hpp"
+#include "agent/cli/commands/acl_token.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/job_file.hpp"
+#include "agent/cli/text.hpp"
+#include "engine/acl/auth_method.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+using MethodLines = std::vector<std::pair<std::string, std::string>>;
+
+constexpr const char* auth_method_path = "/v1/acl/auth-method/";
+
+const std::vector<FlagSpec>& auth_method_flags() {
+    static const std::vector<FlagSpec> flags{
+        {"type", true, "OIDC or JWT"},
+        {"token-locality", true, "local or global"},
+        {"token-name-format", true, "default: ${auth_method_type}-${auth_method_name}"},
+        {"max-token-ttl", true, "how long its tokens last, such as 8h"},
+        {"default", false, "`drover login` uses it unless another is named"},
+        {"config", true, "its Config: JSON, @FILE, or - for standard input"}};
+    return flags;
+}
+
+std::vector<FlagSpec> with_auth_method_flags(std::vector<FlagSpec> flags) {
+    flags.insert(flags.end(), auth_method_flags().begin(), auth_method_flags().end());
+    flags.insert(flags.end(), {json_flag, template_flag});
+    return flags;
+}
+
+// ---- showing
+
+std::string setting_text(const JsonValue& value) {
+    if (value.text() != nullptr) return *value.text();
+    if (value.boolean() != nullptr) return *value.boolean() ? "true" : "false";
+    std::string all;
+    for (const JsonValue& one : elements(value))
+        all += (all.empty() ? "" : ",") + setting_text(one);
+    if (value.object() == nullptr) return all;
+    for (const auto& [key, one] : *value.object())
+        all += (all.empty() ? "{" : "; {") + key + ": " + setting_text(one) + "}";
+    return all;
+}
+
+// Each pair is a label and the name of a member.
+std::string settings_text(const JsonValue& json, MethodLines lines) {
+    for (auto& [label, value] : lines) {
+        const bool is_duration = value.ends_with("Leeway");
+        const JsonValue& member = at(json, value);
+        value =
+            member.integer() != nullptr ? std::to_string(*member.integer()) : setting_text(member);
+        if (is_duration && value.empty()) value = "0s";
+    }
+    return key_values(lines);
+}
+
+int print_auth_method(const Invocation& invocation, const JsonValue& method) {
+    if (const auto code = print_as_asked(invocation, method)) return *code;
+    std::cout << settings_text(method, {{"Name", "Name"},
+                                        {"Type", "Type"},
+                                        {"Locality", "TokenLocality"},
+                                        {"Max Token TTL", "MaxTokenTTL"},
+                                        {"Token Name Format", "TokenNameFormat"},
+                                        {"Default", "Default"},
+                                        {"Create Index", "CreateIndex"},
+                                        {"Modify Index", "ModifyIndex"}});
+    if (at(method, "Config").is_null()) return 0;
+    std::cout << "\nAuth Method Config\n\n"
+              << settings_text(at(method, "Config"),
+                               {{"JWT Validation Public Keys", "JWTValidationPubKeys"},
+                                {"JWKS URL", "JWKSURL"},
+                                {"OIDC Discovery URL", "OIDCDiscoveryURL"},
+                                {"OIDC Client ID", "OIDCClientID"},
+                                {"OIDC Client Secret", "OIDCClientSecret"},
+                                {"OIDC Client Assertion", "OIDCClientAssertion"},
+                                {"OIDC Enable PKCE", "OIDCEnablePKCE"},
+                                {"OIDC Disable UserInfo", "OIDCDisableUserInfo"},
+                                {"OIDC Scopes", "OIDCScopes"},
+                                {"Bound audiences", "BoundAudiences"},
+                                {"Bound issuer", "BoundIssuer"},
+                                {"Allowed redirects URIs", "AllowedRedirectURIs"},
+                                {"Discovery CA pem", "DiscoveryCaPem"},
+                                {"JWKS CA cert", "JWKSCACert"},
+                                {"Signing algorithms", "SigningAlgs"},
+                                {"Expiration Leeway", "ExpirationLeeway"},
+                                {"NotBefore Leeway", "NotBeforeLeeway"},
+                                {"ClockSkew Leeway", "ClockSkewLeeway"},
+                                {"Claim mappings", "ClaimMappings"},
+                                {"List claim mappings", "ListClaimMappings"},
+                                {"Verbose logging", "VerboseLogging"}});
+    return 0;
+}
+
+void warn_about_auth_method(const JsonValue& json) {
+    const auto method = auth_method_from_json(json);
+    if (!method) return;
+    for (const std::string& key : acl::unused_settings(*method))
+        std::cerr << "Warning: " << key << " has no effect in this auth method\n";
+    const schema::AclAuthMethodConfig& config = method->config();
+    if (method->type() == "JWT" && config.bound_audiences().empty()) {
+        std::cerr << "Warning: without BoundAudiences, a JWT that was issued for any other service "
+                     "is accepted too\n";
+    }
+    if (method->type() == "OIDC" && config.allowed_redirect_uris().empty()) {
+        std::cerr << "Warning: nobody can log in without AllowedRedirectURIs; `drover login` needs "
+                     "http://localhost:4649/oidc/callback\n";
+    }
+}
+
+// ---- writing
+
+Result<JsonValue> read_method_config(const std::string& told) {
+    const bool is_file = told.starts_with('@');
+    const auto source = is_file || told == "-" ? read_source(is_file ? told.substr(1) : told)
+                                               : Result<std::string>{told};
+    if (!source) return tl::unexpected{source.error()};
+    auto json = schema::parse_json(*source);
+    if (json && json->object() != nullptr) return json;
+    return fail(Errc::invalid_argument,
+                (json ? "it is not a JSON object" : json.error().message) +
+                    (is_file || told == "-" ? "" : "; write @FILE to read a file"));
+}
+
+// Replaces what the flags name in `method`, and writes it.
+int write_method_by_flags(const Invocation& invocation, JsonValue method,
+                          const std::string& doing) {
+    const Flags& flags = invocation.flags;
+    for (const auto& [flag, member] :
+         {std::pair{"type", "Type"}, std::pair{"token-locality", "TokenLocality"},
+          std::pair{"token-name-format", "TokenNameFormat"},
+          std::pair{"max-token-ttl", "MaxTokenTTL"}}) {
+        if (const std::string* told = flags.value(flag)) method.set(member, *told);
+    }
+    if (text(method, "Type") == "oidc") method.set("Type", "OIDC");
+    if (text(method, "Type") == "jwt") method.set("Type", "JWT");
+    method.set("Default", flags.on("default", truth(method, "Default")));
+    if (const std::string* told = flags.value("config")) {
+        auto config = read_method_config(*told);
+        if (!config) return report_error("Error reading -config: " + config.error().message);
+        method.set("Config", std::move(*config));
+    }
+    const auto reply =
+        invocation.api->put(auth_method_path + segment(text(method, "Name")), method);
+    if (!reply) return report_acl_error(doing, reply.error());
+    warn_about_auth_method(reply->json);
+    return print_auth_method(invocation, reply->json);
+}
+
+// ---- the commands
+
+int auth_method_create(const Invocation& invocation) {
+    for (const char* flag : {"name", "type", "token-locality", "max-token-ttl", "config"}) {
+        const std::string* told = invocation.flags.value(flag);
+        if (told == nullptr || told->empty()) {
+            return report_error(std::string{"An auth method needs -"} + flag +
+                                ". `drover acl auth-method create -help` says more.");
+        }
+    }
+    return write_method_by_flags(invocation,
+                                 JsonValue::Object{{"Name", *invocation.flags.value("name")}},
+                                 "creating ACL auth method");
+}
+
+int auth_method_update(const Invocation& invocation) {
+    if (std::ranges::none_of(auth_method_flags(), [&](const FlagSpec& flag) {
+            return invocation.flags.value(flag.name) != nullptr;
+        })) {
+        return report_error(
+            "No option says what to change. `drover acl auth-method update -help` lists them.");
+    }
+    const auto stored = invocation.api->get(auth_method_path + segment(invocation.arguments()[0]));
+    if (!stored) return report_acl_error("reading ACL auth method", stored.error());
+    // The servers keep what is left out.
+    return write_method_by_flags(invocation,
+                                 JsonValue::Object{{"Name", text(stored->json, "Name")},
+                                                   {"Default", truth(stored->json, "Default")}},
+                                 "updating ACL auth method");
+}
+
+int auth_method_delete(const Invocation& invocation) {
+    const std::string& name = invocation.arguments()[0];
+    const auto reply = invocation.api->remove(auth_method_path + segment(name));
+    if (!reply) return report_acl_error("deleting ACL auth method", reply.error());
+    std::cout << "ACL auth method " << name << " successfully deleted\n";
+    return 0;
+}
+
+int auth_method_info(const Invocation& invocation) {
+    const auto reply = invocation.api->get(auth_method_path + segment(invocation.arguments()[0]));
+    if (!reply) return report_acl_error("reading ACL auth method", reply.error());
+    return print_auth_method(invocation, reply->json);
+}
+
+int auth_method_list(const Invocation& invocation) {
+    const auto reply = invocation.api->get("/v1/acl/auth-methods");
+    if (!reply) return report_acl_error("listing ACL auth methods", reply.error());
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    std::vector<Row> rows{Row{"Name", "Type", "Default"}};
+    for (const JsonValue& one : elements(reply->json))
+        rows.push_back(Row{text(one, "Name"), text(one, "Type"), setting_text(at(one, "Default"))});
+    std::cout << (rows.size() == 1 ? "No ACL auth methods found\n" : columns(rows));
+    return 0;
+}
+
+}  // namespace
+
+std::vector<Command> acl_auth_method_commands() {
+    return {
+        {.names = {"acl auth-method create"},
+         .usage = "[options]",
+         .summary = "Let people or programs log in with an identity provider",
+         .help = "It needs -name, -type, -token-locality, -max-token-ttl and -config. A login gets "
+                 "its rights from\nthe method's binding rules. A method of the same name is "
+                 "replaced.",
+         .flags = with_auth_method_flags({{"name", true, "its name: letters, digits and -"}}),
+         .run = auth_method_create},
+        {.names = {"acl auth-method delete"},
+         .usage = "[options] <name>",
+         .summary = "Delete an auth method and its binding rules",
+         .help = "The tokens that it has given out stay valid until they expire.",
+         .arguments = {1, 1},
+         .run = auth_method_delete},
+        {.names = {"acl auth-method info"},
+         .usage = "[options] <name>",
+         .summary = "Show an auth method, without its secrets",
+         .flags = {json_flag, template_flag},
+         .arguments = {1, 1},
+         .run = auth_method_info},
+        {.names = {"acl auth-method list"},
+         .usage = "[options]",
+         .summary = "List auth methods",
+         .help = "It needs no token.",
+         .flags = {json_flag, template_flag},
+         .run = auth_method_list},
+        {.names = {"acl auth-method update"},
+         .usage = "[options] <name>",
+         .summary = "Change an auth method",
+         .help = "Only what the options name is changed. -config replaces the whole Config; a "
+                 "secret that is written\nas \"redacted\" stays as it is.",
+         .flags = with_auth_method_flags({}),
+         .arguments = {1, 1},
+         .run = auth_method_update},
+    };
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,166 @@
+// `acl binding-rule`: which rights a login gets.
+#include <iostream>
+
+#include "agent/cli/commands/acl_token.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/rows.hpp"
+#include "agent/cli/text.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+constexpr const char* binding_rule_path = "/v1/acl/binding-rule";
+
+std::string path_of_named_rule(const Invocation& invocation) {
+    return std::string{binding_rule_path} + '/' + segment(invocation.arguments()[0]);
+}
+
+std::vector<FlagSpec> with_binding_rule_flags(std::vector<FlagSpec> flags) {
+    flags.insert(flags.begin(),
+                 {{"auth-method", true, "the auth method that it belongs to"},
+                  {"description", true, "what the rule is for"},
+                  {"selector", true, "whom it applies to, as in '\"ops\" in list.groups'"},
+                  {"bind-type", true, "role, policy or management"},
+                  {"bind-name", true, "the role's or policy's name; it may use ${value.NAME}"}});
+    flags.insert(flags.end(), {json_flag, template_flag});
+    return flags;
+}
+
+// Replaces what the flags name. False: they name nothing.
+bool take_binding_rule_flags(const Flags& flags, JsonValue& rule) {
+    bool has_taken = false;
+    for (const auto& [flag, member] :
+         {std::pair{"auth-method", "AuthMethod"}, std::pair{"description", "Description"},
+          std::pair{"selector", "Selector"}, std::pair{"bind-type", "BindType"},
+          std::pair{"bind-name", "BindName"}}) {
+        const std::string* told = flags.value(flag);
+        if (told != nullptr) rule.set(member, *told);
+        has_taken = has_taken || told != nullptr;
+    }
+    return has_taken;
+}
+
+int print_binding_rule(const Invocation& invocation, const JsonValue& rule) {
+    if (const auto code = print_as_asked(invocation, rule)) return *code;
+    std::cout << key_values({{"ID", text(rule, "ID")},
+                             {"Description", text(rule, "Description")},
+                             {"Auth Method", text(rule, "AuthMethod")},
+                             {"Selector", schema::print_json(text(rule, "Selector"))},
+                             {"Bind Type", text(rule, "BindType")},
+                             {"Bind Name", text(rule, "BindName")},
+                             {"Create Time", text(rule, "CreateTime")},
+                             {"Modify Time", text(rule, "ModifyTime")},
+                             {"Create Index", std::to_string(integer(rule, "CreateIndex"))},
+                             {"Modify Index", std::to_string(integer(rule, "ModifyIndex"))}});
+    return 0;
+}
+
+int write_rule_to(const Invocation& invocation, const std::string& path, const JsonValue& rule,
+                  const std::string& doing) {
+    const auto reply = invocation.api->put(path, rule);
+    if (!reply) return report_acl_error(doing, reply.error());
+    if (text(rule, "BindType") == "management" && text(rule, "Selector").empty()) {
+        std::cerr
+            << "Warning: the rule has no selector, so everybody who can log in with this auth "
+               "method gets a management token\n";
+    }
+    return print_binding_rule(invocation, reply->json);
+}
+
+int binding_rule_create(const Invocation& invocation) {
+    JsonValue rule = JsonValue::Object{};
+    take_binding_rule_flags(invocation.flags, rule);
+    if (text(rule, "AuthMethod").empty() || text(rule, "BindType").empty()) {
+        return report_error(
+            "A binding rule needs -auth-method and -bind-type. `drover acl binding-rule create "
+            "-help` says more.");
+    }
+    return write_rule_to(invocation, binding_rule_path, rule, "creating ACL binding rule");
+}
+
+int binding_rule_update(const Invocation& invocation) {
+    const std::string path = path_of_named_rule(invocation);
+    const auto stored = invocation.api->get(path);
+    if (!stored) return report_acl_error("reading ACL binding rule", stored.error());
+    // The servers keep the bind name, unless the new type has none.
+    JsonValue rule = JsonValue::Object{{"ID", text(stored->json, "ID")},
+                                       {"BindType", text(stored->json, "BindType")}};
+    if (!invocation.flags.on("no-merge")) {
+        rule.set("Description", text(stored->json, "Description"));
+        rule.set("Selector", text(stored->json, "Selector"));
+    }
+    if (!take_binding_rule_flags(invocation.flags, rule)) {
+        return report_error(
+            "No option says what to change. `drover acl binding-rule update -help` lists them.");
+    }
+    return write_rule_to(invocation, path, rule, "updating ACL binding rule");
+}
+
+int binding_rule_delete(const Invocation& invocation) {
+    const auto reply = invocation.api->remove(path_of_named_rule(invocation));
+    if (!reply) return report_acl_error("deleting ACL binding rule", reply.error());
+    std::cout << "ACL binding rule " << invocation.arguments()[0] << " successfully deleted\n";
+    return 0;
+}
+
+int binding_rule_info(const Invocation& invocation) {
+    const auto reply = invocation.api->get(path_of_named_rule(invocation));
+    if (!reply) return report_acl_error("reading ACL binding rule", reply.error());
+    return print_binding_rule(invocation, reply->json);
+}
+
+int binding_rule_list(const Invocation& invocation) {
+    const auto reply = invocation.api->get("/v1/acl/binding-rules", paging(invocation.flags));
+    if (!reply) return report_acl_error("listing ACL binding rules", reply.error());
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    std::vector<Row> rows{Row{"ID", "Description", "Auth Method"}};
+    for (const JsonValue& one : elements(reply->json))
+        rows.push_back(Row{text(one, "ID"), text(one, "Description"), text(one, "AuthMethod")});
+    std::cout << (rows.size() == 1 ? "No ACL binding rules found\n" : columns(rows));
+    return tell_next_page(*reply);
+}
+
+}  // namespace
+
+std::vector<Command> acl_binding_rule_commands() {
+    return {
+        {.names = {"acl binding-rule create"},
+         .usage = "[options]",
+         .summary = "Give a role or a policy to those who log in",
+         .help =
+             "It needs -auth-method, -bind-type and, except for management, -bind-name. Without "
+             "-selector it\napplies to everybody who can log in with the method.",
+         .flags = with_binding_rule_flags({}),
+         .run = binding_rule_create},
+        {.names = {"acl binding-rule delete"},
+         .usage = "[options] <rule-id>",
+         .summary = "Delete a binding rule",
+         .help = "Tokens that exist keep their rights until they expire.",
+         .arguments = {1, 1},
+         .run = binding_rule_delete},
+        {.names = {"acl binding-rule info"},
+         .usage = "[options] <rule-id>",
+         .summary = "Show a binding rule",
+         .flags = {json_flag, template_flag},
+         .arguments = {1, 1},
+         .run = binding_rule_info},
+        {.names = {"acl binding-rule list"},
+         .usage = "[options]",
+         .summary = "List binding rules",
+         .flags = acl_list_flags(),
+         .run = binding_rule_list},
+        {.names = {"acl binding-rule update"},
+         .usage = "[options] <rule-id>",
+         .summary = "Change a binding rule",
+         .help =
+             "Only what the options name is changed. A rule cannot move to another auth method.",
+         .flags = with_binding_rule_flags(
+             {{"no-merge", false, "clear the description and the selector unless they are given"}}),
+         .arguments = {1, 1},
+         .run = binding_rule_update},
+    };
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,241 @@
+// `login`: exchanges a JWT, or a visit to an OIDC provider in the browser, for an ACL token.
+#include <fcntl.h>
+#include <spawn.h>
+#include <strings.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <condition_variable>
+#include <cstdlib>
+#include <iostream>
+#include <mutex>
+#include <thread>
+
+#include "agent/cli/commands/acl_token.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/job_file.hpp"
+#include "agent/cli/text.hpp"
+#include "agent/jwt/jwt.hpp"
+#include "agent/login/digests.hpp"
+#include "engine/base/quoted.hpp"
+#include "io/address.hpp"
+#include "io/http_server.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+constexpr const char* oidc_callback_path = "/oidc/callback";
+constexpr auto browser_patience = std::chrono::minutes{10};  // then the state has expired
+
+tl::unexpected<Error> login_mistake(std::string message) {
+    return fail(Errc::invalid_argument, std::move(message));
+}
+
+Result<JsonValue> method_to_log_in_with(const Invocation& invocation) {
+    const auto methods = invocation.api->get("/v1/acl/auth-methods");
+    if (!methods) return tl::unexpected{methods.error()};
+    const std::string* const name = invocation.flags.value("method");
+    std::string names;
+    for (const JsonValue& method : elements(methods->json)) {
+        if (name != nullptr ? text(method, "Name") == *name : truth(method, "Default"))
+            return method;
+        names += (names.empty() ? "" : ", ") + text(method, "Name");
+    }
+    if (names.empty())
+        return login_mistake("there is no auth method; `drover acl auth-method create` adds one");
+    return login_mistake((name != nullptr ? "there is no auth method " + drover::quoted(*name)
+                                          : "no auth method is the default") +
+                         "; give -method one of these: " + names);
+}
+
+// ---- JWT
+
+Result<Reply> log_in_with_jwt(const Invocation& invocation, const std::string& method) {
+    const std::string* const told = invocation.flags.value("login-token");
+    if (told == nullptr)
+        return login_mistake("the auth method " + method +
+                             " takes a JWT; give it with -login-token");
+    auto token = told->starts_with('@') ? read_source(told->substr(1))
+                 : *told == "-"         ? read_source(*told)
+                                        : Result<std::string>{*told};
+    if (!token) return tl::unexpected{token.error()};
+    token->erase(0, token->find_first_not_of(" \t\r\n"));
+    token->erase(token->find_last_not_of(" \t\r\n") + 1);
+    return invocation.api->put(
+        "/v1/acl/login", JsonValue::Object{{"AuthMethodName", method}, {"LoginToken", *token}});
+}
+
+// ---- OIDC
+
+std::string parameter_text(const io::HttpFields& query, std::string_view name) {
+    const std::string* const found = io::find_parameter(query, name);
+    return found != nullptr ? *found : std::string{};
+}
+
+// Takes the browser's return from the provider. Any page can send a browser here, so only the
+// request with this login's state counts.
+class BrowserReturn {
+public:
+    void expect(std::string state) {
+        const std::lock_guard lock{mutex_};
+        state_ = std::move(state);
+    }
+
+    void take(const io::HttpRequest& request, const io::HttpResponder& responder) {
+        const io::HttpFields headers{{"Content-Type", "text/plain; charset=utf-8"}};
+        const std::lock_guard lock{mutex_};
+        if (request.path != oidc_callback_path || state_.empty() ||
+            parameter_text(request.query, "state") != state_) {
+            return responder.respond(
+                {400, headers, "This is not the login that Drover waits for.\n"});
+        }
+        responder.respond(
+            {200, headers,
+             "Your terminal shows the result of the login. You can close this page.\n"});
+        query_ = request.query;
+        came_.notify_one();
+    }
+
+    [[nodiscard]] std::optional<io::HttpFields> wait() {
+        std::unique_lock lock{mutex_};
+        came_.wait_for(lock, browser_patience, [&] { return query_.has_value(); });
+        return query_;
+    }
+
+private:
+    std::mutex mutex_;
+    std::condition_variable came_;
+    std::string state_;
+    std::optional<io::HttpFields> query_;
+};
+
+// It may fail silently, since the URL is printed too. Without a display, xdg-open would start a
+// text browser on this terminal.
+void open_in_browser(std::string url) {
+    const char* const chosen = std::getenv("BROWSER");
+    if (chosen == nullptr && std::getenv("DISPLAY") == nullptr &&
+        std::getenv("WAYLAND_DISPLAY") == nullptr) {
+        return;
+    }
+    std::string program = chosen != nullptr ? chosen : "xdg-open";
+    const std::array<char*, 3> arguments{program.data(), url.data(), nullptr};
+    posix_spawn_file_actions_t actions;
+    ::posix_spawn_file_actions_init(&actions);
+    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
+        ::posix_spawn_file_actions_addopen(&actions, stream, "/dev/null", O_RDWR, 0);
+    ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+    pid_t child = 0;
+    if (::posix_spawnp(&child, program.c_str(), &actions, nullptr, arguments.data(), environ) == 0)
+        std::thread{[child] { ::waitpid(child, nullptr, 0); }}.detach();
+    ::posix_spawn_file_actions_destroy(&actions);
+}
+
+// The URL goes to a terminal and to another program, so it must be a plain web address.
+Result<std::string> state_of_auth_url(const std::string& url) {
+    const bool is_plain = (url.starts_with("https://") || url.starts_with("http://")) &&
+                          std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
+    const auto target =
+        io::parse_http_target("/" + url.substr(std::min(url.find('?'), url.size())));
+    std::string state = is_plain && target ? parameter_text(target->query, "state") : "";
+    if (state.empty()) return login_mistake("the server gave no usable address of the provider");
+    return state;
+}
+
+Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& method) {
+    if (invocation.flags.value("login-token") != nullptr) {
+        return login_mistake(
+            "the auth method " + method +
+            " uses OIDC and takes no -login-token; name a JWT method with -method");
+    }
+    const std::string* const told = invocation.flags.value("oidc-callback-addr");
+    io::HttpServerOptions options;
+    options.listen = told != nullptr ? *told : "localhost:4649";
+    options.threads = 1;
+    options.connections_max = 64;
+    options.body_bytes_max = 4096;
+    const auto wanted = io::split_address(options.listen);
+    if (!wanted) return login_mistake("-oidc-callback-addr: " + wanted.error().message);
+    // Browsers try both addresses of localhost, and every machine has this one.
+    if (wanted->host == "localhost") options.listen = "127.0.0.1:" + wanted->port;
+    BrowserReturn browser;
+    const auto server = io::HttpServer::start(
+        options, [&](const io::HttpRequest& request, const io::HttpResponder& responder) {
+            browser.take(request, responder);
+        });
+    if (!server) return login_mistake("-oidc-callback-addr: " + server.error().message);
+    const std::string bound = (*server)->address();
+    const auto port = static_cast<std::uint16_t>(std::stoul(bound.substr(bound.rfind(':') + 1)));
+
+    JsonValue request = JsonValue::Object{
+        {"AuthMethodName", method},
+        {"RedirectURI", "http://" + io::join_address(wanted->host, port) + oidc_callback_path},
+        {"ClientNonce", jwt::to_base64url(agent::login::random_bytes(32))}};
+    const auto begun = invocation.api->put("/v1/acl/oidc/auth-url", request);
+    if (!begun) return begun;
+    const std::string url = text(begun->json, "AuthURL");
+    const auto state = state_of_auth_url(url);
+    if (!state) return tl::unexpected{state.error()};
+    browser.expect(*state);
+    std::cerr << "Log in with your browser at this address:\n\n    " << url << "\n\n";
+    open_in_browser(url);
+
+    const auto query = browser.wait();
+    if (!query) return login_mistake("the browser did not come back within 10 minutes");
+    // The browser gets time to receive its page before the listener closes.
+    std::this_thread::sleep_for(std::chrono::milliseconds{100});
+    if (const std::string error = parameter_text(*query, "error"); !error.empty()) {
+        return login_mistake("the provider refused with " + drover::quoted(error) + ": " +
+                             drover::quoted(parameter_text(*query, "error_description")));
+    }
+    request.set("State", *state);
+    request.set("Code", parameter_text(*query, "code"));
+    request.set("Iss", parameter_text(*query, "iss"));
+    // The agent may have closed the idle connection meanwhile, and a PUT is not sent twice.
+    auto api = ApiClient::create(invocation.flags);
+    if (!api) return tl::unexpected{api.error()};
+    return api->put("/v1/acl/oidc/complete-auth", request);
+}
+
+int log_in(const Invocation& invocation) {
+    const auto method = method_to_log_in_with(invocation);
+    if (!method) return report_acl_error("logging in", method.error());
+    const std::string name = text(*method, "Name"), type = text(*method, "Type");
+    if (const std::string* told = invocation.flags.value("type");
+        told != nullptr && ::strcasecmp(told->c_str(), type.c_str()) != 0) {
+        return report_error("Error logging in: the auth method " + name + " has the type " + type +
+                            ", not " + drover::quoted(*told) + "; leave -type out");
+    }
+    const auto reply =
+        type == "JWT" ? log_in_with_jwt(invocation, name) : log_in_with_oidc(invocation, name);
+    if (!reply) return report_error("Error logging in: " + reply.error().message);
+    if (!invocation.flags.on("json") && invocation.flags.value("t") == nullptr)
+        std::cout << "Successfully logged in via " << type << " and " << name << "\n\n";
+    return print_token(invocation, reply->json);
+}
+
+}  // namespace
+
+std::vector<Command> login_commands() {
+    return {
+        {.names = {"login"},
+         .usage = "[options]",
+         .summary = "Get a token from an identity provider",
+         .help = "With an OIDC method it opens a browser, or the program that BROWSER names. The "
+                 "token is printed\nand not stored: put its Secret ID into NOMAD_TOKEN.",
+         .flags = {{"method", true, "the auth method (default: the one marked as default)"},
+                   {"type", true, "OIDC or JWT: fail unless the method has this type"},
+                   {"login-token", true,
+                    "for a JWT method: the JWT, @FILE, or - for standard input"},
+                   {"oidc-callback-addr", true,
+                    "where the browser comes back to (default localhost:4649)"},
+                   json_flag,
+                   template_flag},
+         .run = log_in},
+    };
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,98 @@
+// `node intro` and `node identity`: the tokens that let a node in, and that say who it is.
+#include <algorithm>
+#include <iostream>
+
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/rows.hpp"
+#include "agent/cli/text.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+int node_intro_create(const Invocation& invocation) {
+    JsonValue wanted{JsonValue::Object{}};
+    for (const auto& [flag, member] : {std::pair{"ttl", "TTL"}, std::pair{"node-name", "NodeName"},
+                                       std::pair{"node-pool", "NodePool"}}) {
+        if (const std::string* const told = invocation.flags.value(flag)) wanted.set(member, *told);
+    }
+    const auto reply = invocation.api->put("/v1/acl/identity/client-introduction-token", wanted);
+    if (!reply)
+        return report_error("Error generating introduction token: " + reply.error().message);
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    // The token alone, so that the output can go into intro_token.jwt.
+    std::cout << text(reply->json, "JWT") << "\n";
+    return 0;
+}
+
+// None after an error, which is reported.
+std::optional<Parameters> identity_node_of(const Invocation& invocation) {
+    if (invocation.arguments().empty()) return Parameters{};
+    const auto node =
+        find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", invocation.arguments()[0]);
+    if (!node) return std::nullopt;
+    return Parameters{std::pair<std::string, std::string>{"node_id", text(*node, "ID")}};
+}
+
+int node_identity_get(const Invocation& invocation) {
+    const auto node = identity_node_of(invocation);
+    if (!node) return 1;
+    const auto reply = invocation.api->get("/v1/client/identity", *node);
+    if (!reply) return report_error("Error reading the node's identity: " + reply.error().message);
+    if (const auto code = print_as_asked(invocation, at(reply->json, "Claims"))) return *code;
+    std::vector<Row> rows;
+    for (const auto& [name, value] : object(reply->json, "Claims")) {
+        rows.push_back({name, value.integer() != nullptr
+                                  ? time_text(*value.integer() * 1'000'000'000)
+                                  : text(at(reply->json, "Claims"), name)});
+    }
+    std::ranges::sort(rows);
+    rows.insert(rows.begin(), Row{"Claim Key", "Claim Value"});
+    std::cout << columns(rows);
+    return 0;
+}
+
+int node_identity_renew(const Invocation& invocation) {
+    const auto node = identity_node_of(invocation);
+    if (!node) return 1;
+    const auto reply = invocation.api->put("/v1/client/identity/renew", JsonValue::Object{}, *node);
+    if (!reply) return report_error("Error renewing the node's identity: " + reply.error().message);
+    std::cout << "The node has a new identity\n";
+    return 0;
+}
+
+constexpr std::string_view own_agent_help =
+    "An agent answers only for its own node: give the node's agent with -address.";
+
+}  // namespace
+
+std::vector<Command> node_identity_commands() {
+    return {
+        {.names = {"node intro create"},
+         .usage = "[options]",
+         .summary = "Make a token that lets a new node register",
+         .help = "The node's agent reads it from client/intro_token.jwt below its data_dir.",
+         .flags = {{"node-name", true, "only for a node of this name"},
+                   {"node-pool", true, "the pool that the node must be in (default \"default\")"},
+                   {"ttl", true, "how long it is valid, up to the servers' max_identity_ttl"},
+                   json_flag,
+                   template_flag},
+         .run = node_intro_create},
+        {.names = {"node identity get"},
+         .usage = "[options] [node]",
+         .summary = "Show the claims of a node's identity",
+         .help = own_agent_help,
+         .flags = {json_flag, template_flag},
+         .arguments = {0, 1},
+         .run = node_identity_get},
+        {.names = {"node identity renew"},
+         .usage = "[options] [node]",
+         .summary = "Have a node's identity signed anew",
+         .help = own_agent_help,
+         .arguments = {0, 1},
+         .run = node_identity_renew},
+    };
+}
+
+}  // namespace drover::agent::cli

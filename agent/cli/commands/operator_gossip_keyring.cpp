@@ -1,0 +1,100 @@
+// `operator gossip keyring ...`: the keys that encrypt what servers send to the serf port.
+#include <iostream>
+
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/text.hpp"
+#include "agent/gossip_keyring.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+int gossip_generate(const Invocation&) {
+    std::cout << generate_gossip_key() << "\n";
+    return 0;
+}
+
+int gossip_list(const Invocation& invocation) {
+    const auto reply = invocation.api->get("/v1/agent/keyring/list");
+    if (!reply) return report_error("Error listing gossip keys: " + reply.error().message);
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const bool verbose = invocation.flags.on("verbose");
+    const std::string of_all = "/" + std::to_string(integer(reply->json, "NumNodes"));
+    std::vector<Row> rows{verbose ? Row{"Key", "Installed", "Primary"} : Row{"Key"}};
+    for (const auto& entry : object(reply->json, "Keys")) {
+        Row& row = rows.emplace_back(Row{entry.first});
+        if (!verbose) continue;
+        for (const char* const counts : {"Keys", "PrimaryKeys"})
+            row.push_back(std::to_string(integer(at(reply->json, counts), entry.first)) + of_all);
+    }
+    std::cout << "Gathering installed encryption keys...\n" << columns(rows);
+    const auto& troubles = object(reply->json, "Messages");
+    for (const auto& entry : troubles) {
+        std::cerr << "Error: " << entry.first
+                  << " did not answer: " << text(at(reply->json, "Messages"), entry.first) << "\n";
+    }
+    return troubles.empty() ? 0 : 1;
+}
+
+int change_gossip_keys(const Invocation& invocation, const std::string& verb, const char* doing) {
+    std::string key = invocation.arguments().front();
+    if (key == "-") std::getline(std::cin, key);
+    while (key.ends_with('\r') || key.ends_with('\n')) key.pop_back();
+    std::cout << doing << std::endl;
+    const auto reply =
+        invocation.api->put("/v1/agent/keyring/" + verb, schema::JsonValue::Object{{"Key", key}});
+    return reply ? 0 : report_error("Error changing gossip keys: " + reply.error().message);
+}
+
+int gossip_install(const Invocation& invocation) {
+    return change_gossip_keys(invocation, "install", "Installing new gossip encryption key...");
+}
+int gossip_use(const Invocation& invocation) {
+    return change_gossip_keys(invocation, "use", "Changing primary gossip encryption key...");
+}
+int gossip_remove(const Invocation& invocation) {
+    return change_gossip_keys(invocation, "remove", "Removing gossip encryption key...");
+}
+
+}  // namespace
+
+std::vector<Command> operator_gossip_keyring_commands() {
+    return {
+        {.names = {"operator gossip keyring generate"},
+         .summary = "Print a new gossip key",
+         .help = "The key is 32 random bytes in base64, for server.encrypt or for `operator gossip "
+                 "keyring install`.",
+         .run = gossip_generate,
+         .uses_api = false},
+        {.names = {"operator gossip keyring list"},
+         .usage = "[options]",
+         .summary = "List the gossip keys of all servers",
+         .help = "The agent that is asked must be a server. The token needs agent:write.",
+         .exits = "0 done, 1 error or a server did not answer",
+         .flags = {{"verbose", false, "show how many servers have each key and encrypt with it"},
+                   json_flag,
+                   template_flag},
+         .run = gossip_list},
+        {.names = {"operator gossip keyring install"},
+         .usage = "[options] <key>",
+         .summary = "Add a gossip key on all servers",
+         .help = "The servers decrypt with it from now on. To replace a key, install the new one, "
+                 "use it, and remove the old one. Every server must answer. The key - is read from "
+                 "standard input.",
+         .arguments = {1, 1},
+         .run = gossip_install},
+        {.names = {"operator gossip keyring use"},
+         .usage = "[options] <key>",
+         .summary = "Make all servers encrypt with a gossip key",
+         .help = "Every server must have the key already. The key - is read from standard input.",
+         .arguments = {1, 1},
+         .run = gossip_use},
+        {.names = {"operator gossip keyring remove"},
+         .usage = "[options] <key>",
+         .summary = "Remove a gossip key from all servers",
+         .help = "No server may encrypt with it any more. The key - is read from standard input.",
+         .arguments = {1, 1},
+         .run = gossip_remove},
+    };
+}
+
+}  // namespace drover::agent::cli

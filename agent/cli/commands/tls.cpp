@@ -1,0 +1,311 @@
+// `tls ...`: a CA and the certificates of a cluster, as files in the current folder.
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <filesystem>
+#include <iostream>
+
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/text.hpp"
+#include "engine/jobspec/hcl/encoding.hpp"
+#include "io/certificate_authority.hpp"
+#include "io/clock.hpp"
+#include "io/durable_file.hpp"
+
+namespace drover::agent::cli {
+namespace certificates {
+namespace {
+
+namespace fs = std::filesystem;
+using Names = std::vector<std::string>;
+
+constexpr std::size_t pem_bytes_max = std::size_t{4} << 20;
+constexpr int days_max = 36500;
+
+std::string flag_or(const Flags& flags, std::string_view flag, const std::string& absent = {}) {
+    const std::string* const told = flags.value(flag);
+    return told == nullptr ? absent : *told;
+}
+
+Result<std::chrono::days> validity(const Flags& flags, const std::string& absent) {
+    const std::string told = flag_or(flags, "days", absent);
+    int days = 0;
+    const auto [stop, error] = std::from_chars(told.data(), told.data() + told.size(), days);
+    if (error == std::errc{} && *stop == '\0' && days >= 1 && days <= days_max)
+        return std::chrono::days{days};
+    return fail(Errc::invalid_argument, "-days \"" + told + "\": write a whole number from 1 to " +
+                                            std::to_string(days_max));
+}
+
+// It becomes part of a DNS name and of a file's name.
+Result<std::string> name_part(const Flags& flags, const std::string& flag, const char* absent) {
+    const std::string told = flag_or(flags, flag, absent);
+    const auto fits = [](unsigned char one) {
+        return std::isalnum(one) != 0 || one == '-' || one == '_' || one == '.';
+    };
+    if (!told.empty() && std::ranges::all_of(told, fits)) return told;
+    return fail(Errc::invalid_argument,
+                "-" + flag + " \"" + told + "\": write letters, digits, dots, - and _");
+}
+
+void add_once(Names& names, const std::string& name) {
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+}
+
+Result<std::string> read_pem(const std::string& file) {
+    const auto bytes = io::read_file(file, 0, pem_bytes_max);
+    if (!bytes) return bytes;
+    auto pem = hcl::utf8_text(*bytes);
+    if (!pem) return fail(Errc::invalid_argument, file + ": " + pem.error());
+    return std::move(*pem);
+}
+
+Result<io::Certificate> first_in(const std::string& file, const std::string& pem) {
+    const auto all = io::read_certificates(pem);
+    if (!all) return fail(Errc::invalid_argument, file + ": " + all.error().message);
+    return all->front();
+}
+
+// Writes STEM.pem and STEM-key.pem. It never replaces a file: a lost key cannot be made again.
+Result<void> write_pair(const std::string& stem, const io::KeyPair& pair) {
+    std::error_code error;
+    const fs::path certificate = fs::absolute(stem + ".pem", error);
+    const fs::path key = fs::absolute(stem + "-key.pem", error);
+    for (const fs::path& file : {certificate, key}) {
+        if (fs::exists(fs::symlink_status(file, error))) {
+            return fail(Errc::conflict,
+                        "'" + file.filename().string() +
+                            "' already exists; move it away, or work in another folder");
+        }
+    }
+    if (auto written = io::write_file_durably(key, pair.key); !written) return written;
+    if (auto written = io::write_file_durably(certificate, pair.certificate); !written)
+        return written;
+    fs::permissions(certificate, fs::perms::group_read | fs::perms::others_read,
+                    fs::perm_options::add, error);
+    return {};
+}
+
+Result<io::Subject> authority_subject(const Flags& flags) {
+    const auto seed = io::entropy_seed();
+    if (!seed) return tl::unexpected{seed.error()};
+    io::Subject subject;
+    // Two CAs stand side by side while one replaces the other, so each gets a name of its own.
+    subject.common_name = "Drover Agent CA " + std::to_string(*seed);
+    for (const auto& [flag, target] :
+         {std::pair{"common-name", &subject.common_name}, std::pair{"country", &subject.country},
+          std::pair{"province", &subject.province}, std::pair{"locality", &subject.locality},
+          std::pair{"street-address", &subject.street_address},
+          std::pair{"postal-code", &subject.postal_code},
+          std::pair{"organization", &subject.organization},
+          std::pair{"organizational-unit", &subject.organizational_unit}}) {
+        *target = flag_or(flags, flag, *target);
+        if (target->size() > 64)
+            return fail(Errc::invalid_argument,
+                        "-" + std::string{flag} + ": write at most 64 bytes");
+    }
+    if (subject.common_name.empty()) return fail(Errc::invalid_argument, "-common-name is empty");
+    if (!subject.country.empty() && subject.country.size() != 2) {
+        return fail(Errc::invalid_argument,
+                    "-country \"" + subject.country + "\": write two letters, such as US");
+    }
+    return subject;
+}
+
+Result<void> create_authority(const Flags& flags) {
+    const auto domain = name_part(flags, "domain", "nomad");
+    if (!domain) return tl::unexpected{domain.error()};
+    const auto valid = validity(flags, "1825");
+    if (!valid) return tl::unexpected{valid.error()};
+    const auto subject = authority_subject(flags);
+    if (!subject) return tl::unexpected{subject.error()};
+    Names domains;
+    if (flags.on("name-constraint")) {
+        for (const auto& one : Names{*domain, "localhost", "nomad"}) add_once(domains, one);
+        for (const auto& one : flags.values("additional-domain")) add_once(domains, one);
+    } else if (flags.value("additional-domain") != nullptr) {
+        return fail(Errc::invalid_argument, "-additional-domain needs -name-constraint");
+    }
+    const auto made = io::make_authority({*subject, *valid, domains}, io::wall_now());
+    if (!made) return tl::unexpected{made.error()};
+    const std::string stem = *domain + "-agent-ca";
+    if (auto written = write_pair(stem, *made); !written) return written;
+    std::cout << "==> CA certificate saved to: " << stem << ".pem\n"
+              << "==> CA certificate key saved to: " << stem << "-key.pem\n";
+    return {};
+}
+
+// Refuses a CA whose signature no agent would accept on this certificate.
+Result<void> check_authority(const std::string& file, const std::string& pem,
+                             const io::CertificateWish& wish) {
+    const auto authority = first_in(file, pem);
+    if (!authority) return tl::unexpected{authority.error()};
+    const auto refuse = [&](const std::string& why) {
+        return fail(Errc::invalid_argument, "-ca " + file + ": " + why);
+    };
+    const Duration left = authority->ends - io::wall_now();
+    if (!authority->is_authority) return refuse("is not the certificate of a CA");
+    if (left <= Duration::zero()) return refuse("has expired; `drover tls ca create` makes a CA");
+    const Names domains = io::permitted_domains(pem);
+    for (const auto& name : wish.dns_names) {
+        const auto covers = [&](const std::string& domain) {
+            return name == domain ||
+                   name.ends_with(domain.starts_with('.') ? domain : "." + domain);
+        };
+        if (!domains.empty() && std::ranges::none_of(domains, covers))
+            return refuse("may not sign for " + name + "; `drover tls ca info` lists its domains");
+    }
+    if (left < wish.valid) {
+        std::cerr << "Warning: the CA expires at " << time_text(authority->ends.value())
+                  << ", and the certificate is of no use after that\n";
+    }
+    return {};
+}
+
+Result<io::KeyPair> sign(const Flags& flags, const std::string& domain,
+                         const io::CertificateWish& wish) {
+    const std::string ca_file = flag_or(flags, "ca", domain + "-agent-ca.pem");
+    const std::string key_file = flag_or(flags, "key", domain + "-agent-ca-key.pem");
+    const auto ca = read_pem(ca_file), key = read_pem(key_file);
+    if (!ca || !key) {
+        return fail(Errc::invalid_argument,
+                    (ca ? key : ca).error().message +
+                        "; name the CA with -ca and -key, or make one with `drover tls ca create`");
+    }
+    if (auto fit = check_authority(ca_file, *ca, wish); !fit) return tl::unexpected{fit.error()};
+    std::cout << "==> Using CA file " << ca_file << " and CA key " << key_file << "\n";
+    return io::sign_certificate({*ca, *key}, wish, io::wall_now());
+}
+
+Result<void> create_certificate(const Flags& flags) {
+    Names roles{"server", "client", "cli"};
+    std::erase_if(roles, [&](const std::string& role) { return !flags.on(role); });
+    if (roles.size() != 1)
+        return fail(Errc::invalid_argument, "Please provide either -server, -client, or -cli");
+    const std::string& role = roles.front();
+    const auto domain = name_part(flags, "domain", "nomad");
+    const auto region = name_part(flags, "region", "global");
+    if (!domain || !region) return tl::unexpected{(domain ? region : domain).error()};
+    const auto valid = validity(flags, "365");
+    if (!valid) return tl::unexpected{valid.error()};
+    io::CertificateWish wish{.common_name = role + "." + *region + "." + *domain,
+                             .dns_names = flags.values("additional-dnsname"),
+                             .addresses = flags.values("additional-ipaddress"),
+                             .valid = *valid,
+                             .for_listening = role != "cli"};
+    // Agents look for the name in the domain nomad, whatever -domain says.
+    for (const auto& name : Names{wish.common_name, role + "." + *region + ".nomad", "localhost"})
+        add_once(wish.dns_names, name);
+    if (wish.for_listening) add_once(wish.addresses, "127.0.0.1");
+    const auto made = sign(flags, *domain, wish);
+    if (!made) return tl::unexpected{made.error()};
+    const std::string stem = *region + "-" + role + "-" + *domain;
+    if (auto written = write_pair(stem, *made); !written) return written;
+    const char* const whose = role == "server" ? "Server" : role == "client" ? "Client" : "Cli";
+    std::cout << "==> " << whose << " Certificate saved to " << stem << ".pem\n"
+              << "==> " << whose << " Certificate key saved to " << stem << "-key.pem\n";
+    if (role == "server") {
+        std::cerr << "Warning: whoever has this key can act as a server and read every token and "
+                     "variable. Copy it to servers only.\n";
+    }
+    return {};
+}
+
+std::string bracketed(const Names& names) {
+    std::string joined;
+    for (const auto& name : names) joined += (joined.empty() ? "" : " ") + name;
+    return "[" + joined + "]";
+}
+
+Result<void> show(const std::string& file, bool as_authority) {
+    const auto pem = read_pem(file);
+    if (!pem) return tl::unexpected{pem.error()};
+    const auto shown = first_in(file, *pem);
+    if (!shown) return tl::unexpected{shown.error()};
+    if (as_authority && !shown->is_authority) {
+        return fail(Errc::invalid_argument,
+                    file + ": is not the certificate of a CA; `drover tls cert info` shows it");
+    }
+    std::vector<std::pair<std::string, std::string>> facts{
+        {"Serial Number", shown->serial},
+        {"Issuer CN", shown->issuer},
+        {"Common Name", shown->name},
+        {"Expiry Date", time_text(shown->ends.value())}};
+    if (as_authority) {
+        facts.emplace_back("Permitted DNS Domains", bracketed(io::permitted_domains(*pem)));
+    } else {
+        facts.emplace_back("DNS Names", bracketed(shown->dns_names));
+        facts.emplace_back("IP Addresses", bracketed(shown->addresses));
+    }
+    std::cout << key_values(facts);
+    return {};
+}
+
+int exit_code_of(const Result<void>& done) {
+    return done ? 0 : report_error("Error: " + done.error().message);
+}
+int ca_create(const Invocation& told) { return exit_code_of(create_authority(told.flags)); }
+int ca_info(const Invocation& told) { return exit_code_of(show(told.arguments().front(), true)); }
+int cert_create(const Invocation& told) { return exit_code_of(create_certificate(told.flags)); }
+int cert_info(const Invocation& told) {
+    return exit_code_of(show(told.arguments().front(), false));
+}
+
+}  // namespace
+}  // namespace certificates
+
+std::vector<Command> tls_commands() {
+    return {
+        {.names = {"tls ca create"},
+         .usage = "[options]",
+         .summary = "Make a certificate authority",
+         .help = "It writes DOMAIN-agent-ca.pem and DOMAIN-agent-ca-key.pem to the current folder. "
+                 "Every agent gets the certificate. No agent needs the key.",
+         .flags = {{"days", true, "days for which it is valid (default 1825)"},
+                   {"domain", true, "domain of the cluster (default nomad)"},
+                   {"name-constraint", false, "sign only names in -domain, nomad and localhost"},
+                   {"additional-domain", true, "one more domain for -name-constraint; repeatable"},
+                   {"common-name", true, "name of the CA (default: Drover Agent CA and a number)"},
+                   {"country", true, "country of the CA, in two letters"},
+                   {"province", true, "province of the CA"},
+                   {"locality", true, "locality of the CA"},
+                   {"street-address", true, "street address of the CA"},
+                   {"postal-code", true, "postal code of the CA"},
+                   {"organization", true, "organization of the CA"},
+                   {"organizational-unit", true, "organizational unit of the CA"}},
+         .run = certificates::ca_create,
+         .uses_api = false},
+        {.names = {"tls ca info"},
+         .usage = "<CA file>",
+         .summary = "Show a certificate authority",
+         .arguments = {1, 1},
+         .run = certificates::ca_info,
+         .uses_api = false},
+        {.names = {"tls cert create"},
+         .usage = "[options]",
+         .summary = "Make a certificate for servers, nodes or the command line",
+         .help = "It writes REGION-ROLE-DOMAIN.pem and REGION-ROLE-DOMAIN-key.pem to the current "
+                 "folder. The certificate names ROLE.REGION.DOMAIN and localhost, and an agent's "
+                 "names 127.0.0.1 too.",
+         .flags = {{"server", false, "make it for servers"},
+                   {"client", false, "make it for nodes"},
+                   {"cli", false, "make it for the command line"},
+                   {"region", true, "region of the agents (default global)"},
+                   {"domain", true, "domain of the cluster (default nomad)"},
+                   {"days", true, "days for which it is valid (default 365)"},
+                   {"ca", true, "certificate of the CA (default DOMAIN-agent-ca.pem)"},
+                   {"key", true, "key of the CA (default DOMAIN-agent-ca-key.pem)"},
+                   {"additional-dnsname", true, "one more DNS name; repeatable"},
+                   {"additional-ipaddress", true, "one more IP address; repeatable"}},
+         .run = certificates::cert_create,
+         .uses_api = false},
+        {.names = {"tls cert info"},
+         .usage = "<certificate file>",
+         .summary = "Show a certificate",
+         .arguments = {1, 1},
+         .run = certificates::cert_info,
+         .uses_api = false},
+    };
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,217 @@
+// `var lock`: a program runs while this command holds the lock of a variable.
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <charconv>
+#include <cstring>
+#include <iostream>
+#include <span>
+#include <thread>
+
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/commands/var_text.hpp"
+#include "agent/cli/text.hpp"
+#include "agent/secrets/cipher.hpp"
+#include "engine/base/duration.hpp"
+#include "io/clock.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+constexpr Duration lock_look_interval = std::chrono::milliseconds{20};
+constexpr Duration lock_kill_patience = std::chrono::seconds{3};
+
+std::atomic<int> signal_during_lock{0};
+
+struct LockWish {
+    std::string target;
+    JsonValue variable;
+    Duration ttl = std::chrono::seconds{15};
+    Duration delay = std::chrono::seconds{15};
+    Duration backoff = std::chrono::seconds{1};
+    unsigned retries_max = 5;
+};
+
+Result<void> read_lock_time(const std::string& name, const std::string& told, Duration& time) {
+    if (told.empty()) return {};
+    const auto parsed = parse_duration(told);
+    if (!parsed || *parsed <= Duration{})
+        return fail(Errc::invalid_argument,
+                    "-" + name + "=\"" + told + "\": write a time like 15s");
+    time = *parsed;
+    return {};
+}
+
+Result<LockWish> read_lock_wish(const Invocation& invocation) {
+    const std::string& first = invocation.arguments()[0];
+    LockWish wish;
+    wish.variable = JsonValue::Object{};
+    if (names_variable_file(first)) {
+        auto read = read_variable_file(first, "");
+        if (!read) return tl::unexpected{read.error()};
+        wish.variable = std::move(*read);
+    } else {
+        wish.variable.set("Path", first);
+    }
+    wish.target = variable_target(text(wish.variable, "Path"));
+    const auto told = [&](const char* flag, const char* in_file) {
+        const std::string* const value = invocation.flags.value(flag);
+        return value != nullptr ? *value : text(at(wish.variable, "Lock"), in_file);
+    };
+    auto read = read_lock_time("ttl", told("ttl", "TTL"), wish.ttl);
+    if (read) read = read_lock_time("delay", told("delay", "LockDelay"), wish.delay);
+    if (read) read = read_lock_time("backoff", told("backoff", ""), wish.backoff);
+    if (!read) return tl::unexpected{read.error()};
+    if (const std::string* const count = invocation.flags.value("max-retry")) {
+        const char* const end = count->data() + count->size();
+        const auto [stop, error] = std::from_chars(count->data(), end, wish.retries_max);
+        if (error != std::errc{} || stop != end)
+            return fail(Errc::invalid_argument, "-max-retry=\"" + *count + "\": write a count");
+    }
+    // With an id of its own, an attempt whose answer was lost can be repeated.
+    wish.variable.set("Lock", JsonValue::Object{{"ID", secrets::random_id().text()},
+                                                {"TTL", drover::duration_text(wish.ttl)},
+                                                {"LockDelay", drover::duration_text(wish.delay)}});
+    return wish;
+}
+
+template <class Condition>
+void sleep_unless(Duration time, Condition has_come) {
+    for (const Instant end = io::now() + time; io::now() < end && !has_come();)
+        std::this_thread::sleep_for(lock_look_interval);
+}
+
+Result<Reply> ask_about_lock(ApiClient& api, const LockWish& wish, const std::string& operation) {
+    JsonValue body = wish.variable;
+    if (operation != "lock-acquire") body.remove("Items");
+    return api.put(wish.target, body, {{operation, ""}});
+}
+
+// When the request that won the lock was sent; none where another holds it and -early-return says
+// so.
+Result<std::optional<Instant>> acquire_lock(const Invocation& invocation, const LockWish& wish) {
+    for (unsigned failures = 0; signal_during_lock == 0;) {
+        const Instant sent = io::now();
+        const auto reply = ask_about_lock(*invocation.api, wish, "lock-acquire");
+        if (reply) return std::optional{sent};
+        const Error& error = reply.error();
+        const bool is_held = body_with_status(error, 409).has_value();
+        if (is_held && invocation.flags.on("early-return")) return std::optional<Instant>{};
+        failures = is_held ? 0 : failures + 1;
+        if (failures > wish.retries_max || body_with_status(error, 400) ||
+            body_with_status(error, 403) || body_with_status(error, 501))
+            return tl::unexpected{error};
+        if (invocation.flags.on("verbose"))
+            std::cerr << (is_held ? "Somebody else holds the lock" : error.message) << "\n";
+        sleep_unless(wish.backoff, [] { return signal_during_lock != 0; });
+    }
+    return fail(Errc::internal, "a signal has ended the wait");
+}
+
+// Away from a terminal it gets a process group, so that a signal reaches its own children as well.
+// The result is what kill() takes, or 0.
+pid_t start_locked_program(const Invocation& invocation) {
+    std::vector<std::string> words{invocation.arguments().begin() + 1,
+                                   invocation.arguments().end()};
+    if (invocation.flags.on("shell", true)) {
+        std::string line;
+        for (const std::string& word : words) line += (line.empty() ? "" : " ") + word;
+        words = {"/bin/sh", "-c", line};
+    }
+    std::vector<char*> arguments;
+    for (std::string& word : words) arguments.push_back(word.data());
+    arguments.push_back(nullptr);
+    const std::string complaint = "Error running \"" + words[0] + "\": it cannot be executed\n";
+    const bool has_group = ::isatty(STDIN_FILENO) == 0;
+    const pid_t child = ::fork();
+    if (child < 0) return 0;
+    if (has_group) ::setpgid(child, child);  // in both processes: either may run first
+    if (child > 0) return has_group ? -child : child;
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // nobody would renew the lock
+    ::signal(SIGPIPE, SIG_DFL);
+    ::execvp(arguments[0], arguments.data());
+    (void)!::write(STDERR_FILENO, complaint.data(), complaint.size());
+    ::_exit(127);
+}
+
+// The servers keep a lock for twice its TTL. The program is ended half a TTL before that, also
+// while a renewal hangs, which is why renewals have a thread of their own.
+int run_under_lock(const Invocation& invocation, const LockWish& wish, Instant acquired) {
+    const pid_t program = start_locked_program(invocation);
+    if (program == 0) return report_error("Error running the program: no process can be made");
+    const Duration safe_time = wish.ttl + wish.ttl / 2;
+    std::atomic<Instant> safe_until{acquired + safe_time};
+    const std::jthread renewals{[&](const std::stop_token& stop) {
+        for (Duration pause = wish.ttl / 2;;) {
+            sleep_unless(pause, [&] { return stop.stop_requested(); });
+            if (stop.stop_requested()) return;
+            const Instant sent = io::now();
+            const auto reply = ask_about_lock(*invocation.api, wish, "lock-renew");
+            if (reply) safe_until = sent + safe_time;
+            if (!reply &&
+                (body_with_status(reply.error(), 409) || reply.error().code == Errc::not_found))
+                return safe_until.store(sent);
+            pause = reply ? wish.ttl / 2 : std::min(wish.backoff, wish.ttl / 4);
+        }
+    }};
+    std::optional<Instant> lost;
+    int status = 0;
+    while (::waitpid(std::abs(program), &status, WNOHANG) == 0) {
+        if (const int signal = signal_during_lock.exchange(0)) ::kill(program, signal);
+        if (!lost && io::now() >= safe_until.load()) {
+            lost = io::now();
+            ::kill(program, SIGTERM);
+        }
+        if (lost && io::now() >= *lost + lock_kill_patience) ::kill(program, SIGKILL);
+        std::this_thread::sleep_for(lock_look_interval);
+    }
+    if (!lost) return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    if (program < 0) ::kill(program, SIGKILL);
+    return report_error("The lock could not be renewed, so the program was ended");
+}
+
+int var_lock(const Invocation& invocation) {
+    const auto wish = read_lock_wish(invocation);
+    if (!wish) return report_error("Error reading the lock: " + wish.error().message);
+    for (const int signal : {SIGINT, SIGTERM, SIGHUP})
+        ::signal(signal, [](int number) { signal_during_lock = number; });
+    const auto acquired = acquire_lock(invocation, *wish);
+    if (!acquired) return report_error("Error acquiring the lock: " + acquired.error().message);
+    if (!*acquired) return report_error("Somebody else holds the lock; nothing was run", 0);
+    if (invocation.flags.on("verbose")) std::cerr << "The lock is acquired\n";
+    const int code = run_under_lock(invocation, *wish, **acquired);
+    const auto released = ask_about_lock(*invocation.api, *wish, "lock-release");
+    if (!released && !body_with_status(released.error(), 409))
+        std::cerr << "Warning: the lock stays until it expires: " << released.error().message
+                  << "\n";
+    return code;
+}
+
+}  // namespace
+
+std::vector<Command> var_lock_commands() {
+    return {{.names = {"var lock"},
+             .usage = "[options] <path | @file> <command> [<argument>]...",
+             .summary = "Run a program while holding the lock of a variable",
+             .help = "It waits for the lock, renews it while the program runs, and releases it "
+                     "afterwards. If the lock\ncannot be renewed, the program gets SIGTERM, and "
+                     "SIGKILL three seconds later.",
+             .exits = "the program's exit code; 1 error, or the lock was lost",
+             .flags = {{"ttl", true, "how long the lock lasts without a renewal (default 15s)"},
+                       {"delay", true, "how long an expired lock stays closed (default 15s)"},
+                       {"early-return", false, "exit with 0 if somebody else holds the lock"},
+                       {"max-retry", true, "how often to try again after an error (default 5)"},
+                       {"backoff", true, "the pause between attempts (default 1s)"},
+                       {"shell", false, "run the command through /bin/sh (default true)"},
+                       {"verbose", false, "tell on standard error what happens"}},
+             .arguments = {2, SIZE_MAX},
+             .run = var_lock,
+             .runs_another = true}};
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,1 @@
+drover_room(drover_jwt engine_schema OpenSSL::Crypto)

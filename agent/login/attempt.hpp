@@ -1,0 +1,19 @@
+// One call of the login routes, from its payload to its answer; see calls.hpp. It blocks while the
+// engine or a provider is asked.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "agent/login/providers.hpp"
+#include "engine/schema/request.pb.h"
+
+namespace drover::agent::login {
+
+// Asks the engine as the server, and waits for the answer.
+using AskEngine = std::function<Result<schema::AclObjects>(schema::Request)>;
+
+[[nodiscard]] Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
+                                          const AskEngine& ask);
+
+}  // namespace drover::agent::login

@@ -1,0 +1,118 @@
+// See logins.hpp: the threads and the queue that logins run on.
+#include "agent/login/logins.hpp"
+
+#include <array>
+#include <atomic>
+#include <future>
+#include <utility>
+
+#include "agent/login/attempt.hpp"
+#include "agent/login/calls.hpp"
+#include "agent/secrets/reception.hpp"
+#include "io/clock.hpp"
+#include "io/worker_pool.hpp"
+
+namespace drover::agent {
+namespace login {
+namespace {
+
+constexpr std::array call_names{jwt_call, auth_url_call, complete_auth_call};
+
+constexpr unsigned worker_count = 4;
+// Each call is charged the same on top of its size, which bounds their number at 256.
+constexpr std::size_t queue_bytes = 4U << 20U, bytes_per_call = 16U << 10U;
+constexpr Duration queue_time_max = std::chrono::seconds{15};
+
+// Answers its call exactly once, even if the work is dropped from the queue.
+class OwedAnswer {
+public:
+    using Send = std::function<void(Result<std::string>)>;
+    explicit OwedAnswer(Send send) : send_{std::move(send)} {}
+    ~OwedAnswer() {
+        give(fail(Errc::overloaded, "the server cannot take more logins now; try again later"));
+    }
+    OwedAnswer(const OwedAnswer&) = delete;
+    OwedAnswer& operator=(const OwedAnswer&) = delete;
+
+    void give(Result<std::string> outcome) {
+        if (send_) std::exchange(send_, nullptr)(std::move(outcome));
+    }
+
+private:
+    Send send_;
+};
+
+class Workers {
+public:
+    explicit Workers(Reception& reception) : reception_{reception} {}
+
+    void take(const server::RequestPtr& call, OwedAnswer::Send send) {
+        const auto answer = std::make_shared<OwedAnswer>(std::move(send));
+        const auto work = [this, call, answer, came = io::now()] {
+            if (io::now() - came > queue_time_max) return;
+            answer->give(attempt(call->host_call(), providers_, [&](schema::Request request) {
+                request.set_region(call->region());
+                return ask(std::move(request));
+            }));
+        };
+        (void)pool_.offer(work, call->ByteSizeLong() + bytes_per_call);
+    }
+
+    void stop() {
+        stopping_ = true;
+        pool_.stop();
+    }
+
+private:
+    // The engine answers every request by its own time limit, unless it is stopped.
+    Result<schema::AclObjects> ask(schema::Request request) {
+        const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
+        auto future = promise->get_future();
+        reception_.ask_as_server(std::move(request), [promise](server::ResponsePtr response) {
+            promise->set_value(std::move(response));
+        });
+        while (future.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
+            if (stopping_) return fail(Errc::internal, "the server is stopping; log in again");
+        }
+        const server::ResponsePtr response = future.get();
+        if (!response->has_failure()) return response->acl();
+        return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
+    }
+
+    Reception& reception_;
+    std::atomic<bool> stopping_{false};
+    Providers providers_{stopping_};
+    io::WorkerPool pool_{{.threads = worker_count, .queue_bytes_max = queue_bytes}};
+};
+
+class Service final : public Logins {
+public:
+    Service(Reception& reception, bool has_access_control)
+        : reception_{reception},
+          workers_{has_access_control ? std::make_shared<Workers>(reception) : nullptr} {
+        // A handler may still be running after its name was taken away, so it shares the workers.
+        const auto handler = [workers = workers_](const server::RequestPtr& call,
+                                                  OwedAnswer::Send send) {
+            if (!workers) return send(fail(Errc::invalid_argument, "ACL support disabled"));
+            workers->take(call, std::move(send));
+        };
+        for (const char* name : call_names) reception_.on_call(name, handler);
+    }
+    ~Service() override {
+        for (const char* name : call_names) reception_.on_call(name, {});
+        if (workers_) workers_->stop();
+    }
+
+private:
+    Reception& reception_;
+    std::shared_ptr<Workers> workers_;
+};
+
+}  // namespace
+}  // namespace login
+
+std::unique_ptr<Logins> Logins::start(Reception& reception, const Config& config) {
+    return std::make_unique<login::Service>(reception, config.protection.acl.enabled);
+}
+
+}  // namespace drover::agent

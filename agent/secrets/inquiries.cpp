@@ -1,0 +1,61 @@
+// See inquiries.hpp.
+#include "agent/secrets/inquiries.hpp"
+
+#include <utility>
+
+#include "agent/secrets/cipher.hpp"
+
+namespace drover::agent::secrets {
+
+Inquiries::Answer Inquiries::as_server(schema::Request question) {
+    question.mutable_authentication()->mutable_vouched()->set_server(true);
+    return await(std::move(question));
+}
+
+Inquiries::Answer Inquiries::on_behalf(const schema::Request& received, schema::Request question) {
+    *question.mutable_authentication() = received.authentication();
+    return await(std::move(question));
+}
+
+Result<void> Inquiries::require(const schema::Request& received, const std::string& need) {
+    schema::Request question;
+    question.mutable_query()->mutable_check_access()->set_need(need);
+    const auto answer = on_behalf(received, std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    return {};
+}
+
+Inquiries::Answer Inquiries::await(schema::Request question) {
+    const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
+    if (!rest(Duration{})) return tl::unexpected{stopped};
+    question.set_request_id(random_id().raw());
+    const auto answer = std::make_shared<server::ResponsePtr>();
+    engine_.ask(
+        std::make_shared<const schema::Request>(std::move(question)),
+        [shared = shared_, answer](server::ResponsePtr response) {
+            const std::lock_guard lock{shared->mutex};
+            *answer = std::move(response);
+            shared->changed.notify_all();
+        },
+        io::Wake::now);
+    std::unique_lock lock{shared_->mutex};
+    shared_->changed.wait(lock, [&] { return *answer != nullptr || shared_->is_stopped; });
+    if (*answer == nullptr) return tl::unexpected{stopped};
+    if (!(*answer)->has_failure()) return *answer;
+    const schema::Failure& failure = (*answer)->failure();
+    return fail(static_cast<Errc>(failure.code()), failure.message());
+}
+
+bool Inquiries::rest(Duration time) {
+    std::unique_lock lock{shared_->mutex};
+    if (time <= Duration{}) return !shared_->is_stopped;
+    return !shared_->changed.wait_for(lock, time, [&] { return shared_->is_stopped; });
+}
+
+void Inquiries::stop() {
+    const std::lock_guard lock{shared_->mutex};
+    shared_->is_stopped = true;
+    shared_->changed.notify_all();
+}
+
+}  // namespace drover::agent::secrets

@@ -1,0 +1,34 @@
+// What the leader does next about root keys. Pure: key_keeper.hpp carries it out.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "agent/protection.hpp"
+#include "engine/schema/variable.pb.h"
+
+namespace drover::agent::secrets {
+
+struct KeyChore {
+    enum class Kind : std::uint8_t {
+        activate,
+        prepublish,  // a new key
+        rekey,       // its variables, and then retire it
+        collect,     // unless a variable or a task may still need it
+    };
+    Kind kind{};
+    std::string key_id{};     // raw; empty for a new key
+    WallTime publish_time{};  // of a new key
+
+    friend bool operator==(const KeyChore&, const KeyChore&) = default;
+};
+
+[[nodiscard]] std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
+                                                   const KeyringBlock& rules, WallTime now);
+// How long nothing becomes due while the keys stay as they are.
+[[nodiscard]] Duration pause_of_key_chores(std::span<const schema::RootKey> keys,
+                                           const KeyringBlock& rules, WallTime now);
+
+}  // namespace drover::agent::secrets

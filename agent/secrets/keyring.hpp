@@ -1,0 +1,59 @@
+// The cluster's root keys as this server knows them, unwrapped.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/secrets/inquiries.hpp"
+#include "agent/secrets/root_key.hpp"
+
+namespace drover::agent::secrets {
+
+// The keys at one index. It never changes.
+struct KeySet {
+    std::uint64_t index{};
+    std::vector<schema::RootKey> listed;  // without material
+    // By raw id. An error says why a key cannot be unwrapped.
+    std::map<std::string, Result<UsableKeyPtr>> unwrapped;
+    std::string active_id, active_algorithm;  // empty before the first key
+
+    [[nodiscard]] Result<UsableKeyPtr> find(const std::string& raw_id) const;
+    [[nodiscard]] Result<UsableKeyPtr> active() const { return find(active_id); }
+};
+using KeySetPtr = std::shared_ptr<const KeySet>;
+
+// Any thread may use it. All but known() wait for the engine.
+class Keyring {
+public:
+    Keyring(Inquiries& inquiries, std::string key_file)
+        : inquiries_{inquiries}, key_file_{std::move(key_file)} {}
+
+    // It may lag behind the cluster by a moment.
+    [[nodiscard]] KeySetPtr known() const;
+    [[nodiscard]] Result<KeySetPtr> refresh(schema::Consistency consistency = schema::DEFAULT);
+    // Returns when the keys on this server have changed, or after `patience`.
+    [[nodiscard]] Result<KeySetPtr> follow(Duration patience);
+    // Makes the cluster's first key where there is none. The caller has checked the asker's right.
+    [[nodiscard]] Result<KeySetPtr> with_active_key();
+    // For a rotation. An empty algorithm stands for that of the active key.
+    [[nodiscard]] Result<schema::RootKey> generate(const std::string& algorithm);
+
+private:
+    [[nodiscard]] Result<KeySetPtr> load(schema::Request question);
+    [[nodiscard]] Result<void> check_feature_level();
+
+    Inquiries& inquiries_;
+    const std::string key_file_;
+    mutable std::mutex mutex_;  // guards the next one
+    KeySetPtr known_ = std::make_shared<const KeySet>();
+    std::mutex first_mutex_;  // guards the next one
+    // It is kept until it is stored, so that failed attempts cost no further keys.
+    std::optional<schema::RootKey> first_;
+};
+
+}  // namespace drover::agent::secrets

@@ -1,0 +1,44 @@
+// From a credential to its caller. A credential that is not valid is refused: it never falls back
+// to what the anonymous policy allows.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "engine/acl/policy/caller.hpp"
+#include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
+#include "engine/state/view.hpp"
+
+namespace drover::schema {
+class Authentication;
+}
+
+namespace drover::acl {
+
+[[nodiscard]] const CallerPtr& unchecked_caller();
+[[nodiscard]] const CallerPtr& server_caller();
+
+class Callers {
+public:
+    [[nodiscard]] Result<CallerPtr> identify(const schema::Authentication& who,
+                                             const state::StateView& view, WallTime now);
+
+private:
+    [[nodiscard]] Result<CallerPtr> of_token(const std::string& secret,
+                                             const state::StateView& view, WallTime now);
+    [[nodiscard]] Result<CallerPtr> of_workload(const Uuid& allocation, const std::string& task,
+                                                const state::StateView& view);
+    // Keeps those of the caller's policies that exist, and merges them.
+    [[nodiscard]] Result<CallerPtr> with_permissions(Caller caller, const state::StateView& view,
+                                                     const std::optional<Workload>& workload = {});
+
+    // Merged policies by their names, for as long as no policy changes.
+    std::map<std::string, std::shared_ptr<const Permissions>> merged_;
+    std::uint64_t policies_index_ = 0;
+};
+
+}  // namespace drover::acl

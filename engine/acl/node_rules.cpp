@@ -1,0 +1,111 @@
+// What a node agent may ask: it speaks for itself and reads what it needs for its own work.
+#include <algorithm>
+
+#include "engine/acl/rules.hpp"
+
+namespace drover::acl {
+namespace {
+
+using Query = schema::Query;
+using Request = schema::Request;
+
+class NodeCase {
+public:
+    explicit NodeCase(const Case& asked)
+        : asked_{asked}, own_{asked.caller.id}, stored_{asked.view.node(own_)} {}
+
+    [[nodiscard]] bool may_ask() const {
+        const Request& request = asked_.request;
+        switch (request.body_case()) {
+            case Request::kRegisterNode:
+                return is_itself(request.register_node().node().id());
+            case Request::kUpdateNodeStatus:
+                return is_itself(request.update_node_status().node_id());
+            case Request::kUpdateNodeDrain:
+                return is_itself(request.update_node_drain().node_id());
+            case Request::kUpdateAllocations:
+                return std::ranges::all_of(request.update_allocations().allocations(),
+                                           [&](const auto& one) { return holds(one.id()); });
+            case Request::kQuery:
+                return may_read(request.query());
+            default:
+                return false;
+        }
+    }
+
+    [[nodiscard]] bool lacks_introduction() const {
+        if (!asked_.request.has_register_node()) return false;
+        const schema::Node& node = asked_.request.register_node().node();
+        const std::string pool = node.node_pool().empty() ? "default" : node.node_pool();
+        // Another pool brings other jobs, so a move needs an introduction as a newcomer does.
+        if (stored_ && stored_->node_pool() == pool) return false;
+        const schema::Vouched& vouched = asked_.request.authentication().vouched();
+        if (!vouched.has_introduction()) return asked_.config.requires_introduction;
+        const auto& allowed = vouched.introduction();
+        return pool != allowed.node_pool() ||
+               (!allowed.node_name().empty() && allowed.node_name() != node.name());
+    }
+
+private:
+    [[nodiscard]] bool may_read(const Query& query) const {
+        switch (query.kind_case()) {
+            case Query::kNodeWork:
+                return is_itself(query.node_work().node_id());
+            case Query::kNodeAllocations:
+                return stored_ && is_itself(query.node_allocations());
+            case Query::kNode:
+                return is_itself(query.node()) || inherits_from_node(state::to_uuid(query.node()));
+            case Query::kAllocation:
+                return (stored_ && holds(query.allocation())) || inherits(query.allocation());
+            case Query::kCheckAccess:
+                return query.check_access().need() == "take-data" &&
+                       inherits(query.check_access().allocation_id());
+            case Query::kLeader:
+            case Query::kMembers:
+            case Query::kUpgradeStatus:
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    [[nodiscard]] bool is_itself(const std::string& id) const { return Uuid::from_raw(id) == own_; }
+
+    // An allocation that was collected is nobody's: the node is then told that it is gone.
+    [[nodiscard]] bool holds(const std::string& allocation) const {
+        const state::AllocationPtr row = asked_.view.allocation(state::to_uuid(allocation));
+        return !row || row->node_id == own_;
+    }
+
+    [[nodiscard]] bool inherits(const std::string& allocation) const {
+        return stored_ && !allocation.empty() &&
+               std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
+                   return heir->body.previous_allocation() == allocation;
+               });
+    }
+
+    [[nodiscard]] bool inherits_from_node(const Uuid& node) const {
+        return stored_ &&
+               std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
+                   const auto before =
+                       asked_.view.allocation(state::to_uuid(heir->body.previous_allocation()));
+                   return before && before->node_id == node;
+               });
+    }
+
+    const Case& asked_;
+    Uuid own_;
+    // Null: nobody has checked its secret. What a collected node left behind is not the caller's.
+    state::NodePtr stored_;
+};
+
+}  // namespace
+
+Lack lack_of_node(const Case& asked) {
+    const NodeCase node{asked};
+    if (!node.may_ask()) return "a token; a node may only speak for itself";
+    if (!node.lacks_introduction()) return {};
+    return "an introduction token for the node's name and pool; see `drover node intro create`";
+}
+
+}  // namespace drover::acl

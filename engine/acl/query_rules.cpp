@@ -1,0 +1,183 @@
+// What each read needs. Lists are then cut down to what the caller may see (state::Sight).
+#include <algorithm>
+
+#include "engine/acl/policy/limits.hpp"
+#include "engine/acl/policy/vocabulary.hpp"
+#include "engine/acl/rules.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/state/query/shown_acl.hpp"
+
+namespace drover::acl {
+namespace {
+
+using Query = schema::Query;
+
+template <class Capability>
+std::optional<Capability> capability_called(std::string_view text) {
+    for (const auto& word : vocabulary<Capability>().capabilities) {
+        if (word.text == text && word.meaning != Capability::deny) return word.meaning;
+    }
+    return std::nullopt;
+}
+
+Lack for_check(const Case& asked, const schema::AccessCheck& check) {
+    const std::string& need = check.need();
+    if (need == "known") return asked.known_caller();
+    for (const auto& [word, scope] :
+         {std::pair{"agent", Scope::agent}, std::pair{"node", Scope::node},
+          std::pair{"operator", Scope::operator_}}) {
+        if (need == std::string{word} + ":read") return asked.reading(scope);
+        if (need == std::string{word} + ":write") return asked.writing(scope);
+    }
+    if (const auto capability = capability_called<NamespaceCapability>(need)) {
+        return check.allocation_id().empty()
+                   ? asked.here(*capability)
+                   : asked.of_allocation(check.allocation_id(), *capability);
+    }
+    const auto capability = capability_called<OperatorCapability>(need);
+    return capability ? asked.as_operator(*capability) : Case::management();
+}
+
+Lack for_policy(const Case& asked, const std::string& name) {
+    const bool is_public = name == anonymous_policy && asked.known_caller().empty();
+    const bool has_it = std::ranges::binary_search(asked.caller.policies, name);
+    return is_public || has_it ? Lack{} : "a token with this policy, or a management token";
+}
+
+Lack for_role(const Case& asked, const state::AclRoles::Pointer& role) {
+    const auto& own = asked.caller.roles;
+    const bool has_it = role && std::ranges::find(own, state::to_uuid(role->id())) != own.end();
+    return has_it ? Lack{} : "a token with this role, or a management token";
+}
+
+Lack for_token(const Case& asked, const std::string& accessor) {
+    const bool is_own =
+        asked.caller.kind == Caller::Kind::token && asked.caller.id == state::to_uuid(accessor);
+    return is_own ? Lack{} : Case::management();
+}
+
+Lack for_namespace(const Case& asked, const std::string& name) {
+    if (asked.caller.permissions->allows_anything_in(name)) return {};
+    return "any capability in namespace " + quoted(name);
+}
+
+Lack for_pool_nodes(const Case& asked, const std::string& pool) {
+    Lack lack = asked.of_pool(pool, NodePoolCapability::read);
+    return lack.empty() ? asked.reading(Scope::node) : lack;
+}
+
+std::optional<Lack> for_reading_jobs(const Case& asked) {
+    using enum NamespaceCapability;
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
+        case Query::kListJobs:
+            return asked.for_list(list_jobs);
+        case Query::kJob:
+        case Query::kJobAllocations:
+        case Query::kJobEvaluations:
+        case Query::kJobDeployments:
+        case Query::kJobLatestDeployment:
+        case Query::kJobVersions:
+        case Query::kJobSummary:
+        case Query::kJobSubmission:
+            return asked.here(read_job);
+        case Query::kListAllocations:
+        case Query::kListEvaluations:
+        case Query::kListDeployments:
+            return asked.for_list(read_job);
+        case Query::kAllocation:
+            return asked.of_allocation(query.allocation(), read_job);
+        case Query::kEvaluation:
+            return asked.of_evaluation(query.evaluation(), read_job);
+        case Query::kEvaluationAllocations:
+            return asked.of_evaluation(query.evaluation_allocations(), read_job);
+        case Query::kDeployment:
+            return asked.of_deployment(query.deployment(), read_job);
+        case Query::kDeploymentAllocations:
+            return asked.of_deployment(query.deployment_allocations(), read_job);
+        case Query::kJobScale:
+            return asked.here(read_job_scaling);
+        case Query::kListScalingPolicies:
+            return asked.for_list(list_scaling_policies);
+        case Query::kScalingPolicy:
+            return asked.of_scaling_policy(query.scaling_policy());
+        default:
+            return std::nullopt;
+    }
+}
+
+std::optional<Lack> for_reading_named(const Case& asked) {
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
+        case Query::kListNodes:
+        case Query::kNode:
+        case Query::kNodeAllocations:
+        case Query::kListServers:
+        case Query::kMembers:
+            return asked.reading(Scope::node);
+        case Query::kNodePool:
+            return asked.of_pool(query.node_pool(), NodePoolCapability::read);
+        case Query::kNodePoolJobs:
+            return asked.of_pool(query.node_pool_jobs(), NodePoolCapability::read);
+        case Query::kNodePoolNodes:
+            return for_pool_nodes(asked, query.node_pool_nodes());
+        case Query::kNamespace:
+            return for_namespace(asked, query.namespace_());
+        case Query::kVariable:
+            return asked.of_variable(asked.own_namespace(), query.variable(),
+                                     VariableCapability::read);
+        case Query::kListNodePools:
+        case Query::kListNamespaces:
+        case Query::kListVariables:
+        case Query::kListAclPolicies:
+        case Query::kOwnAclPolicies:
+        case Query::kListAclRoles:
+        case Query::kOwnAclToken:
+            return asked.known_caller();
+        case Query::kAclPolicy:
+            return for_policy(asked, query.acl_policy());
+        case Query::kAclRole:
+            return for_role(asked,
+                            asked.view.find<state::AclRoles>(state::to_uuid(query.acl_role())));
+        case Query::kAclRoleByName:
+            return for_role(asked, state::role_by_name(asked.view, query.acl_role_by_name()));
+        case Query::kAclToken:
+            return for_token(asked, query.acl_token());
+        case Query::kCheckAccess:
+            return for_check(asked, query.check_access());
+        default:
+            return std::nullopt;
+    }
+}
+
+std::optional<Lack> for_reading_cluster(const Case& asked) {
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
+        case Query::kLeader:
+        case Query::kListAuthMethods:
+            return {};
+        case Query::kUpgradeStatus:
+            return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
+        case Query::kRaftConfiguration:
+        case Query::kRaftState:
+        case Query::kSchedulerConfiguration:
+            return asked.reading(Scope::operator_);
+        case Query::kListRootKeys:
+            return asked.as_operator(OperatorCapability::keyring_read);
+        case Query::kSnapshot:
+            return asked.as_operator(OperatorCapability::snapshot_save);
+        default:
+            return std::nullopt;
+    }
+}
+
+}  // namespace
+
+Lack lack_for_query(const Case& asked) {
+    for (const auto rules : {for_reading_jobs, for_reading_named, for_reading_cluster}) {
+        if (auto lack = rules(asked)) return std::move(*lack);
+    }
+    return Case::management();
+}
+
+}  // namespace drover::acl

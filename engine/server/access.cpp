@@ -1,0 +1,68 @@
+// Where requests are authorised, and where locks are renewed. A read is judged when it is answered,
+// and a write on each server before that server proposes it or passes it on. See core.hpp.
+#include <utility>
+
+#include "engine/server/core.hpp"
+#include "engine/server/draft.hpp"
+
+namespace drover::server {
+
+// A server that registers comes through another server's engine, which has judged it; the releases
+// before 0.3.0 cannot vouch for it in the request.
+Result<void> Server::Core::authorise(const Step& step, Pending& pending) {
+    const bool is_of_a_server = std::holds_alternative<OwnWork>(pending.origin) ||
+                                (std::holds_alternative<PeerTicket>(pending.origin) &&
+                                 pending.request->has_register_server());
+    if (is_of_a_server) {
+        pending.caller = acl::server_caller();
+        return {};
+    }
+    acl::Decision decision = authoriser_.authorise(*pending.request, view(), step.wall);
+    pending.caller = std::move(decision.caller);
+    return decision.verdict;
+}
+
+// This server may not have applied the token yet, so it catches up before it refuses.
+bool Server::Core::admit_write(Step& step, RequestKey key) {
+    Pending& pending = requests_.at(key);
+    auto allowed = authorise(step, pending);
+    if (allowed) {
+        // A late answer to its question would route it a second time.
+        read_indexes_.leave(key, std::exchange(pending.context, 0));
+        return true;
+    }
+    if (pending.has_caught_up || allowed.error().code != Errc::permission_denied) {
+        refuse(step, key, std::move(allowed.error()));
+    } else {
+        ask_read_index(step, key);
+    }
+    return false;
+}
+
+bool Server::Core::admit_read(Step& step, RequestKey key) {
+    auto allowed = authorise(step, requests_.at(key));
+    if (!allowed) refuse(step, key, std::move(allowed.error()));
+    return allowed.has_value();
+}
+
+void Server::Core::renew_lock(Step& step, RequestKey key) {
+    const RequestPtr request = requests_.at(key).request;
+    const schema::Variable& wanted = request->change_variable().variable();
+    const state::JobKey variable{
+        wanted.namespace_().empty() ? namespace_of(*request) : wanted.namespace_(), wanted.path()};
+    const auto row = view().find<state::Variables>(variable);
+    if (!row) return refuse(step, key, {Errc::not_found, "variable doesn't exist"});
+    schema::Response response = new_response(*request);
+    response.set_index(view().applied_index());
+    schema::VariableWritten& written = *response.mutable_variable_written();
+    if (leadership_ && leadership_->expiries.renew(variable, wanted.lock().id(), step.now)) {
+        (*written.mutable_variable() = *row).clear_sealed();
+    } else {
+        written.set_conflict(true);
+        written.mutable_variable()->set_namespace_(variable.namespace_);
+        written.mutable_variable()->set_path(variable.id);
+    }
+    respond(step, key, std::move(response));
+}
+
+}  // namespace drover::server

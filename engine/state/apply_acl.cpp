@@ -1,0 +1,162 @@
+// Policies, roles, tokens, auth methods and binding rules. The leader has checked what one object
+// says; what depends on other rows is decided here, where no other entry can come in between.
+#include <vector>
+
+#include "engine/schema/acl.pb.h"
+#include "engine/state/apply.hpp"
+#include "engine/state/bootstrap.hpp"
+
+namespace drover::state {
+namespace {
+
+using Change = schema::AclChange;
+
+// A row with a create index was drafted from a stored one, and must not bring it back to life.
+template <Plain Kind>
+Result<void> store(Context& context, const typename Kind::Row& wanted, const char* noun) {
+    if (!Kind::is_sound(wanted))
+        return fail(Errc::invalid_argument, std::string{noun} + " has no id");
+    const auto* const stored = context.tables().of<Kind>().find(Kind::key(wanted));
+    if (stored == nullptr && wanted.create_index() != 0)
+        return fail(Errc::not_found, std::string{noun} + " not found");
+    auto row = std::make_shared<typename Kind::Row>(wanted);
+    row->set_create_index(stored != nullptr ? (*stored)->create_index() : context.index());
+    row->set_modify_index(context.index());
+    context.write.put<Kind>(std::move(row));
+    return {};
+}
+
+template <Plain Kind>
+Result<void> drop(Context& context, const typename Kind::Key& key, const char* noun) {
+    if (!context.tables().of<Kind>().contains(key))
+        return fail(Errc::not_found, std::string{noun} + " not found");
+    context.write.erase<Kind>(key);
+    return {};
+}
+
+template <Plain Kind, class Goes>
+void drop_if(Context& context, Goes goes) {
+    std::vector<typename Kind::Key> keys;
+    for (const auto& row : context.tables().of<Kind>().all()) {
+        if (goes(*row)) keys.push_back(Kind::key(*row));
+    }
+    for (const auto& key : keys) context.write.erase<Kind>(key);
+}
+
+Result<void> put_token(Context& context, const schema::AclToken& token) {
+    const Uuid* const owner = context.tables().derived.accessors_by_secret.find(token.secret_id());
+    if (owner != nullptr && *owner != AclTokens::key(token))
+        return fail(Errc::invalid_argument, "another token has this secret; choose a new one");
+    return store<AclTokens>(context, token, "ACL token");
+}
+
+Result<void> bootstrap(Context& context, const Change::Bootstrap& body) {
+    if (auto open = check_bootstrap(context.tables(), body.reset_index()); !open) return open;
+    if (auto stored = put_token(context, body.token()); !stored) return stored;
+    auto row = std::make_shared<schema::AclBootstrap>();
+    row->set_modify_index(context.index());
+    context.write.put<AclBootstraps>(std::move(row));
+    return {};
+}
+
+Result<void> put_role(Context& context, const schema::AclRole& role) {
+    for (const auto& other : context.tables().of<AclRoles>().all()) {
+        if (other->name() == role.name() && other->id() != role.id())
+            return fail(Errc::invalid_argument,
+                        "role with name " + role.name() + " already exists");
+    }
+    for (const auto& link : role.policies()) {
+        if (!context.tables().of<AclPolicies>().contains(link.name()))
+            return fail(Errc::invalid_argument, "cannot find policy " + link.name());
+    }
+    return store<AclRoles>(context, role, "ACL role");
+}
+
+Result<void> remove_token(Context& context, const Uuid& accessor) {
+    if (drop<AclTokens>(context, accessor, "ACL token")) return {};
+    return fail(Errc::invalid_argument, "Cannot delete nonexistent tokens: " + accessor.text());
+}
+
+// A token has one at a time, so that its holder cannot fill the table.
+Result<void> put_one_time_token(Context& context, const schema::OneTimeToken& token) {
+    drop_if<OneTimeTokens>(
+        context, [&](const auto& other) { return other.accessor_id() == token.accessor_id(); });
+    return store<OneTimeTokens>(context, token, "one-time token");
+}
+
+Result<void> exchange(Context& context, const schema::OneTimeToken& token) {
+    const bool is_good = context.tables().of<AclTokens>().contains(to_uuid(token.accessor_id())) &&
+                         drop<OneTimeTokens>(context, token.one_time_secret_id(), "one-time token");
+    if (is_good) return {};
+    return fail(Errc::permission_denied, "Permission denied");
+}
+
+Result<void> put_auth_method(Context& context, const schema::AclAuthMethod& method) {
+    for (const auto& other : context.tables().of<AuthMethods>().all()) {
+        if (method.is_default() && other->is_default() && other->name() != method.name())
+            return fail(Errc::invalid_argument, "default method already exists: " + other->name());
+    }
+    return store<AuthMethods>(context, method, "ACL auth method");
+}
+
+Result<void> remove_auth_method(Context& context, const std::string& name) {
+    if (auto dropped = drop<AuthMethods>(context, name, "ACL auth method"); !dropped)
+        return dropped;
+    drop_if<BindingRules>(context, [&](const auto& rule) { return rule.auth_method() == name; });
+    return {};
+}
+
+Result<void> put_binding_rule(Context& context, const schema::AclBindingRule& rule) {
+    if (!context.tables().of<AuthMethods>().contains(rule.auth_method()))
+        return fail(Errc::invalid_argument, "ACL auth method " + rule.auth_method() + " not found");
+    return store<BindingRules>(context, rule, "ACL binding rule");
+}
+
+void remove_expired(Context& context, const Change::Expired& expired) {
+    for (const auto& id : expired.accessor_ids()) context.write.erase<AclTokens>(to_uuid(id));
+    for (const auto& secret : expired.one_time_secret_ids())
+        context.write.erase<OneTimeTokens>(secret);
+}
+
+}  // namespace
+
+Result<void> apply_body(Context& context, const schema::AclChange& body) {
+    switch (body.kind_case()) {
+        case Change::kBootstrap:
+            return bootstrap(context, body.bootstrap());
+        case Change::kPutPolicy:
+            return store<AclPolicies>(context, body.put_policy(), "ACL policy");
+        case Change::kRemovePolicy:
+            context.write.erase<AclPolicies>(body.remove_policy());
+            return {};
+        case Change::kPutRole:
+            return put_role(context, body.put_role());
+        case Change::kRemoveRole:
+            return drop<AclRoles>(context, to_uuid(body.remove_role()), "ACL role");
+        case Change::kPutToken:
+            return put_token(context, body.put_token());
+        case Change::kRemoveToken:
+            return remove_token(context, to_uuid(body.remove_token()));
+        case Change::kPutOneTimeToken:
+            return put_one_time_token(context, body.put_one_time_token());
+        case Change::kExchangeOneTimeToken:
+            return exchange(context, body.exchange_one_time_token());
+        case Change::kPutAuthMethod:
+            return put_auth_method(context, body.put_auth_method());
+        case Change::kRemoveAuthMethod:
+            return remove_auth_method(context, body.remove_auth_method());
+        case Change::kPutBindingRule:
+            return put_binding_rule(context, body.put_binding_rule());
+        case Change::kRemoveBindingRule:
+            return drop<BindingRules>(context, to_uuid(body.remove_binding_rule()),
+                                      "ACL binding rule");
+        case Change::kRemoveExpired:
+            remove_expired(context, body.remove_expired());
+            return {};
+        case Change::KIND_NOT_SET:
+            break;
+    }
+    return fail(Errc::invalid_argument, "the change of access control names nothing to change");
+}
+
+}  // namespace drover::state

@@ -1,0 +1,95 @@
+// Root keys: at most one is active, and none goes while a variable needs it.
+#include <vector>
+
+#include "engine/schema/variable.pb.h"
+#include "engine/state/apply.hpp"
+
+namespace drover::state {
+namespace {
+
+using Change = schema::RootKeyChange;
+
+void put_with_state(Context& context, const schema::RootKey& key, const char* state) {
+    auto row = std::make_shared<schema::RootKey>(key);
+    row->set_state(state);
+    if (row->create_index() == 0) row->set_create_index(context.index());
+    row->set_modify_index(context.index());
+    context.write.put<RootKeys>(std::move(row));
+}
+
+std::vector<RootKeys::Pointer> keys_in(const Tables& tables, std::string_view state) {
+    std::vector<RootKeys::Pointer> found;
+    for (const RootKeys::Pointer& key : tables.of<RootKeys>().all()) {
+        if (key->state() == state) found.push_back(key);
+    }
+    return found;
+}
+
+void activate(Context& context, const schema::RootKey& key, bool full) {
+    if (full) {
+        for (const auto& other : keys_in(context.tables(), "inactive"))
+            put_with_state(context, *other, "rekeying");
+    }
+    for (const auto& other : keys_in(context.tables(), "active"))
+        put_with_state(context, *other, full ? "rekeying" : "inactive");
+    put_with_state(context, key, "active");
+}
+
+Result<void> add(Context& context, const Change& change) {
+    if (auto sound = check_id("a root key", change.add().id()); !sound) return sound;
+    if (context.tables().of<RootKeys>().contains(RootKeys::key(change.add())))
+        return fail(Errc::conflict, "the root key is there already");
+    if (change.only_first() && !keys_in(context.tables(), "active").empty())
+        return fail(Errc::conflict, "the keyring has an active key already");
+    if (change.add().publish_time() != 0) {
+        put_with_state(context, change.add(), "prepublished");
+    } else {
+        activate(context, change.add(), change.full());
+    }
+    return {};
+}
+
+// It looks at every variable: a key goes once in a month.
+bool seals_a_variable(const Tables& tables, const schema::RootKey& key) {
+    for (const auto& variable : tables.of<Variables>().all()) {
+        if (variable->key_id() == key.id()) return true;
+    }
+    return false;
+}
+
+Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
+    if (key.state() == "active") {
+        return fail(Errc::conflict, "active root key cannot be deleted - call rotate first");
+    }
+    if (!force && seals_a_variable(context.tables(), key)) {
+        return fail(Errc::conflict,
+                    "root key in use, cannot delete; rotate with -full and wait until it is "
+                    "inactive, or lose its variables with -force");
+    }
+    context.write.erase<RootKeys>(RootKeys::key(key));
+    return {};
+}
+
+}  // namespace
+
+Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
+    if (body.has_add()) return add(context, body);
+    // One of the three is set.
+    const Uuid id = to_uuid(body.activate() + body.retire() + body.remove());
+    const auto* const found = context.tables().of<RootKeys>().find(id);
+    if (found == nullptr) return fail(Errc::not_found, "root key " + id.text() + " not found");
+    const RootKeys::Pointer key = found->row;
+    if (body.has_remove()) return remove(context, *key, body.force());
+    if (body.has_activate() && key->state() == "prepublished") {
+        activate(context, *key, false);
+        return {};
+    }
+    if (body.has_retire() && key->state() == "rekeying" &&
+        !seals_a_variable(context.tables(), *key)) {
+        put_with_state(context, *key, "inactive");
+        return {};
+    }
+    return fail(Errc::conflict, "root key " + id.text() + " is " + key->state() + " and stays so");
+}
+
+}  // namespace drover::state

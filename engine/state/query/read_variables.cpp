@@ -1,0 +1,80 @@
+// Variables, still sealed, and the root keys.
+#include <array>
+
+#include "engine/state/query/listing.hpp"
+#include "engine/state/query/read.hpp"
+
+namespace drover::state {
+namespace {
+
+// Whoever knows the id of a lock holds it.
+schema::Variable shown_to(const Asked& asked, const schema::Variable& row) {
+    schema::Variable out = row;
+    if (asked.sight.is_limited()) out.clear_lock();
+    return out;
+}
+
+// Tokens of pages are "namespace.path".
+void list_variables(const Asked& asked) {
+    const auto& table = asked.view.tables().of<Variables>();
+    const Query& query = asked.query;
+    std::optional<JobKey> token;
+    if (const auto dot = query.next_token().find('.'); dot != std::string::npos)
+        token = JobKey{query.next_token().substr(0, dot), query.next_token().substr(dot + 1)};
+    const JobKey low = asked.job(query.prefix());
+    const auto range = asked.namespace_ == "*"
+                           ? table.all()
+                           : table.between(low, {low.namespace_, low.id + '\xff'});
+    auto& out = *asked.response.mutable_variables();
+    PageCounter page{query};
+    walk(table, range, token, query.reverse(), [&](const JobKey& key, const auto& row) {
+        if (!key.id.starts_with(query.prefix()) || !asked.sight.sees(*row)) return true;
+        schema::Variable stub = shown_to(asked, *row);
+        stub.clear_sealed();
+        if (asked.filter != nullptr && !asked.filter->matches(stub)) return true;
+        if (page.full()) {
+            asked.response.set_next_token(key.namespace_ + '.' + key.id);
+            return false;
+        }
+        page.count();
+        *out.add_variables() = std::move(stub);
+        return true;
+    });
+}
+
+void show_variable(const Asked& asked) {
+    const auto row = asked.view.find<Variables>(asked.job(asked.query.variable()));
+    if (!row) return refuse(asked.response, Errc::not_found, "variable not found");
+    *asked.response.mutable_variable() = shown_to(asked, *row);
+}
+
+void list_root_keys(const Asked& asked) {
+    const bool is_server =
+        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::server;
+    auto& out = *asked.response.mutable_root_keys();
+    for (const auto& row : asked.view.tables().of<RootKeys>().all()) {
+        schema::RootKey& key = *out.add_keys() = *row;
+        if (!is_server) key.clear_material();
+    }
+}
+
+constexpr std::array variable_read_table{
+    Read{Query::kListVariables, list_variables, index_of_all<Table::variables>,
+         any_of<Table::variables>, rows_of<schema::Variable>},
+    Read{Query::kVariable, show_variable,
+         [](const StateView& view, const Question& question) {
+             return of_row(view, Table::variables,
+                           view.find<Variables>(question.job(question.query.variable())));
+         },
+         [](const Question& question) -> std::vector<WatchKey> {
+             return {watch_row(Table::variables, question.job(question.query.variable()))};
+         }},
+    Read{Query::kListRootKeys, list_root_keys, index_of_all<Table::root_keys>,
+         any_of<Table::root_keys>},
+};
+
+}  // namespace
+
+std::span<const Read> variable_reads() { return variable_read_table; }
+
+}  // namespace drover::state

@@ -1,0 +1,54 @@
+// Which rows of a list a caller may see. Whether the list may be asked for at all is decided before
+// (engine/acl); a row that is left out here was never counted, filtered or named by a page's token.
+#pragma once
+
+#include "engine/acl/policy/caller.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/state/types.hpp"
+
+namespace drover::state {
+
+// A kind of row without an overload cannot be listed: the list does not compile.
+class Sight {
+public:
+    // `caller` is null where everything may be seen.
+    Sight(const acl::Caller* caller, const schema::Query& query)
+        : limited_{caller != nullptr && !caller->sees_everything() ? caller : nullptr},
+          shows_whole_jobs_{!query.has_job_stubs()} {}
+
+    [[nodiscard]] bool is_limited() const { return limited_ != nullptr; }
+    // Whether it may read the jobs of the namespace, and not only list them.
+    [[nodiscard]] bool sees_inside(std::string_view namespace_) const {
+        return limited_ == nullptr ||
+               limited_->permissions->allows(namespace_, acl::NamespaceCapability::read_job);
+    }
+
+    template <class Row>
+    [[nodiscard]] bool sees(const Row& row) const {
+        return limited_ == nullptr || allows(row);
+    }
+
+private:
+    [[nodiscard]] bool allows(const schema::Job& row) const;
+    [[nodiscard]] bool allows(const AllocationRow& row) const;
+    [[nodiscard]] bool allows(const schema::Evaluation& row) const;
+    [[nodiscard]] bool allows(const schema::Deployment& row) const;
+    [[nodiscard]] bool allows(const schema::Node& row) const;
+    [[nodiscard]] bool allows(const schema::NodePool& row) const;
+    [[nodiscard]] bool allows(const schema::Namespace& row) const;
+    [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
+    [[nodiscard]] bool allows(const schema::Variable& row) const;
+    [[nodiscard]] bool allows(const schema::AclPolicy& row) const;
+    [[nodiscard]] bool allows(const schema::AclRole& row) const;
+    [[nodiscard]] bool allows(const schema::AclToken& row) const;
+    [[nodiscard]] static bool allows(const schema::AclAuthMethod& row);
+    [[nodiscard]] static bool allows(const schema::AclBindingRule& row);
+
+    const acl::Caller* limited_;
+    bool shows_whole_jobs_;
+};
+
+// The namespace that a scaling policy's target names.
+[[nodiscard]] std::string_view namespace_of_target(const schema::ScalingPolicy& policy);
+
+}  // namespace drover::state

@@ -1,0 +1,1 @@
+drover_test(agent_acl_test drover_cli)

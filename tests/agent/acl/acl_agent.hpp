@@ -1,0 +1,101 @@
+// A server with access control in this process, and ways to ask it with a token.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+
+#include "agent/cli/text.hpp"
+#include "tests/agent/api/dev_agent.hpp"
+
+namespace drover::agent {
+
+// Asks until the condition holds; false where it never does.
+inline bool comes_true(const std::function<bool()>& condition) {
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{60};
+    while (!condition()) {
+        if (std::chrono::steady_clock::now() > end) return false;
+        std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    }
+    return true;
+}
+
+struct AclAnswer {
+    unsigned status{};
+    std::string body;
+    std::string index;
+    schema::JsonValue json;
+
+    [[nodiscard]] std::string text(std::string_view name) const { return cli::text(json, name); }
+    // "400 invalid acl token"
+    [[nodiscard]] std::string line() const { return std::to_string(status) + " " + body; }
+};
+
+class AclAgent {
+public:
+    // Like the harness of Nomad's API tests, it waits for a leader and for nothing else.
+    explicit AclAgent(const std::function<void(Config&)>& change = {}) {
+        configure_log(LogLevel::error, false);
+        Config config = dev_config();
+        config.client.enabled = false;
+        config.ports = {free_port(), free_port(), free_port()};
+        config.protection.acl.enabled = true;
+        if (change) change(config);
+        auto started = Agent::start(std::move(config), [](const std::string& reason) {
+            ADD_FAILURE() << "the agent halted: " << reason;
+        });
+        if (!started) throw std::runtime_error{started.error().message};
+        agent_ = std::move(*started);
+        io::HttpClientOptions options;
+        options.address = address();
+        options.silence_timeout = std::chrono::seconds{60};
+        client_ = std::move(*io::HttpClient::create(options));
+        EXPECT_TRUE(comes_true([&] {
+            const AclAnswer leader = send_as("", "GET", "/v1/status/leader");
+            return leader.status == 200 && leader.body != "\"\"";
+        }));
+    }
+
+    AclAnswer send_as(const std::string& secret, const std::string& method,
+                      const std::string& target, const std::string& body = {}) {
+        io::HttpFields headers;
+        if (!secret.empty()) headers.emplace_back("X-Nomad-Token", secret);
+        const auto response = client_->request(method, target, body, headers);
+        if (!response) throw std::runtime_error{target + ": " + response.error().message};
+        const std::string* const index = io::find_header(response->headers, "X-Nomad-Index");
+        return {response->status, response->body, index == nullptr ? "" : *index,
+                schema::parse_json(response->body).value_or(schema::JsonValue{})};
+    }
+    // With the token of bootstrap().
+    AclAnswer send(const std::string& method, const std::string& target,
+                   const std::string& body = {}) {
+        return send_as(management_, method, target, body);
+    }
+    AclAnswer must(const std::string& method, const std::string& target,
+                   const std::string& body = {}) {
+        AclAnswer answer = send(method, target, body);
+        EXPECT_EQ(answer.status, 200U) << method << " " << target << ": " << answer.body;
+        return answer;
+    }
+
+    AclAnswer bootstrap() {
+        AclAnswer token = must("PUT", "/v1/acl/bootstrap");
+        management_ = token.text("SecretID");
+        return token;
+    }
+    void put_policy(const std::string& name,
+                    const std::string& rules = R"(namespace "default" { policy = "read" })") {
+        must("PUT", "/v1/acl/policy/" + name,
+             schema::print_json(schema::JsonValue::Object{{"Name", name}, {"Rules", rules}}));
+    }
+
+    [[nodiscard]] const std::string& management() const { return management_; }
+    [[nodiscard]] std::string address() const { return "http://" + agent_->http_address(); }
+    [[nodiscard]] std::filesystem::path server_dir() const { return agent_->config().server_dir(); }
+
+private:
+    std::unique_ptr<Agent> agent_;
+    std::unique_ptr<io::HttpClient> client_;
+    std::string management_;
+};
+
+}  // namespace drover::agent

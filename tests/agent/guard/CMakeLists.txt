@@ -1,0 +1,2 @@
+drover_test(agent_guard_test agent_cluster drover_agent)
+target_sources(agent_guard_test PRIVATE closed_cluster.cpp)

@@ -1,0 +1,1 @@
+drover_test(agent_login_test drover_cli)

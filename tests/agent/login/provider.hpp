@@ -1,0 +1,176 @@
+// A stand-in for an OIDC provider on loopback. It checks what a real one checks: the client's
+// credentials, the redirect URI, PKCE, and that a code is used once.
+#pragma once
+
+#include <openssl/ec.h>
+#include <openssl/pem.h>
+#include <openssl/rsa.h>
+
+#include <functional>
+#include <map>
+#include <mutex>
+
+#include "agent/jwt/jwt.hpp"
+#include "agent/login/digests.hpp"
+#include "agent/login/providers.hpp"
+#include "engine/schema/json_text.hpp"
+#include "io/clock.hpp"
+#include "io/http_server.hpp"
+
+namespace drover::agent::login {
+
+using schema::JsonValue;
+
+inline JsonValue json_of(const std::string& text) { return schema::parse_json(text).value(); }
+inline std::int64_t seconds_now() { return io::wall_now().value() / 1'000'000'000; }
+
+inline jwt::Key new_ec_key(const char* curve = "P-256") {
+    return {EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", curve), EVP_PKEY_free};
+}
+// It is made once, since that takes long.
+inline jwt::Key rsa_key() {
+    static const jwt::Key key{EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", std::size_t{2048}),
+                              EVP_PKEY_free};
+    return key;
+}
+
+inline std::string pem_of(const jwt::Key& key, bool is_private = false) {
+    const jwt::Owned<BIO, BIO_free> out{BIO_new(BIO_s_mem())};
+    if (is_private) {
+        PEM_write_bio_PrivateKey(out.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr);
+    } else {
+        PEM_write_bio_PUBKEY(out.get(), key.get());
+    }
+    std::string text(BIO_ctrl_pending(out.get()), '\0');
+    BIO_read(out.get(), text.data(), static_cast<int>(text.size()));
+    return text;
+}
+
+inline std::string value_in(const io::HttpFields& fields, std::string_view name) {
+    const std::string* found = io::find_parameter(fields, name);
+    return found != nullptr ? *found : std::string{};
+}
+inline io::HttpFields query_of(const std::string& url) {
+    return io::parse_http_target("/" + url.substr(url.find('?'))).value().query;
+}
+
+class StandInProvider {
+public:
+    static constexpr const char* client = "drover";
+    static constexpr const char* secret = "planted-client-secret-of-32-bytes-and-more";
+
+    struct Behaviour {
+        jwt::Key key = rsa_key();
+        std::string algorithm = "RS256", key_id = "first";
+        JsonValue::Object id_claims{};  // replace the usual ones
+        std::string user_info = R"({"sub": "ann", "groups": ["ops"], "name": "unsigned"})";
+        std::function<bool(const jwt::Token&)> takes_assertion{};  // instead of the secret
+        bool is_down{}, is_endless{};
+    };
+
+    explicit StandInProvider(std::shared_ptr<const io::Credentials> tls = nullptr) {
+        io::HttpServerOptions options;
+        options.tls = tls;
+        const std::lock_guard lock{mutex_};
+        server_ =
+            io::HttpServer::start(options, [this](const auto& request, const auto& responder) {
+                responder.respond(answer(request));
+            }).value();
+        url_ = (tls ? "https://" : "http://") + server_->address();
+    }
+
+    [[nodiscard]] const std::string& url() const { return url_; }
+    void change(const std::function<void(Behaviour&)>& how) {
+        const std::lock_guard lock{mutex_};
+        how(now_);
+    }
+    [[nodiscard]] int key_fetches() {
+        const std::lock_guard lock{mutex_};
+        return key_fetches_;
+    }
+
+    // A JWT for Ann, with these claims replaced.
+    [[nodiscard]] std::string token(const JsonValue::Object& changes = {}) {
+        const std::lock_guard lock{mutex_};
+        JsonValue claims = JsonValue::Object{{"iss", url_},          {"sub", "ann"},
+                                             {"aud", client},        {"name", "Ann"},
+                                             {"iat", seconds_now()}, {"exp", seconds_now() + 600}};
+        for (const auto& [name, value] : changes) claims.set(name, value);
+        return jwt::sign(now_.key, now_.algorithm, {{"kid", now_.key_id}}, claims).value();
+    }
+
+    // Ann logs in at this AuthURL. It gives the code that her browser would bring back.
+    [[nodiscard]] std::string visit(const std::string& auth_url) {
+        const std::lock_guard lock{mutex_};
+        std::string code = jwt::to_base64url(random_bytes(9)) + "+/";
+        visits_[code] = query_of(auth_url);
+        return code;
+    }
+
+private:
+    bool knows_client(const io::HttpRequest& request, const io::HttpFields& form) const {
+        if (now_.takes_assertion) {
+            const auto assertion = jwt::read(value_in(form, "client_assertion"));
+            return assertion && string_in(assertion->claims, "sub") == client &&
+                   string_in(assertion->claims, "aud") == url_ && now_.takes_assertion(*assertion);
+        }
+        const std::string* told = io::find_header(request.headers, "Authorization");
+        return told != nullptr &&
+               *told == "Basic " + schema::base64(std::string{client} + ':' + secret);
+    }
+
+    io::HttpResponse redeem(const io::HttpRequest& request) {
+        // Careless providers repeat what they were sent.
+        const auto refuse = [](const std::string& code) {
+            return io::HttpResponse{
+                400, {}, R"({"error": ")" + code + R"(", "error_description": ")" + secret + "\"}"};
+        };
+        const io::HttpFields form = query_of("?" + request.body);
+        if (!knows_client(request, form)) return refuse("invalid_client");
+        const auto visit = visits_.extract(value_in(form, "code"));
+        if (visit.empty()) return refuse("invalid_grant");
+        const io::HttpFields& asked = visit.mapped();
+        const std::string challenge = value_in(asked, "code_challenge");
+        if (value_in(form, "redirect_uri") != value_in(asked, "redirect_uri") ||
+            (!challenge.empty() &&
+             challenge != jwt::to_base64url(sha256_of(value_in(form, "code_verifier"))))) {
+            return refuse("invalid_grant");
+        }
+        JsonValue::Object claims = now_.id_claims;
+        claims.emplace(claims.begin(), "nonce", value_in(asked, "nonce"));
+        return {200, {}, R"({"access_token": "access", "id_token": ")" + token(claims) + "\"}"};
+    }
+
+    io::HttpResponse answer(const io::HttpRequest& request) {
+        const std::lock_guard lock{mutex_};
+        if (now_.is_down) return {503, {}, secret};
+        if (now_.is_endless) return {200, {}, std::string(2U << 20U, ' ')};
+        if (request.path == "/token") return redeem(request);
+        if (request.path == "/user") {
+            const std::string* told = io::find_header(request.headers, "Authorization");
+            return {told != nullptr && *told == "Bearer access" ? 200U : 401U, {}, now_.user_info};
+        }
+        if (request.path == "/keys") {
+            ++key_fetches_;
+            JsonValue key = jwt::jwk_of(now_.key);
+            key.set("kid", now_.key_id);
+            return {200, {}, R"({"keys": [{"kty": "oct"}, )" + schema::print_json(key) + "]}"};
+        }
+        if (!request.path.ends_with("/.well-known/openid-configuration")) return {404, {}, ""};
+        const JsonValue document = JsonValue::Object{{"issuer", url_},
+                                                     {"authorization_endpoint", url_ + "/auth"},
+                                                     {"token_endpoint", url_ + "/token"},
+                                                     {"userinfo_endpoint", url_ + "/user"},
+                                                     {"jwks_uri", url_ + "/keys"}};
+        return {200, {}, schema::print_json(document)};
+    }
+
+    std::recursive_mutex mutex_;
+    std::string url_;
+    Behaviour now_;
+    std::map<std::string, io::HttpFields> visits_;  // by code
+    int key_fetches_ = 0;
+    std::unique_ptr<io::HttpServer> server_;  // last, so that it stops first
+};
+
+}  // namespace drover::agent::login

@@ -1,0 +1,2 @@
+drover_test(agent_tls_setup_test agent_cluster drover_agent)
+target_compile_definitions(agent_tls_setup_test PRIVATE DROVER_PROGRAM="$<TARGET_FILE:drover>")

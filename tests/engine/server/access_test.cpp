@@ -1,0 +1,335 @@
+// Who may do what, at the engine's boundary: every kind of request with every kind of credential.
+#include <gtest/gtest.h>
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tests/engine/server/cluster.hpp"
+#include "tests/engine/server/requests.hpp"
+
+namespace drover::server {
+namespace {
+
+using namespace std::chrono_literals;
+using schema::Request;
+
+// One empty request of each kind that the schema has, with its name.
+std::vector<std::pair<std::string, Request>> every_kind() {
+    std::vector<std::pair<std::string, Request>> all;
+    const auto add_each = [&all](const google::protobuf::OneofDescriptor& kinds, bool of_query) {
+        for (int i = 0; i < kinds.field_count(); ++i) {
+            const auto* const field = kinds.field(i);
+            if (field->name() == "query" || field->name() == "host_call") continue;
+            Request& request = all.emplace_back(field->name(), Request{}).second;
+            google::protobuf::Message* holder = &request;
+            if (of_query) holder = request.mutable_query();
+            if (field->message_type() != nullptr) {
+                holder->GetReflection()->MutableMessage(holder, field);
+            } else {
+                holder->GetReflection()->SetString(holder, field, "0123456789abcdef");
+            }
+        }
+    };
+    add_each(*Request::descriptor()->FindOneofByName("body"), false);
+    add_each(*schema::Query::descriptor()->FindOneofByName("kind"), true);
+    return all;
+}
+
+class Access : public testing::Test {
+protected:
+    void SetUp() override {
+        leader = cluster.elect();
+        ASSERT_TRUE(
+            cluster.run_until([&] { return cluster.server(leader).view().feature_level() == 3; }));
+        Request request;
+        request.mutable_change_acl()->mutable_bootstrap();
+        root = call("", request).acl().tokens(0).secret_id();
+    }
+
+    Request with(const std::string& token, Request request) {
+        request.mutable_authentication()->set_token(token);
+        request.mutable_authentication()->mutable_vouched()->set_fresh_secret(
+            node_id(++secrets).text());
+        return request;
+    }
+    schema::Response call(const std::string& token, const Request& request) {
+        return cluster.call(cluster.follower(), with(token, request));
+    }
+    static Request as_node(std::uint8_t number, Request request) {
+        const schema::Node node = register_node(number).register_node().node();
+        request.mutable_authentication()->set_node_id(node.id());
+        request.mutable_authentication()->set_node_secret(node.secret_id());
+        return request;
+    }
+
+    void put_policy(const std::string& name, const std::string& rules,
+                    const schema::JobAcl* to = nullptr) {
+        Request request;
+        schema::AclPolicy& policy = *request.mutable_change_acl()->mutable_put_policy();
+        policy.set_name(name);
+        policy.set_rules(rules);
+        if (to != nullptr) *policy.mutable_job_acl() = *to;
+        ASSERT_EQ(call(root, request).failure().message(), "");
+    }
+    schema::AclToken token_with(const std::string& rules, Duration ttl = {}) {
+        const std::string name = "policy-" + std::to_string(secrets);
+        put_policy(name, rules);
+        Request request;
+        schema::AclToken& token = *request.mutable_change_acl()->mutable_put_token();
+        token.set_type("client");
+        token.add_policies(name);
+        token.set_expiration_ttl(ttl.count());
+        return call(root, request).acl().tokens(0);
+    }
+    void revoke(const schema::AclToken& token) {
+        Request request;
+        request.mutable_change_acl()->set_remove_token(token.accessor_id());
+        ASSERT_EQ(call(root, request).failure().message(), "");
+    }
+    void make_job_in(const std::string& space, const std::string& id) {
+        Request named;
+        named.mutable_upsert_namespace()->set_name(space);
+        ASSERT_EQ(call(root, named).failure().message(), "");
+        schema::Job job = service_job(id, 1);
+        job.set_namespace_(space);
+        ASSERT_EQ(call(root, register_job(job)).failure().message(), "");
+    }
+    // The names of the kinds that are not refused.
+    template <class Dress>
+    std::set<std::string> open_to(Dress dress) {
+        std::set<std::string> open;
+        for (const auto& [name, request] : every_kind()) {
+            if (failure_of(cluster.call(cluster.follower(), dress(request))) !=
+                Errc::permission_denied)
+                open.insert(name);
+        }
+        return open;
+    }
+    std::set<std::string> open_to_token(const std::string& token) {
+        return open_to([&](const Request& request) { return with(token, request); });
+    }
+
+    Cluster cluster{{.configure = [](Config& config) { config.acl.enabled = true; }}};
+    std::size_t leader{};
+    std::string root;
+    std::uint8_t secrets{};
+};
+
+TEST_F(Access, a_credential_that_is_not_valid_is_refused_for_every_kind_of_request) {
+    const std::string all = R"(namespace "*" { policy = "write" }
+                               node { policy = "write" }
+                               operator { policy = "write" })";
+    const std::set<std::string> open{"leader", "list_auth_methods"};
+    EXPECT_EQ(open_to_token(""), open);
+
+    put_policy("anonymous", all);  // none of the following may fall back to it
+    const schema::AclToken expired = token_with(all, 1min);
+    const schema::AclToken revoked = token_with(all);
+    revoke(revoked);
+    cluster.run_for(61s);
+    EXPECT_EQ(open_to_token("wrong"), open);
+    EXPECT_EQ(open_to_token(expired.secret_id()), open);
+    EXPECT_EQ(open_to_token(revoked.secret_id()), open);
+
+    ASSERT_EQ(cluster.call(leader, as_node(1, register_node(1))).failure().message(), "");
+    EXPECT_EQ(open_to([](const Request& request) {
+                  Request forged = as_node(1, request);
+                  forged.mutable_authentication()->set_node_secret("guessed");
+                  return forged;
+              }),
+              open);
+}
+
+TEST_F(Access, a_token_of_another_namespace_reaches_nothing_in_this_one) {
+    const auto token = token_with(R"(namespace "other" { policy = "write" })");
+    // Lists are filtered, and the objects that the others name by id do not exist.
+    const std::set<std::string> open{"leader",           "list_auth_methods",
+                                     "list_namespaces",  "list_node_pools",
+                                     "list_variables",   "list_acl_policies",
+                                     "list_acl_roles",   "own_acl_policies",
+                                     "own_acl_token",    "allocation",
+                                     "evaluation",       "evaluation_allocations",
+                                     "deployment",       "deployment_allocations",
+                                     "scaling_policy",   "stop_allocation",
+                                     "update_deployment"};
+    EXPECT_EQ(open_to_token(token.secret_id()), open);
+}
+
+TEST_F(Access, a_node_speaks_only_for_itself_and_no_token_speaks_for_it) {
+    for (const int node : {1, 2}) {
+        const auto number = static_cast<std::uint8_t>(node);
+        ASSERT_FALSE(cluster.call(leader, as_node(number, register_node(number))).has_failure());
+    }
+    EXPECT_FALSE(cluster.call(leader, as_node(1, node_status(1, "ready"))).has_failure());
+    EXPECT_EQ(failure_of(cluster.call(leader, as_node(1, node_status(2, "down")))),
+              Errc::permission_denied);
+    EXPECT_EQ(failure_of(call(root, node_status(2, "down"))), Errc::permission_denied);
+    // It may report no allocations, and is told that an unknown one is gone.
+    EXPECT_EQ(open_to([](const Request& request) { return as_node(1, request); }),
+              (std::set<std::string>{"allocation", "leader", "list_auth_methods", "members",
+                                     "update_allocations", "upgrade_status"}));
+
+    Request nodes;
+    nodes.mutable_query()->mutable_list_nodes();
+    EXPECT_EQ(call(root, nodes).nodes().nodes(0).secret_id(), "");
+}
+
+TEST_F(Access, a_list_of_all_namespaces_holds_only_what_the_caller_may_see) {
+    make_job_in("mine", "a");
+    make_job_in("theirs", "b");
+    const auto token = token_with(R"(namespace "mine" { policy = "read" })");
+    Request jobs;
+    jobs.set_namespace_("*");
+    jobs.mutable_query()->mutable_list_jobs();
+    const schema::Response whole = call(root, jobs);
+    ASSERT_EQ(whole.jobs().jobs_size(), 2);
+
+    jobs.mutable_query()->set_known_index(whole.index());
+    jobs.mutable_query()->set_turn_size(1);
+    const schema::Response seen = call(token.secret_id(), jobs);
+    ASSERT_EQ(seen.jobs().jobs_size(), 1);
+    EXPECT_EQ(seen.jobs().jobs(0).id(), "a");
+    EXPECT_EQ(seen.next_token(), "") << "it would name the other job";
+    EXPECT_TRUE(seen.filtered());
+}
+
+TEST_F(Access, a_job_is_judged_by_its_own_namespace_and_by_its_volumes) {
+    make_job_in("theirs", "b");
+    const auto token = token_with(R"(namespace "default" { policy = "write" }
+                                     host_volume "certs" { policy = "read" })");
+    schema::Job job = service_job("web", 1);
+    job.set_namespace_("theirs");
+    EXPECT_EQ(
+        call(token.secret_id(), register_job(job)).failure().message(),
+        R"(Permission denied: this needs the capability "register-job" in namespace "theirs")");
+    EXPECT_EQ(call("", register_job(job)).failure().message(), "Permission denied");
+
+    job.set_namespace_("default");
+    schema::VolumeRequest& volume = *job.mutable_task_groups(0)->add_volumes();
+    volume.set_name("certs");
+    volume.set_type("host");
+    volume.set_source("certs");
+    EXPECT_EQ(failure_of(call(token.secret_id(), register_job(job))), Errc::permission_denied);
+    volume.set_read_only(true);
+    EXPECT_EQ(call(token.secret_id(), register_job(job)).failure().message(), "");
+}
+
+TEST_F(Access, a_read_that_waits_is_refused_once_its_token_is_revoked) {
+    make_job_in("default", "web");
+    const auto token = token_with(R"(namespace "default" { policy = "read" })");
+    const std::uint64_t index = call(token.secret_id(), read_job("web")).index();
+    const Ticket waiting = cluster.ask(
+        cluster.follower(), with(token.secret_id(), blocking(read_job("web"), index, 5s)));
+    cluster.run_for(100ms);
+    ASSERT_FALSE(cluster.answer_to(waiting));
+    revoke(token);
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.answer_to(waiting) != nullptr; }));
+    EXPECT_EQ(cluster.answer_to(waiting)->failure().message(), "ACL token not found");
+}
+
+TEST_F(Access, a_workload_has_the_policies_of_exactly_its_job_until_it_ends) {
+    ASSERT_FALSE(cluster.call(leader, as_node(1, register_node(1))).has_failure());
+    ASSERT_FALSE(cluster.call(leader, as_node(1, node_status(1, "ready"))).has_failure());
+    make_job_in("default", "web-2");
+    ASSERT_TRUE(
+        cluster.run_until([&] { return !cluster.server(leader).view().allocations().empty(); }));
+    const schema::Allocation allocation =
+        call(root, read_allocations("web-2")).allocations().allocations(0);
+    Request read = read_job("web-2");
+    read.mutable_authentication()->mutable_vouched()->mutable_workload()->set_allocation_id(
+        allocation.id());
+    EXPECT_EQ(failure_of(cluster.call(leader, read)), Errc::permission_denied);
+
+    schema::JobAcl to;
+    to.set_namespace_("default");
+    to.set_job_id("web");
+    put_policy("tasks", R"(namespace "default" { policy = "read" })", &to);
+    EXPECT_EQ(failure_of(cluster.call(leader, read)), Errc::permission_denied)
+        << "a prefix is no match";
+    to.set_job_id("web-2");
+    put_policy("tasks", R"(namespace "default" { policy = "read" })", &to);
+    EXPECT_EQ(cluster.call(leader, read).failure().message(), "");
+
+    ASSERT_FALSE(cluster.call(leader, as_node(1, report(allocation, "failed"))).has_failure());
+    EXPECT_EQ(failure_of(cluster.call(leader, read)), Errc::permission_denied);
+}
+
+TEST_F(Access, a_filter_shows_no_more_of_a_job_than_the_list_does) {
+    make_job_in("default", "web");
+    Request jobs;
+    jobs.mutable_query()->mutable_list_jobs();
+    jobs.mutable_query()->mutable_job_stubs();
+    jobs.mutable_query()->set_filter(R"(any TaskGroups as g { g.Count == 1 })");
+    const auto reader = token_with(R"(namespace "default" { policy = "read" })");
+    const auto lister = token_with(R"(namespace "default" { capabilities = ["list-jobs"] })");
+    EXPECT_EQ(call(reader.secret_id(), jobs).jobs().jobs_size(), 1);
+    EXPECT_EQ(call(lister.secret_id(), jobs).jobs().jobs_size(), 0);
+    jobs.mutable_query()->set_filter(R"(ID == "web")");
+    EXPECT_EQ(call(lister.secret_id(), jobs).jobs().jobs_size(), 1);
+}
+
+TEST_F(Access, a_second_bootstrap_leaves_nothing_in_the_log) {
+    Request again;
+    again.mutable_change_acl()->mutable_bootstrap();
+    const std::uint64_t before = cluster.server(leader).view().applied_index();
+    EXPECT_TRUE(call("", again).failure().message().starts_with("ACL bootstrap already done"));
+    EXPECT_EQ(cluster.server(leader).view().applied_index(), before);
+}
+
+TEST_F(Access, a_lock_that_is_acquired_again_during_its_delay_has_its_whole_time) {
+    Request key;
+    key.mutable_change_root_key()->mutable_add()->set_id(node_id(200).raw());
+    key.mutable_change_root_key()->mutable_add()->set_material("for the host");
+    ASSERT_EQ(call(root, key).failure().message(), "");
+    const auto is_refused = [&](schema::VariableChange::Operation operation, const char* id) {
+        Request request;
+        request.mutable_change_variable()->set_operation(operation);
+        schema::Variable& variable = *request.mutable_change_variable()->mutable_variable();
+        variable.set_path("leader");
+        variable.set_key_id(node_id(200).raw());
+        variable.mutable_lock()->set_id(id);  // its TTL and its delay are 15 s
+        const schema::Response response = call(root, request);
+        EXPECT_EQ(response.failure().message(), "");
+        return response.variable_written().conflict();
+    };
+    ASSERT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "first"));
+    cluster.run_for(40s);
+    EXPECT_TRUE(is_refused(schema::VariableChange::RENEW, "first"));
+    EXPECT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "first"));
+    cluster.run_for(10s);
+    EXPECT_TRUE(is_refused(schema::VariableChange::ACQUIRE, "second"));
+    cluster.run_for(40s);
+    EXPECT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "second"));
+}
+
+TEST_F(Access, an_expired_token_is_removed_after_an_hour) {
+    (void)token_with(R"(node { policy = "read" })", 1min);
+    const auto count = [&] {
+        return cluster.server(leader).view().tables().of<state::AclTokens>().size();
+    };
+    cluster.run_for(55min);
+    EXPECT_EQ(count(), 2U);
+    cluster.run_for(15min);
+    EXPECT_EQ(count(), 1U);
+}
+
+TEST(AccessBeforeFinalizing, the_bootstrap_names_the_command_that_is_missing) {
+    Cluster cluster{{.configure = [](Config& config) {
+        config.acl.enabled = true;
+        config.supported_level = 2;
+    }}};
+    const std::size_t leader = cluster.elect();
+    ASSERT_TRUE(
+        cluster.run_until([&] { return cluster.server(leader).view().feature_level() == 2; }));
+    Request request;
+    request.mutable_change_acl()->mutable_bootstrap();
+    request.mutable_authentication()->mutable_vouched()->set_fresh_secret(node_id(1).text());
+    const std::string told = cluster.call(leader, request).failure().message();
+    EXPECT_NE(told.find("operator upgrade finalize"), std::string::npos) << told;
+    request.mutable_finalize_upgrade();
+    EXPECT_NE(failure_of(cluster.call(leader, request)), Errc::permission_denied);
+}
+
+}  // namespace
+}  // namespace drover::server
