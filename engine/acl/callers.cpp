@@ -30,6 +30,11 @@ bool is_same_secret(std::string_view one, std::string_view other) {
     return difference == 0;
 }
 
+CallerPtr node_caller(const Uuid& id) {
+    static const auto nothing = std::make_shared<const Permissions>(std::span<const Policy>{});
+    return std::make_shared<const Caller>(Caller{Kind::node, "node:" + id.text(), id, nothing});
+}
+
 // A node that the cluster does not know is let through: the rules let it register, and tell it
 // that it is unknown.
 Result<CallerPtr> of_node(const schema::Authentication& who, const state::StateView& view) {
@@ -38,8 +43,13 @@ Result<CallerPtr> of_node(const schema::Authentication& who, const state::StateV
     const state::NodePtr node = view.node(*id);
     if (node && !is_same_secret(node->secret_id(), who.node_secret()))
         return not_valid("Permission denied: the node's secret is not the registered one");
-    static const auto nothing = std::make_shared<const Permissions>(std::span<const Policy>{});
-    return std::make_shared<const Caller>(Caller{Kind::node, "node:" + id->text(), *id, nothing});
+    return node_caller(*id);
+}
+
+// An identity counts only while its node is registered, so it cannot bring a purged node back.
+Result<CallerPtr> of_node_identity(const Uuid& id, const state::StateView& view) {
+    if (!view.node(id)) return not_valid("Permission denied: the node of this identity is unknown");
+    return node_caller(id);
 }
 
 }  // namespace
@@ -60,6 +70,8 @@ Result<CallerPtr> Callers::identify(const schema::Authentication& who, const sta
                                     WallTime now) {
     const schema::Vouched& vouched = who.vouched();
     if (vouched.server()) return server_caller();
+    if (!vouched.node_id().empty())
+        return of_node_identity(state::to_uuid(vouched.node_id()), view);
     if (!who.node_id().empty()) return of_node(who, view);
     if (vouched.has_workload()) {
         return of_workload(state::to_uuid(vouched.workload().allocation_id()),

@@ -155,7 +155,7 @@ std::optional<Lack> for_reading_cluster(const Case& asked) {
     switch (query.kind_case()) {
         case Query::kLeader:
         case Query::kListAuthMethods:
-            return {};
+            return Lack{};
         case Query::kUpgradeStatus:
             return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
         case Query::kRaftConfiguration:

@@ -66,6 +66,9 @@ struct Config {
     bool lone_voter_waits = false;
     // A refused candidate takes over what the refuser knows to be committed.
     bool learn_commit_from_refusals = true;
+    // Without pre_vote and check_quorum, a leader of an older term learns the higher term from a
+    // request for its vote. A member that will send it no such request tells it the term instead.
+    bool tell_term_to_unasked_leader = true;
     // A configuration change is checked against the one in force when it is proposed.
     bool validate_conf_changes = true;
     // A leader changes the configuration only after it committed an entry of its own term: two

@@ -67,9 +67,10 @@ void Raft::answer_lower_term(const Message& message) {
     // A leader that our own, higher term keeps from reaching us is told that term, unless a request
     // for its vote will do so. None does while others honour its lease, while we may not stand, or
     // where our configuration does not hold it.
-    const bool asks_for_its_vote =
-        !config_.check_quorum && !config_.pre_vote && promotable() && conf_.votes(message.from);
-    if (!asks_for_its_vote && (is<MsgApp>(message) || is<MsgHeartbeat>(message))) {
+    const bool unasked = !promotable() || !conf_.votes(message.from);
+    const bool tells_term = config_.check_quorum || config_.pre_vote ||
+                            (config_.tell_term_to_unasked_leader && unasked);
+    if (tells_term && (is<MsgApp>(message) || is<MsgHeartbeat>(message))) {
         send_after_write(term_, message.from, MsgAppResp{});
     } else if (is<MsgPreVote>(message)) {
         // Silence could lock a group whose longer log sits at a lower term.

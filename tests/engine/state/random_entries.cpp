@@ -1,6 +1,8 @@
 // See random_entries.hpp.
 #include "tests/engine/state/random_entries.hpp"
 
+#include <array>
+
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
@@ -34,6 +36,83 @@ void add_batch(Dice& dice, schema::Plan& plan, const std::string& job_id) {
         const std::string node = node_id(dice.below(3)).raw();
         schema::add_to_batch(batch, {id, node, "n", number, {}, with_ports ? &resources : nullptr});
     }
+}
+
+schema::AclChange random_acl_change(Dice& dice) {
+    schema::AclChange change;
+    const std::string name = dice.one_of({"x", "y"});
+    const Uuid id = node_id(dice.below(3));
+    switch (dice.below(10)) {
+        case 0:
+            change.mutable_put_policy()->set_name(name);
+            break;
+        case 1:
+            change.set_remove_policy(name);
+            break;
+        case 2:
+            change.mutable_put_role()->set_id(id.raw());
+            change.mutable_put_role()->set_name(name);
+            break;
+        case 3:
+            change.set_remove_role(id.raw());
+            break;
+        case 4:
+            change.mutable_put_token()->set_accessor_id(id.raw());
+            change.mutable_put_token()->set_secret_id(id.text());
+            change.mutable_put_token()->add_roles()->set_id(node_id(dice.below(3)).raw());
+            break;
+        case 5:
+            change.set_remove_token(id.raw());
+            break;
+        case 6:
+            change.mutable_put_auth_method()->set_name(name);
+            break;
+        case 7:
+            change.set_remove_auth_method(name);
+            break;
+        case 8:
+            change.mutable_put_binding_rule()->set_id(id.raw());
+            change.mutable_put_binding_rule()->set_auth_method(name);
+            break;
+        default:
+            change.set_remove_binding_rule(id.raw());
+    }
+    return change;
+}
+
+schema::VariableChange random_variable_change(Dice& dice) {
+    using Change = schema::VariableChange;
+    constexpr std::array operations{Change::SET,     Change::SET,     Change::REMOVE,
+                                    Change::ACQUIRE, Change::RELEASE, Change::REKEY};
+    Change change;
+    change.set_operation(operations.at(dice.below(operations.size())));
+    schema::Variable& variable = *change.mutable_variable();
+    variable.set_namespace_("default");
+    variable.set_path(dice.job());
+    variable.set_key_id(node_id(dice.below(2)).raw());
+    if (change.operation() == Change::ACQUIRE || change.operation() == Change::RELEASE)
+        variable.mutable_lock()->set_id(dice.one_of({"x", "y"}));
+    return change;
+}
+
+schema::RootKeyChange random_root_key_change(Dice& dice) {
+    schema::RootKeyChange change;
+    const std::string id = node_id(dice.below(2)).raw();
+    switch (dice.below(5)) {
+        case 0:
+            change.set_activate(id);
+            break;
+        case 1:
+            change.set_retire(id);
+            break;
+        case 2:
+            change.set_remove(id);
+            break;
+        default:
+            change.mutable_add()->set_id(id);
+            change.set_full(dice.below(2) == 0);
+    }
+    return change;
 }
 
 schema::Entry random_plan(Dice& dice, const State& state) {
@@ -236,7 +315,7 @@ schema::Entry random_entry(Dice& dice, const State& state) {
 
 schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
     schema::Entry entry;
-    switch (dice.below(24)) {
+    switch (dice.below(30)) {
         case 0: {
             auto& change = *entry.mutable_change_node_eligibility();
             change.set_node_id(node_id(dice.below(3)).raw());
@@ -274,6 +353,18 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
         case 7:
             entry.mutable_stage_restoration()->set_number(dice.below(2));
             entry.mutable_stage_restoration()->mutable_part()->add_sections()->set_name("jobs");
+            return entry;
+        case 8:
+        case 9:
+        case 10:
+            *entry.mutable_change_acl() = random_acl_change(dice);
+            return entry;
+        case 11:
+        case 12:
+            *entry.mutable_change_variable() = random_variable_change(dice);
+            return entry;
+        case 13:
+            *entry.mutable_change_root_key() = random_root_key_change(dice);
             return entry;
         default:
             return random_entry(dice, state);
