@@ -61,7 +61,6 @@ private:
                 return query.check_access().need() == "take-data" &&
                        inherits(query.check_access().allocation_id());
             case Query::kLeader:
-            case Query::kMembers:
             case Query::kUpgradeStatus:
                 return true;
             default:

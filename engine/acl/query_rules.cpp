@@ -158,7 +158,6 @@ std::optional<Lack> for_reading_cluster(const Case& asked) {
             return Lack{};
         case Query::kUpgradeStatus:
             return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
-        case Query::kRaftConfiguration:
         case Query::kRaftState:
         case Query::kSchedulerConfiguration:
             return asked.reading(Scope::operator_);

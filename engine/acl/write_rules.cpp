@@ -8,9 +8,12 @@ namespace {
 using Request = schema::Request;
 
 // A job names its own namespace, and the request's counts only where it names none.
+std::string_view namespace_for_job(const Case& asked, const schema::Job& job) {
+    return job.namespace_().empty() ? asked.own_namespace() : job.namespace_();
+}
+
 Lack for_job(const Case& asked, const schema::Job& job, NamespaceCapability capability) {
-    const std::string_view space =
-        job.namespace_().empty() ? asked.own_namespace() : job.namespace_();
+    const std::string_view space = namespace_for_job(asked, job);
     if (Lack lack = asked.in(space, capability); !lack.empty()) return lack;
     for (const schema::TaskGroup& group : job.task_groups()) {
         for (const schema::VolumeRequest& volume : group.volumes()) {
@@ -38,6 +41,22 @@ Lack for_revert(const Case& asked, const schema::RevertJobRequest& revert) {
     const state::JobPtr earlier = asked.view.job_version(
         {std::string{asked.own_namespace()}, revert.job_id()}, revert.version());
     return earlier ? for_job(asked, *earlier, capability) : asked.here(capability);
+}
+
+// Only a caller who could rewrite a group's scaling policy may go beyond its limits.
+Lack for_scale(const Case& asked, const schema::ScaleJobRequest& scale) {
+    Lack lack = asked.here(NamespaceCapability::scale_job);
+    if (!lack.empty() || !scale.policy_override() || scale.only_note()) return lack;
+    const state::JobPtr job = asked.view.job({std::string{asked.own_namespace()}, scale.job_id()});
+    if (!job) return {};
+    for (const schema::TaskGroup& group : job->task_groups()) {
+        const schema::ScalingPolicy& limits = group.scaling();
+        const bool is_beyond = (limits.has_max() && scale.count() > limits.max()) ||
+                               (limits.has_min() && scale.count() < limits.min());
+        if (group.name() == scale.group() && is_beyond)
+            return asked.here(NamespaceCapability::register_job);
+    }
+    return {};
 }
 
 NamespaceCapability capability_for(schema::UpdateDeploymentRequest::Action action) {
@@ -86,7 +105,8 @@ std::optional<Lack> for_changing_jobs(const Case& asked) {
         case Request::kRegisterJob:
             return for_job(asked, request.register_job().job(), register_job);
         case Request::kPlanJob:
-            return for_job(asked, request.plan_job().job(), plan_job);
+            // A plan mounts nothing, so it needs no right for the job's volumes.
+            return asked.in(namespace_for_job(asked, request.plan_job().job()), plan_job);
         case Request::kRevertJob:
             return for_revert(asked, request.revert_job());
         case Request::kDeregisterJob:
@@ -98,7 +118,7 @@ std::optional<Lack> for_changing_jobs(const Case& asked) {
         case Request::kTagJobVersion:
             return asked.here(tag_job_version);
         case Request::kScaleJob:
-            return asked.here(scale_job);
+            return for_scale(asked, request.scale_job());
         case Request::kDispatchJob:
             return asked.here(dispatch_job);
         case Request::kForcePeriodicJob:

@@ -167,12 +167,67 @@ TEST_F(Access, a_node_speaks_only_for_itself_and_no_token_speaks_for_it) {
     EXPECT_EQ(failure_of(call(root, node_status(2, "down"))), Errc::permission_denied);
     // It may report no allocations, and is told that an unknown one is gone.
     EXPECT_EQ(open_to([](const Request& request) { return as_node(1, request); }),
-              (std::set<std::string>{"allocation", "leader", "list_auth_methods", "members",
+              (std::set<std::string>{"allocation", "leader", "list_auth_methods",
                                      "update_allocations", "upgrade_status"}));
 
     Request nodes;
     nodes.mutable_query()->mutable_list_nodes();
     EXPECT_EQ(call(root, nodes).nodes().nodes(0).secret_id(), "");
+}
+
+TEST_F(Access, a_node_that_is_not_registered_learns_nothing_about_the_servers) {
+    const auto open = open_to([](const Request& request) { return as_node(9, request); });
+    EXPECT_EQ(open, (std::set<std::string>{"leader", "list_auth_methods", "update_allocations",
+                                           "upgrade_status"}));
+}
+
+TEST_F(Access, the_identity_of_a_node_counts_as_its_secret_while_the_node_is_registered) {
+    const auto by_identity = [](std::uint8_t number, Request request) {
+        request.mutable_authentication()->mutable_vouched()->set_node_id(node_id(number).raw());
+        return request;
+    };
+    const auto open_to_identity = [&] {
+        return open_to([&](const Request& request) { return by_identity(1, request); });
+    };
+    EXPECT_EQ(open_to_identity(), (std::set<std::string>{"leader", "list_auth_methods"}));
+    EXPECT_EQ(cluster.call(leader, by_identity(1, register_node(1))).failure().message(),
+              "Permission denied: the node of this identity is unknown");
+
+    ASSERT_FALSE(cluster.call(leader, as_node(1, register_node(1))).has_failure());
+    ASSERT_FALSE(cluster.call(leader, as_node(2, register_node(2))).has_failure());
+    EXPECT_EQ(open_to_identity(),
+              open_to([](const Request& request) { return as_node(1, request); }));
+    const auto failure_for = [&](const Request& request) {
+        return failure_of(cluster.call(cluster.follower(), by_identity(1, request)));
+    };
+    EXPECT_FALSE(cluster.call(leader, by_identity(1, node_status(1, "ready"))).has_failure());
+    EXPECT_EQ(failure_for(node_status(2, "down")), Errc::permission_denied);
+    EXPECT_EQ(failure_for(register_node(2)), Errc::permission_denied);
+    EXPECT_EQ(failure_for(as_node(2, node_status(2, "down"))), Errc::permission_denied)
+        << "a second credential adds nothing to the identity";
+    EXPECT_EQ(failure_for(with(root, read_job("web"))), Errc::permission_denied);
+}
+
+TEST_F(Access, only_a_management_token_reads_the_raft_configuration) {
+    Request peers;
+    peers.mutable_query()->mutable_raft_configuration();
+    const auto token = token_with(R"(operator { policy = "write" })");
+    EXPECT_EQ(call(token.secret_id(), peers).failure().message(),
+              "Permission denied: this needs a management token");
+    EXPECT_EQ(call(root, peers).failure().message(), "");
+}
+
+TEST_F(Access, a_plan_needs_its_right_in_the_namespace_of_the_job_and_none_for_volumes) {
+    const auto token = token_with(R"(namespace "default" { capabilities = ["plan-job"] })");
+    Request plan;
+    schema::Job& job = *plan.mutable_plan_job()->mutable_job() = service_job("web", 1);
+    schema::VolumeRequest& volume = *job.mutable_task_groups(0)->add_volumes();
+    volume.set_name("certs");
+    volume.set_type("host");
+    volume.set_source("certs");
+    EXPECT_EQ(call(token.secret_id(), plan).failure().message(), "");
+    job.set_namespace_("theirs");
+    EXPECT_EQ(failure_of(call(token.secret_id(), plan)), Errc::permission_denied);
 }
 
 TEST_F(Access, a_list_of_all_namespaces_holds_only_what_the_caller_may_see) {
