@@ -67,6 +67,7 @@ void write_binding_rule(const ExchangePtr& exchange, const std::string* id) {
     schema::AclBindingRule& rule = *request->mutable_change_acl()->mutable_put_binding_rule();
     if (auto read = schema::from_json_value(*body, rule); !read)
         return exchange->fail(400, "binding rule 0 invalid: " + read.error().message);
+    if (id != nullptr && rule.id().empty()) rule.set_id(raw_id(*id).value_or(""));
     if (id != nullptr && raw_id(*id) != rule.id())
         return exchange->fail(400, "ACL binding rule ID does not match request path");
     exchange->ask(std::move(request), answer_login_row);
@@ -120,6 +121,11 @@ void make_login_call(const ExchangePtr& exchange, const char* name) {
 void route_login(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.empty() || rest.size() > 2) return exchange->fail(404, "");
     const std::string* const below = rest.size() == 2 ? &rest[1] : nullptr;
+    // A script with an empty variable in the place of an id must not create a new object.
+    if (below == nullptr && exchange->request().path.ends_with('/')) {
+        if (rest[0] == "auth-method") return exchange->fail(400, "missing ACL auth-method name");
+        if (rest[0] == "binding-rule") return exchange->fail(400, "missing ACL binding rule ID");
+    }
     if (rest[0] == "auth-method") return route_auth_method(exchange, below);
     if (rest[0] == "binding-rule") return route_binding_rule(exchange, below);
     const std::string path = below == nullptr ? rest[0] : rest[0] + '/' + *below;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "agent/login/client_assertion.hpp"
 #include "agent/login/providers.hpp"
 #include "engine/schema/request.pb.h"
 
@@ -14,6 +15,6 @@ namespace drover::agent::login {
 using AskEngine = std::function<Result<schema::AclObjects>(schema::Request)>;
 
 [[nodiscard]] Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
-                                          const AskEngine& ask);
+                                          const AskEngine& ask, const FetchRootKey& root_key);
 
 }  // namespace drover::agent::login

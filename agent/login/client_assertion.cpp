@@ -69,9 +69,24 @@ std::string signed_with_secret(const std::string& secret, const std::string& alg
     return part + '.' + jwt::to_base64url(hmac_of(digest, secret, part));
 }
 
+// The provider finds the public key in /.well-known/jwks.json. The claims name no allocation and no
+// node, so the assertion is no identity in this cluster.
+Result<std::string> signed_with_root_key(const FetchRootKey& root_key, const std::string& algorithm,
+                                         JsonValue::Object header, const JsonValue& claims) {
+    const auto key = root_key();
+    if (!key) return unusable(key.error().message);
+    if ((*key)->signing_algorithm != algorithm) {
+        return unusable("KeyAlgorithm is " + algorithm + ", and the active root key signs with " +
+                        (*key)->signing_algorithm + "; change one of them");
+    }
+    header.emplace_back("kid", (*key)->id.text());
+    return jwt::sign((*key)->signing, algorithm, std::move(header), claims);
+}
+
 }  // namespace
 
-Result<std::string> client_assertion(const schema::AclAuthMethodConfig& config, WallTime now) {
+Result<std::string> client_assertion(const schema::AclAuthMethodConfig& config,
+                                     const FetchRootKey& root_key, WallTime now) {
     const schema::OidcClientAssertion& settings = config.oidc_client_assertion();
     const std::int64_t seconds = now.value() / 1'000'000'000;
     const JsonValue::Array audience(settings.audience().begin(), settings.audience().end());
@@ -86,6 +101,8 @@ Result<std::string> client_assertion(const schema::AclAuthMethodConfig& config, 
     JsonValue::Object header;
     for (const schema::StringPair& extra : settings.extra_headers())
         header.emplace_back(extra.key(), extra.value());
+    if (settings.key_source() == "nomad")
+        return signed_with_root_key(root_key, settings.key_algorithm(), std::move(header), claims);
     if (settings.key_source() == "client_secret") {
         return signed_with_secret(config.oidc_client_secret(), settings.key_algorithm(),
                                   std::move(header), claims);

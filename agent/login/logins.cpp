@@ -8,6 +8,7 @@
 
 #include "agent/login/attempt.hpp"
 #include "agent/login/calls.hpp"
+#include "agent/secrets/call_names.hpp"
 #include "agent/secrets/reception.hpp"
 #include "io/clock.hpp"
 #include "io/worker_pool.hpp"
@@ -44,16 +45,21 @@ private:
 
 class Workers {
 public:
-    explicit Workers(Reception& reception) : reception_{reception} {}
+    Workers(Reception& reception, std::string key_file)
+        : reception_{reception}, key_file_{std::move(key_file)} {}
 
     void take(const server::RequestPtr& call, OwedAnswer::Send send) {
         const auto answer = std::make_shared<OwedAnswer>(std::move(send));
         const auto work = [this, call, answer, came = io::now()] {
             if (io::now() - came > queue_time_max) return;
-            answer->give(attempt(call->host_call(), providers_, [&](schema::Request request) {
+            const auto ask_engine = [&](schema::Request request) {
                 request.set_region(call->region());
-                return ask(std::move(request));
-            }));
+                return ask(std::move(request)).map([](const server::ResponsePtr& response) {
+                    return response->acl();
+                });
+            };
+            answer->give(attempt(call->host_call(), providers_, ask_engine,
+                                 [this] { return active_root_key(); }));
         };
         (void)pool_.offer(work, call->ByteSizeLong() + bytes_per_call);
     }
@@ -64,22 +70,44 @@ public:
     }
 
 private:
+    Result<secrets::UsableKeyPtr> active_root_key() {
+        // This call makes the first key where the cluster has none.
+        schema::Request request;
+        request.mutable_host_call()->set_name(secrets::public_keys_call);
+        if (const auto made = ask(request); !made) return tl::unexpected{made.error()};
+        request.mutable_query()->mutable_list_root_keys();
+        const auto listed = ask(std::move(request));
+        if (!listed) return tl::unexpected{listed.error()};
+        for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
+            if (stored.state() != "active") continue;
+            if (auto key = secrets::unwrap_root_key(stored, key_file_)) return key;
+        }
+        // The cause names a file, and callers without a token read this.
+        return fail(Errc::internal, "this server cannot use the active root key; its log says why");
+    }
+
     // The engine answers every request by its own time limit, unless it is stopped.
-    Result<schema::AclObjects> ask(schema::Request request) {
+    Result<server::ResponsePtr> ask(schema::Request request) {
         const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
         auto future = promise->get_future();
-        reception_.ask_as_server(std::move(request), [promise](server::ResponsePtr response) {
+        const auto keep = [promise](server::ResponsePtr response) {
             promise->set_value(std::move(response));
-        });
+        };
+        if (request.has_host_call()) {
+            reception_.ask(std::make_shared<const schema::Request>(std::move(request)), keep);
+        } else {
+            reception_.ask_as_server(std::move(request), keep);
+        }
         while (future.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
             if (stopping_) return fail(Errc::internal, "the server is stopping; log in again");
         }
         const server::ResponsePtr response = future.get();
-        if (!response->has_failure()) return response->acl();
+        if (!response->has_failure()) return response;
         return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
     }
 
     Reception& reception_;
+    const std::string key_file_;
     std::atomic<bool> stopping_{false};
     Providers providers_{stopping_};
     io::WorkerPool pool_{{.threads = worker_count, .queue_bytes_max = queue_bytes}};
@@ -87,9 +115,11 @@ private:
 
 class Service final : public Logins {
 public:
-    Service(Reception& reception, bool has_access_control)
+    Service(Reception& reception, const Config& config)
         : reception_{reception},
-          workers_{has_access_control ? std::make_shared<Workers>(reception) : nullptr} {
+          workers_{config.protection.acl.enabled
+                       ? std::make_shared<Workers>(reception, config.protection.keyring.key_file)
+                       : nullptr} {
         // A handler may still be running after its name was taken away, so it shares the workers.
         const auto handler = [workers = workers_](const server::RequestPtr& call,
                                                   OwedAnswer::Send send) {
@@ -112,7 +142,7 @@ private:
 }  // namespace login
 
 std::unique_ptr<Logins> Logins::start(Reception& reception, const Config& config) {
-    return std::make_unique<login::Service>(reception, config.protection.acl.enabled);
+    return std::make_unique<login::Service>(reception, config);
 }
 
 }  // namespace drover::agent

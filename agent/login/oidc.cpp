@@ -100,7 +100,7 @@ std::string provider_nonce(const schema::AclAuthMethodConfig& config, const Oidc
 
 Result<JsonValue> redeem_code(Providers& providers, const schema::AclAuthMethodConfig& config,
                               const Discovery& discovery, const OidcRequest& request,
-                              WallTime now) {
+                              const FetchRootKey& root_key, WallTime now) {
     const auto endpoint = discovery.endpoint("token_endpoint");
     if (!endpoint) return tl::unexpected{endpoint.error()};
     io::HttpFields form{{"grant_type", "authorization_code"},
@@ -114,7 +114,7 @@ Result<JsonValue> redeem_code(Providers& providers, const schema::AclAuthMethodC
     const std::string& secret = config.oidc_client_secret();
     std::string authorization;
     if (config.has_oidc_client_assertion()) {
-        const auto assertion = client_assertion(config, now);
+        const auto assertion = client_assertion(config, root_key, now);
         if (!assertion) return tl::unexpected{assertion.error()};
         form.emplace_back("client_assertion_type",
                           "urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
@@ -197,7 +197,8 @@ Result<std::string> auth_url(Providers& providers, const schema::AclAuthMethod& 
 }
 
 Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMethod& method,
-                                const OidcRequest& request, WallTime now) {
+                                const OidcRequest& request, const FetchRootKey& root_key,
+                                WallTime now) {
     const schema::AclAuthMethodConfig& config = method.config();
     if (auto good = check_oidc_request(config, request); !good) return tl::unexpected{good.error()};
     if (auto good = check_state(method, request, now); !good) return tl::unexpected{good.error()};
@@ -207,7 +208,7 @@ Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMetho
     if (!request.issuer.empty() && request.issuer != discovery->issuer())
         return turn_away("Iss " + drover::quoted(request.issuer) + " is not the provider's issuer");
 
-    const auto tokens = redeem_code(providers, config, *discovery, request, now);
+    const auto tokens = redeem_code(providers, config, *discovery, request, root_key, now);
     if (!tokens) return tokens;
     const std::string id_token = string_in(*tokens, "id_token");
     if (id_token.empty())

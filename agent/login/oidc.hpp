@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "agent/login/client_assertion.hpp"
 #include "agent/login/providers.hpp"
 #include "engine/schema/acl.pb.h"
 
@@ -23,6 +24,7 @@ struct OidcRequest {
 // Errc::permission_denied: the state, the code or the ID token is not valid.
 [[nodiscard]] Result<schema::JsonValue> complete_auth(Providers& providers,
                                                       const schema::AclAuthMethod& method,
-                                                      const OidcRequest& request, WallTime now);
+                                                      const OidcRequest& request,
+                                                      const FetchRootKey& root_key, WallTime now);
 
 }  // namespace drover::agent::login

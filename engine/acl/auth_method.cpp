@@ -83,11 +83,17 @@ Result<void> check_client_assertion(const MethodConfig& config) {
             return good;
         return check_assertion_key(assertion.private_key());
     }
-    if (assertion.key_source() != "client_secret") {
+    if (!is_among(assertion.key_source(), {"client_secret", "nomad"})) {
         return bad_method("KeySource " + drover::quoted(assertion.key_source()) +
-                          " is not supported; write private_key or client_secret");
+                          " is not supported; write nomad, private_key or client_secret");
     }
     if (assertion.has_private_key()) return bad_method("PrivateKey needs KeySource private_key");
+    if (assertion.key_source() == "nomad") {
+        if (is_among(assertion.key_algorithm(), {"RS256", "EdDSA"})) return {};
+        return bad_method(
+            "KeyAlgorithm " + drover::quoted(assertion.key_algorithm()) +
+            " does not fit KeySource nomad; write that of the root key, RS256 or EdDSA");
+    }
     if (!is_among(assertion.key_algorithm(), {"HS256", "HS384", "HS512"})) {
         return bad_method("KeyAlgorithm " + drover::quoted(assertion.key_algorithm()) +
                           " does not fit KeySource client_secret; write HS256, HS384 or HS512");
@@ -185,7 +191,7 @@ std::vector<std::string> unused_settings(const schema::AclAuthMethod& method) {
          !config.oidc_discovery_url().empty());
     note("OIDCClientID", !config.oidc_client_id().empty(), is_oidc);
     note("OIDCClientSecret", !config.oidc_client_secret().empty(),
-         is_oidc && !config.oidc_client_assertion().has_private_key());
+         is_oidc && is_among(config.oidc_client_assertion().key_source(), {"", "client_secret"}));
     note("OIDCClientAssertion", config.has_oidc_client_assertion(), is_oidc);
     note("OIDCEnablePKCE", config.oidc_enable_pkce(), is_oidc);
     note("OIDCDisableUserInfo", config.oidc_disable_user_info(), is_oidc);

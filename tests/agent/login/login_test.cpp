@@ -1,5 +1,6 @@
 // Logging in over HTTP, with a JWT and with OIDC.
 #include <fstream>
+#include <future>
 
 #include "agent/api/login_json.hpp"
 #include "agent/login/oidc.hpp"
@@ -234,7 +235,7 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
         complete_auth(providers, auth_method_from_json(method).value(),
                       {string_in(request, "RedirectURI"), string_in(request, "ClientNonce"),
                        string_in(request, "State"), string_in(request, "Code")},
-                      io::wall_now() + std::chrono::minutes{11});
+                      {}, io::wall_now() + std::chrono::minutes{11});
     ASSERT_FALSE(late);
     EXPECT_NE(late.error().message.find("10 minutes"), std::string::npos);
 }
@@ -274,6 +275,90 @@ TEST_F(Login, a_client_assertion_stands_in_for_the_secret) {
         };
     });
     EXPECT_TRUE(says(attempt_with({{"KeySource", "client_secret"}}), 200, "SecretID"));
+}
+
+TEST_F(Login, the_root_key_signs_a_client_assertion_that_is_no_token_of_the_cluster) {
+    const auto seen = std::make_shared<std::promise<jwt::Token>>();
+    provider.change([&](auto& now) {
+        now.takes_assertion = [seen](const jwt::Token& token) {
+            seen->set_value(token);
+            return true;
+        };
+    });
+    Members assertion{{"KeySource", "nomad"}};
+    use(oidc_method(provider, {{"OIDCClientAssertion", assertion}}));
+    ASSERT_TRUE(says(complete(begin()), 200, "SecretID"));
+    const jwt::Token token = seen->get_future().get();
+
+    const std::atomic<bool> stopping{false};
+    const JsonValue published =
+        Providers{stopping}
+            .send({"keys", server.address() + "/.well-known/jwks.json", ""}, "", "")
+            .value();
+    const JsonValue& key = published.find("keys")->array()->at(0);
+    EXPECT_EQ(token.key_id, string_in(key, "kid"));
+    EXPECT_TRUE(jwt::is_signed_by(token, jwt::key_from_jwk(key).value()));
+    const std::string text = token.signed_part + '.' + jwt::to_base64url(token.signature);
+    EXPECT_EQ(server.send("GET", "policy/self", "", text).status, 403U);
+
+    assertion.emplace_back("KeyAlgorithm", "EdDSA");
+    server.must_put("auth-method", oidc_method(provider, {{"OIDCClientAssertion", assertion}}));
+    EXPECT_TRUE(says(complete(begin()), 500, "the active root key signs with RS256"));
+}
+
+TEST_F(Login, tokens_of_an_unknown_key_cause_at_most_one_fetch_a_second) {
+    use(LoginServer::method("JWT", {{"JWKSURL", provider.url() + "/keys"}}));
+    provider.change([](auto& now) { now.key_id = "withdrawn"; });
+    const std::string unknown = ops_token();
+    provider.change([](auto& now) { now.key_id = "first"; });
+    const Instant start = io::now();
+    for (int i = 0; i < 30; ++i) EXPECT_TRUE(says(server.log_in(unknown), 401, "signature"));
+    EXPECT_LE(provider.key_fetches(), 1 + (io::now() - start) / std::chrono::seconds{1});
+
+    provider.change([](auto& now) { now.is_down = true; });
+    EXPECT_EQ(server.log_in(ops_token()).status, 200U) << "the known keys still count";
+}
+
+class ProviderDocuments : public testing::Test {
+protected:
+    static constexpr Duration any_age = std::chrono::hours{1}, fresh{};
+    Result<Document> keys(Duration age_max, const std::string& query = {}) {
+        return providers.document({"JWKSURL", provider.url() + "/keys" + query, ""}, age_max);
+    }
+
+    StandInProvider provider;
+    std::atomic<bool> stopping{false};
+    Providers providers{stopping};
+};
+
+TEST_F(ProviderDocuments, a_document_is_fetched_again_only_when_it_is_too_old) {
+    const Document first = keys(any_age).value();
+    provider.change([](auto& now) { now.key_id = "second"; });
+    EXPECT_EQ(keys(any_age).value(), first);
+    EXPECT_EQ(provider.key_fetches(), 1);
+
+    const Document second = keys(fresh).value();
+    EXPECT_EQ(string_in(second->find("keys")->array()->at(1), "kid"), "second");
+    EXPECT_EQ(keys(any_age).value(), second);
+    EXPECT_EQ(provider.key_fetches(), 2);
+}
+
+TEST_F(ProviderDocuments, a_failure_displaces_no_document_and_is_forgotten) {
+    const Document good = keys(any_age).value();
+    provider.change([](auto& now) { now.is_down = true; });
+    EXPECT_FALSE(keys(fresh));
+    EXPECT_EQ(keys(any_age).value_or(nullptr), good);
+
+    provider.change([](auto& now) { now.is_down = false; });
+    for (int tries = 0; tries < 600 && !keys(fresh); ++tries)
+        std::this_thread::sleep_for(std::chrono::milliseconds{100});
+    EXPECT_EQ(provider.key_fetches(), 2);
+}
+
+TEST_F(ProviderDocuments, at_most_128_documents_are_kept) {
+    const Document first = keys(any_age).value();
+    for (int i = 0; i < 128; ++i) ASSERT_TRUE(keys(any_age, "?" + std::to_string(i)));
+    EXPECT_NE(keys(any_age).value(), first);
 }
 
 TEST(LoginWithoutAccessControl, every_route_says_that_it_is_off) {

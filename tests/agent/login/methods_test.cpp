@@ -109,7 +109,10 @@ TEST_F(Methods, a_mistake_is_refused_by_name) {
     EXPECT_TRUE(
         says(set("JWTValidationPubKeys", list_of(pem_of(rsa_key(), true))), 400, "private"));
     EXPECT_TRUE(
-        says(set("OIDCClientAssertion", json_of(R"({"KeySource": "nomad"})")), 400, "nomad"));
+        says(set("OIDCClientAssertion", json_of(R"({"KeySource": "vault"})")), 400, "vault"));
+    EXPECT_TRUE(says(
+        set("OIDCClientAssertion", json_of(R"({"KeySource": "nomad", "KeyAlgorithm": "ES256"})")),
+        400, "ES256"));
     EXPECT_TRUE(
         says(server.put("auth-method", LoginServer::method("JWT", {})), 400, "exactly one"));
     EXPECT_TRUE(
@@ -118,6 +121,9 @@ TEST_F(Methods, a_mistake_is_refused_by_name) {
     EXPECT_TRUE(says(with("Name", "second"), 400, "default method already exists: idp"));
 
     const JsonValue stored = server.add_rule("", "role", "ops");
+    const std::string id = string_in(stored, "ID");
+    EXPECT_TRUE(says(server.put("binding-rule/" + id, json_of(R"({"Description": "d"})")), 200, id))
+        << "the path names the rule where the body does not";
     const auto rule_with = [&](const char* name, const char* value) {
         JsonValue rule = stored;
         rule.set(name, value);
