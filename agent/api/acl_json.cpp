@@ -33,6 +33,8 @@ JsonValue hashed_token(const schema::AclToken& token, bool shows_secret) {
     for (const schema::AclRoleLink& role : token.roles()) parts.push_back(role.id());
     JsonValue json = schema::to_json_value(token, {.redact = !shows_secret});
     json.remove("ExpirationTTL");
+    if (token.policies().empty() && !token.roles().empty())
+        json.set("Policies", JsonValue::Array{});
     return with_hash_before(std::move(json), "CreateTime", acl_hash(parts));
 }
 

@@ -97,7 +97,9 @@ public:
             std::move(request),
             [self = shared_from_this(), &kind](Exchange& one, const schema::Response& response) {
                 if (!response.has_failure()) {
-                    self->take(kind, response);
+                    self->take(kind, kind.ids(response), response);
+                } else if (self->may_read_instead(kind, response)) {
+                    return self->read_job(kind, response);
                 } else if (!self->may_leave_out(kind, response)) {
                     return one.fail(response);
                 }
@@ -119,8 +121,29 @@ private:
         refusal_ = response;
         return !response.caller().empty();
     }
-    void take(const Kind& kind, const schema::Response& response) {
-        const std::vector<std::string> ids = kind.ids(response);
+    [[nodiscard]] bool may_read_instead(const Kind& kind, const schema::Response& response) const {
+        return std::string_view{kind.name} == "jobs" && !prefix_.empty() &&
+               response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied);
+    }
+    // A caller who may read jobs and not list them finds a job by its whole id.
+    void read_job(const Kind& kind, const schema::Response& refusal) {
+        auto request = exchange_->envelope();
+        request->mutable_query()->set_job(prefix_);
+        exchange_->consult(std::move(request), [self = shared_from_this(), &kind, refusal](
+                                                   Exchange& one,
+                                                   const schema::Response& response) {
+            if (!response.has_failure()) {
+                self->take(kind, {self->prefix_}, response);
+            } else if (response.failure().code() == static_cast<std::uint32_t>(Errc::not_found)) {
+                self->take(kind, {}, response);
+            } else if (!self->may_leave_out(kind, refusal)) {
+                return one.fail(refusal);
+            }
+            self->next();
+        });
+    }
+    void take(const Kind& kind, const std::vector<std::string>& ids,
+              const schema::Response& response) {
         JsonValue::Array shown;
         for (std::size_t i = 0; i < ids.size() && i < matches_max; ++i) shown.emplace_back(ids[i]);
         matches_.set(kind.name, std::move(shown));

@@ -124,7 +124,7 @@ Result<void> complete_new_token(const DraftContext& context, schema::AclToken& t
 Result<void> complete_changed_token(const DraftContext& context, schema::AclToken& token) {
     const Uuid accessor = state::to_uuid(token.accessor_id());
     const auto stored = context.view.find<state::AclTokens>(accessor);
-    if (!stored) return fail(Errc::not_found, "cannot find token " + accessor.text());
+    if (!stored) return fail(Errc::invalid_argument, "cannot find token " + accessor.text());
     if (token.global() != stored->global())
         return fail(Errc::invalid_argument, "cannot toggle global mode of " + accessor.text());
     if (!token.secret_id().empty() && token.secret_id() != stored->secret_id())

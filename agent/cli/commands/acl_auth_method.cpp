@@ -56,6 +56,7 @@ std::string settings_text(const JsonValue& json, MethodLines lines) {
         value =
             member.integer() != nullptr ? std::to_string(*member.integer()) : setting_text(member);
         if (is_duration && value.empty()) value = "0s";
+        if (value.ends_with('\n')) value.pop_back();  // of a key in PEM form
     }
     return key_values(lines);
 }
@@ -78,7 +79,6 @@ int print_auth_method(const Invocation& invocation, const JsonValue& method) {
                                 {"OIDC Discovery URL", "OIDCDiscoveryURL"},
                                 {"OIDC Client ID", "OIDCClientID"},
                                 {"OIDC Client Secret", "OIDCClientSecret"},
-                                {"OIDC Client Assertion", "OIDCClientAssertion"},
                                 {"OIDC Enable PKCE", "OIDCEnablePKCE"},
                                 {"OIDC Disable UserInfo", "OIDCDisableUserInfo"},
                                 {"OIDC Scopes", "OIDCScopes"},
@@ -94,6 +94,13 @@ int print_auth_method(const Invocation& invocation, const JsonValue& method) {
                                 {"Claim mappings", "ClaimMappings"},
                                 {"List claim mappings", "ListClaimMappings"},
                                 {"Verbose logging", "VerboseLogging"}});
+    const JsonValue& assertion = at(at(method, "Config"), "OIDCClientAssertion");
+    if (assertion.is_null()) return 0;
+    std::cout << settings_text(assertion, {{"OIDC Client Assertion KeySource", "KeySource"},
+                                           {"OIDC Client Assertion Algorithm", "KeyAlgorithm"},
+                                           {"OIDC Client Assertion Audience", "Audience"},
+                                           {"OIDC Client Assertion Key", "PrivateKey"},
+                                           {"OIDC Client Assertion Headers", "ExtraHeaders"}});
     return 0;
 }
 

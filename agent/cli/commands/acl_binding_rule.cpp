@@ -50,8 +50,8 @@ int print_binding_rule(const Invocation& invocation, const JsonValue& rule) {
                              {"Selector", schema::print_json(text(rule, "Selector"))},
                              {"Bind Type", text(rule, "BindType")},
                              {"Bind Name", text(rule, "BindName")},
-                             {"Create Time", text(rule, "CreateTime")},
-                             {"Modify Time", text(rule, "ModifyTime")},
+                             {"Create Time", acl_time_text(text(rule, "CreateTime"))},
+                             {"Modify Time", acl_time_text(text(rule, "ModifyTime"))},
                              {"Create Index", std::to_string(integer(rule, "CreateIndex"))},
                              {"Modify Index", std::to_string(integer(rule, "ModifyIndex"))}});
     return 0;

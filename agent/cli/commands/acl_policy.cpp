@@ -145,6 +145,12 @@ int acl_policy_self(const Invocation& invocation) {
     const auto reply = invocation.api->get("/v1/acl/policy/self");
     if (!reply) return report_acl_error("fetching own policies", reply.error());
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    // The servers list every policy for a management token, which has none of them.
+    const auto token = invocation.api->get("/v1/acl/token/self");
+    if (token && text(token->json, "Type") == "management") {
+        std::cout << "This is a management token. It may do everything, and has no policies.\n";
+        return 0;
+    }
     std::vector<Row> rows{Row{"Name", "Job ID", "Group Name", "Task Name"}};
     for (const JsonValue& policy : elements(reply->json)) {
         rows.push_back(Row{text(policy, "Name"), part_of_workload(policy, "JobID"),

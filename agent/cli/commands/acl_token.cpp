@@ -22,14 +22,6 @@ using schema::JsonValue;
 
 // ---- showing
 
-// "2026-01-02T15:04:05.5Z" becomes "2026-01-02 15:04:05.5 +0000 UTC", as Nomad prints it.
-std::string token_time_text(std::string time) {
-    if (time.size() < 20 || !time.ends_with('Z')) return time;
-    time[10] = ' ';
-    time.pop_back();
-    return time + " +0000 UTC";
-}
-
 std::string acl_token_text(const JsonValue& token) {
     std::vector<std::pair<std::string, std::string>> pairs{
         {"Accessor ID", text(token, "AccessorID")},
@@ -37,8 +29,8 @@ std::string acl_token_text(const JsonValue& token) {
         {"Name", text(token, "Name")},
         {"Type", text(token, "Type")},
         {"Global", truth(token, "Global") ? "true" : "false"},
-        {"Create Time", token_time_text(text(token, "CreateTime"))},
-        {"Expiry Time", token_time_text(text(token, "ExpirationTime"))},
+        {"Create Time", acl_time_text(text(token, "CreateTime"))},
+        {"Expiry Time", acl_time_text(text(token, "ExpirationTime"))},
         {"Create Index", std::to_string(integer(token, "CreateIndex"))},
         {"Modify Index", std::to_string(integer(token, "ModifyIndex"))}};
     if (text(token, "Type") == "management") {
@@ -151,6 +143,7 @@ int acl_token_update(const Invocation& invocation) {
     if (!stored) return report_acl_error("fetching token", stored.error());
     if (stored->json.object() == nullptr) return report_error("The agent answered with no token");
     take_token_flags(invocation.flags, stored->json);
+    stored->json.set("Global", invocation.flags.on("global", truth(stored->json, "Global")));
     const auto reply = invocation.api->put(*path, stored->json);
     if (!reply) return report_acl_error("updating token", reply.error());
     const int code = print_token(invocation, reply->json);
@@ -219,6 +212,13 @@ std::vector<FlagSpec> with_token_flags(std::vector<FlagSpec> flags) {
 }
 
 }  // namespace
+
+std::string acl_time_text(std::string time) {
+    if (time.size() < 20 || !time.ends_with('Z')) return time;
+    time[10] = ' ';
+    time.pop_back();
+    return time + " +0000 UTC";
+}
 
 int print_token(const Invocation& invocation, const JsonValue& token) {
     const auto code = print_as_asked(invocation, token);
@@ -299,7 +299,9 @@ std::vector<Command> acl_token_commands() {
          .summary = "Change a token's name, type, policies or roles",
          .help = "The policies that are named replace the token's policies, and the roles its "
                  "roles. Its secret\nand its expiry time never change.",
-         .flags = with_token_flags({{"type", true, "client or management"}}),
+         .flags = with_token_flags(
+             {{"type", true, "client or management"},
+              {"global", false, "it must fit the token, since that mark never changes"}}),
          .arguments = {1, 1},
          .run = acl_token_update},
     };

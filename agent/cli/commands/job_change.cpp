@@ -53,10 +53,21 @@ int follow(const Invocation& invocation, const JsonValue& written) {
 // The group that is named, or the only one; empty, with the reason told, when that is not clear.
 std::string group_to_scale(const Invocation& invocation, const JsonValue& job) {
     if (invocation.arguments().size() == 3) return invocation.arguments()[1];
-    const auto& groups = list(job, "TaskGroups");
-    if (groups.size() == 1) return text(groups.front(), "Name");
+    std::vector<std::string> groups;
+    for (const auto& group : list(job, "TaskGroups")) groups.push_back(text(group, "Name"));
+    if (groups.empty()) {
+        // The token may not read the job, and read-job-scaling shows its groups too.
+        const auto status = invocation.api->get(path_of(text(job, "ID")) + "/scale");
+        if (!status) {
+            report_error("Error querying job: " + status.error().message);
+            return {};
+        }
+        for (const auto& [name, counts] : object(status->json, "TaskGroups"))
+            groups.push_back(name);
+    }
+    if (groups.size() == 1) return groups.front();
     std::string names;
-    for (const auto& group : groups) names += "\n  " + text(group, "Name");
+    for (const std::string& name : groups) names += "\n  " + name;
     report_error("Job \"" + text(job, "ID") + "\" has several groups; name one of them:\n" + names);
     return {};
 }
@@ -100,9 +111,7 @@ int job_revert(const Invocation& invocation) {
 }
 
 int job_scale(const Invocation& invocation) {
-    const std::string& named = invocation.arguments()[0];
-    const bool names_group = invocation.arguments().size() == 3;
-    const auto job = names_group ? job_to_act_on(invocation, named) : find_job(invocation, named);
+    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const std::string group = group_to_scale(invocation, *job);
     if (group.empty()) return 1;

@@ -15,8 +15,7 @@ struct Typed {
     std::string out, error;
 };
 
-Typed type_acl(const AclAgent& agent, std::vector<std::string> words) {
-    words.insert(words.begin(), "acl");
+Typed type_command(const AclAgent& agent, std::vector<std::string> words) {
     words.push_back("-address=" + agent.address());
     if (!words[words.size() - 2].starts_with("-token="))
         words.push_back("-token=" + agent.management());
@@ -25,6 +24,11 @@ Typed type_acl(const AclAgent& agent, std::vector<std::string> words) {
     const int code = cli::run_command_line(words);
     std::string out = testing::internal::GetCapturedStdout();
     return {code, std::move(out), testing::internal::GetCapturedStderr()};
+}
+
+Typed type_acl(const AclAgent& agent, std::vector<std::string> words) {
+    words.insert(words.begin(), "acl");
+    return type_command(agent, std::move(words));
 }
 
 testing::AssertionResult holds(const std::string& text, const std::string& part) {
@@ -146,7 +150,11 @@ TEST_F(AclCommands, a_policy_is_attached_to_a_workload_by_flags_alone) {
               "every task in namespace \"default\""));
     type_acl(agent, {"policy", "apply", "-namespace=default", "-job=web", "web", rules});
     EXPECT_TRUE(holds(info(), "Associated Workload\nNamespace = default\nJobID     = web\n"));
-    EXPECT_TRUE(holds(type_acl(agent, {"policy", "self"}).out, "web   web     <not specified>"));
+    const std::string as_web =
+        "-token=" + value_in(type_acl(agent, {"token", "create", "-policy=web"}).out, "Secret ID");
+    EXPECT_TRUE(
+        holds(type_acl(agent, {"policy", "self", as_web}).out, "web   web     <not specified>"));
+    EXPECT_TRUE(holds(type_acl(agent, {"policy", "self"}).out, "This is a management token."));
 
     EXPECT_TRUE(holds(type_acl(agent, {"policy", "delete", "wbe"}).error, "nothing was deleted"));
     EXPECT_EQ(type_acl(agent, {"policy", "delete", "web"}).out,
@@ -178,12 +186,88 @@ TEST_F(AclCommands, a_token_is_created_used_changed_and_revoked) {
     EXPECT_EQ(value_in(changed.out, "Policies"), "[reader]") << changed.error;
     EXPECT_EQ(value_in(changed.out, "Name"), "ada");
     EXPECT_EQ(value_in(changed.out, "Expiry Time"), value_in(made.out, "Expiry Time"));
+    EXPECT_EQ(type_acl(agent, {"token", "update", "-global=false", accessor}).code, 0);
+    EXPECT_TRUE(holds(type_acl(agent, {"token", "update", "-global", accessor}).error,
+                      "cannot toggle global mode"));
     EXPECT_EQ(type_acl(agent, {"token", "update", "-type=management", accessor}).code, 0);
     EXPECT_EQ(type_acl(agent, {"token", "list", as_ada}).code, 0);
 
     EXPECT_TRUE(holds(type_acl(agent, {"token", "delete", "ada"}).error, "is no accessor ID"));
     EXPECT_EQ(type_acl(agent, {"token", "delete", accessor}).code, 0);
     EXPECT_EQ(type_acl(agent, {"token", "self", as_ada}).code, 1);
+}
+
+TEST_F(AclCommands, auth_methods_and_binding_rules_are_shown_with_nomads_labels) {
+    AclAgent agent;
+    agent.bootstrap();
+    const Typed method =
+        type_acl(agent, {"auth-method", "create", "-name=idp", "-type=OIDC",
+                         "-token-locality=local", "-max-token-ttl=1h",
+                         R"(-config={"OIDCDiscoveryURL": "https://idp.invalid", "OIDCClientID": "c",
+                            "OIDCClientSecret": "s",
+                            "OIDCClientAssertion": {"KeySource": "nomad"}})"});
+    ASSERT_EQ(method.code, 0) << method.error;
+    EXPECT_EQ(value_in(method.out, "OIDC Client Assertion KeySource"), "nomad");
+    EXPECT_EQ(value_in(method.out, "OIDC Client Assertion Algorithm"), "RS256");
+    EXPECT_TRUE(holds(method.error, "OIDCClientSecret has no effect"));
+    const Typed rule = type_acl(
+        agent, {"binding-rule", "create", "-auth-method=idp", "-bind-type=role", "-bind-name=a"});
+    EXPECT_TRUE(value_in(rule.out, "Create Time").ends_with(" +0000 UTC")) << rule.out;
+}
+
+class NarrowTokens : public testing::Test {
+protected:
+    void SetUp() override {
+        agent.bootstrap();
+        agent.must("PUT", "/v1/jobs", R"({"Job": {"ID": "web", "Type": "batch", "TaskGroups": [{
+            "Name": "g", "Count": 1, "Scaling": {"Min": 1, "Max": 3},
+            "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "true"}}]}]}})");
+    }
+    std::string secret_that_may(const std::string& capabilities) {
+        const std::string name = "policy-" + std::to_string(++policy_count);
+        agent.put_policy(name, R"(namespace "default" { capabilities = [)" + capabilities + "] }");
+        return agent
+            .must("PUT", "/v1/acl/token", R"({"Type":"client","Policies":[")" + name + "\"]}")
+            .text("SecretID");
+    }
+
+    AclAgent agent;
+    int policy_count{};
+};
+
+TEST_F(NarrowTokens, status_finds_a_job_by_its_whole_id_without_the_right_to_list) {
+    const std::string reader = "-token=" + secret_that_may(R"("read-job")");
+    EXPECT_TRUE(holds(type_command(agent, {"status", "web", reader}).out, "batch"));
+    EXPECT_TRUE(holds(type_command(agent, {"status", "we", reader}).error, "Unable to resolve"));
+    EXPECT_EQ(agent
+                  .send_as(secret_that_may(R"("read-logs")"), "PUT", "/v1/search",
+                           R"({"Prefix": "web", "Context": "jobs"})")
+                  .line(),
+              "403 Permission denied");
+}
+
+TEST_F(NarrowTokens, job_scale_finds_the_only_group_without_the_right_to_read_the_job) {
+    const auto scale_with = [&](const std::string& capabilities) {
+        return type_command(agent, {"job", "scale", "-detach", "web", "2",
+                                    "-token=" + secret_that_may(capabilities)});
+    };
+    EXPECT_TRUE(holds(scale_with(R"("scale-job")").error, "read-job-scaling"));
+    EXPECT_TRUE(holds(scale_with(R"("scale-job", "read-job-scaling")").out, "Evaluation ID"));
+}
+
+TEST_F(NarrowTokens, only_a_token_that_may_register_the_job_scales_it_beyond_its_limits) {
+    const auto scale = [&](const std::string& secret, int count) {
+        return agent
+            .send_as(secret, "PUT", "/v1/job/web/scale",
+                     R"({"Target": {"Group": "g"}, "PolicyOverride": true, "Count": )" +
+                         std::to_string(count) + "}")
+            .status;
+    };
+    const std::string scaler = secret_that_may(R"("scale-job")");
+    EXPECT_EQ(scale(scaler, 3), 200U);
+    EXPECT_EQ(scale(scaler, 4), 403U);
+    EXPECT_EQ(scale(scaler, 0), 403U);
+    EXPECT_EQ(scale(secret_that_may(R"("submit-job")"), 4), 200U);
 }
 
 TEST_F(AclCommands, a_role_gains_policies_unless_it_is_described_whole) {

@@ -118,7 +118,7 @@ TEST(AclRoutes, wrong_requests_get_nomads_statuses_and_texts) {
         {"DELETE", "token/" + unknown_id, "", "400 Cannot delete nonexistent tokens: 1111"},
         {"PUT", "token/" + unknown_id, reader_token, "400 ACL token accessor does not match"},
         {"PUT", "token", management + R"("AccessorID":")" + unknown_id + "\"}",
-         "404 cannot find token"},
+         "400 cannot find token"},
         {"PUT", "token", management + R"("SecretID":"mine"})", "400 token 0 invalid: the servers"},
         {"PUT", "token", R"({"Type":"client"})", "400 token 0 invalid: client token missing"},
         {"PUT", "token", management + R"("Policies":["a"]})", "400 token 0 invalid: management"},
@@ -130,6 +130,9 @@ TEST(AclRoutes, wrong_requests_get_nomads_statuses_and_texts) {
         {"PUT", "token", management + R"("ExpirationTTL":"25h"})", "400 token 0 invalid"},
         {"PUT", "token", management + R"("ExpirationTime":"2001-01-01T00:00:00Z"})",
          "400 token 0 invalid: expiration time cannot be before create time"},
+        {"PUT", "auth-method/", "{}", "400 missing ACL auth-method name"},
+        {"PUT", "binding-rule/", "{}", "400 missing ACL binding rule ID"},
+        {"PUT", "binding-rule/none", "{}", "400 ACL binding rule ID does not match"},
         {"GET", "role/", "", "400 missing ACL role ID"},
         {"GET", "role/name/", "", "400 missing ACL role name"},
         {"GET", "role/nickname/a", "", "400 invalid URI"},
@@ -230,7 +233,7 @@ TEST(AclTokens, an_update_changes_the_rights_and_nothing_that_was_fixed) {
     EXPECT_EQ(update("Global", true).status, 400U);
     EXPECT_EQ(update("SecretID", unknown_id).status, 400U);
     agent.must("DELETE", path);
-    EXPECT_EQ(update("Name", "again").status, 404U) << "an update revives no token";
+    EXPECT_EQ(update("Name", "again").status, 400U) << "an update revives no token";
     EXPECT_EQ(agent.send_as(made.text("SecretID"), "GET", "/v1/acl/token/self").status, 403U);
 }
 
@@ -321,6 +324,7 @@ TEST(AclRoles, a_token_follows_its_role_through_a_new_name_and_to_its_end) {
                                        R"({"Type":"client","Roles":[{"ID":"","Name":"staff"}]})");
     EXPECT_EQ(printed(token.json, "Roles"),
               R"([{"ID":")" + role.text("ID") + R"(","Name":"staff"}])");
+    EXPECT_EQ(printed(token.json, "Policies"), "[]");
     const auto list_jobs = [&] { return agent.send_as(token.text("SecretID"), "GET", "/v1/jobs"); };
     EXPECT_EQ(list_jobs().status, 200U);
 
