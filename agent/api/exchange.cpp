@@ -159,7 +159,9 @@ void Exchange::add_own_headers(io::HttpFields& headers) const {
 // know that as 0. Nomad says 1 for the tables of access control.
 std::string Exchange::index_text(const schema::Response& response) const {
     if (response.index() > 1) return std::to_string(response.index());
-    return request_.path.starts_with("/v1/acl/") ? "1" : "0";
+    // A watcher of variables that is told 0 asks again at once, without waiting.
+    return request_.path.starts_with("/v1/acl/") || request_.path.starts_with("/v1/var") ? "1"
+                                                                                         : "0";
 }
 
 void Exchange::send_failure(unsigned status, const std::string& text,
@@ -182,8 +184,10 @@ void Exchange::fail(unsigned status, const std::string& text) const {
 void Exchange::fail(const schema::Response& response) const {
     const schema::Failure& failure = response.failure();
     io::HttpFields headers;
-    if (is_get() && failure.code() == static_cast<std::uint32_t>(Errc::not_found))
-        headers.emplace_back("X-Nomad-Index", index_text(response));
+    if (is_get() && failure.code() == static_cast<std::uint32_t>(Errc::not_found)) {
+        headers = json_headers(&response, {});
+        headers.erase(headers.begin());  // its Content-Type
+    }
     send_failure(status_of(static_cast<Errc>(failure.code())), error_text(failure),
                  std::move(headers));
 }

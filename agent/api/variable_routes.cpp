@@ -34,7 +34,7 @@ JsonValue whole_variable(const schema::Variable& variable) {
     JsonValue::Object items;
     for (const auto& item : variable.items()) items.emplace_back(item.key(), item.value());
     JsonValue json = variable_metadata(variable);
-    json.set("Items", items.empty() ? JsonValue{} : JsonValue{std::move(items)});
+    if (!items.empty()) json.set("Items", std::move(items));
     return json;
 }
 
@@ -117,7 +117,7 @@ Result<void> read_variable_parameters(const Exchange& exchange, schema::Variable
     const std::string cas = exchange.text("cas");
     if (cas.empty()) return {};
     if (lock_operations != 0)
-        return fail(Errc::invalid_argument, "CAS is not supported with lock operations");
+        return fail(Errc::invalid_argument, "CAS can't be used with lock operations");
     std::uint64_t index = 0;
     const auto [stop, error] = std::from_chars(cas.data(), cas.data() + cas.size(), index);
     if (error != std::errc{} || stop != cas.data() + cas.size()) {
@@ -139,6 +139,11 @@ void answer_variable_change(Exchange& one, VariableOperation operation,
                             const schema::Response& response) {
     const schema::Variable& variable = response.variable_written().variable();
     if (response.variable_written().conflict()) {
+        if (operation == schema::VariableChange::RENEW) {
+            return one.fail(409,
+                            "attempting to modify locked variable: the lock of this ID has expired "
+                            "or was released; acquire it again");
+        }
         return answer_variable_with(
             one, 409, schema::print_json(whole_variable(variable), one.wants_pretty()),
             variable.modify_index());

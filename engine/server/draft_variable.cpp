@@ -33,7 +33,9 @@ Result<void> check_variable_path(std::string_view path) {
     constexpr std::string_view templates = "nomad/job-templates/";
     const bool is_template = path.starts_with(templates) && path.size() > templates.size() &&
                              path.find('/', templates.size()) == std::string_view::npos;
-    if (!is_below(path, "nomad") || is_below(path, "nomad/jobs") || is_template) return {};
+    if (!is_below(path, "nomad") || is_below(path, "nomad/jobs") ||
+        is_below(path, "nomad/sentinel") || is_template)
+        return {};
     return fail(Errc::invalid_argument,
                 "invalid path " + quoted(path) +
                     ": \"nomad\" is a reserved top-level directory path; below it, write to "
@@ -46,7 +48,7 @@ Result<void> complete_lock(const DraftContext& context, schema::VariableLock& lo
     if (Duration{lock.ttl()} < lock_ttl_min || Duration{lock.ttl()} > lock_time_max) {
         return fail(Errc::invalid_argument, "the lock's TTL is " +
                                                 duration_text(Duration{lock.ttl()}) +
-                                                "; it must be between 10 seconds and 24 hours");
+                                                "; TTL must be between 10 seconds and 24 hours");
     }
     if (lock.lock_delay() < 0 || Duration{lock.lock_delay()} > lock_time_max) {
         return fail(Errc::invalid_argument, "the lock's delay is " +
@@ -69,6 +71,10 @@ Result<void> check_variable_change(const VariableChange& change) {
         operation == VariableChange::RELEASE || operation == VariableChange::RENEW;
     if (needs_lock && variable.lock().id().empty())
         return fail(Errc::invalid_argument, "missing lock information: give the lock's ID");
+    if (operation == VariableChange::SET && variable.has_lock() && variable.lock().id().empty()) {
+        return fail(Errc::invalid_argument,
+                    "variable should not contain lock definition; take a lock with ?lock-acquire");
+    }
     if (operation == VariableChange::REKEY && !change.has_check_index())
         return fail(Errc::invalid_argument, "a variable is rekeyed at the index that was read");
     return operation == VariableChange::REMOVE ? Result<void>{}

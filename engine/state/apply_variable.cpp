@@ -17,6 +17,10 @@ Result<void> check_race(const Change& change, const schema::Variable* stored) {
                                       stored->lock().id() != change.variable().lock().id();
     if (is_locked_by_another && change.operation() != Change::REKEY)
         return fail(Errc::conflict, "somebody else holds the variable's lock");
+    // A holder whose lock has expired must not overwrite what a later holder has written.
+    if (change.operation() == Change::SET && !change.variable().lock().id().empty() &&
+        (stored == nullptr || !stored->has_lock()))
+        return fail(Errc::conflict, "the writer's lock has ended");
     return {};
 }
 

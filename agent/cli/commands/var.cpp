@@ -65,6 +65,8 @@ int report_variable_error(const std::string& doing, const Error& error,
 }
 
 int var_get(const Invocation& invocation) {
+    if (invocation.api->namespace_name() == "*")
+        return report_error("The wildcard namespace (\"*\") is not valid for this command.");
     const auto format =
         variable_format(invocation.flags, {"go-template", "hcl", "json", "none", "table"}, "table");
     if (!format) return report_error(format.error().message);
@@ -127,6 +129,8 @@ Result<JsonValue> variable_to_put(const Invocation& invocation) {
         variable->set("Namespace", *told);
     if (text(*variable, "Path").empty())
         return fail(Errc::invalid_argument, "there is no path; give one before the file, or in it");
+    if (object(*variable, "Items").empty())
+        return fail(Errc::invalid_argument, "there are no items; give key=value, or a file");
     return variable;
 }
 
@@ -152,11 +156,21 @@ int var_put(const Invocation& invocation) {
     const auto reply = invocation.api->put(variable_target(path), *variable, parameters);
     if (!reply) return report_variable_error("writing", reply.error(), check_index);
     const std::int64_t index = integer(reply->json, "ModifyIndex");
-    if (*format == "none" || *format == "table") {
+    if (*format == "none") {
         std::cout << (index == integer(reply->json, "CreateIndex") ? "Created" : "Updated")
                   << " variable \"" << path << "\" with modify index " << index << "\n";
     }
     return print_variable(flags, *format, reply->json);
+}
+
+JsonValue with_sorted_members(const JsonValue::Array& objects) {
+    JsonValue::Array sorted;
+    for (const JsonValue& one : objects) {
+        JsonValue::Object members = one.object() != nullptr ? *one.object() : JsonValue::Object{};
+        std::ranges::sort(members, {}, &JsonValue::Member::first);
+        sorted.emplace_back(std::move(members));
+    }
+    return sorted;
 }
 
 int var_list(const Invocation& invocation) {
@@ -169,10 +183,13 @@ int var_list(const Invocation& invocation) {
     const bool is_paged = invocation.flags.value("per-page") != nullptr;
     const auto reply = invocation.api->get("/v1/vars", parameters);
     if (!reply) return report_error("Error retrieving vars: " + reply.error().message);
-    if (*format == "json" && is_paged) {
-        const JsonValue meta =
-            JsonValue::Object{{"LastIndex", reply->index}, {"NextToken", reply->next_token}};
-        return print(JsonValue::Object{{"Data", reply->json}, {"QueryMeta", meta}});
+    if (*format == "json") {
+        const JsonValue list = with_sorted_members(elements(reply->json));
+        const JsonValue meta = JsonValue::Object{{"KnownLeader", reply->known_leader},
+                                                 {"LastIndex", reply->index},
+                                                 {"NextToken", reply->next_token}};
+        return is_paged ? print(JsonValue::Object{{"Data", list}, {"QueryMeta", meta}})
+                        : print(list);
     }
     std::vector<Row> rows{{"Namespace", "Path", "Last Updated"}};
     for (const JsonValue& one : elements(reply->json)) {
@@ -182,7 +199,8 @@ int var_list(const Invocation& invocation) {
         if (invocation.api->namespace_name() == "*") std::cout << rows.back()[0] << "  ";
         std::cout << rows.back()[1] << "\n";
     }
-    if (*format == "table") std::cout << (rows.size() > 1 ? columns(rows) : "No variables found\n");
+    if (*format == "table")
+        std::cout << (rows.size() > 1 ? columns(rows) : "No matching variables found\n");
     if (!reply->next_token.empty()) std::cerr << "Next page token: " << reply->next_token << "\n";
     return *format == "table" ? 0 : print_variable(invocation.flags, *format, reply->json);
 }

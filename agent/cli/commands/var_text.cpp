@@ -4,8 +4,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <iostream>
 #include <map>
+#include <sstream>
 
 #include "agent/api/body.hpp"
 #include "agent/cli/go_template.hpp"
@@ -87,6 +89,14 @@ Result<JsonValue> variable_in_json(const std::string& name, const std::string& s
     return json;
 }
 
+std::string item_key_as_hcl(const std::string& key) {
+    const auto is_of_a_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+    const bool is_name = std::isalpha(static_cast<unsigned char>(key[0])) != 0 &&
+                         std::ranges::all_of(key, is_of_a_name);
+    const bool is_keyword = key == "true" || key == "false" || key == "null" || key == "for";
+    return is_name && !is_keyword ? key : schema::print_json(key);
+}
+
 std::string variable_as_hcl(const JsonValue& json) {
     // HCL's strings have JSON's escapes.
     std::string out = "namespace    = " + schema::print_json(text(json, "Namespace")) +
@@ -97,8 +107,18 @@ std::string variable_as_hcl(const JsonValue& json) {
         out += std::string{key} + " = " + std::to_string(integer(json, name)) + "\n";
     out += "\nitems = {\n";
     for (const auto& [key, value] : object(json, "Items"))
-        out += "  " + schema::print_json(key) + " = " + schema::print_json(value) + "\n";
+        out += "  " + item_key_as_hcl(key) + " = " + schema::print_json(value) + "\n";
     return out + "}\n";
+}
+
+// Nomad indents a variable by two blanks, and all other JSON by four.
+std::string variable_as_json(JsonValue json) {
+    if (json.find("Items") == nullptr) json.set("Items", JsonValue{});
+    std::string out;
+    std::istringstream lines{schema::print_json(json, true)};
+    for (std::string line; std::getline(lines, line);)
+        out += line.substr(std::min(line.find_first_not_of(' '), line.size()) / 2) + "\n";
+    return out;
 }
 
 std::string variable_as_table(const JsonValue& json) {
@@ -150,7 +170,7 @@ Result<std::string> variable_format(const Flags& flags, const std::vector<std::s
 }
 
 int print_variable(const Flags& flags, const std::string& format, const JsonValue& json) {
-    if (format == "json") return print(json);
+    if (format == "json") std::cout << variable_as_json(json);
     if (format == "hcl") std::cout << variable_as_hcl(json);
     if (format == "table") std::cout << variable_as_table(json);
     if (format != "go-template") return 0;

@@ -19,7 +19,7 @@ namespace drover::agent::cli {
 [[nodiscard]] Result<std::string> variable_format(const Flags& flags,
                                                   const std::vector<std::string>& formats,
                                                   const std::string& on_terminal);
-// The formats json and go-template take a list as well. Returns the exit code.
+// The format go-template takes a list as well. Returns the exit code.
 int print_variable(const Flags& flags, const std::string& format, const schema::JsonValue& json);
 
 // "/v1/var/PATH"; slashes at both ends of the path are dropped.

@@ -19,8 +19,10 @@ void list_variables(const Asked& asked) {
     const auto& table = asked.view.tables().of<Variables>();
     const Query& query = asked.query;
     std::optional<JobKey> token;
-    if (const auto dot = query.next_token().find('.'); dot != std::string::npos)
-        token = JobKey{query.next_token().substr(0, dot), query.next_token().substr(dot + 1)};
+    if (const std::string& told = query.next_token(); !told.empty()) {
+        const auto dot = told.find('.');
+        token = JobKey{told.substr(0, dot), dot == std::string::npos ? "" : told.substr(dot + 1)};
+    }
     const JobKey low = asked.job(query.prefix());
     const auto range = asked.namespace_ == "*"
                            ? table.all()
