@@ -14,6 +14,7 @@
 #include "agent/release.hpp"
 #include "agent/shutdown_drain.hpp"
 #include "agent/tls_settings.hpp"
+#include "drivers/posix.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/clock.hpp"
 #include "io/durable_file.hpp"
@@ -97,8 +98,7 @@ Agent::Impl::~Impl() {
     link.reset();
     server.reset();
     if (dev_directory.empty()) return;
-    std::error_code ignored;
-    fs::remove_all(dev_directory, ignored);
+    (void)drivers::remove_tree(dev_directory);  // it unmounts the secrets of tasks
 }
 
 Result<void> Agent::Impl::start() {

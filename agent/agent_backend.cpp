@@ -6,6 +6,7 @@
 #include "agent/api/audit_log.hpp"
 #include "agent/api/members.hpp"
 #include "agent/api/use_json.hpp"
+#include "agent/client_identity.hpp"
 #include "agent/file_readings.hpp"
 #include "agent/log.hpp"
 #include "agent/node_request.hpp"
@@ -208,6 +209,18 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
             if (!told) return receiver.on_end(told.error());
             FileChunk chunk;
             chunk.bytes = schema::print_json(schema::JsonValue::Object{{"ScheduleState", *told}});
+            (void)receiver.on_chunk(chunk);
+            receiver.on_end({});
+        });
+    }
+    const bool renews = wish.kind == TaskWish::Kind::renew_identity;
+    if (renews || wish.kind == TaskWish::Kind::tell_identity) {
+        return client->identity().ask(renews, [receiver, renews](const Result<HeldIdentity>& held) {
+            if (!held) return receiver.on_end(held.error());
+            schema::JsonValue json{schema::JsonValue::Object{}};
+            if (!renews) json.set("Claims", held->claims);
+            FileChunk chunk;
+            chunk.bytes = schema::print_json(json);
             (void)receiver.on_chunk(chunk);
             receiver.on_end({});
         });

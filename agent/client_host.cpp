@@ -1,5 +1,7 @@
 #include "agent/client_host.hpp"
 
+#include <unistd.h>
+
 #include <utility>
 
 #include "agent/client_identity.hpp"
@@ -52,6 +54,7 @@ ClientHost::~ClientHost() {
         door_->open = false;
     }
     disk_watch_.reset();
+    if (identity_) identity_->stop();
     if (setups_) setups_->stop();
     commands_.reset();
     if (engine_) engine_->stop();
@@ -99,6 +102,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     SetupRules rules;
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
+    rules.mounts_secrets = ::geteuid() == 0;
     rules.fetch_dir = config_.data_dir + "/artifacts";
     rules.templates = config_.client.templates;
     rules.artifacts = config_.client.artifacts;
@@ -161,11 +165,10 @@ Result<void> ClientHost::restore() {
     disk_watch_ = std::make_unique<DiskWatch>(config_.alloc_dir(), config_.client.gc_interval,
                                               [this](client::DisksMeasured measured) {
                                                   engine_->deliver(std::move(measured));
-                                                  work_.deliver([this] {
-                                                      follow_engines();
-                                                      setups_->identities().renew_node_identity();
-                                                  });
+                                                  work_.deliver([this] { follow_engines(); });
                                               });
+    identity_ = std::make_unique<NodeIdentity>(config_.client_dir() + "/node_identity.jwt",
+                                               calls_as_node(ask_, *node(), config_.region));
     return {};
 }
 

@@ -37,6 +37,7 @@ class Node;
 
 namespace drover::agent {
 
+class NodeIdentity;
 class TaskSetups;
 struct PreparedTask;
 struct TemplateWish;
@@ -67,6 +68,7 @@ public:
     // The same, once it tells all: a new node starts with what is learnt quickly.
     [[nodiscard]] std::shared_ptr<const schema::Node> complete_node_within(Duration patience) const;
     [[nodiscard]] bool registered() const { return registered_; }
+    [[nodiscard]] NodeIdentity& identity() const { return *identity_; }
     // Where the allocation's files are; empty where this node does not hold it.
     [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
     [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task);
@@ -128,6 +130,7 @@ private:
     std::unique_ptr<io::RocksStore> store_;
     drivers::DriverRegistry drivers_;
     std::unique_ptr<TaskSetups> setups_;
+    std::unique_ptr<NodeIdentity> identity_;
     network::Networks networks_;
     std::mutex running_mutex_;
     std::map<client::TaskKey, drivers::TaskHandle> running_;

@@ -15,4 +15,34 @@ namespace drover::agent {
 [[nodiscard]] client::RequestPtr with_introduction(client::RequestPtr request,
                                                    const Config& config);
 
+// The node's own JWT, kept in a file and renewed at half of its life. A node has none until it is
+// first asked for, so that a cluster without identities needs no root key.
+class NodeIdentity {
+public:
+    using OnIdentity = std::function<void(const Result<HeldIdentity>&)>;
+
+    NodeIdentity(std::filesystem::path file, CallServer call);
+    ~NodeIdentity() { stop(); }
+
+    // `then` is called once, from any thread, unless the agent stops before.
+    void ask(bool renews, OnIdentity then);
+    void stop();
+
+private:
+    struct Asked {
+        bool renews{};
+        OnIdentity then;
+    };
+    void run();
+    [[nodiscard]] Result<HeldIdentity> fetch() const;
+
+    const std::filesystem::path file_;
+    const CallServer call_;
+    std::stop_source stopping_;
+    std::mutex mutex_;  // guards what follows
+    std::condition_variable_any woken_;
+    std::vector<Asked> asked_;
+    std::jthread thread_;  // runs once there is an identity or a question
+};
+
 }  // namespace drover::agent

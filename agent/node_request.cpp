@@ -113,6 +113,9 @@ std::string opening_for(const Uuid& node, const TaskWish& wish) {
         opening.mutable_change_hours()->set_wish(static_cast<wire::ChangeHours::Wish>(wish.hours));
     } else if (wish.kind == TaskWish::Kind::tell_hours) {
         opening.mutable_tell_hours()->set_task(wish.task);
+    } else if (wish.kind == TaskWish::Kind::tell_identity ||
+               wish.kind == TaskWish::Kind::renew_identity) {
+        opening.mutable_tell_identity()->set_renews(wish.kind == TaskWish::Kind::renew_identity);
     } else if (wish.kind == TaskWish::Kind::restart) {
         opening.mutable_restart_tasks()->set_task(wish.task);
         opening.mutable_restart_tasks()->set_all_tasks(wish.all_tasks);
@@ -170,6 +173,12 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
         const bool of_node = other.collect_garbage().of_node();
         request.wish = TaskWish{*allocation, of_node ? TaskWish::Kind::collect_node
                                                      : TaskWish::Kind::collect_allocation};
+        return request;
+    }
+    if (other.has_tell_identity()) {
+        const bool renews = other.tell_identity().renews();
+        request.wish = TaskWish{
+            *allocation, renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
         return request;
     }
     if (other.has_run_command()) {

@@ -20,7 +20,9 @@ struct TaskWish {
         measure_node,
         measure_allocation,
         collect_node,
-        collect_allocation
+        collect_allocation,
+        tell_identity,  // of the node
+        renew_identity
     };
 
     // Of change_hours: whatever its schedule says, or as that says.

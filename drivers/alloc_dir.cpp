@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -155,6 +156,28 @@ Result<void> AllocDir::build_task(const std::string& name, const std::string& us
         if (auto made = make_directories(task(name) + inner); !made) return made;
     }
     return let_user_in(task(name), user);
+}
+
+Result<bool> AllocDir::mount_secrets(const std::string& name, int mebibytes) const {
+    // The task's user may have put a link in the folder's place.
+    const UniqueFd folder{
+        ::open(secrets(name).c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
+    struct stat own{}, parent{};
+    if (!folder.valid() || ::fstat(folder.get(), &own) != 0 ||
+        ::stat(task(name).c_str(), &parent) != 0)
+        return fail_errno("cannot examine", secrets(name), errno);
+    const std::string place = "/proc/self/fd/" + std::to_string(folder.get());
+    if (own.st_dev != parent.st_dev || !entries_of(place).empty()) return false;
+    // Empty files take kernel memory too: there may be one file for each page of 4 KiB.
+    const std::string options = "mode=0700,size=" + std::to_string(mebibytes) +
+                                "m,nr_inodes=" + std::to_string(std::int64_t{mebibytes} * 256) +
+                                ",uid=" + std::to_string(own.st_uid) +
+                                ",gid=" + std::to_string(own.st_gid);
+    const auto mount_with = [&](const std::string& all) {
+        return ::mount("tmpfs", place.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, all.c_str()) == 0;
+    };
+    if (mount_with(options + ",noswap") || mount_with(options)) return true;  // since Linux 6.4
+    return fail_errno("cannot mount a tmpfs on", secrets(name), errno);
 }
 
 void AllocDir::inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const {

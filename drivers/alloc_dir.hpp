@@ -49,6 +49,11 @@ public:
     // `user` as for let_user_in().
     [[nodiscard]] Result<void> build_task(const std::string& name, const std::string& user) const;
 
+    // Mounts a tmpfs on a task's secrets, which destroy() unmounts; this needs root. The task must
+    // not run. False where there is one already, or where the folder holds files: a release without
+    // tmpfs has left them, and the task may need them.
+    [[nodiscard]] Result<bool> mount_secrets(const std::string& name, int mebibytes) const;
+
     // Moves the data that tasks of another allocation have kept into this one, once: where there
     // are some here already, or none there, nothing happens. After build() and build_task().
     void inherit(const AllocDir& previous, const std::vector<std::string>& tasks) const;

@@ -122,12 +122,16 @@ Result<AllocFile> AllocFile::find(const std::string& alloc_dir, const std::strin
     const std::size_t start = path.find_first_not_of('/');
     const std::string within = start == std::string::npos ? "." : path.substr(start);
     UniqueFd found = open_within(root.get(), within, O_PATH, RESOLVE_BENEATH | RESOLVE_NO_XDEV);
-    if (!found.valid()) return cannot_find(path, errno);
+    // A task's secrets may be a file system of their own, and are refused by their own name.
+    const bool is_elsewhere = !found.valid() && errno == EXDEV;
+    if (is_elsewhere) found = open_within(root.get(), within, O_PATH, RESOLVE_BENEATH);
+    if (!found.valid()) return cannot_find(path, is_elsewhere ? EXDEV : errno);
     const std::string top = place_of(root);
     const std::string place = place_of(found);
     if (top.empty() || (place != top && !place.starts_with(top + "/"))) return leads_outside(path);
     if (place != top && is_secret(std::string_view{place}.substr(top.size() + 1)))
         return fail(Errc::permission_denied, "Reading secret file prohibited: " + path);
+    if (is_elsewhere) return leads_outside(path);
     return AllocFile{std::move(found), path};
 }
 

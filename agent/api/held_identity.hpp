@@ -11,9 +11,6 @@
 
 namespace drover::agent {
 
-// Below the client's directory.
-constexpr const char* node_identity_file = "node_identity.jwt";
-
 struct HeldIdentity {
     std::string token;
     schema::JsonValue claims;

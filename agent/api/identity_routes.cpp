@@ -1,16 +1,14 @@
 // /.well-known, /v1/acl/identity and /v1/client/identity. A server's host holds the keys and signs.
-#include <mutex>
 #include <utility>
 
 #include "agent/api/answer_as_is.hpp"
 #include "agent/api/body.hpp"
-#include "agent/api/held_identity.hpp"
+#include "agent/api/file_answer.hpp"
+#include "agent/api/needs.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/secrets/call_names.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
 
 namespace drover::agent {
 
@@ -68,53 +66,6 @@ Result<JsonValue> introduction_payload(const JsonValue& body) {
     return payload;
 }
 
-std::filesystem::path in_client_dir(const Exchange& exchange, const char* name) {
-    return std::filesystem::path{exchange.backend().config().client_dir()} / name;
-}
-
-void keep_node_identity(Exchange& one, const std::string& token, bool renews) {
-    static std::mutex writing;  // two writers would share one temporary file
-    const std::lock_guard lock{writing};
-    const auto held = HeldIdentity::of(token, io::wall_now());
-    if (!held) return one.fail(500, held.error().message);
-    if (auto saved = held->save(in_client_dir(one, node_identity_file)); !saved)
-        return one.fail(500, saved.error().message);
-    one.answer(renews ? JsonValue{JsonValue::Object{}} : object_with("Claims", held->claims));
-}
-
-// The caller's right is checked. The call is the node's own, with the node's secret.
-void fetch_node_identity(Exchange& exchange, bool renews) {
-    constexpr std::size_t uuid_text_size = 36;
-    const auto secret = io::read_file(in_client_dir(exchange, "secret-id"), 0, uuid_text_size);
-    if (!secret) return exchange.fail(500, secret.error().message);
-    auto request = identity_call(exchange, secrets::node_identity_call);
-    schema::Authentication& who = *request->mutable_authentication();
-    who.Clear();
-    who.set_node_id(raw_id(exchange.backend().facts().node_id).value_or(""));
-    who.set_node_secret(Uuid::from_text(*secret).value_or(Uuid{}).text());
-    exchange.ask(std::move(request), [renews](Exchange& one, const schema::Response& response) {
-        const auto keep = [self = one.shared_from_this(), token = response.host_answer(), renews] {
-            keep_node_identity(*self, token, renews);
-        };
-        if (!one.backend().offer(keep)) one.fail(429, "this agent is busy; try again later");
-    });
-}
-
-void serve_node_identity(Exchange& exchange, const std::string& wanted, bool renews) {
-    const std::string own = exchange.backend().facts().node_id;
-    if (wanted.empty() && own.empty())
-        return exchange.fail(400, "No local Node and node_id not provided");
-    if (!wanted.empty() && wanted != own) {
-        return exchange.fail(501, "node_id " + drover::quoted(wanted) +
-                                      ": an agent tells only the identity of its own node; ask "
-                                      "the agent of that node, with -address");
-    }
-    const auto held = HeldIdentity::load(in_client_dir(exchange, node_identity_file));
-    if (renews || !held || held->is_due(io::wall_now()))
-        return fetch_node_identity(exchange, renews);
-    exchange.answer(object_with("Claims", held->claims));
-}
-
 }  // namespace
 
 void route_well_known(const ExchangePtr& exchange, const Rest& rest) {
@@ -155,8 +106,14 @@ void route_node_identity(const ExchangePtr& exchange, const Rest& rest) {
         const JsonValue* const id = member_of(*body, "NodeID");
         if (wanted.empty() && id != nullptr && id->text() != nullptr) wanted = *id->text();
     }
-    exchange->require(renews ? "node:write" : "node:read", [wanted, renews](Exchange& one) {
-        serve_node_identity(one, wanted, renews);
+    const TaskWish wish{{},
+                        renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
+    exchange->require(need_for(wish), [wanted, wish](Exchange& one) {
+        const std::string named = wanted.empty() ? one.backend().facts().node_id : wanted;
+        if (named.empty()) return one.fail(400, "No local Node and node_id not provided");
+        const auto node = Uuid::from_text(named);
+        if (!node) return one.fail(404, "Unknown node " + drover::quoted(named));
+        answer_with_result(one.shared_from_this(), *node, wish);
     });
 }
 

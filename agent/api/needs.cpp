@@ -24,15 +24,19 @@ const char* need_for(const TaskWish& wish) {
         case TaskWish::Kind::collect_allocation:
             return "gc-allocation";
         case TaskWish::Kind::measure_node:
+        case TaskWish::Kind::tell_identity:
             return "node:read";
         case TaskWish::Kind::collect_node:
+        case TaskWish::Kind::renew_identity:
             return "node:write";
     }
     return "management";
 }
 
 bool is_about_node(const TaskWish& wish) {
-    return wish.kind == TaskWish::Kind::measure_node || wish.kind == TaskWish::Kind::collect_node;
+    return wish.kind == TaskWish::Kind::measure_node || wish.kind == TaskWish::Kind::collect_node ||
+           wish.kind == TaskWish::Kind::tell_identity ||
+           wish.kind == TaskWish::Kind::renew_identity;
 }
 
 const schema::Task* task_in(const schema::Allocation& allocation, const std::string& name) {

@@ -96,7 +96,12 @@ Admission::Admitted Admission::vouch(schema::Request& request, Patience patience
     if (believed->has_introduction() != request.has_register_node()) {
         return {.doubt = believed->has_introduction()
                              ? "an introduction token serves only to register a node"
-                             : "the token is a workload's, and no introduction"};
+                             : "the token is an identity, and no introduction"};
+    }
+    // The engine checks no secret beside a node's identity, so none may pass for checked.
+    if (!believed->node_id().empty()) {
+        request.mutable_authentication()->clear_node_id();
+        request.mutable_authentication()->clear_node_secret();
     }
     request.mutable_authentication()->mutable_vouched()->MergeFrom(*believed);
     return {};
@@ -129,11 +134,8 @@ Result<void> Admission::prepare_keyring(schema::Request& request) {
     const auto keys = keyring_.with_active_key();
     if (!keys) return tl::unexpected{keys.error()};
     if (!rotates) return {};
-    // With a wrong or missing key file, it would make a key that no other server can use.
-    if (const auto active = (*keys)->active(); !active && !request.change_root_key().force())
-        return tl::unexpected{active.error()};
     schema::RootKey& added = *request.mutable_change_root_key()->mutable_add();
-    auto key = keyring_.generate(added.algorithm());
+    auto key = keyring_.generate(added.algorithm(), request.change_root_key().force());
     if (!key) return tl::unexpected{key.error()};
     key->set_publish_time(added.publish_time());
     added = std::move(*key);

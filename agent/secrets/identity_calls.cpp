@@ -41,6 +41,12 @@ Result<std::string> IdentityCalls::answer(const schema::Request& call) {
     Result<JsonValue> claims;
     if (name != public_keys_call) claims = claims_for(call);
     if (!claims) return tl::unexpected{claims.error()};
+    // A key that has retired must not sign for an allocation that was placed since
+    // (key_keeper.cpp).
+    if (name == workload_identity_call) {
+        if (const auto fresh = keyring_.refresh(schema::STALE); !fresh)
+            return tl::unexpected{fresh.error()};
+    }
     const auto keys = keyring_.with_active_key();
     if (!keys) return tl::unexpected{keys.error()};
     if (name != public_keys_call) return sign_claims(**keys, *claims);
@@ -64,7 +70,7 @@ Result<JsonValue> IdentityCalls::claims_for(const schema::Request& call) {
     }
     const auto node = calling_node(call);
     if (!node) return tl::unexpected{node.error()};
-    if (name == node_identity_call) return node_claims(issuer(), *node);
+    if (name == node_identity_call) return for_node(*node);
     return for_workload(*node, *wanted);
 }
 
@@ -97,6 +103,15 @@ Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const Js
         return fail(Errc::permission_denied, "Permission denied: the allocation has ended");
     return workload_claims(issuer(), allocation, text_member(wanted, "Task"),
                            text_member(wanted, "Identity"));
+}
+
+Result<JsonValue> IdentityCalls::for_node(const schema::Node& node) {
+    schema::Request question;
+    question.mutable_query()->set_node_pool(node.node_pool());
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer && answer.error().code != Errc::not_found) return tl::unexpected{answer.error()};
+    const schema::NodePool pool = answer ? (*answer)->node_pool() : schema::NodePool{};
+    return node_claims(issuer(), node, node_identity_ttl_in(pool));
 }
 
 Result<JsonValue> IdentityCalls::for_introduction(const JsonValue& wanted) const {

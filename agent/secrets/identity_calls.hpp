@@ -21,6 +21,7 @@ private:
     [[nodiscard]] Result<schema::JsonValue> claims_for(const schema::Request& call);
     [[nodiscard]] Result<schema::JsonValue> for_workload(const schema::Node& node,
                                                          const schema::JsonValue& wanted);
+    [[nodiscard]] Result<schema::JsonValue> for_node(const schema::Node& node);
     [[nodiscard]] Result<schema::JsonValue> for_introduction(const schema::JsonValue& wanted) const;
     [[nodiscard]] Issuer issuer() const;
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/secrets/json_members.hpp"
+#include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent::secrets {
@@ -14,7 +15,7 @@ using schema::JsonValue;
 
 constexpr const char* own_audience = "nomadproject.io";
 constexpr const char* introduction_subject = "node-introduction:";
-constexpr Duration node_identity_ttl = std::chrono::hours{24};
+constexpr Duration usual_node_identity_ttl = std::chrono::hours{24};
 // The server that signed a token may be ahead of the one that is shown it a moment later.
 constexpr std::int64_t early_seconds_max = 60;
 
@@ -79,8 +80,10 @@ Result<schema::Vouched> vouch_for_claims(const JsonValue& claims) {
     } else if (text_member(claims, "sub").starts_with(introduction_subject)) {
         vouched.mutable_introduction()->set_node_name(text_member(claims, "nomad_node_name"));
         vouched.mutable_introduction()->set_node_pool(text_member(claims, "nomad_node_pool"));
+    } else if (const auto node = Uuid::from_text(text_member(claims, "nomad_node_id"))) {
+        vouched.set_node_id(node->raw());
     } else {
-        return disbelieve("is a node's, and grants no rights");
+        return disbelieve("names no workload and no node");
     }
     return vouched;
 }
@@ -124,11 +127,16 @@ JsonValue introduction_claims(const Issuer& issuer, const schema::Vouched::Intro
     return claims;
 }
 
-JsonValue node_claims(const Issuer& issuer, const schema::Node& node) {
+Duration node_identity_ttl_in(const schema::NodePool& pool) {
+    const Duration told = parse_duration(pool.node_identity_ttl()).value_or(Duration{});
+    return told > Duration{} ? told : usual_node_identity_ttl;
+}
+
+JsonValue node_claims(const Issuer& issuer, const schema::Node& node, Duration ttl) {
     const std::string id = Uuid::from_raw(node.id()).value_or(Uuid{}).text();
     JsonValue claims = common_claims(
         issuer, "node:" + issuer.region + ':' + node.node_pool() + ':' + id + ":default",
-        own_audience, node_identity_ttl);
+        own_audience, ttl);
     claims.set("nomad_node_id", id);
     claims.set("nomad_node_pool", node.node_pool());
     claims.set("nomad_node_datacenter", node.datacenter());

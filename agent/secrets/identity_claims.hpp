@@ -25,7 +25,9 @@ struct Issuer {
 [[nodiscard]] schema::JsonValue introduction_claims(const Issuer& issuer,
                                                     const schema::Vouched::Introduction& allowed,
                                                     Duration ttl);
-[[nodiscard]] schema::JsonValue node_claims(const Issuer& issuer, const schema::Node& node);
+[[nodiscard]] Duration node_identity_ttl_in(const schema::NodePool& pool);
+[[nodiscard]] schema::JsonValue node_claims(const Issuer& issuer, const schema::Node& node,
+                                            Duration ttl);
 
 [[nodiscard]] Result<std::string> sign_claims(const KeySet& keys, const schema::JsonValue& claims);
 // The public parts of all keys that this server can use.
@@ -35,7 +37,8 @@ struct Issuer {
 [[nodiscard]] inline bool looks_like_jwt(std::string_view token) {
     return token.find('.') != std::string_view::npos;
 }
-// Sets `workload` or `introduction`. Errc::not_found where the keys lack the one that it names.
+// Sets `workload`, `introduction` or `node_id`. Errc::not_found where the keys lack the one that it
+// names.
 [[nodiscard]] Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view token,
                                                       WallTime now);
 

@@ -44,13 +44,23 @@ std::optional<KeyChore> due_rotation(std::span<const schema::RootKey> keys,
 
 }  // namespace
 
+WallTime retirement_of(const schema::RootKey& key, std::span<const schema::RootKey> keys) {
+    std::optional<WallTime> first;
+    for (const schema::RootKey& other : keys) {
+        const WallTime since = serving_since(other);
+        if (other.state() != "prepublished" && since > serving_since(key))
+            first = std::min(first.value_or(since), since);
+    }
+    return first.value_or(serving_since(key));
+}
+
 std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
                                      const KeyringBlock& rules, WallTime now) {
     if (const auto rotation = due_rotation(keys, rules, now)) return {*rotation};
     std::vector<KeyChore> chores;
     for (const schema::RootKey& key : keys) {
         if (key.state() == "rekeying") chores.push_back({KeyChore::Kind::rekey, key.id()});
-        if (key.state() == "inactive" &&
+        if (key.state() == "inactive" && now - retirement_of(key, keys) > rules.gc_threshold &&
             now - serving_since(key) - rules.rotation_threshold > rules.gc_threshold)
             chores.push_back({KeyChore::Kind::collect, key.id()});
     }

@@ -16,7 +16,7 @@ struct KeyChore {
         activate,
         prepublish,  // a new key
         rekey,       // its variables, and then retire it
-        collect,     // unless a variable or a task may still need it
+        collect,     // unless a variable, a task or a node may still need it
     };
     Kind kind{};
     std::string key_id{};     // raw; empty for a new key
@@ -24,6 +24,10 @@ struct KeyChore {
 
     friend bool operator==(const KeyChore&, const KeyChore&) = default;
 };
+
+// When an inactive key stopped signing, or later where its successor is gone.
+[[nodiscard]] WallTime retirement_of(const schema::RootKey& key,
+                                     std::span<const schema::RootKey> keys);
 
 [[nodiscard]] std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
                                                    const KeyringBlock& rules, WallTime now);

@@ -65,16 +65,15 @@ Result<void> KeyKeeper::carry_out(const KeyChore& chore, const KeySet& keys) {
     using Kind = KeyChore::Kind;
     if (chore.kind == Kind::rekey) return rekey(chore.key_id);
     if (chore.kind == Kind::collect) {
-        return collect(*std::ranges::find_if(
-            keys.listed, [&](const schema::RootKey& key) { return key.id() == chore.key_id; }));
+        const schema::RootKey& old = *std::ranges::find_if(
+            keys.listed, [&](const schema::RootKey& one) { return one.id() == chore.key_id; });
+        return collect(old, retirement_of(old, keys.listed));
     }
     schema::RootKeyChange wanted;
     if (chore.kind == Kind::activate) {
         wanted.set_activate(chore.key_id);
         return change(std::move(wanted), key_name(chore.key_id) + " is active now");
     }
-    // A leader with the wrong key file would make a key that no other server can use.
-    if (const auto active = keys.active(); !active) return tl::unexpected{active.error()};
     auto key = keyring_.generate({});
     if (!key) return tl::unexpected{key.error()};
     key->set_publish_time(chore.publish_time.value());
@@ -159,9 +158,30 @@ Result<bool> KeyKeeper::has_live_allocation_from(std::uint64_t index) {
     return found;
 }
 
+Result<Duration> KeyKeeper::longest_node_identity() {
+    schema::Request question;
+    question.mutable_query()->mutable_list_nodes();
+    question.mutable_query()->set_per_page(1);
+    const auto nodes = inquiries_.as_server(question);
+    if (!nodes) return tl::unexpected{nodes.error()};
+    Duration longest{};
+    if ((*nodes)->nodes().nodes().empty()) return longest;
+    question.mutable_query()->mutable_list_node_pools();
+    const auto listed = for_each_page(inquiries_, question, [&](const schema::Response& page) {
+        for (const schema::NodePool& pool : page.node_pools().pools())
+            longest = std::max(longest, node_identity_ttl_in(pool));
+        return true;
+    });
+    if (!listed) return tl::unexpected{listed.error()};
+    return longest;
+}
+
 // An identity without a TTL lasts as long as its allocation, and nobody notes which key signed it.
 // So a key stays while any allocation runs that is older than the key's retirement.
-Result<void> KeyKeeper::collect(const schema::RootKey& key) {
+Result<void> KeyKeeper::collect(const schema::RootKey& key, WallTime retired) {
+    const auto of_nodes = longest_node_identity();
+    if (!of_nodes) return tl::unexpected{of_nodes.error()};
+    if (io::wall_now() - retired <= *of_nodes) return {};
     const auto may_have_signed = has_live_allocation_from(key.modify_index());
     if (!may_have_signed) return tl::unexpected{may_have_signed.error()};
     if (*may_have_signed) return {};

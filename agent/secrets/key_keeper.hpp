@@ -24,9 +24,11 @@ private:
     [[nodiscard]] Result<void> change(schema::RootKeyChange wanted, const std::string& news);
     [[nodiscard]] Result<void> rekey(const std::string& key_id);
     [[nodiscard]] Result<void> rekey_one(const schema::Variable& listed);
-    [[nodiscard]] Result<void> collect(const schema::RootKey& key);
+    [[nodiscard]] Result<void> collect(const schema::RootKey& key, WallTime retired);
     [[nodiscard]] Result<std::vector<schema::Variable>> sealed_by(const std::string& key_id);
     [[nodiscard]] Result<bool> has_live_allocation_from(std::uint64_t index);
+    // Zero without nodes.
+    [[nodiscard]] Result<Duration> longest_node_identity();
 
     Inquiries& inquiries_;
     Keyring& keyring_;

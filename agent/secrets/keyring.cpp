@@ -107,9 +107,25 @@ Result<KeySetPtr> Keyring::with_active_key() {
     return refresh();
 }
 
-Result<schema::RootKey> Keyring::generate(const std::string& algorithm) {
+// The active key is unwrapped anew: the file may have been replaced since this server read it.
+Result<void> Keyring::check_key_file() {
+    schema::Request question;
+    question.mutable_query()->mutable_list_root_keys();
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
+        if (stored.state() != "active") continue;
+        if (const auto key = unwrap_root_key(stored, key_file_); !key)
+            return tl::unexpected{key.error()};
+    }
+    return {};
+}
+
+Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_forced) {
     const auto keys = with_active_key();
     if (!keys) return tl::unexpected{keys.error()};
+    if (const auto fits = is_forced ? Result<void>{} : check_key_file(); !fits)
+        return tl::unexpected{fits.error()};
     return generate_root_key(algorithm.empty() ? (*keys)->active_algorithm : algorithm, key_file_);
 }
 

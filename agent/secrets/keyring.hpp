@@ -40,12 +40,16 @@ public:
     [[nodiscard]] Result<KeySetPtr> follow(Duration patience);
     // Makes the cluster's first key where there is none. The caller has checked the asker's right.
     [[nodiscard]] Result<KeySetPtr> with_active_key();
-    // For a rotation. An empty algorithm stands for that of the active key.
-    [[nodiscard]] Result<schema::RootKey> generate(const std::string& algorithm);
+    // For a rotation. An empty algorithm stands for that of the active key. Unless `is_forced`, the
+    // key file must unwrap the active key: with another, the other servers could not use the new
+    // one.
+    [[nodiscard]] Result<schema::RootKey> generate(const std::string& algorithm,
+                                                   bool is_forced = false);
 
 private:
     [[nodiscard]] Result<KeySetPtr> load(schema::Request question);
     [[nodiscard]] Result<void> check_feature_level();
+    [[nodiscard]] Result<void> check_key_file();
 
     Inquiries& inquiries_;
     const std::string key_file_;

@@ -1,6 +1,7 @@
 // See reception.hpp.
 #include "agent/secrets/reception.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <map>
 #include <mutex>
@@ -190,8 +191,13 @@ Reception::~Reception() { stop(); }
 
 void Reception::start() {
     impl_->logins = Logins::start(*this, impl_->config);
-    impl_->keeper = std::make_unique<secrets::KeyKeeper>(
-        impl_->inquiries, impl_->keyring, impl_->config.protection.keyring, impl_->engine.leads);
+    const Protection& protection = impl_->config.protection;
+    KeyringBlock rules = protection.keyring;
+    // A retired key outlives the introduction tokens that it has signed.
+    if (protection.acl.enabled)
+        rules.gc_threshold = std::max(rules.gc_threshold, protection.identity.introduction_ttl_max);
+    impl_->keeper = std::make_unique<secrets::KeyKeeper>(impl_->inquiries, impl_->keyring,
+                                                         std::move(rules), impl_->engine.leads);
 }
 
 void Reception::stop() {

@@ -145,4 +145,21 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
     return {};
 }
 
+Result<void> forget_artifacts_in_secrets(const schema::Task& task,
+                                         const drivers::AllocDir& directory, bool is_root,
+                                         const ArtifactRules& rules) {
+    if (task.artifacts().empty()) return {};
+    const Place notes = notes_of(directory, task.name());
+    std::string done = read_place(notes).value_or("");
+    const std::size_t before = done.size();
+    for (const schema::TaskArtifact& artifact : task.artifacts()) {
+        const auto place = find_place(directory, task.name(), artifact.relative_dest(), is_root);
+        if (!place || !(place->whole() + "/").starts_with(directory.secrets(task.name()) + "/"))
+            continue;
+        const std::string mark = mark_of(order_of(artifact, rules), artifact.relative_dest());
+        if (const auto at = done.find(mark); at != std::string::npos) done.erase(at, mark.size());
+    }
+    return done.size() == before ? Result<void>{} : write_place(notes, done, {});
+}
+
 }  // namespace drover::agent

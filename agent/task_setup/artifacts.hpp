@@ -25,4 +25,10 @@ struct SetupFailure {
     ArtifactStore& store, const std::function<void()>& on_fetching,
     const std::stop_token& given_up = {});
 
+// The task's secrets are a new tmpfs, as after a reboot: what was fetched into them is fetched
+// again.
+[[nodiscard]] Result<void> forget_artifacts_in_secrets(const schema::Task& task,
+                                                       const drivers::AllocDir& directory,
+                                                       bool is_root, const ArtifactRules& rules);
+
 }  // namespace drover::agent

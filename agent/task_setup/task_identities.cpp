@@ -163,17 +163,6 @@ void TaskIdentities::remove_allocation(const std::string& allocation) const {
     std::filesystem::remove_all(client_dir_ / "identities" / allocation, ignored);
 }
 
-void TaskIdentities::renew_node_identity() const {
-    const auto file = client_dir_ / node_identity_file;
-    if (const auto held = HeldIdentity::load(file); !held || !held->is_due(io::wall_now())) return;
-    const auto token = call_(secrets::node_identity_call, {}, stopping_.get_token());
-    const auto fresh = token ? HeldIdentity::of(*token, io::wall_now())
-                             : Result<HeldIdentity>{tl::unexpected{token.error()}};
-    const auto saved = fresh ? fresh->save(file) : Result<void>{tl::unexpected{fresh.error()}};
-    if (!saved)
-        log(LogLevel::warn, "client.identity", "the node's identity: " + saved.error().message);
-}
-
 void TaskIdentities::stop() {
     {
         const std::lock_guard lock{mutex_};

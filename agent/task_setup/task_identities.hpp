@@ -45,8 +45,6 @@ public:
     Environment runs(const Task& task);
     void forget(const client::TaskKey& key);
     void remove_allocation(const std::string& allocation) const;
-    // Only a node that has been asked for its identity has one.
-    void renew_node_identity() const;
     void stop();
 
 private:

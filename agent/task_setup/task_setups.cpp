@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "agent/log.hpp"
 #include "agent/task_setup/env_file.hpp"
 #include "agent/task_setup/volumes.hpp"
 #include "drivers/task_file.hpp"
@@ -27,7 +28,8 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
     const schema::Task& task = *start.task;
     const drivers::AllocDir directory{rules_.alloc_dir, start.key.allocation.text()};
     PreparedTask prepared{task, {start.environment.begin(), start.environment.end()}, {}};
-    auto done = put_payload(start);
+    auto done = mount_secrets(task, directory);
+    if (done) done = put_payload(start);
     if (done) done = find_volumes(start, prepared);
     if (done)
         done = fetch_artifacts(
@@ -38,6 +40,25 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
     if (done) done = fill_templates(start, prepared);
     if (!done) return tl::unexpected{done.error()};
     return prepared;
+}
+
+// Root in a container may lack the right to mount. Its tasks still start, as under another user.
+TaskSetups::Step TaskSetups::mount_secrets(const schema::Task& task,
+                                           const drivers::AllocDir& directory) {
+    // More than Nomad's 1 MiB, since jobs of release 0.2.0 had no limit. Only what is used costs.
+    constexpr int usual_mebibytes = 16;
+    if (!rules_.mounts_secrets) return {};
+    const int asked = task.resources().secrets_mb();
+    const auto mounted = directory.mount_secrets(task.name(), asked > 0 ? asked : usual_mebibytes);
+    if (!mounted && !has_warned_of_disk_.exchange(true)) {
+        log(LogLevel::warn, "client.alloc_dir",
+            "the secrets of tasks stay on the disk: " + mounted.error().message);
+    }
+    if (!mounted || !*mounted) return {};
+    const auto forgotten = forget_artifacts_in_secrets(
+        task, directory, isolation_of(task) == "chroot", artifacts_.rules());
+    if (forgotten) return {};
+    return tl::unexpected{SetupFailure{forgotten.error().message, true}};
 }
 
 TaskSetups::Step TaskSetups::put_payload(const client::StartTask& start) {

@@ -1,8 +1,9 @@
-// What happens before a task starts, step by step: the payload of a dispatched job, volumes,
-// artifacts, identities, templates. And after it: templates whose files change are filled in again,
-// and identities are renewed.
+// What happens before a task starts, step by step: a tmpfs for its secrets, the payload of a
+// dispatched job, volumes, artifacts, identities, templates. And after it: templates whose files
+// change are filled in again, and identities are renewed.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
@@ -38,6 +39,7 @@ struct SetupRules {
     ArtifactRules artifacts;
     HostVolumes host_volumes;
     std::map<std::string, std::string> isolations;  // DriverCapabilities::isolation, by driver
+    bool mounts_secrets{};
 };
 
 class TaskSetups {
@@ -63,6 +65,7 @@ public:
 
 private:
     using Step = tl::expected<void, SetupFailure>;
+    [[nodiscard]] Step mount_secrets(const schema::Task& task, const drivers::AllocDir& directory);
     [[nodiscard]] Step put_payload(const client::StartTask& start);
     [[nodiscard]] Step find_volumes(const client::StartTask& start, PreparedTask& prepared) const;
     [[nodiscard]] Step give_identities(const client::StartTask& start, PreparedTask& prepared,
@@ -81,6 +84,7 @@ private:
     ArtifactStore artifacts_;
     TemplateWatch watch_;
     TaskIdentities identities_;
+    std::atomic<bool> has_warned_of_disk_{false};
 };
 
 }  // namespace drover::agent

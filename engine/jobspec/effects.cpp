@@ -58,8 +58,8 @@ constexpr std::array table{
     Parts{"EphemeralDisk", "size_mb sticky migrate", ""},
     Parts{"NetworkResource", "mode hostname dns cni reserved_ports dynamic_ports",
           "device cidr ip mbits"},
-    Parts{"Resources", "cpu cores memory_mb memory_max_mb networks devices numa",
-          "disk_mb secrets_mb iops"},
+    Parts{"Resources", "cpu cores memory_mb memory_max_mb secrets_mb networks devices numa",
+          "disk_mb iops"},
     Parts{"WorkloadIdentity", "name audience change_mode change_signal env file filepath ttl",
           "service_name extra_claims"},
 };

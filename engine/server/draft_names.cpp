@@ -31,16 +31,21 @@ Result<void> check_description(const std::string& description) {
                                             " bytes; 256 are allowed");
 }
 
-// What Nomad says of every pool that asks for nothing is no wish of anybody's.
-Result<void> check_identity_ttl(const std::string& told) {
-    constexpr Duration usual = std::chrono::hours{24};
-    if (told.empty()) return {};
+// Nomad's clients send one of these for a pool that asks for nothing. They are not stored, so that
+// such a pool needs no feature level 3.
+bool is_usual_identity_ttl(const std::string& told) {
     const auto ttl = parse_duration(told);
-    if (ttl && (ttl->count() == 0 || *ttl == usual)) return {};
-    return fail(Errc::invalid_argument,
-                "node_identity_ttl " + quoted(told) +
-                    " would have no effect: the identity of a node lasts 24h in this "
-                    "release; leave it out");
+    return told.empty() || (ttl && (ttl->count() == 0 || *ttl == std::chrono::hours{24}));
+}
+
+Result<void> check_identity_ttl(const std::string& told) {
+    const Duration ttl = parse_duration(told).value_or(Duration{});
+    if (is_usual_identity_ttl(told) ||
+        (ttl >= std::chrono::seconds{1} && ttl <= std::chrono::hours{8760}))
+        return {};
+    return fail(Errc::invalid_argument, "node_identity_ttl " + quoted(told) +
+                                            ": write a time from 1s to 8760h, or leave it out "
+                                            "for 24h");
 }
 
 Result<void> check_pool(const schema::NodePool& pool) {
@@ -117,7 +122,8 @@ Result<Draft> draft_upsert_node_pool(const DraftContext& context) {
     if (auto checked = check_pool(pool); !checked) return tl::unexpected{checked.error()};
     auto entry = entry_for(context);
     *entry->mutable_change_node_pool()->mutable_pool() = pool;
-    entry->mutable_change_node_pool()->mutable_pool()->clear_node_identity_ttl();
+    if (is_usual_identity_ttl(pool.node_identity_ttl()))
+        entry->mutable_change_node_pool()->mutable_pool()->clear_node_identity_ttl();
     return Draft{sealed(std::move(entry))};
 }
 

@@ -1,6 +1,8 @@
-// Root keys: at most one is active, and none goes while a variable needs it.
+// Root keys: at most one is active, and none goes while a variable or a task needs it.
+#include <algorithm>
 #include <vector>
 
+#include "engine/schema/job.pb.h"
 #include "engine/schema/variable.pb.h"
 #include "engine/state/apply.hpp"
 
@@ -57,6 +59,27 @@ bool seals_a_variable(const Tables& tables, const schema::RootKey& key) {
     return false;
 }
 
+bool is_given_an_identity(const schema::Task& task) {
+    const auto is_given = [](const auto& identity) { return identity.env() || identity.file(); };
+    return is_given(task.identity()) || std::ranges::any_of(task.identities(), is_given);
+}
+
+// The state does not record which key signed an identity. A key signs for no allocation that is
+// placed after it has retired.
+AllocationPtr maybe_signed_for(const Tables& tables, const schema::RootKey& key) {
+    if (key.state() == "prepublished") return nullptr;
+    for (const AllocationPtr& row : tables.of<Allocations>().all()) {
+        if (row->client_terminal() || !row->job || row->body.create_index() > key.modify_index())
+            continue;
+        for (const schema::TaskGroup& group : row->job->task_groups()) {
+            if (group.name() == row->body.task_group() &&
+                std::ranges::any_of(group.tasks(), is_given_an_identity))
+                return row;
+        }
+    }
+    return nullptr;
+}
+
 Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
     if (key.state() == "active") {
         return fail(Errc::conflict, "active root key cannot be deleted - call rotate first");
@@ -65,6 +88,12 @@ Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
         return fail(Errc::conflict,
                     "root key in use, cannot delete; rotate with -full and wait until it is "
                     "inactive, or lose its variables with -force");
+    }
+    if (const auto user = force ? nullptr : maybe_signed_for(context.tables(), key)) {
+        return fail(
+            Errc::conflict,
+            "root key in use, cannot delete; it may have signed an identity of allocation " +
+                user->id.text() + ": stop that first, or revoke its identities with -force");
     }
     context.write.erase<RootKeys>(RootKeys::key(key));
     return {};
@@ -77,11 +106,14 @@ Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
     // One of the three is set.
     const Uuid id = to_uuid(body.activate() + body.retire() + body.remove());
     const auto* const found = context.tables().of<RootKeys>().find(id);
-    if (found == nullptr) return fail(Errc::not_found, "root key " + id.text() + " not found");
+    if (found == nullptr) return fail(Errc::not_found, "root key not found: " + id.text());
     const RootKeys::Pointer key = found->row;
     if (body.has_remove()) return remove(context, *key, body.force());
     if (body.has_activate() && key->state() == "prepublished") {
-        activate(context, *key, false);
+        // Its predecessor has signed until now, which after a stop is long past the publish time.
+        schema::RootKey published = *key;
+        published.set_publish_time(std::max(key->publish_time(), context.wall_ns));
+        activate(context, published, false);
         return {};
     }
     if (body.has_retire() && key->state() == "rekeying" &&

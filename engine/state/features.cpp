@@ -64,7 +64,8 @@ bool has_parts_of_second_level(const schema::Entry& entry) {
 }
 
 bool has_parts_of_third_level(const schema::Entry& entry) {
-    return entry.restore_state().pieces() != 0 || entry.reap().restoration();
+    return entry.restore_state().pieces() != 0 || entry.reap().restoration() ||
+           !entry.change_node_pool().pool().node_identity_ttl().empty();
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);

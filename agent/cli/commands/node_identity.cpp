@@ -1,4 +1,6 @@
 // `node intro` and `node identity`: the tokens that let a node in, and that say who it is.
+#include <unistd.h>
+
 #include <algorithm>
 #include <iostream>
 
@@ -21,7 +23,9 @@ int node_intro_create(const Invocation& invocation) {
     if (!reply)
         return report_error("Error generating introduction token: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    // The token alone, so that the output can go into intro_token.jwt.
+    // Away from a terminal it is the token alone, so that the output can go into intro_token.jwt.
+    if (::isatty(STDOUT_FILENO) != 0)
+        std::cout << "Successfully generated client introduction token:\n\n";
     std::cout << text(reply->json, "JWT") << "\n";
     return 0;
 }
@@ -48,6 +52,8 @@ int node_identity_get(const Invocation& invocation) {
                                   : text(at(reply->json, "Claims"), name)});
     }
     std::ranges::sort(rows);
+    std::ranges::stable_partition(rows,
+                                  [](const Row& row) { return !row[0].starts_with("nomad_"); });
     rows.insert(rows.begin(), Row{"Claim Key", "Claim Value"});
     std::cout << columns(rows);
     return 0;
@@ -63,7 +69,7 @@ int node_identity_renew(const Invocation& invocation) {
 }
 
 constexpr std::string_view own_agent_help =
-    "An agent answers only for its own node: give the node's agent with -address.";
+    "Without a node, it is that of the agent that is asked.";
 
 }  // namespace
 

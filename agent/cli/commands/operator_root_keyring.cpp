@@ -103,7 +103,8 @@ std::vector<Command> operator_root_keyring_commands() {
          .usage = "[options] <key>",
          .summary = "Remove a root key that is not active",
          .help = "Identities that it has signed are refused from then on.",
-         .flags = {{"force", false, "also if variables need it; they are then lost"}},
+         .flags = {{"force", false,
+                    "also if variables or running tasks need it; the variables are lost"}},
          .arguments = {1, 1},
          .run = root_keyring_remove},
     };

@@ -4,6 +4,7 @@
 #include <linux/close_range.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -80,6 +81,12 @@ void kill_all_that_mention(const std::string& text) {
         const std::string about =
             content_of(entry.path() / "cmdline") + '\0' + content_of(entry.path() / "environ");
         if (about.find(text) != std::string::npos) ::kill(pid, SIGKILL);
+    }
+    std::istringstream mounts{content_of("/proc/thread-self/mounts")};
+    for (std::string source, place, rest;
+         mounts >> source >> place && std::getline(mounts, rest);) {
+        if (place.starts_with(text + "/") && place.ends_with("/secrets"))
+            ::umount2(place.c_str(), MNT_DETACH);
     }
 }
 

@@ -52,7 +52,8 @@ private:
                       std::string& output, const hosts::Host* host = nullptr);
 
 // Kills whatever was started with this text in its command line or environment: executors and tasks
-// outlive their agent by design, and must not outlive the test.
+// outlive their agent by design, and must not outlive the test. If the text is a folder, the
+// secrets of tasks below it are unmounted.
 void kill_all_that_mention(const std::string& text);
 
 [[nodiscard]] std::string content_of(const std::filesystem::path& file);

@@ -1,4 +1,7 @@
 // Identities of real tasks and nodes.
+#include <sys/mount.h>
+#include <sys/statfs.h>
+
 #include "agent/jwt/jwt.hpp"
 #include "agent/secrets/identity_calls.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
@@ -80,8 +83,15 @@ TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
     EXPECT_TRUE(eventually([&] { return std::filesystem::exists(task / "local/told"); }));
     EXPECT_EQ(status_with(token), 200U);
 
+    const std::string signer = "/v1/operator/keyring/key/" + jwt::read(token).value().key_id;
+    agent.json("PUT", "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa&full");
+    EXPECT_TRUE(
+        eventually([&] { return mentions(agent.send("DELETE", signer).body, allocation); }));
+    EXPECT_EQ(status_with(token), 200U);
+
     agent.json("DELETE", "/v1/job/web");
     EXPECT_TRUE(eventually([&] { return status_with(token) == 403; }));
+    EXPECT_EQ(agent.send("DELETE", signer).status, 200U);
     EXPECT_FALSE(mentions(agent.log(), token));
 }
 
@@ -103,6 +113,153 @@ TEST(WorkloadIdentity, IsVerifiedByThePublishedKeysWithoutAccessControl) {
     EXPECT_EQ(agent.json("GET", "/v1/client/identity"), first);
     agent.cli({"node", "identity", "renew"}, 0, 3);
     EXPECT_NE(agent.json("GET", "/v1/client/identity"), first);
+}
+
+TEST(NodeIdentity, SpeaksForItsNodeAndIsRenewedByThePoolsTtlAndAskedThroughAServer) {
+    SecretAgent server{one_server() + with_acl};
+    ASSERT_TRUE(server.await_leader());
+    server.bootstrap();
+    server.json("PUT", "/v1/node/pools", R"({"Name":"brief","NodeIdentityTTL":"3s"})");
+    SecretAgent node{"client {\n enabled = true\n node_pool = \"brief\"\n servers = [\"" +
+                         server.machine.rpc() + "\"]\n}\n" + with_acl,
+                     "node"};
+    ASSERT_TRUE(eventually([&] { return items(server.json("GET", "/v1/nodes")).size() == 1; }));
+    const std::string id = text(items(server.json("GET", "/v1/nodes")).at(0), {"ID"});
+    const std::string target = "/v1/client/identity?node_id=" + id;
+    ASSERT_TRUE(eventually([&] { return server.send("GET", target).status == 200; }));
+    const Json told = server.json("GET", target);
+    EXPECT_EQ(text(told, {"Claims", "nomad_node_id"}), id);
+    EXPECT_EQ(number(told, {"Claims", "exp"}) - number(told, {"Claims", "iat"}), 3U);
+
+    const auto held = [&] { return content_of(node.data() / "client/node_identity.jwt"); };
+    node.machine.kill();
+    const std::string first = held();
+    node.machine.start();
+    EXPECT_TRUE(eventually([&] { return held() != first; }));
+    EXPECT_TRUE(
+        eventually([&] { return server.send("GET", "/v1/node/" + id, "", first).status == 403; }));
+
+    server.json("PUT", "/v1/node/pools", R"({"Name":"brief"})");
+    ASSERT_TRUE(eventually([&] {
+        return server.send("PUT", "/v1/client/identity/renew", R"({"NodeID":")" + id + "\"}")
+                   .body == "{}";
+    }));
+    const auto own = server.send("GET", "/v1/node/" + id, "", held());
+    EXPECT_EQ(own.status, 200U);
+    EXPECT_FALSE(mentions(own.body, content_of(node.data() / "client/secret-id").substr(0, 36)));
+    for (const std::string& other : {std::string{"/v1/nodes"}, std::string{"/v1/jobs"}, target})
+        EXPECT_EQ(server.send("GET", other, "", held()).status, 403U) << other;
+    EXPECT_EQ(server.send("PUT", "/v1/client/identity/renew?node_id=" + id, "", held()).status,
+              403U);
+}
+
+TEST(NodeIdentity, KeepsItsRootKeyFromBeingCollected) {
+    const SecretAgent agent{one_server("root_key_rotation_threshold = \"1s\"\n"
+                                       "root_key_gc_threshold = \"1s\"\n"
+                                       "root_key_gc_interval = \"1s\"") +
+                            with_client};
+    ASSERT_TRUE(agent.await_leader());
+    ASSERT_TRUE(eventually([&] { return agent.send("GET", "/v1/client/identity").status == 200; }));
+    const auto token = jwt::read(content_of(agent.data() / "client/node_identity.jwt"));
+    agent.json("PUT", "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa");
+    const auto keys = [&] { return agent.json("GET", "/v1/operator/keyring/keys"); };
+    ASSERT_TRUE(eventually([&] { return items(keys()).size() >= 6; }));
+    EXPECT_EQ(text(items(keys()).at(0), {"KeyID"}), token.value().key_id);
+}
+
+constexpr const char* job_with_secrets = R"(
+job "keep" {
+  group "g" {
+    restart {
+      delay = "5ms"
+    }
+    task "t" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "cat secrets/* > local/new; mv local/new local/seen; exec sleep 600"]
+      }
+      resources {
+        secrets = 2
+      }
+      artifact {
+        source      = "/alloc/data/a"
+        destination = "secrets/a"
+        mode        = "file"
+      }
+    }
+    task "first" {
+      driver = "raw_exec"
+      lifecycle {
+        hook = "prestart"
+      }
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "printf fetched > ../alloc/data/a"]
+      }
+    }
+  }
+})";
+
+// Zero for a folder that is no file system of its own.
+std::uint64_t tmpfs_bytes_of(const std::filesystem::path& folder) {
+    struct statfs facts{};
+    if (!mentions(content_of("/proc/self/mounts"), " " + folder.string() + " tmpfs ") ||
+        ::statfs(folder.c_str(), &facts) != 0)
+        return 0;
+    return facts.f_blocks * static_cast<std::uint64_t>(facts.f_bsize);
+}
+
+TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocation) {
+    SecretAgent agent{one_server() + with_client};
+    const ScratchFolder probe;
+    if (::mount("tmpfs", probe.path().c_str(), "tmpfs", 0, nullptr) != 0)
+        GTEST_SKIP() << "it needs the right to mount";
+    ::umount2(probe.path().c_str(), MNT_DETACH);
+    ASSERT_TRUE(agent.await_leader());
+    agent.cli({"job", "run", "-detach", agent.folder.write("keep.hcl", job_with_secrets)});
+    const auto allocations = [&] { return agent.json("GET", "/v1/job/keep/allocations"); };
+    ASSERT_TRUE(eventually([&] { return !items(allocations()).empty(); }));
+    const std::string id = text(items(allocations()).at(0), {"ID"});
+    const auto task = agent.data() / "alloc" / id / "t";
+    const auto secrets = task / "secrets";
+    const auto sees = [&](const std::string& wanted) {
+        return eventually([&] { return content_of(task / "local/seen") == wanted; });
+    };
+    const auto restart = [&] {
+        std::filesystem::remove(task / "local/seen");
+        return eventually([&] {
+            return agent.send("PUT", "/v1/client/allocation/" + id + "/restart", "{}").status ==
+                   200;
+        });
+    };
+    ASSERT_TRUE(sees("fetched"));
+    EXPECT_EQ(tmpfs_bytes_of(secrets), 2U << 20U);
+    EXPECT_EQ(tmpfs_bytes_of(task.parent_path() / "first/secrets"), 16U << 20U);
+    EXPECT_TRUE(mentions(agent.send("GET", "/v1/client/fs/cat/" + id + "?path=t/secrets/a").body,
+                         "Reading secret file prohibited"));
+
+    std::ofstream{secrets / "b"} << ", kept";
+    ASSERT_TRUE(restart() && sees("fetched, kept"));
+
+    ASSERT_EQ(::umount2(secrets.c_str(), MNT_DETACH), 0);  // as after a reboot
+    EXPECT_TRUE(std::filesystem::is_empty(secrets));
+    ASSERT_TRUE(restart() && sees("fetched"));
+
+    ASSERT_EQ(::umount2(secrets.c_str(), MNT_DETACH), 0);
+    std::ofstream{secrets / "old"} << "of 0.2.0";
+    ASSERT_TRUE(restart() && sees("of 0.2.0"));
+    EXPECT_EQ(tmpfs_bytes_of(secrets), 0U);
+
+    agent.machine.kill();
+    agent.machine.start();
+    ASSERT_TRUE(agent.await_leader());
+    agent.json("DELETE", "/v1/job/keep");
+    EXPECT_TRUE(eventually([&] {
+        (void)agent.send("GET", "/v1/client/gc");
+        return !std::filesystem::exists(task.parent_path());
+    }));
+    EXPECT_FALSE(mentions(content_of("/proc/self/mounts"), id));
 }
 
 // The engine is a stand-in that knows one node, and one allocation on another.

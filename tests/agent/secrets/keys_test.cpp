@@ -1,9 +1,15 @@
-// Root keys, sealed items, the claims of identities and the leader's chores, without a server.
+// Root keys, sealed items, the claims of identities and the leader's chores, and the
+// requests that wait for keys, without a server.
 #include <gtest/gtest.h>
 
+#include <future>
+
+#include "agent/secrets/call_names.hpp"
 #include "agent/secrets/identity_claims.hpp"
 #include "agent/secrets/key_chores.hpp"
 #include "agent/secrets/sealed_items.hpp"
+#include "io/clock.hpp"
+#include "tests/agent/cluster/process.hpp"
 
 namespace drover::agent::secrets {
 namespace {
@@ -67,8 +73,13 @@ TEST(Identities, AreBelievedOnlyWithSignatureTimeAndAudience) {
         EXPECT_FALSE(verify_identity(keys_of(with_eddsa), token, some_day));
         EXPECT_FALSE(
             verify_identity(keys, sign_claims(keys, claims_with_ttl("db")).value(), some_day));
-        EXPECT_FALSE(verify_identity(
-            keys, sign_claims(keys, node_claims({"global", "", some_day}, {})).value(), some_day));
+        schema::Node node;
+        node.set_id(random_id().raw());
+        const std::string of_node =
+            sign_claims(keys, node_claims({"global", "", some_day}, node, hours{1})).value();
+        EXPECT_EQ(verify_identity(keys, of_node, some_day).value().node_id(), node.id());
+        EXPECT_FALSE(verify_identity(keys, of_node, some_day).value().has_workload());
+        EXPECT_FALSE(verify_identity(keys, of_node, some_day + hours{1}));
 
         claims.set("nomad_task", "another");
         const std::string tampered = token.substr(0, token.find('.') + 1) +
@@ -117,6 +128,113 @@ TEST(KeyChores, CollectOldInactiveKeysAndRekeyTheOthers) {
     EXPECT_TRUE(chores_at(721, {active, key_in("inactive", "a", 0)}).empty());
     EXPECT_EQ(chores_at(722, {active, key_in("inactive", "a", 0)}), only(Kind::collect, "a"));
     EXPECT_EQ(chores_at(722, {active, key_in("rekeying", "a", 0)}), only(Kind::rekey, "a"));
+}
+
+TEST(KeyChores, KeepAKeyThatHasServedLongUntilAfterItsRetirement) {
+    const std::vector keys{key_in("inactive", "a", 0), key_in("inactive", "b", 360, 2000),
+                           key_in("active", "c", 2001), key_in("prepublished", "d", 1, 9000)};
+    EXPECT_EQ(retirement_of(keys[0], keys), some_day + hours{2000});
+    EXPECT_TRUE(chores_at(2001, keys).empty());
+    EXPECT_EQ(chores_at(2002, keys), only(Kind::collect, "a"));
+}
+
+// A Reception whose engine lists the root keys only once the test lets it, and keeps a question
+// about the members waiting.
+class HeldRequests : public testing::Test {
+protected:
+    static constexpr Reception::Asked waiting_ticket = 77;
+
+    static Config closed() {
+        Config config{};
+        config.protection.acl.enabled = true;
+        config.protection.identity.oidc_issuer = "https://id.example.com";
+        return config;
+    }
+    ~HeldRequests() override {
+        if (!is_listing) list_keys();
+    }
+    void list_keys() {
+        is_listing = true;
+        may_list.set_value();
+    }
+    Reception::Asked answer(const schema::Request& request, const Reception::OnResponse& reply) {
+        if (request.query().has_members()) return waiting_ticket;
+        if (request.query().has_list_root_keys()) listing.wait();
+        if (request.query().has_node()) seen = request.authentication();
+        auto response = std::make_shared<schema::Response>();
+        if (request.query().has_list_root_keys()) *response->mutable_root_keys()->add_keys() = own;
+        reply(response);
+        return 1;
+    }
+    [[nodiscard]] std::shared_ptr<schema::Request> signed_by(const KeySet& keys) const {
+        schema::Node node;
+        node.set_id(std::string(16, 'a'));
+        auto request = std::make_shared<schema::Request>();
+        request->mutable_authentication()->set_token(
+            sign_claims(keys, node_claims({"global", "", io::wall_now()}, node, hours{1})).value());
+        return request;
+    }
+
+    const Config config = closed();
+    const schema::RootKey own = generate_root_key(with_eddsa, "").value();
+    const KeySet foreign = keys_of(with_eddsa);
+    std::promise<void> may_list;
+    const std::shared_future<void> listing = may_list.get_future();
+    bool is_listing = false;
+    schema::Authentication seen;
+    std::atomic<Reception::Asked> abandoned{0};
+    std::atomic<int> answered{0}, refused{0};
+    const Reception::OnResponse count = [this](const server::ResponsePtr& response) {
+        ++(response->failure().code() == static_cast<std::uint32_t>(Errc::overloaded) ? refused
+                                                                                      : answered);
+    };
+    Reception reception{
+        config,
+        {[this](const server::RequestPtr& request, const Reception::OnResponse& reply, io::Wake) {
+             return answer(*request, reply);
+         },
+         [this](Reception::Asked asked) { abandoned = asked; }, [] { return false; }}};
+};
+
+TEST_F(HeldRequests, AreBoundedAndDoNotHoldUpTheCallsAboutIdentities) {
+    constexpr int sent = 100;
+    const auto large = signed_by(foreign);
+    large->mutable_query()->set_variable(std::string(std::size_t{1} << 20U, 'x'));
+    for (int i = 0; i < sent; ++i) reception.ask(large, count);
+    EXPECT_GT(refused, 0);
+    EXPECT_EQ(answered, 0);
+
+    auto call = std::make_shared<schema::Request>();
+    call->mutable_host_call()->set_name(issuer_call);
+    reception.ask(call, count);
+    EXPECT_TRUE(cluster::eventually([&] { return answered == 1; }));
+    list_keys();
+    EXPECT_TRUE(cluster::eventually([&] { return answered + refused == sent + 1; }));
+    EXPECT_GT(answered, 1);
+}
+
+TEST_F(HeldRequests, AreAbandonedInTheEngineIfTheirAskerWentMeanwhile) {
+    const auto request = signed_by(foreign);
+    request->mutable_query()->mutable_members();
+    reception.abandon(reception.ask(request, count));
+    EXPECT_EQ(abandoned, 0U);
+    list_keys();
+    EXPECT_TRUE(cluster::eventually([&] { return abandoned == waiting_ticket; }));
+}
+
+TEST_F(HeldRequests, LoseTheUncheckedSecretBesideANodesIdentity) {
+    KeySet keys;
+    keys.active_id = own.id();
+    keys.unwrapped.emplace(own.id(), unwrap_root_key(own, ""));
+    const auto request = signed_by(keys);
+    request->mutable_query()->set_node(std::string(16, 'b'));
+    request->mutable_authentication()->set_node_id(std::string(16, 'b'));
+    request->mutable_authentication()->set_node_secret("unchecked");
+    list_keys();
+    reception.ask(request, count);
+    ASSERT_TRUE(cluster::eventually([&] { return answered == 1; }));
+    EXPECT_EQ(seen.vouched().node_id(), std::string(16, 'a'));
+    EXPECT_EQ(seen.node_id() + seen.node_secret(), "");
 }
 
 }  // namespace

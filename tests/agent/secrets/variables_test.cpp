@@ -20,7 +20,16 @@ TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
               "variable missing required Items object");
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b", with_item(std::string(65536, 'x'))).status, 400U);
     EXPECT_EQ(agent.send("PUT", "/v1/var/nomad/x", with_item("1")).status, 400U);
-    EXPECT_EQ(agent.send("GET", "/v1/var/a/b").status, 404U);
+    const auto missing = agent.send("GET", "/v1/var/a/b");
+    EXPECT_EQ(missing.status, 404U);
+    for (const auto& empty : {missing, agent.send("GET", "/v1/vars")}) {
+        const std::string* const index = io::find_header(empty.headers, "X-Nomad-Index");
+        EXPECT_TRUE(index != nullptr && *index != "0");  // a watcher can wait from it on
+        EXPECT_NE(io::find_header(empty.headers, "X-Nomad-KnownLeader"), nullptr);
+    }
+    EXPECT_EQ(
+        agent.send("PUT", "/v1/var/a/b", R"({"Items":{"k":"1"},"Lock":{"TTL":"20s"}})").status,
+        400U);
 
     const Json stored = agent.json("PUT", "/v1/var/a/b?cas=0", with_item("1"));
     EXPECT_EQ(text(stored, {"Items", "k"}), "1");
@@ -33,14 +42,19 @@ TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
 
     const Json locked = agent.json("PUT", "/v1/var/a/b?lock-acquire", "{}");
     EXPECT_EQ(text(locked, {"Lock", "TTL"}), "15s");
-    EXPECT_TRUE(at(locked, {"Items"}).is_null());  // the writer may lack the right to read
+    EXPECT_EQ(locked.find("Items"), nullptr);  // the writer may lack the right to read
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b?lock-acquire", "{}").status, 409U);
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b", with_item("2")).status, 409U);
     const std::string held = schema::print_json(locked);
     EXPECT_EQ(at(agent.json("PUT", "/v1/var/a/b?lock-renew", held), {"Lock"}),
               at(locked, {"Lock"}));
     EXPECT_TRUE(at(agent.json("PUT", "/v1/var/a/b?lock-release", held), {"Lock"}).is_null());
+    EXPECT_EQ(agent.send("PUT", "/v1/var/a/b?lock-renew", held).status, 409U);
+    Json late = locked;
+    late.set("Items", at(stored, {"Items"}));
+    EXPECT_EQ(agent.send("PUT", "/v1/var/a/b", schema::print_json(late)).status, 409U);
     EXPECT_EQ(item_at(agent, "a/b"), "1");
+    EXPECT_EQ(agent.send("GET", "/v1/vars?next_token=later").body, "[]");
     EXPECT_EQ(agent.send("DELETE", "/v1/var/a/b").status, 204U);
     EXPECT_EQ(agent.send("GET", "/v1/vars").body, "[]");
 }
@@ -58,6 +72,13 @@ TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
         EXPECT_EQ(agent.cli({"var", "get", "-item=odd key", "app/db"}), odd);
     }
     EXPECT_EQ(agent.cli({"var", "list", "-out=terse", "app"}), "app/db\n");
+    EXPECT_TRUE(
+        mentions(agent.cli({"var", "get", "app/db"}), "\n  \"Items\": {\n    \"k\": \"2\""));
+    EXPECT_TRUE(mentions(agent.cli({"var", "get", "-out=hcl", "app/db"}), "\n  k = \"2\"\n"));
+    EXPECT_TRUE(mentions(agent.cli({"var", "list"}), "{\n        \"CreateIndex\""));
+    EXPECT_TRUE(mentions(agent.cli({"var", "get", "-namespace=*", "app/db"}, 1), "wildcard"));
+    EXPECT_TRUE(
+        agent.cli({"var", "put", "-out=table", "nomad/sentinel", "k=1"}).starts_with("Namespace"));
 
     const std::string proof = agent.folder.path() / "ran";
     agent.cli({"var", "lock", "app/db", "touch " + proof + "; exit 7"}, 7);
@@ -93,7 +114,7 @@ TEST(Variables, AreInNoFileOrListAndComeBackFromASnapshotOnANewServer) {
     EXPECT_EQ(item_at(second, "later"), "1");
 }
 
-TEST(Keyring, NamesTheKeyFileThatARestoreLacks) {
+TEST(Keyring, NamesTheKeyFileThatARestoreLacksAndDoesNotRotateWithAWrongOne) {
     const ScratchFolder keys;
     const std::string original = keys.write("original", std::string(43, 'A') + "=\n");
     const std::string copy = keys.write("copy", std::string(42, 'B') + "A=\n");
@@ -107,8 +128,18 @@ TEST(Keyring, NamesTheKeyFileThatARestoreLacks) {
     const std::string snapshot = first.send("GET", "/v1/operator/snapshot").body;
     EXPECT_TRUE(mentions(second.send("PUT", "/v1/operator/snapshot", snapshot).body, original));
     EXPECT_TRUE(mentions(second.send("GET", "/v1/var/a").body, original));
+    const std::string rotate = "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa";
+    EXPECT_TRUE(mentions(second.send("PUT", rotate).body, original));
+    EXPECT_EQ(items(second.json("GET", keys_path)).size(), 1U);
     keys.write("copy", std::string(43, 'A') + "=\r\n");
     EXPECT_EQ(item_at(second, "a"), "1");
+
+    // The file is replaced under a server that has the active key unwrapped already.
+    keys.write("copy", std::string(42, 'B') + "A=\n");
+    EXPECT_TRUE(mentions(second.send("PUT", rotate).body, original));
+    EXPECT_EQ(items(second.json("GET", keys_path)).size(), 1U);
+    second.json("PUT", rotate + "&force");
+    EXPECT_EQ(items(second.json("GET", keys_path)).size(), 2U);
 }
 
 TEST(Keyring, RekeysVariablesSoThatTheOldKeyCanGo) {
@@ -137,6 +168,21 @@ TEST(Keyring, RotatesAndCollectsByItselfAndKeepsWhatVariablesNeed) {
     agent.json("PUT", "/v1/var/a", with_item("1"));
     EXPECT_TRUE(eventually([&] { return mentions(agent.log(), "is removed: nothing needs it"); }));
     EXPECT_EQ(item_at(agent, "a"), "1");
+}
+
+TEST(Keyring, NotesWhenAKeyThatIsOverdueBecomesActive) {
+    const SecretAgent agent{one_server()};
+    ASSERT_TRUE(agent.await_leader());
+    agent.json("PUT", "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa&publish_time=5");
+    Json key;
+    ASSERT_TRUE(eventually([&] {
+        key = items(agent.json("GET", keys_path)).at(1);
+        return text(key, {"State"}) == "active";
+    }));
+    EXPECT_GE(number(key, {"PublishTime"}), number(key, {"CreateTime"}));
+    EXPECT_TRUE(mentions(
+        agent.send("DELETE", "/v1/operator/keyring/key/11111111-1111-1111-1111-111111111111").body,
+        "root key not found"));
 }
 
 TEST(Keyring, IsNotMadeBelowItsFeatureLevelOrForAStranger) {

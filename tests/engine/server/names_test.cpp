@@ -68,7 +68,7 @@ TEST(Names, what_this_release_cannot_do_for_them_is_refused_with_the_remedy) {
               std::string::npos);
     schema::Request mortal = pool("gpu");
     std::string& ttl = *mortal.mutable_upsert_node_pool()->mutable_node_identity_ttl();
-    for (const char* vain : {"1h", "soon"}) {
+    for (const char* vain : {"-1h", "1ms", "9000h", "soon"}) {
         ttl = vain;
         EXPECT_NE(message(cluster.call(leader, mortal)).find("leave it out"), std::string::npos);
     }
@@ -78,6 +78,19 @@ TEST(Names, what_this_release_cannot_do_for_them_is_refused_with_the_remedy) {
     }
     const auto stored = state::find_node_pool(cluster.server(leader).view().tables(), "gpu");
     EXPECT_TRUE(stored->node_identity_ttl().empty());
+}
+
+TEST(Names, a_pool_keeps_its_identity_ttl_from_level_3_on) {
+    schema::Request mortal = pool("gpu");
+    mortal.mutable_upsert_node_pool()->set_node_identity_ttl("1h");
+    Cluster old{{1, [](Config& config) { config.supported_level = 2; }}};
+    EXPECT_EQ(failure_of(old.call(old.elect(), mortal)), Errc::unsupported);
+    Cluster cluster{{1}};
+    const std::size_t leader = cluster.elect();
+    ASSERT_EQ(failure_of(cluster.call(leader, mortal)), std::nullopt);
+    EXPECT_EQ(
+        state::find_node_pool(cluster.server(leader).view().tables(), "gpu")->node_identity_ttl(),
+        "1h");
 }
 
 TEST(Names, below_the_level_there_are_none_and_nobody_needs_any) {
