@@ -83,13 +83,13 @@ Result<void> merge_text(Config& config, const std::string& name, std::string_vie
     const std::size_t first = text.find_first_not_of(" \t\r\n");
     if (name.ends_with(".json") || (first != std::string_view::npos && text[first] == '{')) {
         const auto values = hcl::parse_json(text, name);
-        if (!values) return fail(Errc::invalid_argument, hcl::to_text(values.error()));
+        if (!values) return fail(Errc::invalid_argument, config_error_text(values.error()));
         return merge_values(config, {name, nullptr}, *values);
     }
     const auto file = hcl::parse(text, name, hcl::Dialect::config);
-    if (!file) return fail(Errc::invalid_argument, hcl::to_text(file.error()));
+    if (!file) return fail(Errc::invalid_argument, config_error_text(file.error()));
     const auto values = hcl::to_value(*file);
-    if (!values) return fail(Errc::invalid_argument, hcl::to_text(values.error()));
+    if (!values) return fail(Errc::invalid_argument, config_error_text(values.error()));
     return merge_values(config, {name, &*file}, *values);
 }
 

@@ -1,6 +1,7 @@
 #include "agent/config_block.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
@@ -30,7 +31,30 @@ std::optional<hcl::Range> locate(const hcl::Body& body, const std::vector<std::s
     return std::nullopt;
 }
 
+// The name of a key may be misspelt, so a word as long as the shortest gossip key counts too.
+bool may_hold_secret(std::string_view line) {
+    constexpr std::size_t secret_size_min = 22;
+    for (const std::string_view word : {"encrypt", "token", "secret", "password", "auth"}) {
+        if (line.find(word) != std::string_view::npos) return true;
+    }
+    std::size_t run = 0;
+    return std::ranges::any_of(line, [&run](unsigned char one) {
+        const bool goes_on = std::isalnum(one) != 0 || one == '+' || one == '/' || one == '-';
+        run = goes_on ? run + 1 : 0;
+        return run >= secret_size_min;
+    });
+}
+
 }  // namespace
+
+std::string config_error_text(hcl::Diagnostics errors) {
+    for (hcl::Diagnostic& one : errors) {
+        if (!may_hold_secret(one.source_line)) continue;
+        one.source_line.clear();
+        one.summary.resize(std::min(one.summary.find(", found "), one.summary.size()));
+    }
+    return hcl::to_text(errors);
+}
 
 ConfigBlock::ConfigBlock(const ConfigSource& source, std::vector<std::string> path,
                          hcl::Object values)
@@ -46,7 +70,8 @@ void ConfigBlock::refuse(std::string_view key, const std::string& message) const
     const std::string summary = path_of(key) + ": " + message;
     if (source_->file != nullptr) {
         if (const auto range = locate(source_->file->body, path_, 0, key)) {
-            throw ConfigError{hcl::to_text(hcl::diagnose(*source_->file->source, *range, summary))};
+            throw ConfigError{
+                config_error_text({hcl::diagnose(*source_->file->source, *range, summary)})};
         }
     }
     throw ConfigError{source_->name + ": " + summary};

@@ -37,6 +37,9 @@ struct ConfigSource {
     std::vector<KnownKey>* known{};
 };
 
+// As hcl::to_text, but without lines of the file that may hold a secret: errors get into the log.
+[[nodiscard]] std::string config_error_text(hcl::Diagnostics errors);
+
 class ConfigBlock {
 public:
     ConfigBlock(const ConfigSource& source, std::vector<std::string> path, hcl::Object values);

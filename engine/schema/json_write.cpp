@@ -79,7 +79,8 @@ private:
 
     JsonValue field(const pb::Message& message, const FieldPlan& plan) {
         const pb::Reflection* reflection = message.GetReflection();
-        if (plan.field->is_repeated()) return list(message, plan);
+        if (plan.field->is_repeated())
+            return plan.secret && style_.redact ? JsonValue{} : list(message, plan);
         if (plan.field->has_presence() && !plan.as_value &&
             !reflection->HasField(message, plan.field)) {
             return {};
