@@ -7,6 +7,7 @@
 #include "agent/tls_settings.hpp"
 #include "engine/schema/json_text.hpp"
 #include "io/clock.hpp"
+#include "io/own_chain.hpp"
 
 namespace drover::agent {
 namespace {
@@ -19,6 +20,16 @@ bool is_valid_at(const io::Certificate& certificate, WallTime now) {
 
 bool has_use(const io::Certificate& certificate, const std::string& use) {
     return certificate.uses.empty() || std::ranges::count(certificate.uses, use) != 0;
+}
+
+// Only between agents: the callers of HTTPS may believe another CA than this agent does.
+std::string chain_warning(const TlsBlock& tls, const io::Credentials& credentials) {
+    const std::string why = tls.rpc ? io::own_chain_trouble(credentials) : "";
+    if (why.empty()) return {};
+    return "tls.cert_file " + tls.cert_file + " leads to no CA in tls.ca_file " + tls.ca_file +
+           " (" + why +
+           "), so agents with that CA file refuse it; append the intermediate CAs to the first "
+           "file, or add its CA to the second";
 }
 
 }  // namespace
@@ -43,6 +54,9 @@ Result<std::unique_ptr<OwnCertificate>> OwnCertificate::load(const Config& confi
     auto credentials = own->read();
     if (!credentials) return tl::unexpected{credentials.error()};
     own->credentials_ = std::move(*credentials);
+    if (const auto warning = chain_warning(config.protection.tls, *own->credentials_);
+        !warning.empty())
+        log(LogLevel::warn, "tls", warning);
     own->watch_ = rounds.begin([raw = own.get()] { return std::optional{raw->warn_of_ends()}; });
     return own;
 }
@@ -82,6 +96,10 @@ Result<void> OwnCertificate::replace() {
         return fail(Errc::invalid_argument, "tls.cert_file " + config_.protection.tls.cert_file +
                                                 " " + validity_trouble(next, now).value_or(""));
     }
+    const TlsBlock& tls = config_.protection.tls;
+    const std::string warning = chain_warning(tls, **candidate);
+    if (!warning.empty() && chain_warning(tls, *credentials_).empty())
+        return fail(Errc::invalid_argument, warning);
     return credentials_->reload();
 }
 

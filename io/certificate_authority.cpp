@@ -182,7 +182,10 @@ Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateWish
         extend(made.get(), issuer, NID_authority_key_identifier, "keyid");
     if (!extended) return failed("making a certificate");
     if (auto named = name_places(made.get(), wish); !named) return tl::unexpected{named.error()};
-    if (::X509_sign(made.get(), issuer_key.get(), ::EVP_sha256()) == 0)
+    // An Edwards key brings its own digest.
+    const int kind = ::EVP_PKEY_get_base_id(issuer_key.get());
+    const bool is_edwards = kind == EVP_PKEY_ED25519 || kind == EVP_PKEY_ED448;
+    if (::X509_sign(made.get(), issuer_key.get(), is_edwards ? nullptr : ::EVP_sha256()) == 0)
         return failed("signing a certificate");
     return KeyPair{pem_of(made.get()), pem_of(key.get())};
 }

@@ -1,17 +1,22 @@
 #include "io/credentials.hpp"
 
+#include <openssl/err.h>
+#include <openssl/pem.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <utility>
 
 #include "io/durable_file.hpp"
 #include "io/openssl.hpp"
+#include "io/own_chain.hpp"
 
 namespace drover::io {
 namespace {
 
 constexpr std::size_t file_size_max = std::size_t{4} << 20;
 constexpr std::uint32_t tls13_suites = 0x030013;  // how the ids of those of TLS 1.3 begin
+constexpr unsigned long revocation_checks = X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL;
 using Context = std::shared_ptr<SSL_CTX>;
 
 tl::unexpected<Error> refused(const std::string& file, const std::string& why) {
@@ -81,6 +86,25 @@ Result<void> choose_suites(const Context& context, const TlsRules& rules) {
     return {};
 }
 
+// A list that cannot be read is an error, since its certificates would go on working.
+Result<void> add_revocations(X509_STORE* store, const std::string& file, std::string_view text) {
+    constexpr std::string_view opening = "-----BEGIN X509 CRL-----";
+    for (std::size_t at = text.find(opening); at != std::string_view::npos;
+         at = text.find(opening, at + 1)) {
+        const openssl::BioPtr reader = openssl::reader_of(text.substr(at));
+        // The empty password keeps OpenSSL from asking the terminal for one.
+        std::string password;
+        const std::unique_ptr<X509_CRL, openssl::Free<::X509_CRL_free>> list{
+            ::PEM_read_bio_X509_CRL(reader.get(), nullptr, nullptr, password.data())};
+        if (!list || ::X509_STORE_add_crl(store, list.get()) != 1) {
+            return refused(file, "holds a revocation list that cannot be read (" +
+                                     openssl::take_reason() + "); copy it from the CA again");
+        }
+        ::X509_STORE_set_flags(store, revocation_checks);
+    }
+    return {};
+}
+
 Result<void> trust_file(const Context& context, const std::string& file,
                         std::vector<Certificate>& trusted) {
     const auto text = read_pem(file);
@@ -93,7 +117,7 @@ Result<void> trust_file(const Context& context, const std::string& file,
         ::X509_STORE_add_cert(store, one.get());
         trusted.push_back(openssl::described(one.get()));
     }
-    return {};
+    return add_revocations(store, file, *text);
 }
 
 Result<void> trust(const Context& context, const CredentialFiles& files,
@@ -135,7 +159,15 @@ Result<void> introduce(const Context& context, const CredentialFiles& files,
         return refused(files.certificate, openssl::take_reason() + "; make another certificate");
     if (::X509_check_private_key(chain.front().get(), key.get()) != 1 ||
         ::SSL_CTX_use_PrivateKey(context.get(), key.get()) != 1) {
+        const bool comes_later = std::ranges::any_of(chain, [&](const openssl::X509Ptr& one) {
+            return one != chain.front() && ::X509_check_private_key(one.get(), key.get()) == 1;
+        });
         (void)openssl::take_reason();
+        if (comes_later) {
+            return refused(files.certificate,
+                           "begins with another certificate than that of " + files.key +
+                               "; put that one first, and the intermediate CAs after it");
+        }
         return refused(files.key, "is not the key of " + files.certificate +
                                       "; name the two files that were made together");
     }
@@ -184,6 +216,25 @@ std::vector<Certificate> Credentials::certificates() const {
 std::shared_ptr<ssl_ctx_st> Credentials::context() const {
     const std::lock_guard lock{mutex_};
     return loaded_.context;
+}
+
+std::string own_chain_trouble(const Credentials& credentials) {
+    const Context context = credentials.context();
+    X509* const own = ::SSL_CTX_get0_certificate(context.get());
+    STACK_OF(X509)* intermediates = nullptr;
+    SSL_CTX_get0_chain_certs(context.get(), &intermediates);
+    const std::unique_ptr<X509_STORE_CTX, openssl::Free<::X509_STORE_CTX_free>> check{
+        ::X509_STORE_CTX_new()};
+    X509_STORE* const store = ::SSL_CTX_get_cert_store(context.get());
+    if (own == nullptr || !check ||
+        ::X509_STORE_CTX_init(check.get(), store, own, intermediates) != 1)
+        return {};
+    X509_VERIFY_PARAM* const rules = ::X509_STORE_CTX_get0_param(check.get());
+    ::X509_VERIFY_PARAM_clear_flags(rules, revocation_checks);
+    ::X509_VERIFY_PARAM_set_flags(rules, X509_V_FLAG_NO_CHECK_TIME);
+    const bool is_good = ::X509_verify_cert(check.get()) == 1;
+    ::ERR_clear_error();
+    return is_good ? "" : ::X509_verify_cert_error_string(::X509_STORE_CTX_get_error(check.get()));
 }
 
 }  // namespace drover::io

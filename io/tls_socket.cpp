@@ -75,6 +75,8 @@ std::string told_by_alert(int reason) {
             return refused + "another CA has signed it than the other side believes";
         case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
             return refused + "it has expired";
+        case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
+            return refused + "it is revoked";
         case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
         case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
         case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
@@ -200,6 +202,13 @@ TlsSocket::Progress TlsSocket::State::judge(int result) {
 // OpenSSL forgets whom it refuses.
 int TlsSocket::State::on_verified(int good, X509_STORE_CTX* verification) {
     if (good == 1) return 1;
+    // A CA need not have a revocation list. An old list goes on counting and stops no cluster.
+    const int why = ::X509_STORE_CTX_get_error(verification);
+    if (why == X509_V_ERR_UNABLE_TO_GET_CRL || why == X509_V_ERR_CRL_HAS_EXPIRED ||
+        why == X509_V_ERR_CRL_NOT_YET_VALID) {
+        ::X509_STORE_CTX_set_error(verification, X509_V_OK);
+        return 1;
+    }
     auto* const ssl = static_cast<SSL*>(
         ::X509_STORE_CTX_get_ex_data(verification, ::SSL_get_ex_data_X509_STORE_CTX_idx()));
     const X509* const shown = ::X509_STORE_CTX_get_current_cert(verification);
@@ -217,6 +226,8 @@ std::string TlsSocket::State::verification_failure() const {
             return whose + " names " + listed(refused) + ", and not " + server_name;
         case X509_V_ERR_CERT_HAS_EXPIRED:
             return whose + " has expired";
+        case X509_V_ERR_CERT_REVOKED:
+            return whose + " is revoked";
         case X509_V_ERR_CERT_NOT_YET_VALID:
             return whose + " is not valid yet; compare the clocks of the two machines";
         case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:

@@ -21,6 +21,7 @@ public:
         authority_ = *make_authority({.subject = {.common_name = "the test's CA"}}, wall_now());
         write("ca.pem", authority_.certificate);
     }
+    [[nodiscard]] const KeyPair& pair() const { return authority_; }
     [[nodiscard]] std::string ca_file() const { return path("ca.pem"); }
     [[nodiscard]] std::string path(const std::string& name) const {
         return (directory_.path() / name).string();

@@ -203,9 +203,10 @@ Result<void> create_certificate(const Flags& flags) {
     if (auto written = write_pair(stem, *made); !written) return written;
     const char* const whose = role == "server" ? "Server" : role == "client" ? "Client" : "Cli";
     std::cout << "==> " << whose << " Certificate saved to " << stem << ".pem\n"
-              << "==> " << whose << " Certificate key saved to " << stem << "-key.pem\n";
+              << "==> " << (role == "cli" ? "CLI" : whose) << " Certificate key saved to " << stem
+              << "-key.pem\n";
     if (role == "server") {
-        std::cerr << "Warning: whoever has this key can act as a server and read every token and "
+        std::cerr << "Warning: this key lets its holder act as a server and read every token and "
                      "variable. Copy it to servers only.\n";
     }
     return {};
@@ -226,18 +227,17 @@ Result<void> show(const std::string& file, bool as_authority) {
         return fail(Errc::invalid_argument,
                     file + ": is not the certificate of a CA; `drover tls cert info` shows it");
     }
-    std::vector<std::pair<std::string, std::string>> facts{
-        {"Serial Number", shown->serial},
-        {"Issuer CN", shown->issuer},
-        {"Common Name", shown->name},
-        {"Expiry Date", time_text(shown->ends.value())}};
+    std::vector<Row> facts{{"Serial Number", shown->serial},
+                           {"Issuer CN", shown->issuer},
+                           {"Common Name", shown->name},
+                           {"Expiry Date", time_text(shown->ends.value())}};
     if (as_authority) {
-        facts.emplace_back("Permitted DNS Domains", bracketed(io::permitted_domains(*pem)));
+        facts.push_back({"Permitted DNS Domains", bracketed(io::permitted_domains(*pem))});
     } else {
-        facts.emplace_back("DNS Names", bracketed(shown->dns_names));
-        facts.emplace_back("IP Addresses", bracketed(shown->addresses));
+        facts.push_back({"DNS Names", bracketed(shown->dns_names)});
+        facts.push_back({"IP Addresses", bracketed(shown->addresses)});
     }
-    std::cout << key_values(facts);
+    std::cout << columns(facts);
     return {};
 }
 

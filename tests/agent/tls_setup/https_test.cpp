@@ -113,7 +113,7 @@ TEST(Https, the_tls_commands_replace_no_file_and_refuse_what_would_not_work) {
                      "east-client-nomad-key.pem"));
     const std::string shown = tls({"cert", "info", "east-client-nomad.pem"});
     EXPECT_TRUE(says(shown, "[a.example client.east.nomad localhost]"));
-    EXPECT_TRUE(says(shown, "[10.0.0.1 127.0.0.1]"));
+    EXPECT_TRUE(says(shown, "IP Addresses   [10.0.0.1 127.0.0.1]"));
     using std::filesystem::perms;
     EXPECT_EQ(std::filesystem::status(rig.root() + "/east-client-nomad-key.pem").permissions(),
               perms::owner_read | perms::owner_write);
@@ -176,6 +176,18 @@ TEST(ConnectionLimits, an_address_has_so_many_connections_and_is_told_so) {
 
     held.emplace_back(server.http() + 1);
     EXPECT_EQ(CountedConnection{server.http() + 1}.read(), "closed");
+    EXPECT_TRUE(logs(server, "limits.rpc_max_conns_per_client"));
+}
+
+TEST(ConnectionLimits, hold_without_any_setting) {
+    Rig rig;
+    Machine& server = rig.add_server("");
+    ASSERT_TRUE(Rig::start(server));
+    std::deque<CountedConnection> held;
+    for (int i = 0; i < 100; ++i)
+        ASSERT_TRUE(says(held.emplace_back(server.http()).get(), "200 OK"));
+    EXPECT_TRUE(says(CountedConnection{server.http()}.read(), "HTTP/1.1 429"));
+    for (int i = 0; i < 101; ++i) held.emplace_back(server.http() + 1);
     EXPECT_TRUE(logs(server, "limits.rpc_max_conns_per_client"));
 }
 

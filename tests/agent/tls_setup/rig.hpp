@@ -21,6 +21,9 @@ using cluster::Machine;
 
 inline const std::string server_name = "server.global.nomad", node_name = "client.global.nomad";
 inline const std::string strict_rpc = "rpc = true\nverify_server_hostname = true\n";
+// In a client block: the node looks for no container engine.
+inline const std::string without_engines =
+    "options = { \"driver.allowlist\" = \"raw_exec,mock_driver\" }\n";
 
 inline testing::AssertionResult says(const std::string& text, const std::string& part) {
     if (text.find(part) != std::string::npos) return testing::AssertionSuccess();
@@ -66,7 +69,7 @@ public:
                    protection);
     }
     Machine& add_node(const std::string& protection, const std::string& server) {
-        return add("client {\nenabled = true\nservers = [\"" + server +
+        return add("client {\nenabled = true\n" + without_engines + "servers = [\"" + server +
                        "\"]\n}\nplugin \"raw_exec\" {\nconfig {\nenabled = true\n}\n}\n",
                    protection);
     }
