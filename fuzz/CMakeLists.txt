@@ -16,6 +16,7 @@ function(drover_fuzz name)
 endfunction()
 
 drover_fuzz(frame io)
+drover_fuzz(gossip drover_agent)
 drover_fuzz(hcl engine_jobspec)
 drover_fuzz(json engine_schema)
 drover_fuzz(jwt drover_jwt)
