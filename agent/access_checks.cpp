@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "agent/api/needs.hpp"
+#include "agent/data_proof.hpp"
 #include "engine/schema/request.pb.h"
 
 namespace drover::agent {
@@ -25,8 +26,7 @@ std::shared_ptr<schema::Request> check_of(const Credential& who, const std::stri
     auto request = std::make_shared<schema::Request>();
     schema::Authentication& authentication = *request->mutable_authentication();
     authentication.set_token(who.token);
-    authentication.set_node_id(who.node_id);
-    authentication.set_node_secret(who.node_secret);
+    authentication.set_node_id(who.node_id);  // without its secret, so a node is refused
     request->mutable_query()->mutable_check_access()->set_need(need);
     request->mutable_query()->mutable_check_access()->set_allocation_id(allocation_id);
     return request;
@@ -205,6 +205,11 @@ void AccessChecks::check(const NodeRequest& request, bool runs_here, OnVerdict t
     if (!is_enabled_) return then(Grant{});
     if (!request.file && !request.wish && !request.command)
         return then(fail(Errc::invalid_argument, "the stream's opening names no allocation"));
+    const Credential& who = request.who;
+    if (!who.node_id.empty() && request.file && request.file->wanted == FileRequest::Wanted::kept) {
+        return impl_->ask(data_proof_check(who.node_id, request.file->allocation, who.data_proof),
+                          then, [then](const schema::Response&) { then(Grant{}); });
+    }
     impl_->ask(first_check_of(request), then,
                [impl = impl_.get(), request, runs_here, then](const schema::Response& response) {
                    impl->go_on(request, response, runs_here, then);

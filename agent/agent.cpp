@@ -82,8 +82,10 @@ Agent::Impl::~Impl() {
     join_limit.reset();
     http.clear();
     measuring.stop();
+    serf_work.stop();
     api.reset();
     if (logs) logs->close();
+    if (node_lines) node_lines->stop();
     client.reset();
     // A dev agent is the only server of its cluster: no other one could take over leadership.
     if (server && !config_.dev_mode) server->step_aside(hand_over_patience);

@@ -139,6 +139,10 @@ bool Agent::Impl::offer(std::function<void()> work) {
     return measuring.offer(std::move(work), measurement_bytes);
 }
 
+bool Agent::Impl::offer_serf_work(std::function<void()> work) {
+    return serf_work.offer(std::move(work), measurement_bytes);
+}
+
 std::string Agent::Impl::http_address() const {
     const Addressing where = addressing();
     const bool is_exact =

@@ -19,6 +19,7 @@
 #include "agent/gossip_keeper.hpp"
 #include "agent/gossip_keyring.hpp"
 #include "agent/join.hpp"
+#include "agent/node_lines.hpp"
 #include "agent/node_proofs.hpp"
 #include "agent/node_service.hpp"
 #include "agent/own_certificate.hpp"
@@ -47,6 +48,8 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     [[nodiscard]] Result<void> load_secrets();
     [[nodiscard]] Result<void> describe_server();
     [[nodiscard]] NodeService::Local local_services();
+    [[nodiscard]] Result<io::TransportOptions> node_options();
+    [[nodiscard]] Result<void> start_node_lines();
     [[nodiscard]] Result<void> start_transport();
     [[nodiscard]] Result<void> start_server();
     [[nodiscard]] Result<void> start_join();
@@ -84,6 +87,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& told) override;
     [[nodiscard]] Result<KeyringReport> order_keyring(const KeyringOrder& order) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
+    [[nodiscard]] bool offer_serf_work(std::function<void()> work) override;
     std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
                                         FileReceiver receiver) override;
     std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish wish,
@@ -116,6 +120,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     std::shared_ptr<GossipKeyring> gossip_keyring;  // null without a gossip key
     std::unique_ptr<ServerHost> server;
     std::unique_ptr<NodeService> logs;
+    std::unique_ptr<NodeLines> node_lines;  // of an agent that is server and node
     std::unique_ptr<io::Transport> transport;
     std::unique_ptr<NodeProofs> node_proofs;  // of a server with TLS and access control
     std::unique_ptr<ServerLink> link;
@@ -126,6 +131,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     std::unique_ptr<JoinLimit> join_limit;
     std::unique_ptr<io::InterfaceWatch> watch;
     io::WorkerPool measuring{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};
+    io::WorkerPool serf_work{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};
 };
 
 }  // namespace drover::agent

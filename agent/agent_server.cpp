@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "agent/agent_impl.hpp"
+#include "agent/data_proof.hpp"
 #include "agent/identity_file.hpp"
 #include "agent/known_servers.hpp"
 #include "agent/log.hpp"
@@ -35,6 +36,7 @@ Result<void> Agent::Impl::describe_server() {
     auto opened = ServerHost::open(config_, self_, on_halt);
     if (!opened) return tl::unexpected{opened.error()};
     server = std::move(*opened);
+    answer_data_proof_checks(server->reception());
     return {};
 }
 
@@ -60,24 +62,47 @@ NodeService::Local Agent::Impl::local_services() {
     return here;
 }
 
+// The node shows its secret only over TLS.
+Result<io::TransportOptions> Agent::Impl::node_options() {
+    io::TransportOptions options = options_for(AgentPort::rpc);
+    options.self = stranger();
+    options.self.node = node_id.text();
+    if (!options.tls) return options;
+    const auto secret = load_identity(config_.client_dir() + "/secret-id",
+                                      "restore it, or remove it to register a new node");
+    if (!secret) return tl::unexpected{secret.error()};
+    options.self.proof = secret->text();
+    return options;
+}
+
+Result<void> Agent::Impl::start_node_lines() {
+    if (!server || !config_.client.enabled || config_.dev_mode) return {};
+    auto options = node_options();
+    if (!options) return tl::unexpected{options.error()};
+    auto started = NodeLines::start(
+        std::move(*options),
+        [this](const io::Peer& from, const std::string& opening, io::Stream stream) {
+            if (allows(from, PeerAct::open_stream))
+                logs->serve(*transport, opening, std::move(stream));
+        });
+    if (!started) return tl::unexpected{started.error()};
+    node_lines = std::move(*started);
+    return {};
+}
+
 Result<void> Agent::Impl::start_transport() {
     const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
     logs = std::make_unique<NodeService>(rounds, local_node, local_services(), server != nullptr);
-    io::TransportOptions options = options_for(AgentPort::rpc);
-    options.self = {io::Lane::general,
-                    "",
-                    config_.region,
-                    server ? Uuid::from_raw(self_->id())->text() : local_node,
-                    server ? self_->address() : "",
-                    std::string{release},
-                    protocol_version,
-                    protocol_version};
-    if (server) options.listen = addressing().rpc.listen.front();
-    if (!server && options.tls) {
-        const auto secret = load_identity(config_.client_dir() + "/secret-id",
-                                          "restore it, or remove it to register a new node");
-        if (!secret) return tl::unexpected{secret.error()};
-        options.self.proof = secret->text();
+    if (auto started = start_node_lines(); !started) return started;
+    auto chosen =
+        server ? Result<io::TransportOptions>{options_for(AgentPort::rpc)} : node_options();
+    if (!chosen) return tl::unexpected{chosen.error()};
+    io::TransportOptions options = std::move(*chosen);
+    if (server) {
+        options.self = stranger();
+        options.self.node = Uuid::from_raw(self_->id())->text();
+        options.self.address = self_->address();
+        options.listen = addressing().rpc.listen.front();
     }
     // Without access control the engine checks no node's secret, and a stream carries no token.
     const bool doubts_nodes = server && options.tls && config_.protection.acl.enabled;
@@ -92,7 +117,7 @@ Result<void> Agent::Impl::start_transport() {
     handlers.on_request = [this](const io::Peer& from, std::string bytes,
                                  const io::Responder& responder) {
         if (!allows(from, server ? PeerAct::send_request : PeerAct::name_servers)) return;
-        if (server) return server->request(std::move(bytes), responder);
+        if (server) return server->request(from, std::move(bytes), responder);
         link->told(bytes);
         responder.respond({});
     };
@@ -132,6 +157,7 @@ void Agent::Impl::peer_event(const io::PeerEvent& event) {
     if (server) server->peer_event(event);
     if (link) link->peer_event(event);
     if (node_proofs) node_proofs->peer_event(event);
+    if (node_lines) node_lines->peer_event(event);
     if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event))
         refusals.rejected(rejected->remote, rejected->reason);
 }

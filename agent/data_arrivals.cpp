@@ -28,6 +28,12 @@ std::string names_of(const std::vector<std::string>& links) {
     return "left out links that lead out of the allocation: " + links.front() + more;
 }
 
+// With access control both nodes depend on the servers, which may be between two leaders.
+bool may_pass(Errc code) {
+    return code == Errc::no_leader || code == Errc::not_leader || code == Errc::timed_out ||
+           code == Errc::overloaded || code == Errc::unknown_outcome;
+}
+
 }  // namespace
 
 class DataArrivals::One {
@@ -130,8 +136,11 @@ private:
                 continue;
             }
             schema::LogStreamPiece& told = (*piece)->message;
-            if (!told.failure().empty())
-                return fail(static_cast<Errc>(told.failure_code()), told.failure());
+            if (!told.failure().empty()) {
+                const auto code = static_cast<Errc>(told.failure_code());
+                is_broken_ = may_pass(code);
+                return fail(code, told.failure());
+            }
             stream_->consumed((*piece)->size);
             is_whole_ = is_whole_ || told.event() == all_data_sent;
             if (told.bytes().empty()) continue;
@@ -162,7 +171,7 @@ private:
     std::optional<io::Stream> stream_;
     std::uint64_t bytes_{};
     bool is_whole_{};
-    bool is_broken_{};  // the connection; another try may do better
+    bool is_broken_{};  // the connection or the servers; another try may do better
     Instant tell_at_ = io::now() + progress_interval;
     std::mutex join_mutex_;
     std::thread thread_;

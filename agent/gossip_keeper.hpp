@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 
@@ -31,6 +32,9 @@ public:
 
     // Only on a server. It blocks for some seconds where another server does not answer.
     [[nodiscard]] virtual Result<KeyringReport> order_keyring(const KeyringOrder& order) = 0;
+    // Runs work that waits for the serf ports of other servers, on a thread that nothing else
+    // needs. False: too much waits already.
+    [[nodiscard]] virtual bool offer_serf_work(std::function<void()> work) = 0;
 };
 
 }  // namespace drover::agent

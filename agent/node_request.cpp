@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/data_proof.hpp"
 #include "agent/node_request.pb.h"
 #include "engine/schema/stream.pb.h"
 #include "io/durable_file.hpp"
@@ -15,7 +16,7 @@ std::string caller_bytes(const Credential& who) {
     wire::NodeRequest opening;
     opening.mutable_caller()->set_token(who.token);
     opening.mutable_caller()->set_node_id(who.node_id);
-    opening.mutable_caller()->set_node_secret(who.node_secret);
+    opening.mutable_caller()->set_data_proof(who.data_proof);
     return opening.SerializeAsString();
 }
 
@@ -77,7 +78,9 @@ std::string opening_for_data(const Uuid& node, const Uuid& allocation, const Cre
     opening.set_node_id(node.raw());
     opening.set_allocation_id(allocation.raw());
     opening.mutable_send_data();
-    return opening.SerializeAsString() + caller_bytes(heir);
+    Credential shown = heir;
+    if (!heir.node_secret.empty()) shown.data_proof = data_proof(heir.node_secret, allocation);
+    return opening.SerializeAsString() + caller_bytes(shown);
 }
 
 std::string opening_for(const Uuid& node, const FileRequest& request) {
@@ -142,7 +145,9 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
     wire::NodeRequest other;
     if (!output.ParseFromString(bytes) || !other.ParseFromString(bytes)) return std::nullopt;
     NodeRequest request{Uuid::from_raw(output.node_id()), {}, {}, {}};
-    request.who = {other.caller().token(), other.caller().node_id(), other.caller().node_secret()};
+    request.who = {.token = other.caller().token(),
+                   .node_id = other.caller().node_id(),
+                   .data_proof = other.caller().data_proof()};
     const auto allocation = Uuid::from_raw(output.allocation_id());
     if (!allocation) return request;
     if (other.has_restart_tasks()) {

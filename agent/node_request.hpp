@@ -10,11 +10,12 @@
 
 namespace drover::agent {
 
-// Who asks: a token, or a node with its secret, or nobody.
+// Who asks: a token or a node. Where all is empty, the caller is anonymous.
 struct Credential {
     std::string token{};
-    std::string node_id{};  // 16 raw bytes
-    std::string node_secret{};
+    std::string node_id{};      // 16 raw bytes
+    std::string node_secret{};  // is never part of an opening
+    std::string data_proof{};   // stands in for it there
 };
 // Of this agent's own node, which has started. It is nobody's where the secret cannot be read.
 [[nodiscard]] Credential node_credential(const Config& config, const Uuid& node);

@@ -310,19 +310,29 @@ void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
     on_response(std::move(response));
 }
 
-void ServerHost::request(std::string bytes, const io::Responder& responder) {
+void ServerHost::request(const io::Peer& from, std::string bytes, const io::Responder& responder) {
     auto request = std::make_shared<schema::Request>();
     if (!request->ParseFromString(bytes)) {
         responder.respond(failure(*request, Errc::invalid_argument, "the request cannot be decoded")
                               ->SerializeAsString());
         return;
     }
-    const std::uint64_t asked = ask(
-        std::move(request),
-        [this, responder](const server::ResponsePtr& response) {
-            responder.respond(encode_for_asker(*response));
-        },
-        io::Wake::later);
+    OnResponse answer = [this, responder](const server::ResponsePtr& response) {
+        responder.respond(encode_for_asker(*response));
+    };
+    // The engine never sees a question about members, so it is asked for the caller's right first.
+    // Only a server tells an address when it connects (peer_rights.cpp), and it needs no token.
+    if (request->query().has_members() && config_.protection.acl.enabled && from.address.empty()) {
+        auto check = std::make_shared<schema::Request>(*request);
+        check->set_consistency(schema::STALE);
+        check->clear_query();
+        check->mutable_query()->mutable_check_access()->set_need("node:read");
+        answer = [this, request, respond = std::move(answer)](const server::ResponsePtr& verdict) {
+            if (verdict->has_failure() || !answer_by_itself(*request, respond)) respond(verdict);
+        };
+        request = std::move(check);
+    }
+    const std::uint64_t asked = ask(std::move(request), std::move(answer), io::Wake::later);
     responder.on_abandoned([this, asked] { abandon(asked); });
 }
 

@@ -88,7 +88,7 @@ public:
     // `address` is where the sender listens, as it said when it connected: a server that waits to
     // be taken into a cluster knows its peers by nothing else.
     void message(std::uint64_t from_raft_id, const std::string& address, std::string bytes);
-    void request(std::string bytes, const io::Responder& responder);
+    void request(const io::Peer& from, std::string bytes, const io::Responder& responder);
     // All that had arrived was handed over.
     void drained();
     void peer_event(const io::PeerEvent& event);

@@ -53,10 +53,9 @@ void take_keyring_order(Exchange& exchange, KeyringOrder::Verb verb) {
         order.key = gossip_key_in(*body);
         if (order.key.empty()) return exchange.fail(400, "Key is missing: give it in base64");
     }
-    const bool taken =
-        exchange.backend().offer([self = exchange.shared_from_this(), keeper, order] {
-            answer_keyring_order(*self, *keeper, order);
-        });
+    const bool taken = keeper->offer_serf_work([self = exchange.shared_from_this(), keeper, order] {
+        answer_keyring_order(*self, *keeper, order);
+    });
     if (!taken) exchange.fail(429, "this server is busy; try again in a few seconds");
 }
 

@@ -1,5 +1,6 @@
 // /v1/agent/join: this server greets others at addresses that an operator names.
 #include "agent/api/routes.hpp"
+#include "agent/gossip_keeper.hpp"
 
 namespace drover::agent {
 namespace {
@@ -10,7 +11,8 @@ constexpr std::size_t addresses_max = 64;
 
 void route_join(const ExchangePtr& exchange) {
     if (!exchange->is_write()) return exchange->invalid_method();
-    if (!exchange->backend().config().server.enabled)
+    auto* const keeper = dynamic_cast<GossipKeeper*>(&exchange->backend());
+    if (keeper == nullptr || !exchange->backend().config().server.enabled)
         return exchange->fail(501,
                               "this agent is not a server, and only servers join others: send the "
                               "request to a server");
@@ -29,8 +31,8 @@ void route_join(const ExchangePtr& exchange) {
                                                    {"error", joined->error},
                                                    {"warning", joined->warning}});
     };
-    exchange->require_even_without_leader("agent:write", [join](Exchange& one) {
-        if (!one.backend().offer(join))
+    exchange->require_even_without_leader("agent:write", [keeper, join](Exchange& one) {
+        if (!keeper->offer_serf_work(join))
             one.fail(429, "this server is already joining others; try again in a few seconds");
     });
 }

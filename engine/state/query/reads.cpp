@@ -100,7 +100,9 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
                   *filter ? &**filter : nullptr,
                   response,
                   caller});
-    if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked)
+    // A server's own host checks proofs with them.
+    if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked &&
+        caller->kind != acl::Caller::Kind::server)
         hide_node_secrets(response);
 }
 

@@ -1,4 +1,6 @@
 // Gossip keys: what they keep out of the serf port, and how they are replaced on all servers.
+#include <future>
+
 #include "agent/gossip_keyring.hpp"
 #include "agent/gossip_rotation.hpp"
 #include "tests/agent/tls_setup/rig.hpp"
@@ -98,6 +100,26 @@ TEST(GossipKeys, servers_replace_their_key_and_keep_it_and_refuse_those_without_
     EXPECT_TRUE(says(keyring(plain, "list", "-json").output, "has no gossip keyring"));
     for (const Machine* const machine : {&one, &two, &outdated})
         EXPECT_FALSE(has_logged(*machine, first) || has_logged(*machine, second));
+}
+
+TEST(GossipKeys, an_order_that_waits_for_a_silent_server_holds_up_no_statistics) {
+    Rig rig;
+    const std::string key = encrypting(generate_gossip_key());
+    Machine& one = rig.add_server(key + "client {\nenabled = true\n" + without_engines + "}\n", 2);
+    Machine& two = rig.add_server(key, 2);
+    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    const auto list = [&] { return one.api(cluster::patience).get("/v1/agent/keyring/list"); };
+    ASSERT_TRUE(eventually(
+        [&] { return cluster::number(list().value_or(cluster::Json{}), {"NumNodes"}) == 2; }));
+    two.pause();
+    std::vector<std::future<std::optional<cluster::Json>>> orders(4);
+    for (auto& order : orders) order = std::async(std::launch::async, list);
+    cluster::pause_for(std::chrono::milliseconds{200});  // so that they come first
+    EXPECT_TRUE(one.api(cluster::patience).get("/v1/client/stats"));
+    EXPECT_TRUE(std::ranges::any_of(orders, [](const auto& order) {
+        return order.wait_for(Duration{}) != std::future_status::ready;
+    }));
+    two.resume();
 }
 
 TEST(GossipKeys, a_copied_handshake_gets_no_message_and_no_order_through) {

@@ -118,6 +118,40 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
     EXPECT_TRUE(posing.openings.values().empty());
 }
 
+TEST(TlsNodes, a_node_that_is_a_server_too_is_reached_through_every_other_server) {
+    Rig rig;
+    const std::string both = "acl {\nenabled = true\n}\nclient {\nenabled = true\n" +
+                             without_engines + "}\n" +
+                             tls_block(rig.authority.issue(server_name), strict_rpc);
+    Machine& one = rig.add_server(both, 2);
+    Machine& two = rig.add_server(both, 2);
+    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    const auto send = [](const Machine& to, const char* method, const std::string& target,
+                         const std::string& token) {
+        io::HttpClientOptions options;
+        options.address = to.url();
+        return io::HttpClient::create(options)
+            .value()
+            ->request(method, target, {}, {{"X-Nomad-Token", token}})
+            .value();
+    };
+    std::string token;
+    ASSERT_TRUE(eventually([&] {
+        const auto made = schema::parse_json(send(one, "POST", "/v1/acl/bootstrap", "").body);
+        return made && !(token = cluster::text(*made, {"SecretID"})).empty();
+    }));
+    const auto reaches = [&](const Machine& from, const Machine& to) {
+        const std::string id =
+            cluster::content_of(to.directory() / "data/client/client-id").substr(0, 36);
+        return eventually([&] {
+            return send(from, "GET", "/v1/client/stats?node_id=" + id, token).status == 200;
+        });
+    };
+    EXPECT_TRUE(reaches(one, two) && reaches(two, one));
+    ASSERT_TRUE(Rig::start(two));
+    EXPECT_TRUE(reaches(one, two) && reaches(two, one));
+}
+
 TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_or_region) {
     Rig rig;
     Machine& server = rig.add_server("");
