@@ -7,17 +7,22 @@
 #include <future>
 #include <stdexcept>
 
+#include "agent/jwt/jwt.hpp"
+#include "io/certificate_authority.hpp"
 #include "io/clock.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
-constexpr const char* acl_on = "acl { enabled = true }\n";
+constexpr const char* acl_on = "acl {\n enabled = true\n token_min_expiration_ttl = \"1ms\"\n}\n";
 constexpr const char* raw_exec_on = R"(
 plugin "raw_exec" {
   config { enabled = true }
 }
 )";
+
+// These nodes look for no container engine.
+constexpr const char* only_raw_exec = "options = { \"driver.allowlist\" = \"raw_exec\" }\n";
 
 std::unique_ptr<ClosedCluster> shared_cluster;
 
@@ -58,18 +63,29 @@ io::HttpResponse send(const Machine& to, const std::string& token, const std::st
     return response ? std::move(*response) : io::HttpResponse{0, {}, response.error().message};
 }
 
+std::string foreign_identity(const std::string& allocation) {
+    const auto pair = io::make_authority({.subject = {.common_name = "other"}}, io::wall_now());
+    Json::Object header;
+    header.emplace_back("kid", "0191e9b4-3df9-7000-8000-000000000001");
+    const Json claims = Json::Object{
+        {"aud", "nomadproject.io"}, {"nomad_allocation_id", allocation}, {"nomad_task", "main"}};
+    return jwt::sign(jwt::key_from_pem(pair.value().key).value(), "ES256", header, claims).value();
+}
+
 ClosedCluster::ClosedCluster(const Options& options) {
     const std::string settings = raw_exec_on + options.for_all;
+    const std::string client = std::string{"client {\n enabled = true\n"} + only_raw_exec;
     machines_.emplace_back("server", root_, ports_.first(),
                            settings + acl_on +
                                "server {\n enabled = true\n bootstrap_expect = 1\n}\n" +
-                               (options.server_runs_tasks ? "client { enabled = true }\n" : ""));
+                               (options.server_runs_tasks ? client + "}\n" : ""),
+                           options.flags);
     for (std::size_t i = 1; i <= options.nodes; ++i) {
-        machines_.emplace_back("node-" + std::to_string(i), root_,
-                               static_cast<std::uint16_t>(ports_.first() + 3 * i),
-                               settings + (options.nodes_have_acl ? acl_on : "") +
-                                   "client {\n enabled = true\n servers = [\"" + server().rpc() +
-                                   "\"]\n" + options.for_client + "}\n");
+        machines_.emplace_back(
+            "node-" + std::to_string(i), root_, static_cast<std::uint16_t>(ports_.first() + 3 * i),
+            settings + (options.nodes_have_acl ? acl_on : "") + client + " servers = [\"" +
+                server().rpc() + "\"]\n" + options.for_client + "}\n",
+            options.flags);
     }
     io::TransportOptions caller;
     caller.self = {io::Lane::general, "", "global", "a test", "", "test", 1, 1};
@@ -116,8 +132,12 @@ ClosedCluster& ClosedCluster::shared() {
 }
 
 schema::Response ClosedCluster::ask(schema::Request request) {
-    request.set_request_id(Uuid::mint(io::wall_now(), prng_).raw());
     request.mutable_authentication()->set_token(management.secret);
+    return call(std::move(request));
+}
+
+schema::Response ClosedCluster::call(schema::Request request) {
+    request.set_request_id(Uuid::mint(io::wall_now(), prng_).raw());
     const auto promise = std::make_shared<std::promise<io::RequestOutcome>>();
     transport_->request(
         io::Address{server().rpc()}, request.SerializeAsString(), patience,
@@ -129,7 +149,7 @@ schema::Response ClosedCluster::ask(schema::Request request) {
     return response;
 }
 
-Token ClosedCluster::token_with(const std::string& rules) {
+Token ClosedCluster::token_with(const std::string& rules, Duration life) {
     const std::string name = "policy-" + std::to_string(++policies_);
     schema::Request request;
     request.mutable_change_acl()->mutable_put_policy()->set_name(name);
@@ -137,7 +157,22 @@ Token ClosedCluster::token_with(const std::string& rules) {
     EXPECT_EQ(ask(request).failure().message(), "") << rules;
     request.mutable_change_acl()->mutable_put_token()->set_type("client");
     request.mutable_change_acl()->mutable_put_token()->add_policies(name);
+    request.mutable_change_acl()->mutable_put_token()->set_expiration_ttl(life.count());
     return token_in(ask(request));
+}
+
+Token ClosedCluster::expired_token() {
+    Token token = token_with(R"(namespace "*" {
+                                  policy       = "write"
+                                  capabilities = ["alloc-node-exec"]
+                                }
+                                node { policy = "write" }
+                                agent { policy = "write" }
+                                operator { policy = "write" })",
+                             std::chrono::milliseconds{20});
+    EXPECT_TRUE(
+        eventually([&] { return send(server(), token.secret, "GET", "/v1/jobs").status == 403; }));
+    return token;
 }
 
 Token ClosedCluster::token_that_may(const std::string& capabilities) {
@@ -154,9 +189,11 @@ Json ClosedCluster::get(const std::string& target) {
     return json_of(send(server(), management.secret, "GET", target));
 }
 
-Json ClosedCluster::run_script(const std::string& job, const std::string& script) {
+Json ClosedCluster::run_script(const std::string& job, const std::string& script,
+                               const std::string& of_task) {
     const std::string body = R"({"Job":{"ID":")" + job + R"(","TaskGroups":[{"Name":"group",
-        "EphemeralDisk":{"Sticky":true,"Migrate":true,"SizeMB":300},"Tasks":[{"Name":"main",
+        "EphemeralDisk":{"Sticky":true,"Migrate":true,"SizeMB":300},"Tasks":[{)" +
+                             of_task + R"("Name":"main",
         "Driver":"raw_exec","Resources":{"CPU":20,"MemoryMB":32},
         "Actions":[{"Name":"greet","Command":"/bin/echo","Args":["greetings"]}],
         "Config":{"command":"/bin/sh","args":["-c",)" +

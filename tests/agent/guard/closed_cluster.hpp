@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/request.pb.h"
@@ -25,6 +26,9 @@ struct Token {
     Uuid accessor;
 };
 
+// A JWT with the claims of this allocation's task, signed by a key of no cluster.
+[[nodiscard]] std::string foreign_identity(const std::string& allocation);
+
 class ClosedCluster {
 public:
     struct Options {
@@ -33,6 +37,7 @@ public:
         std::string for_client{};  // in the client block
         bool server_runs_tasks{};
         bool nodes_have_acl{true};
+        std::vector<std::string> flags{};  // of each agent
     };
     // It is bootstrapped, and its nodes are ready. Throws where that does not happen.
     explicit ClosedCluster(const Options& options);
@@ -47,7 +52,9 @@ public:
     // A connection to the server's RPC port, as any program can make one.
     [[nodiscard]] io::Transport& transport() { return *transport_; }
 
-    [[nodiscard]] Token token_with(const std::string& rules);
+    [[nodiscard]] Token token_with(const std::string& rules, Duration life = {});
+    // It had every right that a policy can give.
+    [[nodiscard]] Token expired_token();
     // `capabilities` are quoted, with commas between them.
     [[nodiscard]] Token token_that_may(const std::string& capabilities);
     void revoke(const Token& token);
@@ -55,8 +62,13 @@ public:
     // With the management token; null unless the answer is JSON.
     [[nodiscard]] Json get(const std::string& target);
     // Registers a job with the raw_exec task "main", and returns its allocation once that runs.
-    [[nodiscard]] Json run_script(const std::string& job, const std::string& script);
+    // `of_task` holds further members of the task in JSON, each followed by a comma.
+    [[nodiscard]] Json run_script(const std::string& job, const std::string& script,
+                                  const std::string& of_task = {});
     [[nodiscard]] Json running_allocation(const std::string& job, const std::string& other_than);
+
+    // At the server's RPC port, with the authentication that it has.
+    [[nodiscard]] schema::Response call(schema::Request request);
 
     Token management;
     std::string allocation, node_id, evaluation;  // of "web", in the shared cluster

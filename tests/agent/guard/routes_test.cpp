@@ -5,7 +5,7 @@
 
 #include "agent/api/gate.hpp"
 #include "agent/api/route_names.hpp"
-#include "tests/agent/guard/closed_cluster.hpp"
+#include "tests/agent/guard/walked_routes.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -130,12 +130,26 @@ std::vector<WalkedRoute> routes_to_walk(ClosedCluster& cluster) {
     routes.push_back({"GET", "/v1/deployment/allocations/" + id});
     for (const char* change : {"fail/", "pause/", "promote/", "unblock/", "allocation-health/"})
         routes.push_back({"PUT", "/v1/deployment/" + (change + id), "{}"});
+    const std::string own = cluster.management.accessor.text();
+    routes.push_back(
+        {"PUT", "/v1/acl/token/" + own, R"({"Type":"management","AccessorID":")" + own + "\"}"});
+    routes.push_back({"PUT", "/v1/acl/role/" + unknown_id,
+                      R"({"Name":"r","Policies":[{"Name":"p"}],"ID":")" + unknown_id + "\"}"});
+    routes.push_back({"PUT", "/v1/acl/auth-method/m", R"({"Name":"m","Type":"JWT"})"});
+    routes.push_back({"PUT", "/v1/acl/binding-rule/" + unknown_id,
+                      R"({"AuthMethod":"m","ID":")" + unknown_id + "\"}"});
+    routes.push_back({"PUT", "/v1/node/pool/pool", R"({"Name":"pool"})"});
+    routes.push_back({"PUT", "/v1/namespace/space", R"({"Name":"space"})"});
+    for (const std::string lock : {"acquire", "renew", "release"})
+        routes.push_back(
+            {"PUT", "/v1/var/some/path?lock-" + lock, R"({"Lock":{"ID":")" + unknown_id + "\"}}"});
     return routes;
 }
 
 struct BadCaller {
     std::string name, token, refusal;
     bool is_known{};
+    bool is_jwt{};  // the refusal may say why it was not believed
 };
 
 void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedRoute& route) {
@@ -150,6 +164,7 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
     } else {
         EXPECT_EQ(response.status, 403U);
         EXPECT_EQ(response.body, caller.refusal);
+        if (caller.is_jwt) return;
         const std::string* const lack = io::find_header(response.headers, denied_header);
         EXPECT_EQ(lack != nullptr, caller.is_known);
         EXPECT_TRUE(lack == nullptr || lack->starts_with("this needs ")) << *lack;
@@ -165,7 +180,7 @@ TEST(Routes, the_walk_misses_no_route) {
     }
 }
 
-TEST(Routes, an_empty_wrong_revoked_or_foreign_token_is_refused_on_server_and_node) {
+TEST(Routes, an_empty_wrong_expired_revoked_or_foreign_token_is_refused_on_server_and_node) {
     ClosedCluster& cluster = ClosedCluster::shared();
     const Token revoked = cluster.token_with(R"(namespace "*" { policy = "write" })");
     cluster.revoke(revoked);
@@ -174,6 +189,9 @@ TEST(Routes, an_empty_wrong_revoked_or_foreign_token_is_refused_on_server_and_no
     for (const BadCaller& caller :
          {BadCaller{"an empty", "", "Permission denied"},
           BadCaller{"a wrong", unknown_id, "ACL token not found"},
+          BadCaller{"an expired", cluster.expired_token().secret, "ACL token expired"},
+          BadCaller{"another cluster's", foreign_identity(cluster.allocation), "Permission denied",
+                    false, true},
           BadCaller{"a revoked", revoked.secret, "ACL token not found"},
           BadCaller{"a foreign", foreign.secret, "Permission denied", true}}) {
         for (const WalkedRoute& route : routes) {
@@ -221,6 +239,17 @@ TEST(Routes, the_one_right_that_a_route_needs_is_enough) {
     }
     EXPECT_EQ(send(cluster.node(), rows[0].first.secret, "GET", "/v1/client/fs/ls/" + id).status,
               403U);
+}
+
+// The gate would refuse the result as well, but only after the work.
+TEST(Routes, a_job_file_is_not_parsed_for_a_stranger) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    const std::string broken = R"({"JobHCL":"job {{{"})";
+    for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
+        EXPECT_EQ(send(*agent, cluster.management.secret, "PUT", "/v1/jobs/parse", broken).status,
+                  400U);
+        EXPECT_EQ(send(*agent, "", "PUT", "/v1/jobs/parse", broken).status, 403U);
+    }
 }
 
 TEST(Routes, a_search_of_everything_leaves_out_what_the_caller_may_not_see) {
@@ -295,4 +324,13 @@ TEST(Gate, a_route_that_did_not_ask_the_servers_gives_nothing_away) {
 }
 
 }  // namespace
+
+std::vector<std::string> targets_of_get_routes(ClosedCluster& cluster) {
+    std::vector<std::string> targets;
+    for (const WalkedRoute& route : routes_to_walk(cluster)) {
+        if (route.method == "GET") targets.push_back(route.target);
+    }
+    return targets;
+}
+
 }  // namespace drover::agent::cluster

@@ -5,10 +5,17 @@
 #include <future>
 #include <mutex>
 
+#include "agent/data_arrivals.hpp"
+#include "agent/data_proof.hpp"
 #include "agent/node_request.hpp"
+#include "agent/pieces.hpp"
+#include "agent/secrets/call_names.hpp"
 #include "engine/schema/json_text.hpp"
+#include "engine/schema/stream.pb.h"
 #include "io/web_socket_client.hpp"
 #include "tests/agent/guard/closed_cluster.hpp"
+#include "tests/io/temporary_directory.hpp"
+#include "tests/io/waiting.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -90,26 +97,50 @@ struct RawStream {
     io::Stream stream;
 };
 
+// Each token with its refusal.
+std::vector<std::pair<std::string, std::string>> bad_tokens(ClosedCluster& cluster,
+                                                            const Uuid& allocation) {
+    const Token revoked = cluster.token_that_may(both_exec_rights);
+    cluster.revoke(revoked);
+    return {{"", "Permission denied"},
+            {allocation.text(), "ACL token not found"},
+            {revoked.secret, "ACL token not found"},
+            {cluster.expired_token().secret, "ACL token expired"},
+            {cluster.token_with(R"(namespace "other" { policy = "write" })").secret,
+             "Permission denied"},
+            {foreign_identity(allocation.text()), "Permission denied"}};
+}
+
+std::vector<std::string> every_opening(const Uuid& node, const Uuid& allocation,
+                                       const std::string& token) {
+    std::vector<std::string> all{
+        opening_for(node, CommandWish{allocation, "main", {"/bin/true"}, false, token})};
+    using Wanted = FileRequest::Wanted;
+    for (const auto wanted :
+         {Wanted::output, Wanted::listing, Wanted::info, Wanted::content, Wanted::kept}) {
+        all.push_back(opening_for(node, FileRequest{.allocation = allocation,
+                                                    .task = "main",
+                                                    .stream = "stdout",
+                                                    .wanted = wanted,
+                                                    .token = token}));
+    }
+    using Kind = TaskWish::Kind;
+    for (const auto kind : {Kind::restart, Kind::signal, Kind::change_hours, Kind::tell_hours,
+                            Kind::measure_allocation, Kind::collect_allocation, Kind::measure_node,
+                            Kind::collect_node})
+        all.push_back(
+            opening_for(node, TaskWish{.allocation = allocation, .kind = kind, .token = token}));
+    return all;
+}
+
 void expect_guarded_streams(ClosedCluster& cluster, const Uuid& node, const Uuid& allocation) {
     const auto outcome = [&](const std::string& opening) {
         return RawStream{cluster, opening}.heard->at_the_end();
     };
     FileRequest log{.allocation = allocation, .task = "main", .stream = "stdout"};
-    const Token foreign = cluster.token_with(R"(namespace "other" { policy = "write" })");
-    for (const std::string& token : {std::string{}, foreign.secret}) {
-        log.token = token;
-        for (const std::string& opening :
-             {opening_for(node, log),
-              opening_for(node, FileRequest{.allocation = allocation,
-                                            .wanted = FileRequest::Wanted::listing,
-                                            .token = token}),
-              opening_for(node, TaskWish{.allocation = allocation, .token = token}),
-              opening_for(node, TaskWish{.allocation = allocation,
-                                         .kind = TaskWish::Kind::measure_node,
-                                         .token = token}),
-              opening_for(node, CommandWish{allocation, "main", {"/bin/true"}, false, token}),
-              opening_for_data(node, allocation, {token})})
-            EXPECT_PRED2(holds, outcome(opening), "Permission denied");
+    for (const auto& [token, refusal] : bad_tokens(cluster, allocation)) {
+        for (const std::string& opening : every_opening(node, allocation, token))
+            EXPECT_PRED2(holds, outcome(opening), refusal);
     }
     EXPECT_PRED2(holds, outcome(opening_for_data(node, allocation, {"", node.raw(), "a guess"})),
                  "Permission denied");
@@ -143,19 +174,62 @@ TEST(Streams, a_node_serves_only_what_the_caller_may_have) {
                            Uuid::from_text(text(running, {"ID"})).value());
 }
 
+// The engine's tests walk its own requests. These are answered or changed before it.
+TEST(Requests, a_servers_host_refuses_bad_tokens_and_believes_nothing_that_a_sender_vouches) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    const Uuid allocation = Uuid::from_text(cluster.allocation).value();
+    std::vector<schema::Request> requests(7);
+    requests[0].mutable_query()->mutable_list_jobs();
+    requests[1].mutable_query()->mutable_members();
+    requests[2].mutable_query()->mutable_snapshot();
+    requests[3].mutable_query()->set_variable("nomad/jobs/web");
+    requests[4].mutable_query()->mutable_list_root_keys();
+    requests[5].mutable_change_root_key()->mutable_add();
+    requests[6].mutable_register_server()->mutable_server()->set_raft_id(7);
+    for (const char* name : {secrets::workload_identity_call, secrets::node_identity_call,
+                             secrets::introduction_call}) {
+        schema::HostCall& call = *requests.emplace_back().mutable_host_call();
+        call.set_name(name);
+        call.set_payload(R"({"Task":"main","Identity":"default","Allocation":")" +
+                         cluster.allocation + "\"}");
+    }
+    for (const auto& bad : bad_tokens(cluster, allocation)) {
+        for (schema::Request request : requests) {
+            request.mutable_authentication()->set_token(bad.first);
+            for (int claim = 0; claim < 4; ++claim) {
+                EXPECT_EQ(cluster.call(request).failure().code(),
+                          static_cast<std::uint32_t>(Errc::permission_denied))
+                    << request.ShortDebugString();
+                request.set_forwarded(true);
+                schema::Vouched& vouched = *request.mutable_authentication()->mutable_vouched();
+                vouched.Clear();
+                if (claim == 0) vouched.set_server(true);
+                if (claim == 1) vouched.mutable_workload()->set_allocation_id(allocation.raw());
+                if (claim == 2) vouched.set_node_id(Uuid::from_text(cluster.node_id)->raw());
+            }
+        }
+    }
+}
+
+TEST(Requests, the_members_are_named_to_a_reader_of_nodes_and_to_no_unregistered_node) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    schema::Request request;
+    request.mutable_query()->mutable_members();
+    request.mutable_authentication()->set_token(
+        cluster.token_with(R"(node { policy = "read" })").secret);
+    EXPECT_EQ(cluster.call(request).members().members_size(), 1);
+    request.mutable_authentication()->set_node_id("0123456789abcdef");
+    request.mutable_authentication()->set_node_secret("any");
+    request.mutable_authentication()->clear_token();
+    EXPECT_EQ(cluster.call(request).members().members_size(), 0);
+}
+
 TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_message) {
     ClosedCluster& cluster = ClosedCluster::shared();
     const Token allowed = cluster.token_that_may(both_exec_rights);
-    const Token revoked = cluster.token_that_may(both_exec_rights);
-    cluster.revoke(revoked);
-    const std::vector<std::pair<std::string, std::string>> callers{
-        {"", "Permission denied"},
-        {cluster.node_id, "ACL token not found"},
-        {revoked.secret, "ACL token not found"},
-        {cluster.token_with(R"(namespace "other" { policy = "write" })").secret,
-         "Permission denied"},
-        {cluster.token_that_may(R"("alloc-exec")").secret, "Permission denied"},
-        {allowed.secret, R"("exit_code":0)"}};
+    auto callers = bad_tokens(cluster, Uuid::from_text(cluster.allocation).value());
+    callers.emplace_back(cluster.token_that_may(R"("alloc-exec")").secret, "Permission denied");
+    callers.emplace_back(allowed.secret, R"("exit_code":0)");
     for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
         for (const std::string& target :
              {exec_target(cluster.allocation, R"(["/bin/true"])"),
@@ -226,7 +300,67 @@ TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
     EXPECT_PRED2(holds, content_of(node.log()), "Set acl.enabled = true here");
 }
 
-TEST(Streams, nodes_drain_themselves_and_fetch_data_with_their_own_secrets) {
+// What the node that has the data is shown opens these data, and nothing else.
+void expect_narrow_proof(ClosedCluster& cluster, const Machine& holder, const Json& heir,
+                         const Json& first) {
+    const auto id_in = [](const Json& json, const char* name) {
+        return Uuid::from_text(text(json, {name})).value();
+    };
+    const Uuid earlier = id_in(first, "ID"), later = id_in(heir, "ID");
+    const Credential own{
+        .node_id = id_in(heir, "NodeID").raw(),
+        .node_secret = content_of(holder.directory() / "data/client/secret-id").substr(0, 36)};
+    const std::string opening = opening_for_data(id_in(first, "NodeID"), earlier, own);
+    EXPECT_FALSE(holds(opening, own.node_secret));
+    const std::string proof = read_opening(opening).value().who.data_proof;
+    const auto verdict = [&](const std::string& node, const Uuid& allocation,
+                             const std::string& shown) {
+        return cluster.call(*data_proof_check(node, allocation, shown)).failure().message();
+    };
+    EXPECT_EQ(verdict(own.node_id, earlier, proof), "");
+    const std::string denied = "Permission denied";
+    EXPECT_EQ(verdict(own.node_id, earlier, data_proof(own.node_secret, later)), denied);
+    EXPECT_EQ(verdict(own.node_id, earlier, data_proof("", earlier)), denied);
+    EXPECT_EQ(verdict(own.node_id, earlier, ""), denied);
+    EXPECT_EQ(verdict(id_in(first, "NodeID").raw(), earlier, proof), denied);
+    EXPECT_EQ(verdict(later.raw(), earlier, proof), denied) << "no such node";
+    EXPECT_EQ(verdict(own.node_id, later, data_proof(own.node_secret, later)), denied) << "no heir";
+}
+
+TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
+    for (const Errc code : {Errc::no_leader, Errc::not_found}) {
+        io::TransportOptions options;
+        options.self = {io::Lane::general, "", "global", "heir", "", "test", 1, 1};
+        const auto heir = std::move(io::Transport::start(options, {}).value());
+        options.self.node = "holder";
+        options.listen = "127.0.0.1:0";
+        io::TransportHandlers handlers;
+        handlers.on_stream = [code](const io::Peer&, const std::string&, const io::Stream& stream) {
+            schema::LogStreamPiece piece;
+            piece.set_failure("refused");
+            piece.set_failure_code(static_cast<std::uint32_t>(code));
+            stream.start({[](const std::string&) {}, [](const std::optional<Error>&) {}, [] {}});
+            EXPECT_TRUE(stream.write(delimited(piece)));
+            stream.end();
+        };
+        const auto holder = std::move(io::Transport::start(options, handlers).value());
+        const io::TemporaryDirectory folder;
+        io::Collected<bool> is_for_good;
+        DataArrivals arrivals{folder.path(),
+                              [&](const Uuid&, const Uuid&, io::StreamHandlers told) {
+                                  return heir->open_stream(io::Address{holder->address()}, "data",
+                                                           std::move(told));
+                              },
+                              [&](const client::Input& news) {
+                                  is_for_good.add(std::get<client::DataFetchFailed>(news).for_good);
+                              }};
+        arrivals.begin({});
+        ASSERT_TRUE(is_for_good.wait_for_count(1));
+        EXPECT_EQ(is_for_good.values(), std::vector{code == Errc::not_found});
+    }
+}
+
+TEST(Streams, nodes_drain_themselves_and_fetch_data_without_showing_their_secrets) {
     ClosedCluster cluster{{.nodes = 2,
                            .for_all = "leave_on_terminate = true\n",
                            .for_client = "drain_on_shutdown { force = true }\n"}};
@@ -248,6 +382,7 @@ TEST(Streams, nodes_drain_themselves_and_fetch_data_with_their_own_secrets) {
     EXPECT_PRED2(holds, starts_in(text(heir, {"ID"})), id + "\n");
 
     Machine& holder = cluster.node(text(heir, {"NodeName"}) == "node-1" ? 0 : 1);
+    expect_narrow_proof(cluster, holder, heir, first);
     EXPECT_EQ(holder.stop(), 0);
     EXPECT_PRED2(holds, content_of(holder.log()), "the drain has ended");
 }
