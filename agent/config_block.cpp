@@ -45,13 +45,25 @@ bool may_hold_secret(std::string_view line) {
     });
 }
 
+// A parser quotes the word at which it stops. Short ones, such as "=", stay.
+std::string without_quotations(std::string text) {
+    constexpr std::size_t harmless_size_max = 3;
+    for (std::size_t open = text.find('"'); open != std::string::npos;) {
+        const std::size_t size = std::min(text.find('"', open + 1), text.size()) - open - 1;
+        if (size > harmless_size_max) text.replace(open + 1, size, "...");
+        open = text.find('"', open + std::min(size, harmless_size_max) + 2);
+    }
+    return text;
+}
+
 }  // namespace
 
 std::string config_error_text(hcl::Diagnostics errors) {
     for (hcl::Diagnostic& one : errors) {
         if (!may_hold_secret(one.source_line)) continue;
         one.source_line.clear();
-        one.summary.resize(std::min(one.summary.find(", found "), one.summary.size()));
+        one.summary = without_quotations(one.summary);
+        one.detail = without_quotations(one.detail);
     }
     return hcl::to_text(errors);
 }
@@ -70,8 +82,9 @@ void ConfigBlock::refuse(std::string_view key, const std::string& message) const
     const std::string summary = path_of(key) + ": " + message;
     if (source_->file != nullptr) {
         if (const auto range = locate(source_->file->body, path_, 0, key)) {
-            throw ConfigError{
-                config_error_text({hcl::diagnose(*source_->file->source, *range, summary)})};
+            hcl::Diagnostic error = hcl::diagnose(*source_->file->source, *range, summary);
+            if (may_hold_secret(error.source_line)) error.source_line.clear();
+            throw ConfigError{hcl::to_text(error)};
         }
     }
     throw ConfigError{source_->name + ": " + summary};

@@ -65,6 +65,11 @@ private:
         return refuse(std::string{"expected "} + what + ", got " + got);
     }
 
+    // Without the value, which may be or hold a secret.
+    bool expected_unquoted(const char* what, const JsonValue& json) {
+        return refuse(std::string{"expected "} + what + ", got " + json.kind());
+    }
+
     bool message(const JsonValue& json, pb::Message& into) {
         if (into.GetDescriptor() == Value::descriptor()) {
             into.Clear();
@@ -72,7 +77,7 @@ private:
             return true;
         }
         const JsonValue::Object* members = json.object();
-        if (members == nullptr) return expected("an object", json);
+        if (members == nullptr) return expected_unquoted("an object", json);
         const MessagePlan& plan = plan_of(*into.GetDescriptor());
         for (const auto& [name, value] : *members) {
             const FieldPlan* known = plan.find(name);
@@ -105,7 +110,7 @@ private:
         reflection->ClearField(&into, plan.field);
         if (plan.map_key != nullptr) return map(json, into, plan);
         const JsonValue::Array* items = json.array();
-        if (items == nullptr) return expected("an array", json);
+        if (items == nullptr) return expected_unquoted("an array", json);
         for (std::size_t i = 0; i < items->size(); ++i) {
             if (!scalar((*items)[i], into, plan)) return at_item(i);
         }
@@ -114,7 +119,7 @@ private:
 
     bool map(const JsonValue& json, pb::Message& into, const FieldPlan& plan) {
         const JsonValue::Object* members = json.object();
-        if (members == nullptr) return expected("an object", json);
+        if (members == nullptr) return expected_unquoted("an object", json);
         for (const auto& [key, value] : *members) {
             pb::Message& row = *into.GetReflection()->AddMessage(&into, plan.field);
             bool whole = plan.map_value == nullptr;
@@ -261,7 +266,8 @@ private:
     }
 
     bool text(const JsonValue& json, pb::Message& into, const FieldPlan& plan) {
-        if (json.text() == nullptr) return expected("a string", json);
+        if (json.text() == nullptr)
+            return plan.secret ? expected_unquoted("a string", json) : expected("a string", json);
         std::string value = *json.text();
         if (plan.uuid) {
             auto id = Uuid::from_text(value);

@@ -30,14 +30,19 @@ bool ask_once(io::HttpClient& client, std::size_t connection, std::uint64_t numb
 double rate_of(const GuardedCluster& agents, bool writes) {
     static std::atomic<std::uint64_t> number{1};
     std::atomic<std::uint64_t> done{0};
+    // The handshakes come before the turn.
+    std::vector<std::unique_ptr<io::HttpClient>> clients(connections);
+    for (auto& client : clients) {
+        client = agents.connect(0);
+        (void)client->request("GET", "/v1/regions");
+    }
     const auto until = cluster::Clock::now() + turn;
     std::vector<std::jthread> askers;
     askers.reserve(connections);
     for (std::size_t i = 0; i < connections; ++i) {
         askers.emplace_back([&, i] {
-            const auto client = agents.connect(0);
             while (cluster::Clock::now() < until)
-                done += ask_once(*client, i, ++number, writes) ? 1U : 0U;
+                done += ask_once(*clients[i], i, ++number, writes) ? 1U : 0U;
         });
     }
     askers.clear();

@@ -119,6 +119,7 @@ TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     }
     EXPECT_EQ(written, known.size());
     for (const KnownKey& key : known_keys()) {
+        if (key.path == "plugin.docker.config.tls.key") continue;  // it names a file
         for (const char* ending : {"token", "secret", "password", "encrypt", "key"})
             EXPECT_TRUE(!key.path.ends_with(ending) || marks_of_keys.contains(key.path))
                 << key.path;

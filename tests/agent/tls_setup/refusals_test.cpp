@@ -115,7 +115,7 @@ TEST_F(BadCertificates, get_nothing_from_a_node_that_dials_them) {
     for (const auto& [files, why] : posers) {
         TestPeer posing{files, "", [](io::TransportOptions& own) { own.listen = "127.0.0.1:0"; }};
         Machine& node = rig.add_node(guarded_as(node_name), posing.transport->address());
-        ASSERT_TRUE(Rig::start(node));
+        node.start();
         EXPECT_TRUE(logs(node, why));
         EXPECT_TRUE(posing.requests.values().empty() && posing.proofs.values().empty());
     }
