@@ -48,6 +48,7 @@ GuardedCluster::GuardedCluster(std::size_t servers, std::size_t nodes)
     server += "}\n";
     const std::string node = "client {\n enabled = true\n cpu_total_compute = 20000\n servers = " +
                              list_of_ports(first + 1, servers) +
+                             "\n options = { \"driver.allowlist\" = \"raw_exec,mock_driver\" }"
                              "\n}\nplugin \"raw_exec\" {\n config {\n enabled = true\n}\n}\n";
     for (std::size_t i = 0; i < servers + nodes; ++i) {
         const auto port = static_cast<std::uint16_t>(first + (i * ports_of_member));

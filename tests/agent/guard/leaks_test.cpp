@@ -215,7 +215,8 @@ protected:
         marks["assertion key"] = private_line_of(pem);
         const std::string method =
             marked(R"({"Name":"m","Type":"OIDC","TokenLocality":"local","MaxTokenTTL":"1h",
-            "Config":{"OIDCClientID":"id","OIDCClientSecret":"<client secret>","VerboseLogging":true,
+            "Config":{"OIDCClientID":"id","OIDCClientSecret":"<client secret>",
+            "VerboseLogging":true,
             "AllowedRedirectURIs":["http://localhost/"],"OIDCDiscoveryURL":")") +
             cluster->server().url() + R"(","OIDCClientAssertion":{"KeySource":"private_key",
             "KeyAlgorithm":"ES256","Audience":["a"],"PrivateKey":{"KeyID":"k","PemKey":)" +

@@ -251,6 +251,20 @@ TEST(Routes, a_job_file_is_not_parsed_for_a_stranger) {
     }
 }
 
+TEST(Routes, no_browser_runs_a_file_of_a_task) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    const std::string file = cluster.allocation + "?path=alloc/logs/main.stdout.0";
+    for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
+        const io::HttpFields headers =
+            send(*agent, cluster.management.secret, "GET", "/v1/client/fs/cat/" + file).headers;
+        for (const auto& wanted :
+             io::HttpFields{{"Content-Type", "text/plain"},
+                            {"X-Content-Type-Options", "nosniff"},
+                            {"Content-Security-Policy", "default-src 'none'; sandbox"}})
+            EXPECT_EQ(std::ranges::count(headers, wanted), 1) << wanted.first;
+    }
+}
+
 TEST(Routes, a_search_of_everything_leaves_out_what_the_caller_may_not_see) {
     ClosedCluster& cluster = ClosedCluster::shared();
     const auto search = [&](const Token& token) {

@@ -127,7 +127,7 @@ std::vector<std::string> every_opening(const Uuid& node, const Uuid& allocation,
     using Kind = TaskWish::Kind;
     for (const auto kind : {Kind::restart, Kind::signal, Kind::change_hours, Kind::tell_hours,
                             Kind::measure_allocation, Kind::collect_allocation, Kind::measure_node,
-                            Kind::collect_node})
+                            Kind::collect_node, Kind::tell_identity, Kind::renew_identity})
         all.push_back(
             opening_for(node, TaskWish{.allocation = allocation, .kind = kind, .token = token}));
     return all;
