@@ -17,18 +17,33 @@ std::string name(const ServerProcess& server) {
 }  // namespace
 
 void Checkers::server_started(World& world, const ServerProcess& server) {
+    standings_.resize(world.servers.size());
+    standings_[server.number()].reset();
     if (world.scenario.checks.raft) raft_.server_started(server);
 }
 
+bool Checkers::stands_as_before(const ServerProcess& server) {
+    const raft::Raft* const member = server.consensus();
+    if (member == nullptr) return false;
+    const Standing now{member->term(), member->commit_index(), server.view().applied_index(),
+                       member->leads()};
+    std::optional<Standing>& before = standings_[server.number()];
+    if (before == now) return true;
+    before = now;
+    return false;
+}
+
 void Checkers::step_begins(World& world, const ServerProcess& server,
-                           const std::vector<server::Input>& inputs) {
+                           std::span<const server::Input> inputs) {
     if (world.scenario.checks.raft) protocol_.step_begins(world, server, inputs);
 }
 
 void Checkers::server_stepped(World& world, const ServerProcess& server,
                               const std::vector<server::Effect>& effects) {
-    if (world.scenario.checks.raft) raft_.server_stepped(world, server);
+    const bool unchanged = stands_as_before(server);
+    if (world.scenario.checks.raft && !unchanged) raft_.server_stepped(world, server);
     if (world.scenario.checks.raft) protocol_.step_ended(world, server, effects);
+    if (unchanged) return;
     if (world.scenario.checks.digest) state_.server_stepped(world, server);
     placement_.server_stepped(world, server);
 }

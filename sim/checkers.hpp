@@ -5,6 +5,9 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <span>
+#include <vector>
 
 #include "engine/client/boundary.hpp"
 #include "engine/server/boundary.hpp"
@@ -31,7 +34,7 @@ class Checkers {
 public:
     void server_started(World& world, const ServerProcess& server);
     void step_begins(World& world, const ServerProcess& server,
-                     const std::vector<server::Input>& inputs);
+                     std::span<const server::Input> inputs);
     // After every step of a server, before its effects are carried out.
     void server_stepped(World& world, const ServerProcess& server,
                         const std::vector<server::Effect>& effects);
@@ -47,8 +50,18 @@ public:
     void finish(World& world);
 
 private:
+    // All that the judges of logs, states and placements see of a step.
+    struct Standing {
+        raft::Term term;
+        raft::Index commit;
+        std::uint64_t applied{};
+        bool elected{};
+        friend bool operator==(const Standing&, const Standing&) = default;
+    };
+    [[nodiscard]] bool stands_as_before(const ServerProcess& server);
     void snapshot_part_sent(World& world, const server::SnapshotPart& part);
 
+    std::vector<std::optional<Standing>> standings_;  // after each server's last step
     RaftChecker raft_;
     ProtocolChecker protocol_;
     StateChecker state_;

@@ -42,6 +42,9 @@ public:
         held_->engine.step(now, wall, std::move(inputs), effects);
         return effects;
     }
+    void step_one(Instant now, WallTime wall, const Input& input, std::vector<Effect>& effects) {
+        held_->engine.step_one(now, wall, input, effects);
+    }
     // One that does. Until end_step() the engine takes nothing in.
     void begin_step(Background& background, Instant now, WallTime wall, std::vector<Input> inputs) {
         in_step_ = true;
@@ -64,12 +67,11 @@ private:
         std::vector<Effect> effects;
     };
     Held& settled() const {
-        if (work_) {
-            work_->finish();
-            work_ = nullptr;
-        }
+        if (work_) [[unlikely]]
+            finish_work();
         return *held_;
     }
+    [[gnu::noinline]] void finish_work() const { std::exchange(work_, nullptr)->finish(); }
 
     std::unique_ptr<Held> held_;
     mutable Background::WorkPtr work_;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
+#include "sim/places.hpp"
 
 namespace drover::sim {
 
@@ -19,25 +20,32 @@ using Action = std::function<void(World&)>;
 
 class EventQueue {
 public:
-    void push(Instant at, Action action) {
-        if (free_.empty()) {
-            free_.push_back(static_cast<std::uint32_t>(actions_.size()));
-            actions_.emplace_back();
+    void push(Instant at, Action&& action) {
+        const Event event{at, next_++, actions_.put(std::move(action))};
+        // The new event is behind all others of its instant.
+        if (!far_.empty() && far_.front().at <= at) return push_far(event);
+        if (near_.size() == near_max) {
+            push_far(near_.front());
+            near_.erase(near_.begin());
+            if (far_.front().at <= at) return push_far(event);
         }
-        const std::uint32_t place = free_.back();
-        free_.pop_back();
-        actions_[place] = std::move(action);
-        heap_.push_back({at, next_++, place});
-        std::push_heap(heap_.begin(), heap_.end(), later);
+        near_.push_back(event);
+        auto place = near_.end() - 1;
+        for (; place != near_.begin() && place[-1].at <= at; --place) *place = place[-1];
+        *place = event;
     }
-    [[nodiscard]] bool empty() const { return heap_.empty(); }
-    [[nodiscard]] Instant next_at() const { return heap_.front().at; }
-    std::pair<Instant, Action> pop() {
-        std::pop_heap(heap_.begin(), heap_.end(), later);
-        const Event first = heap_.back();
-        heap_.pop_back();
-        free_.push_back(first.place);
-        return {first.at, std::exchange(actions_[first.place], nullptr)};
+    [[nodiscard]] bool empty() const { return near_.empty() && far_.empty(); }
+    [[nodiscard]] Instant next_at() const {
+        return (near_.empty() ? far_.front() : near_.back()).at;
+    }
+    // Runs what happens at next_at(), which may add events.
+    void run_next(World& world) {
+        std::vector<Event>& events = near_.empty() ? far_ : near_;
+        if (near_.empty()) std::pop_heap(far_.begin(), far_.end(), Later{});
+        const std::uint32_t place = events.back().place;
+        events.pop_back();
+        actions_[place](world);
+        actions_.give_back(place);
     }
 
 private:
@@ -47,12 +55,21 @@ private:
         std::uint64_t number;
         std::uint32_t place;  // of its action
     };
-    static bool later(const Event& a, const Event& b) {
-        return a.at != b.at ? a.at > b.at : a.number > b.number;
+    struct Later {
+        bool operator()(const Event& a, const Event& b) const {
+            return a.at != b.at ? a.at > b.at : a.number > b.number;
+        }
+    };
+    void push_far(const Event& event) {
+        far_.push_back(event);
+        std::push_heap(far_.begin(), far_.end(), Later{});
     }
-    std::vector<Event> heap_;
-    std::vector<Action> actions_;
-    std::vector<std::uint32_t> free_;  // places without an action
+
+    // Most events are due before all that wait already, and never enter the heap.
+    static constexpr std::size_t near_max = 16;
+    std::vector<Event> near_;  // sorted, the first to happen at the back; all before those of far_
+    std::vector<Event> far_;   // a heap
+    Places<Action> actions_;
     std::uint64_t next_{0};
 };
 

@@ -6,7 +6,12 @@ namespace drover::sim {
 
 Network::Network(const Prng& root, LinkOptions servers, LinkOptions clients,
                  std::uint32_t server_count)
-    : root_{root}, servers_{servers}, clients_{clients}, server_count_{server_count} {}
+    : root_{root}, servers_{servers}, clients_{clients}, server_count_{server_count} {
+    for (Endpoint from = 0; from < server_count; ++from) {
+        for (Endpoint to = 0; to < server_count; ++to)
+            server_streams_.push_back(new_stream(from, to));
+    }
+}
 
 void Network::set_far(const std::vector<FarLink>& far) {
     far_.clear();
@@ -24,12 +29,17 @@ const LinkOptions& Network::options(Endpoint from, Endpoint to) const {
     return from < server_count_ && to < server_count_ ? servers_ : clients_;
 }
 
+Prng Network::new_stream(Endpoint from, Endpoint to) const {
+    return root_.stream("link", (static_cast<std::uint64_t>(from) << 32) | to);
+}
+
 Prng& Network::stream(Endpoint from, Endpoint to) {
+    if (from < server_count_ && to < server_count_)
+        return server_streams_[from * server_count_ + to];
     const auto key = std::pair{from, to};
     const auto known = streams_.find(key);
     if (known != streams_.end()) return known->second;
-    const std::uint64_t number = (static_cast<std::uint64_t>(from) << 32) | to;
-    return streams_.emplace(key, root_.stream("link", number)).first->second;
+    return streams_.emplace(key, new_stream(from, to)).first->second;
 }
 
 Duration Network::draw_delay(const LinkOptions& link, Prng& prng) {

@@ -33,6 +33,7 @@ public:
     [[nodiscard]] bool empty() const { return size_ == 0; }
     [[nodiscard]] std::size_t size() const { return size_; }
     [[nodiscard]] Duration front() const { return delays_.front(); }
+    [[nodiscard]] Duration back() const { return delays_[size_ - 1]; }
     [[nodiscard]] const Duration* begin() const { return delays_.data(); }
     [[nodiscard]] const Duration* end() const { return delays_.data() + size_; }
     friend bool operator==(const Arrivals&, const Arrivals&) = default;
@@ -71,6 +72,7 @@ private:
         bool one_way;
     };
     [[nodiscard]] const LinkOptions& options(Endpoint from, Endpoint to) const;
+    [[nodiscard]] Prng new_stream(Endpoint from, Endpoint to) const;
     Prng& stream(Endpoint from, Endpoint to);
     Duration draw_delay(const LinkOptions& link, Prng& prng);
 
@@ -80,7 +82,8 @@ private:
     std::map<std::pair<Endpoint, Endpoint>, LinkOptions> far_;
     Chance extra_loss_, extra_duplicate_, extra_reorder_;
     Duration extra_delay_{};
-    std::map<std::pair<Endpoint, Endpoint>, Prng> streams_;
+    std::vector<Prng> server_streams_;                       // of links between servers, row by row
+    std::map<std::pair<Endpoint, Endpoint>, Prng> streams_;  // of the others, from their first use
     std::map<CutId, Cut> cuts_;
     CutId next_cut_{1};
     Counts counts_;

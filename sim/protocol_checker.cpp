@@ -26,7 +26,7 @@ bool quorum_agrees(const raft::Raft& leader, Agrees agrees) {
     return majority_of(leader.conf().voters) && majority_of(leader.conf().voters_outgoing);
 }
 
-const raft::Message* only_message(const std::vector<server::Input>& inputs) {
+const raft::Message* only_message(std::span<const server::Input> inputs) {
     if (inputs.size() != 1) return nullptr;
     const auto* const received = std::get_if<server::PeerMessageReceived>(&inputs.front());
     return received == nullptr ? nullptr : std::get_if<raft::Message>(&received->message);
@@ -53,7 +53,7 @@ bool has_gap(const raft::MsgApp& append) {
 }  // namespace
 
 void ProtocolChecker::step_begins(World& world, const ServerProcess& server,
-                                  const std::vector<server::Input>& inputs) {
+                                  std::span<const server::Input> inputs) {
     if (peers_.empty()) peers_.resize(world.servers.size());
     const raft::Raft* const member = server.consensus();
     if (member == nullptr) return;

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "engine/server/boundary.hpp"
@@ -17,7 +18,7 @@ class World;
 class ProtocolChecker {
 public:
     void step_begins(World& world, const ServerProcess& server,
-                     const std::vector<server::Input>& inputs);
+                     std::span<const server::Input> inputs);
     void step_ended(World& world, const ServerProcess& server,
                     const std::vector<server::Effect>& effects);
     void message_sent(World& world, const ServerProcess& server, const raft::Message& message);

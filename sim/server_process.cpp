@@ -216,27 +216,36 @@ void ServerProcess::tell_later(World& world, Duration delay, server::Input input
     world.after(delay,
                 [number = number_, process = incarnation_, input = std::move(input)](World& later) {
                     ServerProcess& server = later.servers[number];
-                    if (server.incarnation_ == process) server.tell(later, input);
+                    if (server.incarnation_ == process) server.tell(later, server::Input{input});
                 });
 }
 
-void ServerProcess::tell(World& world, server::Input input) {
+void ServerProcess::tell(World& world, server::Input&& input) {
     if (!runs()) return;
-    if (engine_.in_step() || paused(world.now())) {
-        waiting_.push_back(std::move(input));
-        return;
+    if (engine_.in_step() || paused(world.now())) return waiting_.push_back(std::move(input));
+    world.checkers.step_begins(world, *this, {&input, 1});
+    if (step_takes_time(world)) {
+        std::vector<server::Input> inputs;
+        inputs.push_back(std::move(input));
+        return begin_slow_step(world, std::move(inputs));
     }
-    std::vector<server::Input> inputs;
-    inputs.push_back(std::move(input));
-    step(world, std::move(inputs));
+    std::vector<server::Effect> effects = std::move(spare_effects_);
+    engine_.step_one(world.now(), world.wall(), input, effects);
+    finish_step(world, std::move(effects));
 }
 
 void ServerProcess::step(World& world, std::vector<server::Input> inputs) {
     world.checkers.step_begins(world, *this, inputs);
+    if (step_takes_time(world)) return begin_slow_step(world, std::move(inputs));
+    finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
+}
+
+bool ServerProcess::step_takes_time(World& world) {
     step_ends_at_ = world.now() + world.scenario.world.step + world.swarm.step_delay(prng_);
-    if (step_ends_at_ == world.now()) {
-        return finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
-    }
+    return step_ends_at_ != world.now();
+}
+
+void ServerProcess::begin_slow_step(World& world, std::vector<server::Input> inputs) {
     engine_.begin_step(world.background, world.now(), world.wall(), std::move(inputs));
     world.at(step_ends_at_, [number = number_, process = incarnation_](World& later) {
         ServerProcess& server = later.servers[number];
@@ -252,6 +261,8 @@ void ServerProcess::finish_step(World& world, std::vector<server::Effect> effect
         carry_out(world, effect);
         if (incarnation_ != process) return;  // it crashed in the middle of its effects
     }
+    effects.clear();
+    spare_effects_.swap(effects);
     if (waiting_.empty()) return wake_later(world);
     resume(world);
 }
@@ -261,9 +272,9 @@ void ServerProcess::wake_later(World& world) {
     if (!deadline || (wake_at_ && *wake_at_ <= *deadline && *wake_at_ > world.now())) return;
     const Instant when = std::max(*deadline, world.now());
     wake_at_ = when;
-    world.at(when, [number = number_, process = incarnation_, when](World& later) {
+    world.at(when, [number = number_, process = incarnation_](World& later) {
         ServerProcess& server = later.servers[number];
-        if (server.incarnation_ != process || server.wake_at_ != when) return;
+        if (server.incarnation_ != process || server.wake_at_ != later.now()) return;
         server.wake_at_.reset();
         server.tell(later, server::TimePassed{});
     });
@@ -388,19 +399,31 @@ void ServerProcess::send(World& world, server::SendMessage& effect) {
         std::holds_alternative<server::ForwardedResponse>(effect.message)) {
         delays.drop_repetition();
     }
-    for (const Duration& delay : delays) {
-        const bool last = &delay == delays.end() - 1;
-        world.after(delay, [from = number_, to, moves = world.servers[to].moves_,
-                            message = last ? std::move(effect.message)
-                                           : effect.message](World& later) mutable {
-            ServerProcess& receiver = later.servers[to];
-            if (receiver.moves_ != moves) return;
-            later.trace.event(later.now(), "message", to + 1, from + 1,
-                              message_fingerprint(message));
-            receiver.tell(
-                later, server::PeerMessageReceived{raft::RaftId{from + 1ULL}, std::move(message)});
-        });
+    ServerProcess& receiver = world.servers[to];
+    if (delays.size() > 1)
+        receiver.receive_later(world, delays.front(), raft_id(),
+                               server::PeerMessage{effect.message});
+    receiver.receive_later(world, delays.back(), raft_id(), std::move(effect.message));
+}
+
+void ServerProcess::receive_later(World& world, Duration delay, raft::RaftId from,
+                                  server::PeerMessage&& message) {
+    const std::uint32_t place =
+        arriving_.put(std::in_place_type<server::PeerMessageReceived>, from, std::move(message));
+    world.after(delay, [number = number_, place, moves = moves_](World& later) {
+        later.servers[number].receive(later, place, moves);
+    });
+}
+
+// A message is lost if the server has moved since it was sent.
+void ServerProcess::receive(World& world, std::uint32_t place, std::uint32_t moves) {
+    if (moves == moves_) {
+        const auto& arrived = std::get<server::PeerMessageReceived>(arriving_[place]);
+        world.trace.event(world.now(), "message", number_ + 1, arrived.from.value(),
+                          message_fingerprint(arrived.message));
+        tell(world, std::move(arriving_[place]));
     }
+    arriving_.give_back(place);
 }
 
 }  // namespace drover::sim

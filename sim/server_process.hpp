@@ -13,6 +13,7 @@
 #include "engine/server/server.hpp"
 #include "sim/disk.hpp"
 #include "sim/engine_slot.hpp"
+#include "sim/places.hpp"
 #include "sim/releases/either_engine.hpp"
 #include "sim/releases/released_server.hpp"
 #include "sim/releases/shadow.hpp"
@@ -52,7 +53,7 @@ public:
     void corrupt_version_file(std::string content) { version_file_ = std::move(content); }
 
     // One input for the engine, now, or when the pause ends. Dropped where no process runs.
-    void tell(World& world, server::Input input);
+    void tell(World& world, server::Input&& input);
 
     [[nodiscard]] bool runs() const { return engine_.has_value(); }
     [[nodiscard]] bool paused(Instant now) const { return now < paused_until_; }
@@ -83,7 +84,10 @@ public:
     [[nodiscard]] std::optional<raft::Term> term_at(raft::Index index) const;
     [[nodiscard]] const raft::ConfState& conf() const;
     // Null where it runs the engine of another release.
-    [[nodiscard]] const raft::Raft* consensus() const;
+    [[nodiscard]] const raft::Raft* consensus() const {
+        const server::Server* const today = engine_->today();
+        return today != nullptr ? &today->raft() : nullptr;
+    }
     // Null where it does not lead, or runs the engine of another release.
     [[nodiscard]] const control::Leader* leader_work() const;
     [[nodiscard]] const state::StateView& view() const;
@@ -101,6 +105,9 @@ private:
     [[nodiscard]] bool left_behind(const World& world) const;
     void halt(World& world, const std::string& reason);
     void step(World& world, std::vector<server::Input> inputs);
+    // Draws the time of the step that begins. False: it takes none.
+    [[nodiscard]] bool step_takes_time(World& world);
+    void begin_slow_step(World& world, std::vector<server::Input> inputs);
     void finish_step(World& world, std::vector<server::Effect> effects);
     void carry_out(World& world, server::Effect& effect);
     void wake_later(World& world);
@@ -113,6 +120,9 @@ private:
     void finish_write(World& world);
     void save_snapshot(World& world, const server::SaveSnapshot& effect);
     void send(World& world, server::SendMessage& effect);
+    void receive_later(World& world, Duration delay, raft::RaftId from,
+                       server::PeerMessage&& message);
+    void receive(World& world, std::uint32_t place, std::uint32_t moves);
 
     std::uint32_t number_;
     server::ServerInfoPtr self_;
@@ -134,6 +144,8 @@ private:
     Instant paused_until_{};
     std::vector<server::Input>
         waiting_;  // for the end of a step or a pause, in the order of arrival
+    Places<server::Input> arriving_;             // messages of other servers
+    std::vector<server::Effect> spare_effects_;  // empty; kept for its capacity
     Instant disk_free_at_{};
     Instant sync_begins_at_{};  // of the last one that was begun or waits for the disk
     std::optional<Instant> wake_at_;

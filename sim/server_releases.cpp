@@ -117,11 +117,6 @@ raft::Index ServerProcess::last_index() const {
                             : raft::Index{engine_->released()->raft().last_index()};
 }
 
-const raft::Raft* ServerProcess::consensus() const {
-    const server::Server* const today = engine_->today();
-    return today != nullptr ? &today->raft() : nullptr;
-}
-
 const control::Leader* ServerProcess::leader_work() const {
     const server::Server* const today = engine_->today();
     return today != nullptr ? today->leader_work() : nullptr;

@@ -35,16 +35,15 @@ void Trace::event(Instant at, EventKind kind, std::uint32_t whom, std::uint64_t 
     fold(whom);
     fold(first);
     fold(second);
-    write(at, kind.name, whom, first, second, detail);
+    if (lines_ != nullptr) write(at, kind.name, whom, first, second, detail);
 }
 
 void Trace::remark(Instant at, std::string_view kind, std::uint32_t whom, std::string_view text) {
-    write(at, kind, whom, 0, 0, text);
+    if (lines_ != nullptr) write(at, kind, whom, 0, 0, text);
 }
 
 void Trace::write(Instant at, std::string_view kind, std::uint32_t whom, std::uint64_t first,
                   std::uint64_t second, std::string_view detail) {
-    if (lines_ == nullptr) return;
     *lines_ << R"({"at_ns":)" << at.time_since_epoch().count() << R"(,"kind":)";
     write_json_text(*lines_, kind);
     *lines_ << R"(,"whom":)" << whom << R"(,"first":)" << first << R"(,"second":)" << second;

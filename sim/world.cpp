@@ -22,7 +22,6 @@ namespace drover::sim {
 namespace {
 
 constexpr std::uint32_t core_mhz = 1000;
-constexpr WallTime first_wall_time{1'767'225'600'000'000'000};  // 2026-01-01T00:00:00Z
 
 server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uint32_t number) {
     auto info = std::make_shared<schema::ServerInfo>();
@@ -272,10 +271,6 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
     }
 }
 
-void World::at(Instant when, Action action) {
-    queue_.push(std::max(when, now_), std::move(action));
-}
-
 state::JobKey World::key_of(std::string_view job) const {
     const auto is_meant = [&](const JobLoad& load) {
         return job.starts_with(load.id) &&
@@ -283,14 +278,6 @@ state::JobKey World::key_of(std::string_view job) const {
     };
     const auto load = std::ranges::find_if(scenario.jobs, is_meant);
     return {load == scenario.jobs.end() ? "default" : load->namespace_, std::string{job}};
-}
-
-WallTime World::wall() const { return first_wall_time + now_.time_since_epoch(); }
-
-void World::advance() {
-    auto [when, action] = queue_.pop();
-    now_ = when;
-    action(*this);
 }
 
 ServerProcess* World::listener(std::string_view address) {

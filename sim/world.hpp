@@ -3,6 +3,7 @@
 // is a value: a copy of it has the same future.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -39,6 +40,8 @@ namespace drover::sim {
 // Where a server listens before it ever moves; they count from 0.
 [[nodiscard]] std::string first_address(std::uint32_t server);
 
+constexpr WallTime first_wall_time{1'767'225'600'000'000'000};  // 2026-01-01T00:00:00Z
+
 struct Failure {
     Class verdict{};
     std::string check;  // "election-safety", "capacity", …
@@ -52,14 +55,19 @@ public:
 
     // ---- time
 
-    void at(Instant when, Action action);
-    void after(Duration delay, Action action) { at(now_ + delay, std::move(action)); }
+    void at(Instant when, Action action) { queue_.push(std::max(when, now_), std::move(action)); }
+    void after(Duration delay, Action action) {
+        queue_.push(std::max(now_ + delay, now_), std::move(action));
+    }
     [[nodiscard]] Instant now() const { return now_; }
-    [[nodiscard]] WallTime wall() const;
+    [[nodiscard]] WallTime wall() const { return first_wall_time + now_.time_since_epoch(); }
     [[nodiscard]] bool has_future() const { return !queue_.empty(); }
     [[nodiscard]] Instant next_event_at() const { return queue_.next_at(); }
     // Runs the next event.
-    void advance();
+    void advance() {
+        now_ = queue_.next_at();
+        queue_.run_next(*this);
+    }
 
     // ---- what is known
 

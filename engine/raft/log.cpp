@@ -146,11 +146,6 @@ void Log::applied_to(Index index) {
     applied_ = index;
 }
 
-bool Log::has_committed(bool before_durable, std::uint64_t bytes_max) const {
-    if (pending_snapshot_ || applying_ >= applicable_end(before_durable)) return false;
-    return applying_ == applied_ || applying_bytes_ < bytes_max;
-}
-
 std::vector<Entry> Log::take_committed(bool before_durable, std::uint64_t bytes_max) {
     if (!has_committed(before_durable, bytes_max)) return {};
     const std::uint64_t room = bytes_max - std::min(bytes_max, applying_bytes_);

@@ -71,7 +71,10 @@ public:
     void applied_to(Index index);
     // Committed entries that were not handed out yet, within the limit of what may be outstanding.
     [[nodiscard]] std::vector<Entry> take_committed(bool before_durable, std::uint64_t bytes_max);
-    [[nodiscard]] bool has_committed(bool before_durable, std::uint64_t bytes_max) const;
+    [[nodiscard]] bool has_committed(bool before_durable, std::uint64_t bytes_max) const {
+        if (pending_snapshot_ || applying_ >= applicable_end(before_durable)) return false;
+        return applying_ == applied_ || applying_bytes_ < bytes_max;
+    }
     [[nodiscard]] bool unapplied_conf_change() const;
 
 private:

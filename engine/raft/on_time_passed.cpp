@@ -9,7 +9,7 @@ void Raft::time_passed(Instant now) {
     if (violation_) return;
     now_ = now;
     if (leads()) return leader_time_passed(now);
-    if (!promotable() || now < election_due()) return;
+    if (now < election_due() || !promotable()) return;
     timer_start_ = now;
     campaign(now);
 }
@@ -17,7 +17,10 @@ void Raft::time_passed(Instant now) {
 std::optional<Instant> Raft::next_deadline() const {
     if (violation_) return std::nullopt;
     // Applying what was handed out may have set something in motion: it is to be drained at once.
-    if (has_ready()) return now_;
+    return has_ready() ? now_ : next_timer();
+}
+
+std::optional<Instant> Raft::next_timer() const {
     if (const auto* leader = leadership()) {
         const bool checks = config_.check_quorum || leader->transferee;
         if (!checks) return leader->heartbeat_due;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
-#include "engine/base/match.hpp"
 #include "engine/raft/limits.hpp"
 
 namespace drover::raft {
@@ -159,20 +158,6 @@ bool Raft::promotable() const {
            !abstains_;
 }
 
-Role Raft::role() const {
-    return std::visit(Match{[](const Follower&) { return Role::follower; },
-                            [](const PreCandidate&) { return Role::pre_candidate; },
-                            [](const Candidate&) { return Role::candidate; },
-                            [](const Leader&) { return Role::leader; }},
-                      role_);
-}
-
-std::optional<RaftId> Raft::leader() const {
-    if (const auto* follower = std::get_if<Follower>(&role_)) return follower->leader;
-    if (leads()) return id();
-    return std::nullopt;
-}
-
 const std::map<RaftId, Progress>* Raft::progress() const {
     const auto* leader = leadership();
     return leader != nullptr ? &leader->progress : nullptr;
@@ -187,13 +172,6 @@ const Votes* Raft::votes() const {
     if (const auto* candidate = std::get_if<Candidate>(&role_)) return &candidate->votes;
     const auto* before = std::get_if<PreCandidate>(&role_);
     return before != nullptr ? &before->votes : nullptr;
-}
-
-void Raft::send(RaftId to, MessageBody body) { send_at(term_, to, std::move(body)); }
-
-void Raft::send_at(Term term, RaftId to, MessageBody body) {
-    ENSURE(to != id());
-    messages_.push_back({id(), to, term, std::move(body)});
 }
 
 // Votes and acknowledgements, our own among them, must not be heard before what they promise is

@@ -19,6 +19,8 @@
 #include <variant>
 #include <vector>
 
+#include "engine/base/ensure.hpp"
+#include "engine/base/match.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
@@ -124,17 +126,32 @@ public:
         return !violation_ && after_write_.empty() && !has_news();
     }
     // A drain, where it only speaks.
-    [[nodiscard]] std::vector<Message> take_messages() { return std::exchange(messages_, {}); }
+    template <class Send>
+    void take_messages(Send send) {
+        for (Message& message : messages_) send(std::move(message));
+        messages_.clear();
+    }
     // None while nothing is pending. May lie in the past: then the host is late, or there is
     // something to drain.
     [[nodiscard]] std::optional<Instant> next_deadline() const;
+    // The same, for a host that knows that nothing is to be drained.
+    [[nodiscard]] std::optional<Instant> next_timer() const;
 
     // ---- for checkers and status pages
 
     [[nodiscard]] RaftId id() const { return config_.id; }
-    [[nodiscard]] Role role() const;
-    [[nodiscard]] bool leads() const { return role() == Role::leader; }
-    [[nodiscard]] std::optional<RaftId> leader() const;
+    [[nodiscard]] Role role() const {
+        return std::visit(Match{[](const Follower&) { return Role::follower; },
+                                [](const PreCandidate&) { return Role::pre_candidate; },
+                                [](const Candidate&) { return Role::candidate; },
+                                [](const Leader&) { return Role::leader; }},
+                          role_);
+    }
+    [[nodiscard]] bool leads() const { return std::holds_alternative<Leader>(role_); }
+    [[nodiscard]] std::optional<RaftId> leader() const {
+        if (const auto* follower = std::get_if<Follower>(&role_)) return follower->leader;
+        return leads() ? std::optional{id()} : std::nullopt;
+    }
     [[nodiscard]] Term term() const { return term_; }
     [[nodiscard]] std::optional<RaftId> vote() const { return vote_; }
     [[nodiscard]] Index commit_index() const { return log_.committed(); }
@@ -182,8 +199,15 @@ private:
         return {log_.term_at(log_.committed()).value_or(Term{}), log_.committed()};
     }
     [[nodiscard]] HardState hard_state() const { return {term_, vote_, log_.committed()}; }
-    void send(RaftId to, MessageBody body);
-    void send_at(Term term, RaftId to, MessageBody body);
+    template <class Body>
+    void send(RaftId to, Body body) {
+        send_at(term_, to, std::move(body));
+    }
+    template <class Body>
+    void send_at(Term term, RaftId to, Body body) {
+        ENSURE(to != id());
+        messages_.emplace_back(id(), to, term, std::move(body));
+    }
     void send_after_write(Term term, RaftId to, MessageBody body);
     void violate(std::string what);
 

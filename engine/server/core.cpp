@@ -22,15 +22,11 @@ bool asks(const raft::Message& message) {
 }
 
 // Snapshots travel in parts, at a pace of their own.
-void speak(Step& step, std::vector<raft::Message> messages, Snapshots& snapshots) {
-    for (raft::Message& message : messages) {
-        const raft::RaftId to = message.to;
-        if (std::holds_alternative<raft::MsgSnap>(message.body)) {
-            snapshots.begin_to_send(step.now, std::move(message));
-        } else {
-            step.emit(SendMessage{to, std::move(message)});
-        }
-    }
+void speak(Step& step, raft::Message&& message, Snapshots& snapshots) {
+    if (std::holds_alternative<raft::MsgSnap>(message.body))
+        return snapshots.begin_to_send(step.now, std::move(message));
+    const raft::RaftId to = message.to;
+    step.effects.emplace_back(std::in_place_type<SendMessage>, to, std::move(message));
 }
 
 }  // namespace
@@ -90,12 +86,12 @@ Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, Durab
     return core;
 }
 
-void Server::Core::step(Instant now, WallTime wall, std::vector<Input> inputs,
+void Server::Core::step(Instant now, WallTime wall, std::span<const Input> inputs,
                         std::vector<Effect>& effects) {
     if (halted_) return;
     Step step{now, wall, effects};
     last_now_ = now;
-    again_ = false;
+    again_ = rested_ = false;
     if (!std::exchange(started_, true)) {
         servers_changed(step);
         const state::ServerPtr row = view().server(raft_.id().value());
@@ -103,7 +99,7 @@ void Server::Core::step(Instant now, WallTime wall, std::vector<Input> inputs,
         if (marked && !group().is_member(raft_.id())) belonging_.start_outside();
     }
     raft_.time_passed(now);
-    for (Input& input : inputs) {
+    for (const Input& input : inputs) {
         follow_role(step);  // what came before may have ended it
         std::visit(
             Match{[&](const TimePassed&) {}, [&](const PeerMessageReceived& one) { on(step, one); },
@@ -123,8 +119,9 @@ void Server::Core::step(Instant now, WallTime wall, std::vector<Input> inputs,
         if (halted_) return;
     }
     if (goes_on_resting(step, inputs)) {
-        speak(step, raft_.take_messages(), snapshots_);
-        if (!snapshots_.any_under_way()) return;
+        raft_.take_messages([&](raft::Message&& one) { speak(step, std::move(one), snapshots_); });
+        rested_ = !snapshots_.any_under_way();
+        if (rested_) return;
     }
     follow_role(step);
     pass_time(step);
@@ -231,7 +228,7 @@ void Server::Core::drain(Step& step) {
     raft::Ready ready = raft_.drain(step.now);
     if (raft_.violation()) return halt(step, *raft_.violation());
     if (ready.write) step.emit(WriteLog{std::move(*ready.write)});
-    speak(step, std::move(ready.messages), snapshots_);
+    for (raft::Message& one : ready.messages) speak(step, std::move(one), snapshots_);
     snapshots_.send(step, raft_);
     // What arrived by the log before its snapshot was whole is held for nothing.
     const auto arriving = receiving_.receiving();

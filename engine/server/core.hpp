@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -51,7 +52,8 @@ public:
     [[nodiscard]] static Result<std::unique_ptr<Core>> recover(Config config, DurableState durable,
                                                                Instant now, std::uint64_t seed);
 
-    void step(Instant now, WallTime wall, std::vector<Input> inputs, std::vector<Effect>& effects);
+    void step(Instant now, WallTime wall, std::span<const Input> inputs,
+              std::vector<Effect>& effects);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
     [[nodiscard]] const raft::Raft& raft() const { return raft_; }
@@ -108,7 +110,7 @@ private:
     [[nodiscard]] std::optional<Instant> next_chore() const;
     [[nodiscard]] bool may_rest() const;
     void end_step();
-    [[nodiscard]] bool goes_on_resting(const Step& step, const std::vector<Input>& inputs) const;
+    [[nodiscard]] bool goes_on_resting(const Step& step, std::span<const Input> inputs) const;
 
     // snapshotting.cpp
     void restored(Step& step, const std::vector<state::SnapshotSection>& unknown);
@@ -117,6 +119,7 @@ private:
 
     // leading.cpp
     void follow_role(Step& step);
+    void take_up_leaders_work(Step& step);
     void drop_leaders_work();
     void work_as_leader(Step& step);
     [[nodiscard]] Result<raft::Receipt> propose(Step& step, const control::EntryPtr& drafted,
@@ -206,6 +209,7 @@ private:
         raft::Index commit;
     };
     std::optional<Rest> rest_;
+    bool rested_ = false;  // the last step ended early, with nothing left to drain
 
     std::optional<Leadership> leadership_;
     std::optional<raft::RaftId> known_leader_;

@@ -49,22 +49,26 @@ void Server::Core::follow_role(Step& step) {
     if (leadership_ && (!raft_.leads() || raft_.term() != leadership_->term)) drop_leaders_work();
     if (!leadership_ && raft_.leads() &&
         raft_.term_at(raft::Index{view().applied_index()}) == raft_.term()) {
-        const raft::Term term = raft_.term();
-        leadership_ = Leadership{
-            term,
-            {config_.control, state_.config(), prng_.stream("leader", term.value()), view(),
-             step.moment()},
-            {{config_.control.autopilot, config_.raft.heartbeat_interval(), step.now}, step.now},
-            step.now,
-            {config_.acl, view(), step.now}};
-        offer_workers();
-        retry_held(step);
-        again_ = true;
+        take_up_leaders_work(step);
     }
     const auto leader = group().leader();
     if (leader == known_leader_) return;
     known_leader_ = leader;
     leader_changed(step);
+}
+
+void Server::Core::take_up_leaders_work(Step& step) {
+    const raft::Term term = raft_.term();
+    leadership_ = Leadership{
+        term,
+        {config_.control, state_.config(), prng_.stream("leader", term.value()), view(),
+         step.moment()},
+        {{config_.control.autopilot, config_.raft.heartbeat_interval(), step.now}, step.now},
+        step.now,
+        {config_.acl, view(), step.now}};
+    offer_workers();
+    retry_held(step);
+    again_ = true;
 }
 
 void Server::Core::work_as_leader(Step& step) {

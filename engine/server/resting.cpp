@@ -25,7 +25,7 @@ bool is_from_consensus(const Input& input) {
 std::optional<Instant> Server::Core::next_deadline() const {
     if (halted_) return std::nullopt;
     if (again_) return last_now_;
-    return earlier(raft_.next_deadline(), next_chore_);
+    return earlier(rested_ ? raft_.next_timer() : raft_.next_deadline(), next_chore_);
 }
 
 std::optional<Instant> Server::Core::next_chore() const {
@@ -49,7 +49,7 @@ void Server::Core::end_step() {
     if (may_rest()) rest_ = Rest{next_chore_.value_or(Instant::max()), raft_.commit_index()};
 }
 
-bool Server::Core::goes_on_resting(const Step& step, const std::vector<Input>& inputs) const {
+bool Server::Core::goes_on_resting(const Step& step, std::span<const Input> inputs) const {
     return rest_ && step.now < rest_->until && raft_.only_speaks() &&
            raft_.commit_index() == rest_->commit && std::ranges::all_of(inputs, is_from_consensus);
 }

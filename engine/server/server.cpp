@@ -30,7 +30,12 @@ Server::~Server() = default;
 
 void Server::step(Instant now, WallTime wall, std::vector<Input> inputs,
                   std::vector<Effect>& effects) {
-    core_->step(now, wall, std::move(inputs), effects);
+    core_->step(now, wall, inputs, effects);
+}
+
+void Server::step_one(Instant now, WallTime wall, const Input& input,
+                      std::vector<Effect>& effects) {
+    core_->step(now, wall, {&input, 1}, effects);
 }
 
 std::optional<Instant> Server::next_deadline() const { return core_->next_deadline(); }

@@ -97,6 +97,8 @@ public:
 
     // Bounded work. Effects are appended in the order in which the host must begin them.
     void step(Instant now, WallTime wall, std::vector<Input> inputs, std::vector<Effect>& effects);
+    // A step with one input, which needs no list.
+    void step_one(Instant now, WallTime wall, const Input& input, std::vector<Effect>& effects);
 
     // When the host must next call step at the latest; none while nothing is pending.
     [[nodiscard]] std::optional<Instant> next_deadline() const;

@@ -106,6 +106,7 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const;
     // The entries after this one are what somebody will need next.
     [[nodiscard]] std::optional<raft::Index> oldest() const;
+    [[nodiscard]] bool any() const { return !sending_.empty() || !delivered_.empty(); }
     void clear() {
         sending_.clear();
         delivered_.clear();

@@ -39,7 +39,7 @@ public:
     void send(Step& step, raft::Raft& raft);
     [[nodiscard]] std::optional<Instant> next_deadline() const { return sending_.next_deadline(); }
     // To a follower that has not gone on from it yet.
-    [[nodiscard]] bool any_under_way() const { return sending_.oldest().has_value(); }
+    [[nodiscard]] bool any_under_way() const { return sending_.any(); }
 
 private:
     OwnSnapshots own_;

@@ -20,6 +20,12 @@ public:
     void step(Instant now, WallTime wall, std::vector<Input> inputs, std::vector<Effect>& effects) {
         std::visit([&](auto& one) { one.step(now, wall, std::move(inputs), effects); }, held_);
     }
+    template <class Input, class Effect>
+    void step_one(Instant now, WallTime wall, const Input& input, std::vector<Effect>& effects) {
+        if (auto* const own = std::get_if<Today>(&held_))
+            return own->step_one(now, wall, input, effects);
+        step(now, wall, std::vector<Input>{input}, effects);
+    }
     [[nodiscard]] std::optional<Instant> next_deadline() const {
         return std::visit([](const auto& one) { return one.next_deadline(); }, held_);
     }

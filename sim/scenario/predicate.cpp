@@ -43,11 +43,12 @@ struct Predicate::Expression {
     }
 
     [[nodiscard]] bool compare(std::int64_t a, std::int64_t b) const {
-        if (name == "==") return a == b;
-        if (name == "!=") return a != b;
-        if (name == "<=") return a <= b;
-        if (name == ">=") return a >= b;
-        if (name == "<") return a < b;
+        const std::string_view symbol = name;
+        if (symbol == "==") return a == b;
+        if (symbol == "!=") return a != b;
+        if (symbol == "<=") return a <= b;
+        if (symbol == ">=") return a >= b;
+        if (symbol == "<") return a < b;
         return a > b;
     }
 };
