@@ -1,6 +1,7 @@
 // See task_setups.hpp.
 #include "agent/task_setup/task_setups.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "agent/log.hpp"
@@ -12,6 +13,26 @@
 #include "io/clock.hpp"
 
 namespace drover::agent {
+namespace {
+
+bool names_secrets(const std::string& path) {
+    return path.find("secrets") != std::string::npos ||
+           path.find("NOMAD_SECRETS_DIR") != std::string::npos;
+}
+
+// Other tasks get no mount: each one slows down every later task's mount namespace, and jobs of
+// release 0.2.0 may rely on a folder without a limit.
+bool is_given_secrets(const schema::Task& task) {
+    const auto as_file = [](const auto& one) { return one.file(); };
+    return task.resources().secrets_mb() > 0 || as_file(task.identity()) ||
+           std::ranges::any_of(task.identities(), as_file) ||
+           std::ranges::any_of(task.templates(),
+                               [](const auto& one) { return names_secrets(one.dest_path()); }) ||
+           std::ranges::any_of(task.artifacts(),
+                               [](const auto& one) { return names_secrets(one.relative_dest()); });
+}
+
+}  // namespace
 
 TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
                        TemplateWatch::Act act, CallServer call)
@@ -45,9 +66,9 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
 // Root in a container may lack the right to mount. Its tasks still start, as under another user.
 TaskSetups::Step TaskSetups::mount_secrets(const schema::Task& task,
                                            const drivers::AllocDir& directory) {
-    // More than Nomad's 1 MiB, since jobs of release 0.2.0 had no limit. Only what is used costs.
+    // Only what is used costs memory, so this is more than Nomad's 1 MiB.
     constexpr int usual_mebibytes = 16;
-    if (!rules_.mounts_secrets) return {};
+    if (!rules_.mounts_secrets || !is_given_secrets(task)) return {};
     const int asked = task.resources().secrets_mb();
     const auto mounted = directory.mount_secrets(task.name(), asked > 0 ? asked : usual_mebibytes);
     if (!mounted && !has_warned_of_disk_.exchange(true)) {

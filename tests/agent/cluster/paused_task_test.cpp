@@ -55,7 +55,6 @@ protected:
     }
     ~ToldTasks() override {
         machines_.clear();
-        kill_all_that_mention(root_.string());
         std::error_code ignored;
         fs::remove_all(root_, ignored);
     }

@@ -197,6 +197,19 @@ job "keep" {
         command = "/bin/sh"
         args    = ["-c", "printf fetched > ../alloc/data/a"]
       }
+      template {
+        data        = "x"
+        destination = "${NOMAD_SECRETS_DIR}/x"
+      }
+    }
+    task "plain" {
+      driver = "raw_exec"
+      lifecycle {
+        hook = "prestart"
+      }
+      config {
+        command = "/bin/true"
+      }
     }
   }
 })";
@@ -236,6 +249,7 @@ TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocati
     ASSERT_TRUE(sees("fetched"));
     EXPECT_EQ(tmpfs_bytes_of(secrets), 2U << 20U);
     EXPECT_EQ(tmpfs_bytes_of(task.parent_path() / "first/secrets"), 16U << 20U);
+    EXPECT_EQ(tmpfs_bytes_of(task.parent_path() / "plain/secrets"), 0U);
     EXPECT_TRUE(mentions(agent.send("GET", "/v1/client/fs/cat/" + id + "?path=t/secrets/a").body,
                          "Reading secret file prohibited"));
 
