@@ -20,6 +20,7 @@ void Checkers::server_started(World& world, const ServerProcess& server) {
     standings_.resize(world.servers.size());
     standings_[server.number()].reset();
     if (world.scenario.checks.raft) raft_.server_started(server);
+    if (world.scenario.checks.raft) protocol_.server_started(world, server);
 }
 
 bool Checkers::stands_as_before(const ServerProcess& server) {

@@ -52,9 +52,15 @@ bool has_gap(const raft::MsgApp& append) {
 
 }  // namespace
 
+// A server starts with the members of its snapshot, which may be older than those it knew before.
+void ProtocolChecker::server_started(World& world, const ServerProcess& server) {
+    peers_.resize(world.servers.size());
+    if (const raft::Raft* const member = server.consensus())
+        peer(member->id()).members = member->conf();
+}
+
 void ProtocolChecker::step_begins(World& world, const ServerProcess& server,
                                   std::span<const server::Input> inputs) {
-    if (peers_.empty()) peers_.resize(world.servers.size());
     const raft::Raft* const member = server.consensus();
     if (member == nullptr) return;
     Peer& own = peer(member->id());

@@ -17,6 +17,7 @@ class World;
 
 class ProtocolChecker {
 public:
+    void server_started(World& world, const ServerProcess& server);
     void step_begins(World& world, const ServerProcess& server,
                      std::span<const server::Input> inputs);
     void step_ended(World& world, const ServerProcess& server,
