@@ -61,7 +61,7 @@ BIO* way_to(TlsSocket::Plain& socket) {
 
 // What OpenSSL or the system say after a call is of that call.
 void forget_errors() {
-    ::ERR_clear_error();
+    if (::ERR_peek_error() != 0) ::ERR_clear_error();  // which walks the whole queue, used or not
     errno = 0;
 }
 

@@ -180,7 +180,7 @@ void TaskIdentities::run() {
             (void)woken_.wait_for(lock, stop, identity_look_interval, [] { return false; });
             continue;
         }
-        const Identity identity = *first;
+        const Identity identity = *first;  // NOLINT: the list may change once it is unlocked
         lock.unlock();
         const WallTime next = renew(identity);
         lock.lock();
