@@ -19,7 +19,7 @@ constexpr std::size_t id_size = 16, proof_size = 32;
 
 tl::unexpected<Error> not_proven() { return fail(Errc::permission_denied, "Permission denied"); }
 
-// Anybody may make the call, so an unknown node is refused like a wrong proof.
+// The call needs no token, so an unknown node gets the same refusal as a wrong proof.
 Result<std::string> outcome_of(const schema::Response& response) {
     if (!response.has_failure()) return std::string{};
     const auto code = static_cast<Errc>(response.failure().code());
