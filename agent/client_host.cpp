@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "agent/checks/prober.hpp"
 #include "agent/client_identity.hpp"
 #include "agent/log.hpp"
 #include "agent/node.hpp"
@@ -58,6 +59,7 @@ ClientHost::~ClientHost() {
     if (setups_) setups_->stop();
     commands_.reset();
     if (engine_) engine_->stop();
+    prober_.reset();
     arrivals_.end_all();
     starting_.give_up_all();
     work_.stop();
@@ -99,7 +101,9 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     node_id_ = state::to_uuid(node_->id());
     node_name_ = node_->name();
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
+    prepare_prober();
     SetupRules rules;
+    rules.ask_server = ask_;
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
     rules.mounts_secrets = ::geteuid() == 0;
@@ -150,6 +154,7 @@ Result<void> ClientHost::restore() {
     engine.disk_percent_max = config_.client.gc_disk_usage_threshold;
     engine.inodes_percent_max = config_.client.gc_inode_usage_threshold;
     engine.removed_at_once = config_.client.gc_parallel_destroys;
+    engine.runs_checks = true;
     engine.zones = io::time_zones();
     engine.kill_timeout_max = config_.client.max_kill_timeout;
     engine.registration_retry = config_.client.join.retry_interval;
@@ -225,6 +230,7 @@ void ClientHost::perform(client::Client& engine, std::vector<client::Effect>& ef
     for (auto& effect : effects) carry_out(effect);
     ends_.look(engine);
     hours_.answer(engine);
+    check_results_.answer(engine);
 }
 
 void ClientHost::carry_out(client::Effect& effect) {
@@ -241,6 +247,8 @@ void ClientHost::carry_out(client::Effect& effect) {
                      [&](client::DestroyTask& one) { destroy_task(one); },
                      [&](client::SignalTasks& one) { signal_tasks(one); },
                      [&](client::RunScripts& one) { run_scripts(one); },
+                     [&](client::RunProbe& one) { run_probe(std::move(one)); },
+                     [&](client::AnnounceServices& one) { announce_services(std::move(one)); },
                      [&](client::Answer& one) { answer(one.ask, std::move(one.refusal)); },
                      [&](client::Report& one) { log(level_of(one.severity), "client", one.text); }},
                effect);

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/check_results.hpp"
 #include "agent/config.hpp"
 #include "agent/data_arrivals.hpp"
 #include "agent/disk_watch.hpp"
@@ -38,6 +39,7 @@ class Node;
 namespace drover::agent {
 
 class NodeIdentity;
+class Prober;
 class TaskSetups;
 struct PreparedTask;
 struct TemplateWish;
@@ -78,6 +80,7 @@ public:
     using OnDone = std::function<void(std::optional<Error>)>;
     void fulfil(const TaskWish& wish, OnDone on_done);
     void tell_hours(const TaskWish& wish, OnHours on_hours);
+    void tell_checks(const Uuid& allocation, OnChecks on_checks);
     [[nodiscard]] std::unique_ptr<RunningCommand> run(CommandWish wish, CommandReceiver receiver);
 
 private:
@@ -115,6 +118,9 @@ private:
     // What a template that has changed wants of its task.
     void act(const client::TaskKey& key, const TemplateWish& wish);
     void run_scripts(const client::RunScripts& effect);
+    void prepare_prober();
+    void run_probe(client::RunProbe&& effect);
+    void announce_services(client::AnnounceServices&& effect);
     void start_failed(const client::TaskKey& key, std::string reason, bool recoverable);
     void note_running(const client::TaskKey& key, const drivers::TaskHandle& handle);
     void end_tasks();
@@ -150,6 +156,8 @@ private:
     };
     TaskEnds ends_;
     TaskHours hours_;
+    CheckResults check_results_;
+    std::unique_ptr<Prober> prober_;
     std::shared_ptr<Door> door_ = std::make_shared<Door>();
     DataArrivals arrivals_;
     DriverThreads work_;

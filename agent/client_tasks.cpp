@@ -10,6 +10,7 @@
 #include "drivers/alloc_dir.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/client_state.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
@@ -106,6 +107,19 @@ drivers::TaskSpec make_spec(const client::StartTask& effect, const PreparedTask&
     return spec;
 }
 
+client::DriverNetworkPtr network_of(const drivers::TaskAddress& given) {
+    if (given.address.empty()) return nullptr;
+    auto network = std::make_shared<schema::DriverNetwork>();
+    network->set_address(given.address);
+    network->set_is_advertised(given.is_advertised);
+    for (const auto& [label, port] : given.ports) {
+        schema::IntPair& pair = *network->add_ports();
+        pair.set_key(label);
+        pair.set_value(port);
+    }
+    return network;
+}
+
 std::string user_refusal(const schema::Task& task) {
     return "this node runs no task of " + task.driver() + " as user \"" + task.user() +
            "\": choose another user, or change \"user.denylist\" in the client's options";
@@ -168,7 +182,7 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
     }
     const client::TaskHandle told{handle.driver, handle.opaque};
     setups_->recovered({effect.key, told, std::move(task)});
-    engine_->deliver(client::TaskStarted{effect.key, told});
+    engine_->deliver(client::TaskStarted{effect.key, told, network_of((*found)->address)});
     return true;
 }
 
@@ -208,7 +222,7 @@ void ClientHost::start_task(client::StartTask&& asked) {
             note_running(effect.key, started->handle);
             setups_->started(effect);
             const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
-            engine_->deliver(client::TaskStarted{effect.key, handle});
+            engine_->deliver(client::TaskStarted{effect.key, handle, network_of(started->address)});
             if (!prepared->scripts.empty()) run_scripts({effect.key, handle, prepared->scripts});
         } else {
             setups_->ended(effect.key);

@@ -48,7 +48,9 @@ void ClientHost::act(const client::TaskKey& key, const TemplateWish& wish) {
                                               wish.restart,
                                               {wish.signals.begin(), wish.signals.end()},
                                               wish.scripts,
-                                              wish.is_of_identity});
+                                              wish.is_of_identity,
+                                              wish.rolling,
+                                              wish.reason});
 }
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -137,6 +138,18 @@ struct ClientBlock {
     [[nodiscard]] bool denies_user(const std::string& driver, const std::string& user) const;
 };
 
+// The answers to SERVICE.service.DOMAIN.
+struct DnsBlock {
+    bool enabled{};
+    std::string address{"127.0.0.1"};
+    std::uint16_t port{4653};
+    std::string domain{"drover"};
+    Duration ttl{};
+};
+
+// The `consul` and `vault` blocks; agent/external/clusters.hpp.
+struct ExternalClusters;
+
 struct Config {
     std::string region{"global"};
     std::string datacenter{"dc1"};
@@ -153,6 +166,8 @@ struct Config {
     std::map<std::string, std::string> http_api_response_headers;
     bool dev_mode{};
     Protection protection;
+    DnsBlock dns;
+    std::shared_ptr<const ExternalClusters> external;  // null: there is no such block
     ServerBlock server;
     ClientBlock client;
     std::vector<std::string> files;  // that were read

@@ -19,12 +19,22 @@ struct TemplateWait {
     Duration max{std::chrono::minutes{4}};
 };
 
+// A read that fails is repeated after a pause that doubles from `backoff` up to `max_backoff`.
+struct TemplateRetry {
+    std::uint32_t attempts{12};  // then a task that waits to start fails; 0: never
+    Duration backoff{std::chrono::milliseconds{250}};
+    Duration max_backoff{std::chrono::minutes{1}};
+};
+
 struct TemplateRules {
     std::vector<std::string> denied{"executeTemplate", "plugin", "writeToFile"};
     bool reads_anywhere{};  // disable_file_sandbox
     TemplateWait wait;
     // wait_bounds, for what jobs ask for: at least this, and at most that; 0: any.
     Duration wait_min_least{}, wait_max_most{};
+    bool is_wait_told{};  // the configuration has a `wait` block
+    Duration block_query_wait{std::chrono::minutes{5}};
+    TemplateRetry nomad_retry{}, consul_retry{}, vault_retry{};
 };
 
 struct ArtifactRules {

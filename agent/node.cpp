@@ -192,7 +192,7 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     facts.attributes[advertise_attribute] = http_address;
     facts.attributes["nomad.version"] = std::string{claimed_version};
     facts.attributes["drover.version"] = std::string{release};
-    facts.attributes["nomad.service_discovery"] = "false";
+    facts.attributes["nomad.service_discovery"] = "true";
     for (const auto& [key, value] : facts.attributes) {
         auto& pair = *node->add_attributes();
         pair.set_key(key);

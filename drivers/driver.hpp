@@ -105,10 +105,18 @@ struct TaskHandle {
     friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 
+// The address that a driver gave a task, as a container's.
+struct TaskAddress {
+    std::string address;               // empty: it has none of its own
+    bool is_advertised = false;        // services take it unless they say otherwise
+    std::map<std::string, int> ports;  // by label: where the task listens
+};
+
 struct StartedTask {
     TaskHandle handle;
     std::int64_t pid = 0;  // 0 where the driver has no process of its own
     WallTime started_at{};
+    TaskAddress address{};
 };
 
 struct TaskExit {

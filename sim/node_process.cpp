@@ -203,6 +203,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
                   if (task->second.running) --running_;
                   tasks_.erase(task);
               },
+              [](client::RunProbe&) {}, [](client::AnnounceServices&) {},
               // Nobody in a scenario asks for these.
               [](client::SignalTasks&) {}, [](client::RunScripts&) {}, [](client::Answer&) {},
               [&](client::Report& one) {

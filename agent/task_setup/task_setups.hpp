@@ -40,6 +40,10 @@ struct SetupRules {
     HostVolumes host_volumes;
     std::map<std::string, std::string> isolations;  // DriverCapabilities::isolation, by driver
     bool mounts_secrets{};
+    // Asks some server; the reply is called once, with a response or with a reason for none.
+    std::function<void(client::RequestPtr, Duration timeout,
+                       std::function<void(client::ResponsePtr, std::string reason)>)>
+        ask_server{};
 };
 
 class TaskSetups {

@@ -24,6 +24,8 @@ struct TemplateWish {
     std::vector<client::ScriptPtr> scripts{};
     Duration splay{};  // the longest
     bool is_of_identity{};
+    bool rolling{};        // every template that asks for the restart says so
+    std::string reason{};  // of a restart that is neither a template's nor an identity's
 
     [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
 };

@@ -60,6 +60,9 @@ private:
             case Query::kCheckAccess:
                 return query.check_access().need() == "take-data" &&
                        inherits(query.check_access().allocation_id());
+            case Query::kListServices:  // for templates and DNS
+            case Query::kService:
+                return stored_ != nullptr;
             case Query::kLeader:
             case Query::kUpgradeStatus:
                 return true;

@@ -106,6 +106,25 @@ std::optional<Lack> for_reading_jobs(const Case& asked) {
     }
 }
 
+// Every task may look for services, in every namespace.
+std::optional<Lack> for_reading_services(const Case& asked) {
+    constexpr auto capability = NamespaceCapability::read_job;
+    const bool is_task = asked.caller.kind == Caller::Kind::workload;
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
+        case Query::kListServices:
+            return is_task ? Lack{} : asked.for_list(capability);
+        case Query::kService:
+            return is_task ? Lack{} : asked.here(capability);
+        case Query::kJobServices:
+            return asked.here(capability);
+        case Query::kAllocationServices:
+            return asked.of_allocation(query.allocation_services(), capability);
+        default:
+            return std::nullopt;
+    }
+}
+
 std::optional<Lack> for_reading_named(const Case& asked) {
     const Query& query = asked.request.query();
     switch (query.kind_case()) {
@@ -173,7 +192,8 @@ std::optional<Lack> for_reading_cluster(const Case& asked) {
 }  // namespace
 
 Lack lack_for_query(const Case& asked) {
-    for (const auto rules : {for_reading_jobs, for_reading_named, for_reading_cluster}) {
+    for (const auto rules :
+         {for_reading_jobs, for_reading_services, for_reading_named, for_reading_cluster}) {
         if (auto lack = rules(asked)) return std::move(*lack);
     }
     return Case::management();

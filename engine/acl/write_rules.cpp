@@ -125,6 +125,8 @@ std::optional<Lack> for_changing_jobs(const Case& asked) {
             return asked.here(force_periodic_job);
         case Request::kStopAllocation:
             return asked.of_allocation(request.stop_allocation().allocation_id(), alloc_lifecycle);
+        case Request::kRemoveService:
+            return asked.here(delete_service_registration);
         case Request::kUpdateDeployment:
             return asked.of_deployment(request.update_deployment().deployment_id(),
                                        capability_for(request.update_deployment().action()));

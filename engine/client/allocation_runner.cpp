@@ -27,11 +27,13 @@ std::optional<HealthRules> health_rules(const Assignment& assignment) {
         if (assignment.runs_to_completion() || !group.has_update()) return std::nullopt;
         if (group.update().health_check() == "manual") return std::nullopt;
         return HealthRules{Duration{group.update().min_healthy_time()},
-                           Duration{group.update().healthy_deadline()}};
+                           Duration{group.update().healthy_deadline()},
+                           group.update().health_check() != "task_states"};
     }
     if (!service || !group.has_migrate()) return std::nullopt;
     return HealthRules{Duration{group.migrate().min_healthy_time()},
-                       Duration{group.migrate().healthy_deadline()}};
+                       Duration{group.migrate().healthy_deadline()},
+                       group.migrate().health_check() != "task_states"};
 }
 
 // To write a record for that alone would double what an allocation costs: a directory in which a
@@ -49,6 +51,7 @@ AllocationRunner::AllocationRunner(Assignment assignment, Turn& turn)
     for (auto& name : assignment_.task_names()) {
         tasks_.emplace(name, TaskRunner{assignment_, name, turn});
     }
+    prepare_offer(false);
     recorded_ = save(turn);
     if (!assignment_.wants_run()) begin_stop(turn);
 }
@@ -64,6 +67,8 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
             found == stored.tasks.end() ? schema::ClientTaskRecord{} : found->second;
         tasks_.emplace(name, TaskRunner{assignment_, name, record, now});
     }
+    prepare_offer(true);
+    if (has_offer()) offer_.front().restart = RollingRestart{stored.record.rolling_restart()};
     if (stored.record.has_deployment_status()) {
         verdict_ = stored.record.deployment_status();
         verdict_deployment_ = stored.record.deployment_id();
@@ -115,6 +120,7 @@ void AllocationRunner::update(Assignment assignment, Turn& turn) {
     }
     assignment_ = std::move(assignment);
     for (auto& [name, task] : tasks_) task.update(assignment_);
+    prepare_offer(false);
     ++revision_;
     if (other_deployment) {
         health_.reset();
@@ -163,6 +169,7 @@ void AllocationRunner::on(const GroundPrepared& news, Turn& turn) {
     const bool has_news = news.network && !assignment_.has_network(*news.network);
     if (has_news) assignment_.set_network(*news.network);
     if (has_news) ++revision_;
+    if (has_news) prepare_offer(false);
     if (has_news || has_data) save(turn);
 }
 
@@ -212,6 +219,9 @@ StateWriteId AllocationRunner::save(Turn& turn) {
         *record.mutable_deployment_status() = *verdict_;
         record.set_deployment_id(verdict_deployment_);
     }
+    if (has_offer() && offer_.front().restart.wish() != 0) {
+        *record.mutable_rolling_restart() = offer_.front().restart.record();
+    }
     const std::string key = records::allocation_key(assignment_.id());
     const auto& allocation = *assignment_.allocation();
     if (!turn.jobs_apart) {
@@ -241,7 +251,12 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
         end_tasks(events::ran_too_long(Duration{assignment_.group().max_run_duration()}), turn);
     }
     prepare(clear, turn);
+    restart_for_checks(turn);
     settle_tasks(turn);
+    follow_services(turn);
+    take_turn(turn);
+    follow_services(turn);  // without the tasks whose turn has come
+    report_services(turn);
     const auto tasks = facts();
     conclude(tasks, turn);
     watch_health(tasks, turn);
@@ -429,7 +444,7 @@ void AllocationRunner::watch_health(const std::vector<TaskFacts>& tasks, Turn& t
         if (!rules) return;
         health_.emplace(*rules, turn.now);
     }
-    const auto judged = health_->judge(tasks, turn.now);
+    const auto judged = health_->judge(tasks, turn.now, complaint());
     if (!judged) return;
     health_.reset();
     decide_health(judged->healthy, turn);
@@ -469,6 +484,9 @@ std::optional<Instant> AllocationRunner::deadline() const {
     }
     if (stopping_ && !killing_) next = earlier(next, kill_at_);
     if (health_) next = earlier(next, health_->deadline());
+    if (has_offer() && !stopping_ && !killing_) {
+        next = earlier(next, offer_.front().restart.deadline());
+    }
     return next;
 }
 
@@ -509,6 +527,9 @@ schema::Allocation AllocationRunner::report() const {
     }
     if (allocation.has_network_status()) {
         *told.mutable_network_status() = allocation.network_status();
+    }
+    if (has_offer() && offer_.front().told_epoch != 0) {
+        *told.mutable_service_report() = offer_.front().told;
     }
     return told;
 }

@@ -13,6 +13,8 @@
 #include "engine/client/client.hpp"
 #include "engine/client/health.hpp"
 #include "engine/client/records.hpp"
+#include "engine/client/rolling_restart.hpp"
+#include "engine/client/service_set.hpp"
 #include "engine/client/task_runner.hpp"
 #include "engine/client/turn.hpp"
 
@@ -57,6 +59,18 @@ public:
             found->second.on(news, turn);
         }
     }
+
+    void on_task(const TaskFilesChanged& news, Turn& turn);
+
+    // Probes wake nothing else of it. Both return whether it must be settled.
+    [[nodiscard]] bool probe_due(Turn& turn);
+    [[nodiscard]] bool on(const ProbeEnded& news, Turn& turn);
+    [[nodiscard]] std::optional<Instant> probe_deadline() const;
+    [[nodiscard]] std::vector<CheckSummary> checks() const;
+    // It has services or rolling templates.
+    [[nodiscard]] bool has_offer() const { return !offer_.empty(); }
+    // The servers have applied a service report with this sequence. True where ours must pass it.
+    [[nodiscard]] bool servers_have_sequence(std::uint64_t sequence);
 
     // Brings everything that is due or possible as far as it goes. `clear` tells that allocations
     // which must end before this one starts have ended.
@@ -122,6 +136,13 @@ private:
     void conclude(const std::vector<TaskFacts>& tasks, Turn& turn);
     void decide_health(bool healthy, Turn& turn);
     void dismantle(Turn& turn);
+    // allocation_services.cpp
+    void prepare_offer(bool is_resumed);
+    void restart_for_checks(Turn& turn);
+    void follow_services(Turn& turn);
+    void take_turn(Turn& turn);
+    void report_services(Turn& turn);
+    [[nodiscard]] std::string complaint() const;
 
     Assignment assignment_;
     std::map<std::string, TaskRunner> tasks_;
@@ -147,6 +168,15 @@ private:
     std::optional<HealthTracker> health_;
     std::optional<schema::AllocDeploymentStatus> verdict_;
     std::string verdict_deployment_;  // the raw id of the deployment that the verdict is about
+
+    struct Offer {
+        ServiceSet services;
+        RollingRestart restart{};
+        std::uint64_t assignment_revision{};
+        schema::ServiceReport told{};
+        std::uint64_t told_epoch{};  // 0: `told` is not for the servers
+    };
+    std::vector<Offer> offer_;  // one at most, and small where there is none
 
     std::string client_status_ = "pending";
     std::string client_description_;

@@ -24,6 +24,7 @@ namespace drover::schema {
 class AllocNetworkStatus;
 class Allocation;
 class ChangeScript;
+class DriverNetwork;
 class NetworkResource;
 class Node;
 class Request;
@@ -34,10 +35,15 @@ class Task;
 namespace drover::client {
 
 class SharedJob;
+struct CheckTarget;      // service_instance.hpp
+struct ServiceInstance;  // service_instance.hpp
 
 using RequestPtr = std::shared_ptr<const schema::Request>;
 using ResponsePtr = std::shared_ptr<const schema::Response>;
 using ScriptPtr = std::shared_ptr<const schema::ChangeScript>;
+using DriverNetworkPtr = std::shared_ptr<const schema::DriverNetwork>;
+using CheckTargetPtr = std::shared_ptr<const CheckTarget>;
+using ServiceInstancePtr = std::shared_ptr<const ServiceInstance>;
 
 using Ticket = Strong<struct ClientTicketTag>;
 using StateWriteId = Strong<struct StateWriteIdTag>;
@@ -63,6 +69,26 @@ struct ExitStatus {
     int signal{};
     bool out_of_memory{};
     std::string error{};  // not empty: the driver lost the task or failed to run it to its end
+};
+
+// One run of one check.
+struct ProbeKey {
+    Uuid allocation;
+    std::string check;  // its id
+    std::uint64_t number{};
+};
+
+struct ProbeResult {
+    enum class Outcome : std::uint8_t {
+        passing,
+        warning,
+        critical,
+        refused,  // nothing listens: critical, unless the task has only just started
+        unknown,  // Consul runs the check and could not be asked: the status stays
+    };
+    Outcome outcome{};
+    int status_code{};     // of HTTP
+    std::string output{};  // at most 3 KiB
 };
 
 // ---- inputs
@@ -106,11 +132,13 @@ struct DataProgress {
 struct TaskStarted {
     TaskKey key;
     TaskHandle handle;
+    DriverNetworkPtr network{};  // where the driver gave it an address
 };
 // What a start that takes long is at, as the download of an image: an event of the task.
 struct TaskProgress {
     TaskKey key;
     std::string message;
+    std::string event_type{};  // as "Template"; empty: "Driver"
 };
 struct TaskStartFailed {
     TaskKey key;
@@ -166,6 +194,8 @@ struct TaskFilesChanged {
     std::vector<std::string> signals{};
     std::vector<ScriptPtr> scripts{};
     bool is_of_identity{};  // one that was renewed, and no template
+    bool rolling{};         // the restart waits for the allocation's turn, and for no splay
+    std::string reason{};   // of a restart that is neither a template's nor an identity's
 };
 // The script of a template has run in its task.
 struct ScriptEnded {
@@ -192,12 +222,17 @@ struct HoursAsked {
     std::string task;  // empty: all
     Wish wish{};
 };
+// Answers RunProbe.
+struct ProbeEnded {
+    ProbeKey key;
+    ProbeResult result;
+};
 using Input =
     std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared, GroundFailed,
                  TaskStarted, TaskStartFailed, TaskExited, TaskRecovered, TaskRecoveryFailed,
                  StateWritten, StateWriteFailed, NodeChanged, TaskProgress, RestartAsked,
                  SignalAsked, TaskFilesChanged, DisksMeasured, GarbageAsked, HoursAsked,
-                 DataFetched, DataFetchFailed, DataProgress, ScriptEnded>;
+                 DataFetched, DataFetchFailed, DataProgress, ScriptEnded, ProbeEnded>;
 
 // ---- effects
 
@@ -290,6 +325,17 @@ struct RunScripts {
     TaskHandle handle;
     std::vector<ScriptPtr> scripts;
 };
+// Runs a check once. ProbeEnded answers within the check's timeout.
+struct RunProbe {
+    ProbeKey key;
+    CheckTargetPtr target;
+};
+// All that the allocation has in Consul from now on; whatever else it has there is to go. Asked
+// again by a restarted agent.
+struct AnnounceServices {
+    Uuid allocation;
+    std::vector<ServiceInstancePtr> instances;
+};
 // To whoever asked.
 struct Answer {
     AskId ask;
@@ -299,6 +345,6 @@ using drover::Report;
 using drover::Severity;
 using Effect = std::variant<SendRequest, WriteState, PrepareGround, EndNetwork, DestroyGround,
                             StartTask, RecoverTask, StopTask, DestroyTask, SignalTasks, Answer,
-                            Report, FetchData, AbandonData, RunScripts>;
+                            Report, FetchData, AbandonData, RunScripts, RunProbe, AnnounceServices>;
 
 }  // namespace drover::client

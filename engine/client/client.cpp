@@ -39,6 +39,9 @@ void Client::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
 
 std::optional<Instant> Client::next_deadline() const { return core_->next_deadline(); }
 std::vector<AllocationSummary> Client::allocations() const { return core_->allocations(); }
+std::optional<std::vector<CheckSummary>> Client::checks(const Uuid& allocation) const {
+    return core_->checks(allocation);
+}
 bool Client::registered() const { return core_->registered(); }
 bool Client::refuses_starts() const { return core_->refuses_starts(); }
 

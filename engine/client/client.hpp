@@ -76,9 +76,13 @@ struct Config {
     // What schedules of tasks may name; null: UTC only.
     std::shared_ptr<const TimeZones> zones;
     std::uint32_t task_events_max = 10;  // newest kept, per task
+    // The host answers RunProbe. Without that, services are taken to have no checks.
+    bool runs_checks{};
 };
 
 // ---- what checkers and status pages see
+
+struct CheckSummary;  // service_instance.hpp
 
 struct TaskSummary {
     std::string name;
@@ -121,6 +125,8 @@ public:
     // ---- for checkers and status pages; nothing here changes anything
 
     [[nodiscard]] std::vector<AllocationSummary> allocations() const;  // by id
+    // By id; none where the node does not hold the allocation.
+    [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;
     [[nodiscard]] bool registered() const;
     // A failed write of its state: no further task is started until the agent starts anew.
     [[nodiscard]] bool refuses_starts() const;

@@ -94,7 +94,15 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     for (const auto& input : inputs) {
         if (const auto* changed = std::get_if<NodeChanged>(&input)) take_over(*changed);
     }
-    Turn turn{now, wall, *config_, prng_, journal_, effects, starting_bytes_, jobs_apart_};
+    Turn turn{now,
+              wall,
+              *config_,
+              prng_,
+              journal_,
+              effects,
+              starting_bytes_,
+              jobs_apart_,
+              registration_.catalog_epoch()};
     if (!begun_) begin(turn);
     for (const auto& input : inputs) {
         std::visit([&](const auto& news) { on(news, turn); }, input);
@@ -107,6 +115,8 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     data_moves_.advance(registration_.registered(), post_, turn);
     tell_of_data_moves(turn);
     touch_due(turn);
+    settle(turn);
+    probe_due(turn);
     settle(turn);
     if (registration_.registered()) reports_.advance(post_, turn);
     journal_.flush(effects);
@@ -154,6 +164,7 @@ std::optional<Instant> Client::Core::next_deadline() const {
     }
     next = earlier(next, data_moves_.deadline(registration_.registered()));
     next = earlier(next, deadlines_.next());
+    next = earlier(next, probes_.next());
     for (const Uuid& id : bounded_) {
         const AllocationRunner& runner = runners_.at(id);
         next = earlier(next, runner.end_of_run(now_, wall_));
@@ -168,17 +179,28 @@ std::vector<AllocationSummary> Client::Core::allocations() const {
     return all;
 }
 
+std::optional<std::vector<CheckSummary>> Client::Core::checks(const Uuid& allocation) const {
+    const auto found = runners_.find(allocation);
+    if (found == runners_.end()) return std::nullopt;
+    return found->second.checks();
+}
+
 // ---- news
 
 void Client::Core::on(const TimePassed&, Turn&) {}
 
-void Client::Core::on(const NodeChanged&, Turn& turn) { registration_.renew(turn.now); }
+void Client::Core::on(const NodeChanged&, Turn& turn) {
+    registration_.renew(turn.now);
+    touch_offers();
+}
 
 void Client::Core::on(const ResponseReceived& news, Turn& turn) {
     const bool was_registered = registration_.registered();
     if (registration_.on(news, post_, turn)) {
         if (was_registered && !registration_.registered()) watch_.forget_index();
         if (registration_.take_wish_for_reports()) reports_.repeat(turn.now);
+        const std::uint64_t epoch = registration_.catalog_epoch();
+        if (std::exchange(turn.catalog_epoch, epoch) != epoch) touch_offers();
         return;
     }
     if (levels_.on(news, turn)) {
@@ -232,6 +254,12 @@ void Client::Core::on(const TaskStarted& news, Turn& turn) { on_task(news, turn)
 void Client::Core::on(const TaskProgress& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskFilesChanged& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const ScriptEnded& news, Turn& turn) { on_task(news, turn); }
+void Client::Core::on(const ProbeEnded& news, Turn& turn) {
+    const auto found = runners_.find(news.key.allocation);
+    if (found == runners_.end()) return;
+    if (found->second.on(news, turn)) touched_.insert(found->first);
+    probes_.set(found->first, found->second.probe_deadline());
+}
 void Client::Core::on(const TaskStartFailed& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskExited& news, Turn& turn) { on_task(news, turn); }
 void Client::Core::on(const TaskRecovered& news, Turn& turn) { on_task(news, turn); }
@@ -320,6 +348,8 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (is_changed(*allocation, known->second))
             update(known->second, *allocation, jobs.of(*allocation), turn);
         if (known->second.servers_reached(allocation->client_status(), turn)) touched_.insert(id);
+        if (known->second.servers_have_sequence(allocation->service_sequence()))
+            touched_.insert(id);
         if (known->second.lives_by_mistake()) reports_.withdraw(id);
     }
     for (const auto& [id, allocation] : told) {
@@ -363,7 +393,9 @@ void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, T
     }
     const Uuid id = assignment->id();
     jobs_.hold(assignment->job(), turn);
-    runners_.emplace(id, AllocationRunner{std::move(*assignment), turn});
+    auto& runner =
+        runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
+    (void)runner.servers_have_sequence(allocation.service_sequence());
     touched_.insert(id);
 }
 
@@ -394,6 +426,20 @@ AllocationRunner* Client::Core::touch(const Uuid& id) {
 
 void Client::Core::touch_all() {
     for (const auto& [id, runner] : runners_) touched_.insert(id);
+}
+
+void Client::Core::touch_offers() {
+    for (const auto& [id, runner] : runners_) {
+        if (runner.has_offer()) touched_.insert(id);
+    }
+}
+
+void Client::Core::probe_due(Turn& turn) {
+    for (const Uuid& id : probes_.due(turn.now)) {
+        AllocationRunner& runner = runners_.at(id);
+        if (runner.probe_due(turn)) touched_.insert(id);
+        probes_.set(id, runner.probe_deadline());
+    }
 }
 
 void Client::Core::touch_due(Turn& turn) {
@@ -456,6 +502,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     const bool has_data = has_its_data(runner->second, turn);
     runner->second.settle(has_data && is_clear(runner->second), turn);
     deadlines_.set(runner->first, runner->second.deadline());
+    probes_.set(runner->first, runner->second.probe_deadline());
     bounded_.erase(runner->first);
     awaiting_disk_.erase(runner->first);
     if (!runner->second.gone()) {

@@ -33,6 +33,7 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
     [[nodiscard]] std::vector<AllocationSummary> allocations() const;
+    [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;
     [[nodiscard]] bool registered() const { return registration_.registered(); }
     [[nodiscard]] bool refuses_starts() const { return journal_.failure().has_value(); }
 
@@ -50,6 +51,7 @@ private:
     void on(const TaskProgress& news, Turn& turn);
     void on(const TaskFilesChanged& news, Turn& turn);
     void on(const ScriptEnded& news, Turn& turn);
+    void on(const ProbeEnded& news, Turn& turn);
     void on(const TaskStartFailed& news, Turn& turn);
     void on(const TaskExited& news, Turn& turn);
     void on(const TaskRecovered& news, Turn& turn);
@@ -90,6 +92,8 @@ private:
     [[nodiscard]] std::optional<Instant> reach_limit(const AllocationRunner& runner) const;
     void touch_due(Turn& turn);
     void touch_all();
+    void touch_offers();
+    void probe_due(Turn& turn);
     void settle(Turn& turn);
     void settle_one(Runners::iterator runner, Turn& turn);
 
@@ -111,6 +115,7 @@ private:
     bool jobs_apart_;  // on disk
     std::size_t starting_bytes_{};
     Deadlines deadlines_;     // of the runners themselves
+    Deadlines probes_;        // of their checks
     std::set<Uuid> bounded_;  // runners that are to end also by the clock, or for want of servers
     std::set<Uuid> refused_;  // told to have failed; never tried again
     std::set<Uuid> listed_;   // what the servers have for this node

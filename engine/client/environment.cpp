@@ -173,6 +173,7 @@ Interpolation group_interpolation(const Config& config, const Assignment& assign
     Variables variables;
     const schema::Job job = assignment.job()->head();
     add_allocation(variables, config, assignment, job);
+    add_group_ports(variables, *assignment.allocation());
     Interpolation known{*config.node, config.region};
     known.add_environment(variables);
     add_meta(known, assignment, job, nullptr);

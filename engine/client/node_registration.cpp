@@ -121,6 +121,7 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
         return true;
     }
     ever_beaten_ = true;
+    catalog_epoch_ = response.node_written().catalog_epoch();
     const auto& status = response.node_written().status();
     ready_ = status.empty() || status == "ready";
     // Once per time to live: a node that waits for something else must not ask in circles.

@@ -22,6 +22,9 @@ public:
     // silence means nothing.
     [[nodiscard]] Instant unheard_for(Duration limit) const;
 
+    // As the last answer to a heartbeat told it; see NodeWritten.
+    [[nodiscard]] std::uint64_t catalog_epoch() const { return catalog_epoch_; }
+
     // The servers hold the node for less than ready: they want to hear how everything stands. True
     // once per such answer.
     [[nodiscard]] bool take_wish_for_reports() { return std::exchange(reports_wanted_, false); }
@@ -65,6 +68,7 @@ private:
     bool reports_wanted_{};
     Instant last_success_;
     Duration ttl_{};
+    std::uint64_t catalog_epoch_{};
     std::variant<Unregistered, Registering, Resting, Beating> phase_;
 };
 

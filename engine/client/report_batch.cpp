@@ -27,6 +27,7 @@ bool known(const schema::Allocation& report, const schema::Allocation& copy) {
     }
     schema::Allocation ours = report;
     ours.clear_network_status();
+    if (report.service_report().sequence() == copy.service_sequence()) ours.clear_service_report();
     if (ours.has_deployment_status() && theirs.has_deployment_status()) {
         // Minted by the servers.
         ours.mutable_deployment_status()->set_modify_index(
@@ -55,6 +56,8 @@ void ReportBatch::refresh(Slot& slot, Instant now) {
     slot.urgent =
         slot.acknowledged ? slot.acknowledged->client_status != status : status != "pending";
     if (slot.repeated) slot.urgent = true;
+    const std::uint64_t sequence = slot.acknowledged ? slot.acknowledged->service_sequence : 0;
+    if (slot.latest->service_sequence != sequence) slot.urgent = true;
     const bool told_before = slot.acknowledged && slot.acknowledged->judged;
     if (slot.latest->judged && !told_before) slot.urgent = true;
 }
@@ -72,7 +75,7 @@ void ReportBatch::queue(const Uuid& id, const Slot& slot) {
 void ReportBatch::offer(const Uuid& id, const schema::Allocation& report, Instant now) {
     auto& slot = slots_[id];
     Report told{report.SerializeAsString(), report.client_status(),
-                report.deployment_status().has_healthy()};
+                report.deployment_status().has_healthy(), report.service_report().sequence()};
     if (slot.latest && *slot.latest == told) return;
     slot.latest = std::make_shared<const Report>(std::move(told));
     refresh(slot, now);

@@ -1,6 +1,6 @@
 // Tells the servers how the allocations fare: in batches, only the latest of each, again and again
-// until it is acknowledged. A changed status leaves at once, other news waits for company or a
-// moment; what is still being set up waits for that moment in any case.
+// until it is acknowledged. A changed status or service leaves at once, other news waits for
+// company or a moment; what is still being set up waits for that moment in any case.
 //
 // Nothing is told before the servers have told us what they believe, so that an agent that was
 // restarted does not repeat what they know.
@@ -51,6 +51,7 @@ private:
         std::string bytes;
         std::string client_status;
         bool judged{};  // healthy or not
+        std::uint64_t service_sequence{};
 
         [[nodiscard]] schema::Allocation message() const;
         friend bool operator==(const Report& one, const Report& other) {

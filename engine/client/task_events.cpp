@@ -205,6 +205,24 @@ schema::TaskEvent disk_exceeded(std::uint64_t used_mib, std::int64_t asked_mib) 
     return made;
 }
 
+schema::TaskEvent progress(const TaskProgress& news) {
+    if (news.event_type.empty()) return driver_message(news.message);
+    return with_message(news.event_type, news.message);
+}
+
+schema::TaskEvent service_problem(const std::string& problem) {
+    return with_message("Service", problem);
+}
+
+schema::TaskEvent awaiting_turn() {
+    return with_message("Template", "Template re-rendered; the task waits for its turn to restart");
+}
+
+schema::TaskEvent keeping_turn(const std::string& reason) {
+    return with_message("Template",
+                        "The rolling restart waits until this allocation is healthy: " + reason);
+}
+
 bool awaits_restart(const schema::TaskState& state) {
     for (int i = state.events_size(); i-- > 0;) {
         const std::string& type = state.events(i).type();

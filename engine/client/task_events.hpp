@@ -41,6 +41,11 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent disk_exceeded(std::uint64_t used_mib, std::int64_t asked_mib);
 [[nodiscard]] schema::TaskEvent unhealthy(const std::string& reason);
 
+[[nodiscard]] schema::TaskEvent progress(const TaskProgress& news);
+[[nodiscard]] schema::TaskEvent service_problem(const std::string& problem);
+[[nodiscard]] schema::TaskEvent awaiting_turn();
+[[nodiscard]] schema::TaskEvent keeping_turn(const std::string& reason);
+
 // Whether somebody asked for a restart since the task was started last.
 [[nodiscard]] bool awaits_restart(const schema::TaskState& state);
 

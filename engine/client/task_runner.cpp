@@ -83,6 +83,7 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
         handle_ = TaskHandle{record.driver(), record.handle()};
         handle_attempt_ = record.handle_attempt();
     }
+    if (record.has_network()) network_ = std::make_shared<schema::DriverNetwork>(record.network());
     restart_asked_ = stage_ == Record::STARTED && events::awaits_restart(state());
     setup_failed_ = stage_ == Record::STARTED && events::awaits_failure(state());
     if (setup_failed_) kill_ = ShutdownDelay::skip;
@@ -194,6 +195,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
     const auto early_exit = std::move(starting->early_exit);
     handle_ = news.handle;
     handle_attempt_ = attempt_;
+    network_ = news.network;
     phase_ = Running{};
     edit().set_state("running");
     edit().set_started_at(turn.wall.value());
@@ -209,7 +211,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
 }
 
 void TaskRunner::on(const TaskProgress& news, const Assignment&, Turn& turn) {
-    if (is<Starting>() && is_latest(news.key)) note(events::driver_message(news.message), turn);
+    if (is<Starting>() && is_latest(news.key)) note(events::progress(news), turn);
 }
 
 void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
@@ -229,10 +231,9 @@ void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {
     if (!news.restart || known.restart) return;
     known.restart = true;
     // On disk: an agent that is restarted meanwhile restarts the task as well.
-    note(events::restart_signaled(news.is_of_identity
-                                      ? "Identity with change_mode restart renewed"
-                                      : "Template with change_mode restart re-rendered"),
-         turn);
+    const std::string usual = news.is_of_identity ? "Identity with change_mode restart renewed"
+                                                  : "Template with change_mode restart re-rendered";
+    note(events::restart_signaled(news.reason.empty() ? usual : news.reason), turn);
 }
 
 void TaskRunner::follow_files(const Assignment& assignment, Turn& turn) {
@@ -361,6 +362,7 @@ void TaskRunner::finish_attempt(const ExitStatus& status, const Assignment& assi
                                 Turn& turn) {
     events::append(edit(), events::terminated(status), turn.wall, turn.config.task_events_max);
     file_news_.clear();
+    const bool was_unhealthy = std::exchange(is_unhealthy_, false);
     if (kill_) {
         events::append(edit(), events::killed(), turn.wall, turn.config.task_events_max);
         die(false, turn);
@@ -378,7 +380,8 @@ void TaskRunner::finish_attempt(const ExitStatus& status, const Assignment& assi
         start_again(Duration{}, "", turn);
         return;
     }
-    decide(succeeded(status) ? Ending::succeeded : Ending::failed, assignment, turn);
+    decide(succeeded(status) && !was_unhealthy ? Ending::succeeded : Ending::failed, assignment,
+           turn);
 }
 
 void TaskRunner::decide(Ending ending, const Assignment& assignment, Turn& turn) {
@@ -448,6 +451,7 @@ void TaskRunner::kill(ShutdownDelay delay, const Assignment& assignment, Turn& t
     if (is<Running>()) {
         begin_stop(assignment, turn);
     } else if (is<DelayingStop>()) {
+        if (delay == ShutdownDelay::wait) return;  // it waits for a rolling restart already
         note(events::skipping_shutdown_delay(), turn);
         send_stop(assignment, turn);
     } else if (is<Starting>()) {
@@ -555,6 +559,7 @@ StateWriteId TaskRunner::save(Record::Stage stage, Turn& turn) {
         record.set_handle(handle_->opaque);
         record.set_handle_attempt(*handle_attempt_);
     }
+    if (network_) *record.mutable_network() = *network_;
     auto written = records::with_state(state(), record);
     state_.keep(written.bytes, written.part);
     return turn.journal.put(records::task_key(allocation_, name_), std::move(written.bytes));

@@ -49,6 +49,12 @@ public:
     // It ran before the agent was restarted, and is gone.
     [[nodiscard]] bool is_lost() const { return is<Lost>(); }
 
+    [[nodiscard]] bool is_recovering() const { return is<Recovering>(); }
+    // It runs, and has not been asked to stop.
+    [[nodiscard]] bool serves() const { return is<Running>(); }
+    // Null unless its driver gave the latest attempt an address.
+    [[nodiscard]] const DriverNetworkPtr& network() const { return network_; }
+
     // Re-attaches to what may still run. Once, in the first step after a restart.
     void recover(const Assignment& assignment, Turn& turn);
     // The servers were reached: a task that was lost may be started anew now.
@@ -69,6 +75,10 @@ public:
     // Somebody wants it to begin anew, whatever its policy says. False where it has ended, or waits
     // for its turn.
     bool restart(const Assignment& assignment, Turn& turn);
+    // Ends it as if it had failed: its restart policy decides what follows.
+    void restart_unhealthy(const std::string& check, const Assignment& assignment, Turn& turn);
+    // Its templates have changed, and it is its turn. Its services go a shutdown delay before it.
+    void restart_in_turn(const Assignment& assignment, Turn& turn);
     // As before its first start, if it has ended.
     void revive(Turn& turn);
     // The job may have given it a schedule, or taken it away.
@@ -162,6 +172,7 @@ private:
     // Of the latest attempt from Running on; of the one before while the latest is being started.
     std::optional<TaskHandle> handle_;
     std::optional<std::uint64_t> handle_attempt_;
+    DriverNetworkPtr network_;
     Packed<schema::TaskState> state_;
     std::uint64_t revision_{};
     schema::ClientTaskRecord::Stage stage_ = schema::ClientTaskRecord::IDLE;
@@ -180,6 +191,7 @@ private:
     std::optional<Instant> look_at_hours_;
     bool setup_failed_{};   // it ends because of that
     bool restart_asked_{};  // by somebody: the end of the latest attempt is no failure
+    bool is_unhealthy_{};   // the latest attempt has failed, however it ends
     Phase phase_;
 };
 

@@ -1,7 +1,9 @@
 // A node agent behind the boundary. See adaptor.hpp.
+#include <algorithm>
 #include <utility>
 
 #include "engine/base/match.hpp"
+#include "engine/client/service_instance.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/host/adaptor.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -42,6 +44,19 @@ client::Input to_data_news(const wire::ClientInput& from) {
     return client::DataFetchFailed{to_uuid(news.allocation()), news.reason(), news.for_good()};
 }
 
+client::TaskStarted to_started(const wire::ClientInput::TaskStarted& from) {
+    client::TaskStarted news{to_key(from.key()), {from.handle().driver(), from.handle().opaque()}};
+    if (from.has_network()) news.network = std::make_shared<schema::DriverNetwork>(from.network());
+    return news;
+}
+
+client::ProbeEnded to_probe_end(const wire::ClientInput::ProbeEnded& from) {
+    using Ending = client::ProbeResult::Outcome;
+    const auto outcome = std::min(from.outcome(), static_cast<std::uint32_t>(Ending::unknown));
+    return {{to_uuid(from.key().allocation()), from.key().check(), from.key().number()},
+            {static_cast<Ending>(outcome), from.status_code(), from.output()}};
+}
+
 std::optional<client::Input> to_input(const wire::ClientInput& from) {
     using Kind = wire::ClientInput;
     switch (from.kind_case()) {
@@ -64,9 +79,9 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
             return client::GroundFailed{to_uuid(from.allocation_directory_failed().allocation()),
                                         from.allocation_directory_failed().reason()};
         case Kind::kTaskStarted:
-            return client::TaskStarted{
-                to_key(from.task_started().key()),
-                {from.task_started().handle().driver(), from.task_started().handle().opaque()}};
+            return to_started(from.task_started());
+        case Kind::kProbeEnded:
+            return to_probe_end(from.probe_ended());
         case Kind::kTaskProgress:
             return client::TaskProgress{to_key(from.task_progress().key()),
                                         from.task_progress().reason()};
@@ -136,6 +151,16 @@ void fill(wire::ClientEffect::StartTask& out, const client::StartTask& start) {
     if (start.payload) out.set_payload(*start.payload);
 }
 
+void fill(wire::ClientEffect::RunProbe& out, const client::RunProbe& probe) {
+    out.mutable_key()->set_allocation(probe.key.allocation.raw());
+    out.mutable_key()->set_check(probe.key.check);
+    out.mutable_key()->set_number(probe.key.number);
+    *out.mutable_check() = probe.target->check;
+    out.set_address(probe.target->address);
+    out.set_port(probe.target->port);
+    out.set_task(probe.target->task);
+}
+
 void fill(wire::ClientEffect& out, const client::Effect& effect) {
     std::visit(
         Match{[&](const client::SendRequest& one) {
@@ -189,6 +214,8 @@ void fill(wire::ClientEffect& out, const client::Effect& effect) {
               },
               // Only TaskFilesChanged leads to it, and this boundary does not carry that input.
               [](const client::RunScripts&) {},
+              [](const client::AnnounceServices&) {},  // this boundary has no Consul
+              [&](const client::RunProbe& one) { fill(*out.mutable_run_probe(), one); },
               [&](const client::Answer& one) {
                   out.mutable_answer()->set_ask(one.ask.value());
                   if (!one.refusal) return;
@@ -225,6 +252,7 @@ client::Config to_config(const wire::ClientConfig& from) {
     config.node = std::make_shared<const schema::Node>(from.node());
     if (!from.region().empty()) config.region = from.region();
     config.alloc_dir = from.alloc_dir();
+    config.runs_checks = from.runs_checks();
     for (const auto& pair : from.host_environment()) {
         config.host_environment[pair.key()] = pair.value();
     }

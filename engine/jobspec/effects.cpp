@@ -34,23 +34,36 @@ constexpr std::array table{
           "affinities spreads task_groups update periodic parameterized_job reschedule migrate "
           "meta ui stop parent_id dispatched dispatch_idempotency_token payload nomad_token_id "
           "status status_description stable version submit_time create_index modify_index "
-          "job_modify_index version_tag",
-          "multiregion consul_namespace vault_namespace"},
+          "job_modify_index version_tag consul_namespace vault_namespace",
+          "multiregion"},
     Parts{"TaskGroup",
           "name count constraints affinities spreads tasks volumes restart_policy disconnect "
           "reschedule_policy ephemeral_disk update migrate networks meta shutdown_delay "
           "max_run_duration stop_after_client_disconnect max_client_disconnect scaling "
-          "prevent_reschedule_on_lost",
-          "services consul"},
+          "prevent_reschedule_on_lost services consul",
+          ""},
     Parts{
         "Task",
         "name driver user lifecycle config constraints affinities env resources restart_policy "
         "meta kill_timeout log_config artifacts templates dispatch_payload volume_mounts leader "
-        "shutdown_delay kill_signal scaling_policies secrets identity identities schedule actions",
-        "services vault consul csi_plugin_config kind"},
+        "shutdown_delay kill_signal scaling_policies secrets identity identities schedule actions "
+        "services vault consul",
+        "csi_plugin_config kind"},
+    // The validation names each block below `connect`.
+    Parts{"Service",
+          "name tags canary_tags enable_tag_override port_label address_mode address checks "
+          "check_restart connect meta canary_meta tagged_addresses task_name on_update identity "
+          "weights provider cluster kind namespace",
+          ""},
+    Parts{"ServiceCheck",
+          "name type command args path protocol port_label address_mode interval timeout "
+          "initial_status notes tls_server_name tls_skip_verify header method check_restart "
+          "grpc_service grpc_use_tls task_name success_before_passing failures_before_critical "
+          "failures_before_warning body on_update",
+          "expose advertise"},
     Parts{"Template",
           "source_path dest_path embedded_tmpl change_mode change_script change_signal once splay "
-          "perms uid gid left_delim right_delim envvars err_missing_key wait",
+          "perms uid gid left_delim right_delim envvars err_missing_key wait rolling",
           "vault_grace"},
     Parts{"VolumeRequest", "name type source read_only sticky per_alloc",
           "access_mode attachment_mode mount_options"},
@@ -60,12 +73,19 @@ constexpr std::array table{
           "device cidr ip mbits"},
     Parts{"Resources", "cpu cores memory_mb memory_max_mb secrets_mb networks devices numa",
           "disk_mb iops"},
-    Parts{"WorkloadIdentity", "name audience change_mode change_signal env file filepath ttl",
-          "service_name extra_claims"},
+    Parts{"WorkloadIdentity",
+          "name audience change_mode change_signal env file filepath ttl "
+          "service_name",
+          "extra_claims"},
 };
 // All of these work, whole.
 constexpr std::array working_messages{
     "Action",
+    "CheckRestart",
+    "ServiceWeights",
+    "StringListPair",
+    "Consul",
+    "Vault",
     "TaskSchedule",
     "TaskScheduleCron",
     "WaitConfig",

@@ -80,6 +80,8 @@ void validate_template(const schema::Template& one, Findings findings) {
     findings.require(one.change_mode() != "signal" || !one.envvars(),
                      "change_mode signal cannot be combined with env: a running task does not "
                      "see new variables");
+    findings.require(!one.rolling() || one.change_mode() == "restart",
+                     "rolling needs change_mode restart, not " + quoted(one.change_mode()));
     findings.require(one.splay() >= 0, "splay must not be negative");
     findings.require(is_octal(one.perms()),
                      "perms " + quoted(one.perms()) + " is no octal number such as 0644");

@@ -35,15 +35,54 @@ void validate_check_restart(const schema::ServiceCheck& check, Findings findings
                      "on_update = \"ignore_warnings\" needs check_restart.ignore_warnings = true");
 }
 
+void validate_check_details(const schema::ServiceCheck& check, Findings findings) {
+    findings.require(check.success_before_passing() >= 0 && check.failures_before_critical() >= 0 &&
+                         check.failures_before_warning() >= 0,
+                     "success_before_passing, failures_before_critical and failures_before_warning "
+                     "must not be negative");
+    findings.require(is_one_of(check.address_mode(), {"", "host", "driver", "alloc", "alloc_ipv6"}),
+                     "address_mode " + quoted(check.address_mode()) +
+                         " is not known: it must be host, driver, alloc or alloc_ipv6");
+    findings.require(
+        check.type() != "http" || is_one_of(check.protocol(), {"", "http", "https"}),
+        "protocol " + quoted(check.protocol()) + " is not known: it must be http or https");
+}
+
+// Each block that waits for Connect is named.
+void warn_of_connect(const schema::ConsulConnect& connect, Findings findings) {
+    const auto name = [&findings](bool is_there, std::string_view block) {
+        if (is_there) findings.warning(std::string{block}.append(" has no effect in this release"));
+    };
+    const schema::ConsulProxy& proxy = connect.sidecar_service().proxy();
+    name(true, "connect");
+    name(connect.native(), "connect.native");
+    name(connect.has_sidecar_service(), "connect.sidecar_service");
+    name(!proxy.upstreams().empty(), "connect.sidecar_service.proxy.upstreams");
+    name(proxy.has_expose(), "connect.sidecar_service.proxy.expose");
+    name(proxy.has_transparent_proxy(), "connect.sidecar_service.proxy.transparent_proxy");
+    name(connect.has_sidecar_task(), "connect.sidecar_task");
+    name(connect.has_gateway(), "connect.gateway");
+}
+
+// The catalogue of provider nomad has no place for these.
+void warn_of_consul_parts(const schema::Service& service, Findings findings) {
+    const auto name = [&findings](bool is_there, std::string_view part) {
+        if (is_there) findings.warning(std::string{part} + " has no effect with provider nomad");
+    };
+    name(!service.meta().empty(), "meta");
+    name(!service.canary_meta().empty(), "canary_meta");
+    name(!service.tagged_addresses().empty(), "tagged_addresses");
+    name(service.enable_tag_override(), "enable_tag_override");
+    name(!service.kind().empty(), "kind");
+    name(service.has_identity(), "identity");
+}
+
 void validate_check(const schema::Service& service, const schema::ServiceCheck& check,
                     bool of_group, Findings findings) {
     const std::string& type = check.type();
-    const bool native = service.provider() == "nomad";
     findings.require(
         is_one_of(type, {"tcp", "http", "grpc", "script"}),
         "type " + quoted(type) + " is not known: it must be tcp, http, grpc or script");
-    findings.require(!native || is_one_of(type, {"tcp", "http"}),
-                     "provider nomad checks by tcp and http only, not by " + type);
     findings.require(
         check.interval() >= second,
         "interval " + duration_text(Duration{check.interval()}) + " must be at least 1s");
@@ -69,6 +108,7 @@ void validate_check(const schema::Service& service, const schema::ServiceCheck& 
     findings.require(!check.expose() || (of_group && is_one_of(type, {"http", "grpc"})),
                      "expose is for http and grpc checks of services of the group only");
     validate_check_restart(check, findings.at("check_restart"));
+    validate_check_details(check, findings);
 }
 
 void validate_service(const schema::Service& service, bool of_group, Findings findings) {
@@ -83,7 +123,12 @@ void validate_service(const schema::Service& service, bool of_group, Findings fi
     findings.require(service.provider() != "nomad" || !service.has_connect(),
                      "provider nomad does not support connect");
     // Named apart from the service, which is of use without it.
-    if (service.has_connect()) findings.warning("connect has no effect in this release");
+    if (service.has_connect()) warn_of_connect(service.connect(), findings);
+    if (service.provider() == "nomad") warn_of_consul_parts(service, findings);
+    findings.require(service.address().empty() || service.address_mode() == "auto",
+                     "address needs address_mode auto, not " + quoted(service.address_mode()));
+    findings.require(service.weights().passing() >= 0 && service.weights().warning() >= 0,
+                     "weights must not be negative");
     for (const schema::ServiceCheck& check : service.checks()) {
         validate_check(service, check, of_group, findings.at("check " + quoted(check.name())));
     }
@@ -102,6 +147,18 @@ bool has_port(const schema::TaskGroup& group, const schema::Task* task, const st
     return any(group.networks()) || (task != nullptr && any(task->resources().networks()));
 }
 
+void validate_named_tasks(const schema::TaskGroup& group, const schema::Service& service,
+                          Findings findings) {
+    std::set<std::string> named{service.task_name()};
+    for (const schema::ServiceCheck& check : service.checks()) named.insert(check.task_name());
+    named.erase("");
+    for (const schema::Task& task : group.tasks()) named.erase(task.name());
+    for (const std::string& name : named) {
+        findings.require(name.find("${") != std::string::npos,
+                         "task " + quoted(name) + " is no task of the group");
+    }
+}
+
 bool is_number(std::string_view text) {
     return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
@@ -116,6 +173,7 @@ void validate_services(const schema::TaskGroup& group, const schema::Task* task,
         of_one.require(seen.emplace(service.name(), service.port_label()).second,
                        "another service has the same name and port");
         validate_service(service, task == nullptr, of_one);
+        validate_named_tasks(group, service, of_one);
         const std::string& label = service.port_label();
         const bool by_driver = service.address_mode() == "driver" || is_number(label) ||
                                label.find("${") != std::string::npos || service.has_connect();

@@ -46,6 +46,7 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_evaluate_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_stop_allocation(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_allocations(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_remove_service(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_register_node(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_status(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_eligibility(const DraftContext& context);
@@ -98,6 +99,10 @@ struct AdmittedJob {
                                             const schema::Request& request, const schema::Job& job,
                                             std::int64_t max_count);
 [[nodiscard]] Result<void> check_capabilities(const state::StateView& view, const schema::Job& job);
+// Keeps groups that use Consul or Vault to the nodes that have it. Where no node has, the group is
+// placed anywhere, as in release 0.2.0, and a warning says what it will lack.
+void require_external_servers(const state::StateView& view, schema::Job& job,
+                              std::vector<std::string>& warnings);
 [[nodiscard]] Result<void> check_pool_name(const std::string& name);
 // Registers what was made of a stored job as its next version, unless somebody registers another in
 // between. Its evaluation has this trigger.

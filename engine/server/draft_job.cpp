@@ -156,6 +156,7 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
         return tl::unexpected{allowed.error()};
     }
     warn_of_idle_memory_max(view, admitted.job, validation.warnings);
+    require_external_servers(view, admitted.job, validation.warnings);
     admitted.warnings = jobspec::warning_text(validation.warnings);
     return admitted;
 }

@@ -9,6 +9,7 @@
 #include "engine/server/feature_level.hpp"
 #include "engine/server/routing.hpp"
 #include "engine/server/writes.hpp"
+#include "engine/state/catalog.hpp"
 
 namespace drover::server {
 namespace {
@@ -282,7 +283,10 @@ void Server::Core::heard_of_node(Step& step, const schema::Request& request,
     auto& written = *response.mutable_node_written();
     const state::NodePtr node = view().node(*id);
     written.set_heartbeat_ttl_ns(config_.control.heartbeat_ttl_min.count());
-    if (node) written.set_status(node->status());
+    if (node) {
+        written.set_status(node->status());
+        written.set_catalog_epoch(state::catalog_epoch(view().tables(), *node));
+    }
     if (leadership_ && node && node->status() != "down") {
         written.set_heartbeat_ttl_ns(leadership_->leader.heard_of(*id, step.now).count());
     }

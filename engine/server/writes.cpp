@@ -40,6 +40,7 @@ constexpr std::array writes{
     // ---- what came of them
     Write{Request::kStopAllocation, draft_stop_allocation, tell_stopped_allocation},
     Write{Request::kUpdateAllocations, draft_update_allocations},
+    Write{Request::kRemoveService, draft_remove_service},
     Write{Request::kUpdateDeployment, draft_update_deployment, tell_deployment},
     Write{Request::kDeleteEvaluations, draft_delete_evaluations,
           [](const Written& written) {

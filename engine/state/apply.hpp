@@ -55,6 +55,9 @@ public:
         reaped_.insert(key);
     }
 
+    // Turns of its rolling restarts are given out when the entry ends.
+    void touch_turns(const JobKey& key) { turns_.insert(key); }
+
     // The summary of its parent counts it no longer.
     void leave_parent(const schema::Job& child);
 
@@ -67,10 +70,16 @@ private:
     std::map<Uuid, schema::Deployment> deployments_;
     std::map<JobKey, schema::JobSummary> summaries_;
     std::set<JobKey> touched_;
+    std::set<JobKey> turns_;
     std::set<JobKey> reaped_;  // an evaluation of these was removed
 };
 
 // ---- parts that several entry types use
+
+// The tables as they are while an entry is applied. The view must not outlive the next write.
+[[nodiscard]] inline StateView borrowed_view(const Tables& tables) {
+    return StateView{std::shared_ptr<const Tables>{std::shared_ptr<const Tables>{}, &tables}};
+}
 
 // Stores the job as a new version of itself (or as the first).
 void upsert_job(Context& context, schema::Job job);
@@ -111,6 +120,18 @@ void change_allocation(Context& context, const AllocationPtr& before,
                        const AllocationChange& change);
 // What the news do not set is left as it is. The allocation must be there.
 void merge_transition(Context& context, const Uuid& id, const schema::DesiredTransition& news);
+
+// The catalogue holds these instances of the allocation from now on, unless it may offer none.
+void register_services(Context& context, const AllocationRow& row,
+                       const schema::ServiceReport& report);
+// Removes its instances unless it may still offer them. Asked after every change of an allocation.
+void review_services(Context& context, const AllocationRow& row);
+void deregister_services(Context& context, const Uuid& allocation);
+void deregister_services_of_node(Context& context, const Uuid& node);
+
+// Whether a change of this allocation can free a turn of a rolling restart, or ask for one.
+[[nodiscard]] bool concerns_turns(const AllocationRow& row);
+void grant_turns(Context& context, const JobKey& key);
 
 [[nodiscard]] Result<void> check_deployment_status(const Context& context,
                                                    const schema::DeploymentStatusUpdate& update);
@@ -159,5 +180,6 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::AclChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::VariableChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RootKeyChange& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::ServiceRemoval& body);
 
 }  // namespace drover::state

@@ -101,7 +101,15 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
     if (const auto status = merged_deployment_status(before->body, report)) {
         change.set(Allocation::kDeploymentStatusFieldNumber, *status);
     }
+    const schema::ServiceReport& services = report.service_report();
+    const bool has_services = context.tables().feature_level >= catalog_level &&
+                              services.sequence() > before->body.service_sequence();
+    if (has_services) {
+        change.set(Allocation::kServiceSequenceFieldNumber, services.sequence())
+            .set(Allocation::kRestartWishFieldNumber, services.restart_wish());
+    }
     change_allocation(context, before, change);
+    if (has_services) register_services(context, *context.allocation(before->id), services);
     note_report(context, before->node_id);
 }
 
@@ -170,6 +178,10 @@ void store_allocation(Context& context, const AllocationPtr& row, const Allocati
     }
     count_in_summary(context, *now, before.get());
     context.touch_job(job_of(*now));
+    if (before) {
+        review_services(context, *now);
+        if (concerns_turns(*before) || concerns_turns(*now)) context.touch_turns(job_of(*now));
+    }
     context.write.put_allocation(std::move(now));
 }
 
@@ -184,6 +196,8 @@ void store_placed_together(Context& context, std::vector<AllocationPtr> rows) {
 
 void reap_allocation(Context& context, const AllocationPtr& row) {
     context.touch_job(job_of(*row));
+    if (concerns_turns(*row)) context.touch_turns(job_of(*row));
+    deregister_services(context, row->id);
     context.write.erase_allocation(row->id);
     if (row->client_terminal() || context.tables().feature_level < reaping_level) return;
     if (Group* const group = counters_of(context, *row)) counter_of(row->client_status)(*group, -1);

@@ -122,6 +122,7 @@ Result<void> apply_body(Context& context, const schema::NodeStatusChange& body) 
     if (auto checked = check_ids("an evaluation", body.evaluations()); !checked) return checked;
     auto node = std::make_shared<schema::Node>(*stored);
     set_status(*node, body.status(), context.index());
+    if (!responsive) deregister_services_of_node(context, to_uuid(body.node_id()));
     node->set_status_updated_at(body.updated_at_s() != 0 ? body.updated_at_s()
                                                          : context.wall_ns / ns_per_second);
     if (body.has_event()) append_event(*node, body.event(), context.index());

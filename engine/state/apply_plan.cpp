@@ -36,6 +36,9 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
     allocation.set_create_index(stored.create_index());
     allocation.set_create_time(stored.create_time());
     allocation.set_next_allocation(stored.next_allocation());
+    allocation.set_service_sequence(stored.service_sequence());
+    allocation.set_restart_wish(stored.restart_wish());
+    allocation.set_restart_granted(stored.restart_granted());
     *allocation.mutable_task_states() = stored.task_states();
     if (stored.has_network_status()) {
         *allocation.mutable_network_status() = stored.network_status();

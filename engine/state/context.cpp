@@ -91,6 +91,7 @@ schema::JobSummary* Context::edit_summary(const JobKey& key) {
 }
 
 void Context::finish() {
+    for (const JobKey& key : turns_) grant_turns(*this, key);
     for (auto& [id, row] : deployments_) {
         touched_.insert(JobKey{row.namespace_(), row.job_id()});
         write.put<Deployments>(std::make_shared<schema::Deployment>(std::move(row)));

@@ -8,6 +8,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/schema/services.hpp"
 
 namespace drover::state {
 
@@ -18,9 +19,10 @@ constexpr std::array<std::uint32_t, 7> second_types{
     schema::Entry::kReconcileSummaries, schema::Entry::kTagJobVersion,
     schema::Entry::kChangeNodePool,     schema::Entry::kChangeNamespace,
     schema::Entry::kNoteScaling};
-constexpr std::array<std::uint32_t, 5> third_types{
-    schema::Entry::kNoteDeparture, schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
-    schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey};
+constexpr std::array<std::uint32_t, 6> third_types{
+    schema::Entry::kNoteDeparture, schema::Entry::kStageRestoration,
+    schema::Entry::kChangeAcl,     schema::Entry::kChangeVariable,
+    schema::Entry::kChangeRootKey, schema::Entry::kRemoveService};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 4> levels{
@@ -36,7 +38,8 @@ constexpr std::array<FeatureLevel, 4> levels{
     FeatureLevel{3, "0.3.0",
                  "servers that leave, or are removed because they are dead, and are taken in again "
                  "when they come back, snapshots of any size that are restored into a running "
-                 "cluster, access control, variables, and the keys of workload identities",
+                 "cluster, access control, variables, the keys of workload identities, the "
+                 "catalogue of services, and rolling restarts",
                  third_types},
     FeatureLevel{rehearsal_level, "after 0.3.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
@@ -65,7 +68,9 @@ bool has_parts_of_second_level(const schema::Entry& entry) {
 
 bool has_parts_of_third_level(const schema::Entry& entry) {
     return entry.restore_state().pieces() != 0 || entry.reap().restoration() ||
-           !entry.change_node_pool().pool().node_identity_ttl().empty();
+           !entry.change_node_pool().pool().node_identity_ttl().empty() ||
+           std::ranges::any_of(entry.register_job().job().task_groups(),
+                               schema::has_rolling_templates);
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);

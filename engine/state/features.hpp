@@ -41,6 +41,7 @@ inline constexpr std::uint32_t workers_level = 2;    // followers plan for their
 inline constexpr std::uint32_t returns_level = 3;    // who left, or was dead, may come back
 inline constexpr std::uint32_t reaping_level = 3;    // garbage leaves the counts of summaries
 inline constexpr std::uint32_t access_level = 3;     // tokens, variables and root keys
+inline constexpr std::uint32_t catalog_level = 3;    // services, and turns of rolling restarts
 inline constexpr std::uint32_t rehearsal_level = 4;  // always newest_level + 1
 
 // The level that a configuration asks for: 0 stands for this release's own.

@@ -28,6 +28,7 @@ class JobSubmission;
 class OneTimeToken;
 class RestorationPiece;
 class RootKey;
+class ServiceRegistration;
 class Variable;
 }  // namespace drover::schema
 
@@ -61,6 +62,7 @@ enum class Table : std::uint8_t {
     binding_rules = 22,
     variables = 23,
     root_keys = 24,
+    services = 25,
 };
 
 // ---- what a row is found by
@@ -279,12 +281,27 @@ struct RootKeys : Kind<Table::root_keys, schema::RootKey, ById> {
     static constexpr std::string_view name = "root_keys";
 };
 
+struct InstanceKey {
+    JobKey service;  // its name stands in the place of a job's id
+    std::string id;
+    friend auto operator<=>(const InstanceKey&, const InstanceKey&) = default;
+};
+struct ByService {
+    using Key = InstanceKey;
+    static Key key(const auto& row) { return {{row.namespace_(), row.service_name()}, row.id()}; }
+    static bool is_sound(const auto& row) { return Uuid::from_raw(row.alloc_id()).has_value(); }
+};
+struct Services : Kind<Table::services, schema::ServiceRegistration, ByService> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "services";
+};
+
 // In the order of their numbers, which is that of the sections of a snapshot.
 using Kinds =
     std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
                Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
                RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
-               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys>;
+               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services>;
 
 // Rows are messages, stored as they are. Only those of allocations and their jobs are not.
 template <class Kind>

@@ -205,6 +205,15 @@ std::string_view PackedAllocation::client_description() const {
 std::uint64_t PackedAllocation::job_version() const {
     return number(Allocation::kJobVersionFieldNumber);
 }
+std::uint64_t PackedAllocation::service_sequence() const {
+    return number(Allocation::kServiceSequenceFieldNumber);
+}
+std::uint64_t PackedAllocation::restart_wish() const {
+    return number(Allocation::kRestartWishFieldNumber);
+}
+std::uint64_t PackedAllocation::restart_granted() const {
+    return number(Allocation::kRestartGrantedFieldNumber);
+}
 std::uint64_t PackedAllocation::job_create_index() const {
     return number(Allocation::kJobCreateIndexFieldNumber);
 }

@@ -69,6 +69,8 @@ Result<void> dispatch(Context& context, const schema::Entry& entry) {
             return apply_body(context, entry.change_variable());
         case Body::kChangeRootKey:
             return apply_body(context, entry.change_root_key());
+        case Body::kRemoveService:
+            return apply_body(context, entry.remove_service());
         case Body::kRestoreState:
         case Body::BODY_NOT_SET:
             break;

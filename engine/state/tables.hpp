@@ -32,6 +32,13 @@ struct DeploymentPlace {
     friend auto operator<=>(const DeploymentPlace&, const DeploymentPlace&) = default;
 };
 
+// An instance of a service below its allocation.
+struct InstancePlace {
+    Uuid owner;
+    InstanceKey instance;
+    friend auto operator<=>(const InstancePlace&, const InstancePlace&) = default;
+};
+
 // A job that has allocations. The number stands for its key where there is an entry for each of
 // them; which one it has tells nothing.
 struct JobInUse {
@@ -65,6 +72,7 @@ using UsageByNode = CowTree<Uuid, Usage>;
 using FactsByNode = CowTree<Uuid, NodeFacts>;
 using ScalingPolicies = CowTree<Uuid, ScalingPolicyPtr>;
 using AccessorsBySecret = CowTree<std::string, Uuid>;
+using ServicesByAllocation = CowTree<InstancePlace, Services::Pointer>;
 using WorkByNode = CowTree<Uuid, std::shared_ptr<const NodeWork>>;
 
 struct Derived {
@@ -82,6 +90,7 @@ struct Derived {
     FactsByNode node_facts;
     ScalingPolicies scaling_policies;  // what the jobs say of their own scaling
     AccessorsBySecret accessors_by_secret;
+    ServicesByAllocation services_by_allocation;
 };
 
 // Rows are found by their kind: `tables.of<Nodes>().find(id)`.

@@ -48,6 +48,7 @@ void Tables::freeze() {
     derived.jobs_in_use.freeze();
     derived.scaling_policies.freeze();
     derived.accessors_by_secret.freeze();
+    derived.services_by_allocation.freeze();
 }
 
 StateView::StateView() : tables_{no_tables()} {}

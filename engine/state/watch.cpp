@@ -121,6 +121,7 @@ void visit_rows(const RowsOf<Kind>& rows, const Keys& keys) {
     for (const auto& row : rows) {
         if constexpr (requires { keys.row(Kind::key(*row)); }) keys.row(Kind::key(*row));
         if constexpr (below_a_job<Kind>) keys.job(JobKey{row->namespace_(), row->job_id()});
+        if constexpr (std::is_same_v<Kind, Services>) keys.row(Kind::key(*row).service);
     }
 }
 

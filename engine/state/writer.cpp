@@ -78,6 +78,13 @@ void TableWriter::follow(AclTokens, const AclTokens::Pointer& before,
     changes_.of<AclTokens>().push_back(now ? now : before);
 }
 
+void TableWriter::follow(Services, const Services::Pointer& before, const Services::Pointer& now) {
+    ServicesByAllocation& places = tables_.derived.services_by_allocation;
+    if (before) places.erase({to_uuid(before->alloc_id()), Services::key(*before)});
+    if (now) places.put({to_uuid(now->alloc_id()), Services::key(*now)}, now);
+    changes_.of<Services>().push_back(now ? now : before);
+}
+
 void TableWriter::follow(Jobs, const JobPtr& before, const JobPtr& now) {
     index_job(tables_.derived, before.get(), now.get());
     changes_.of<Jobs>().push_back(now ? now : before);

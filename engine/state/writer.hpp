@@ -85,6 +85,7 @@ private:
     void follow(Evaluations, const EvaluationPtr& before, const EvaluationPtr& now);
     void follow(Deployments, const DeploymentPtr& before, const DeploymentPtr& now);
     void follow(AclTokens, const AclTokens::Pointer& before, const AclTokens::Pointer& now);
+    void follow(Services, const Services::Pointer& before, const Services::Pointer& now);
 
     void touched(Table table);
     void add(Table table, const Digest& hash);

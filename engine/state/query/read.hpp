@@ -72,6 +72,7 @@ std::span<const Read> scaling_reads();
 std::span<const Read> cluster_reads();
 std::span<const Read> acl_reads();
 std::span<const Read> variable_reads();  // and root keys
+std::span<const Read> service_reads();
 
 // ---- what many of them do
 

@@ -17,7 +17,7 @@ const Read* find_read(const Query& query) {
         std::map<Query::KindCase, const Read*> by_kind;
         for (const auto reads :
              {job_reads(), allocation_reads(), evaluation_reads(), node_reads(), name_reads(),
-              scaling_reads(), cluster_reads(), acl_reads(), variable_reads()}) {
+              scaling_reads(), cluster_reads(), acl_reads(), variable_reads(), service_reads()}) {
             for (const Read& read : reads) by_kind.emplace(read.kind, &read);
         }
         return by_kind;
@@ -45,7 +45,7 @@ Result<std::optional<Filter>> filter_of(const Read& read, const Query& query) {
     if (read.listed == nullptr) {
         return fail(Errc::unsupported,
                     "filter expressions are for lists of jobs, nodes, allocations, evaluations, "
-                    "deployments, node pools and namespaces: leave `filter` out");
+                    "deployments, node pools, namespaces and services: leave `filter` out");
     }
     auto filter = Filter::parse(query.filter(), *read.listed());
     if (!filter) return tl::unexpected{filter.error()};

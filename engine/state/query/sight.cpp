@@ -53,6 +53,11 @@ bool Sight::allows(const schema::Variable& row) const {
                                                   acl::VariableCapability::list);
 }
 
+bool Sight::allows(const schema::ServiceRegistration& row) const {
+    return limited_->kind == acl::Caller::Kind::workload ||
+           limited_->permissions->allows(row.namespace_(), Capability::read_job);
+}
+
 bool Sight::allows(const schema::AclPolicy& row) const {
     return std::ranges::binary_search(limited_->policies, row.name());
 }

@@ -38,6 +38,7 @@ private:
     [[nodiscard]] bool allows(const schema::Namespace& row) const;
     [[nodiscard]] bool allows(const schema::ScalingPolicy& row) const;
     [[nodiscard]] bool allows(const schema::Variable& row) const;
+    [[nodiscard]] bool allows(const schema::ServiceRegistration& row) const;
     [[nodiscard]] bool allows(const schema::AclPolicy& row) const;
     [[nodiscard]] bool allows(const schema::AclRole& row) const;
     [[nodiscard]] bool allows(const schema::AclToken& row) const;

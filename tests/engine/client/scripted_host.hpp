@@ -553,6 +553,8 @@ private:
         log.emplace_back(effect);
         EXPECT_EQ(effect.handle, handle_of(effect.key));
     }
+    void carry_out(const RunProbe& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const AnnounceServices& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Report& effect, int&) { log.emplace_back(effect); }
 };

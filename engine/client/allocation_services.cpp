@@ -1,0 +1,150 @@
+// What other allocations depend on in one that runs here: its services, the restarts that its
+// checks ask for, and its turn in a rolling restart.
+#include <algorithm>
+#include <utility>
+
+#include "engine/client/allocation_runner.hpp"
+#include "engine/client/task_events.hpp"
+#include "engine/schema/services.hpp"
+
+namespace drover::client {
+namespace {
+
+bool needs_offer(const schema::TaskGroup& group) {
+    return !group.services().empty() || schema::has_rolling_templates(group) ||
+           std::ranges::any_of(group.tasks(),
+                               [](const auto& task) { return !task.services().empty(); });
+}
+
+// A group without an update block only waits for its tasks to run and its checks to pass.
+HealthRules turn_rules(const schema::TaskGroup& group) {
+    constexpr Duration usual_deadline = std::chrono::minutes{5};
+    const schema::UpdateStrategy& update = group.update();
+    return {Duration{update.min_healthy_time()},
+            update.healthy_deadline() > 0 ? Duration{update.healthy_deadline()} : usual_deadline,
+            update.health_check() != "task_states"};
+}
+
+}  // namespace
+
+void AllocationRunner::prepare_offer(bool is_resumed) {
+    if (offer_.empty() && needs_offer(assignment_.group())) {
+        offer_.push_back({ServiceSet{is_resumed}});
+    }
+    if (!offer_.empty()) ++offer_.front().assignment_revision;
+}
+
+bool AllocationRunner::probe_due(Turn& turn) {
+    return !offer_.empty() && offer_.front().services.probe_due(turn);
+}
+
+bool AllocationRunner::on(const ProbeEnded& news, Turn& turn) {
+    return !offer_.empty() && offer_.front().services.on(news, turn);
+}
+
+std::optional<Instant> AllocationRunner::probe_deadline() const {
+    return offer_.empty() || gone_ ? std::nullopt : offer_.front().services.deadline();
+}
+
+std::vector<CheckSummary> AllocationRunner::checks() const {
+    return offer_.empty() ? std::vector<CheckSummary>{} : offer_.front().services.checks();
+}
+
+std::string AllocationRunner::complaint() const {
+    return offer_.empty() ? std::string{} : offer_.front().services.complaint();
+}
+
+bool AllocationRunner::servers_have_sequence(std::uint64_t sequence) {
+    if (offer_.empty() || sequence <= offer_.front().told.sequence()) return false;
+    offer_.front().told.set_sequence(sequence);
+    offer_.front().told_epoch = 0;
+    return true;
+}
+
+void AllocationRunner::restart_for_checks(Turn& turn) {
+    if (offer_.empty() || stopping_ || killing_) return;
+    for (const CheckTargetPtr& target : offer_.front().services.failed_for_good()) {
+        for (auto& [name, task] : tasks_) {
+            if (!target->task.empty() && target->task != name) continue;
+            task.restart_unhealthy(target->check.name(), assignment_, turn);
+        }
+    }
+}
+
+// What an earlier life of the agent has registered stays until it is known which tasks still run.
+void AllocationRunner::follow_services(Turn& turn) {
+    if (offer_.empty()) return;
+    Offer& offer = offer_.front();
+    Serving serving{false, {}, turn.config.node, offer.assignment_revision};
+    for (const auto& [name, task] : tasks_) {
+        if (stopping_) break;
+        if (task.is_recovering()) return;
+        const TaskKind kind = task.facts().kind;
+        if (task.serves()) serving.tasks.push_back({name, kind, task.attempt(), task.network()});
+        if (!task.is_dead() && kind != TaskKind::poststop) serving.is_group_open = true;
+    }
+    if (killing_ || (ground_ != Ground::built && ground_ != Ground::renewing)) {
+        serving.is_group_open = false;
+    }
+    for (const std::string& problem : offer.services.follow(serving, assignment_, turn)) {
+        for (auto& [name, task] : tasks_) task.note(events::service_problem(problem), turn);
+    }
+}
+
+// The sequence follows the wall clock where it can, so that it beats a late report of an earlier
+// life of the agent.
+void AllocationRunner::report_services(Turn& turn) {
+    if (offer_.empty() || turn.catalog_epoch == 0) return;
+    Offer& offer = offer_.front();
+    if (!offer.services.is_known()) return;
+    schema::ServiceReport now;
+    offer.services.report(now);
+    now.set_restart_wish(offer.restart.wish());
+    const schema::TaskGroup& group = assignment_.group();
+    if (!schema::has_native_services(group) && !schema::has_rolling_templates(group)) return;
+    now.set_sequence(offer.told.sequence());
+    const bool is_told = offer.told_epoch == turn.catalog_epoch &&
+                         now.SerializeAsString() == offer.told.SerializeAsString();
+    if (is_told) return;
+    const auto wall = static_cast<std::uint64_t>(std::max<std::int64_t>(turn.wall.value(), 0));
+    now.set_sequence(std::max(now.sequence() + 1, wall));
+    offer.told = std::move(now);
+    offer.told_epoch = turn.catalog_epoch;
+    ++revision_;
+}
+
+void AllocationRunner::on_task(const TaskFilesChanged& news, Turn& turn) {
+    const auto found = tasks_.find(news.key.task);
+    if (found == tasks_.end()) return;
+    TaskRunner& task = found->second;
+    if (!news.rolling || !news.restart || offer_.empty()) return task.on(news, turn);
+    TaskFilesChanged rest = news;
+    rest.restart = false;
+    if (!rest.signals.empty() || !rest.scripts.empty()) task.on(rest, turn);
+    if (!task.serves() || task.attempt() != news.key.attempt) return;
+    if (!offer_.front().restart.add(news.key, turn.wall)) return;
+    task.note(events::awaiting_turn(), turn);
+    save(turn);
+}
+
+void AllocationRunner::take_turn(Turn& turn) {
+    if (offer_.empty() || stopping_ || killing_) return;
+    RollingRestart& restart = offer_.front().restart;
+    if (restart.wish() == 0 || !offer_.front().services.is_known()) return;
+    // A task that is on its way out must not count as healthy.
+    auto tasks = facts();
+    for (TaskFacts& task : tasks) {
+        const TaskRunner& runner = tasks_.at(task.name);
+        if (runner.is_running() && !runner.serves()) task.situation = Situation::pending;
+    }
+    const auto step = restart.advance(assignment_.allocation()->restart_granted(), tasks,
+                                      complaint(), turn_rules(assignment_.group()), turn);
+    for (const std::string& name : step.restarts)
+        tasks_.at(name).restart_in_turn(assignment_, turn);
+    if (!step.unhealthy.empty()) {
+        for (auto& [name, task] : tasks_) task.note(events::keeping_turn(step.unhealthy), turn);
+    }
+    if (step.has_changed) save(turn);
+}
+
+}  // namespace drover::client

@@ -1,0 +1,85 @@
+// See rolling_restart.hpp.
+#include "engine/client/rolling_restart.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace drover::client {
+
+RollingRestart::RollingRestart(const schema::RollingRestartRecord& record)
+    : wish_{record.wish()}, last_wish_{record.wish()}, has_begun_{record.has_begun()} {
+    for (const auto& task : record.tasks()) {
+        outdated_[task.key()] = static_cast<std::uint64_t>(task.value());
+    }
+}
+
+schema::RollingRestartRecord RollingRestart::record() const {
+    schema::RollingRestartRecord record;
+    record.set_wish(wish_);
+    record.set_has_begun(has_begun_);
+    for (const auto& [name, attempt] : outdated_) {
+        schema::IntPair& task = *record.add_tasks();
+        task.set_key(name);
+        task.set_value(static_cast<std::int64_t>(attempt));
+    }
+    return record;
+}
+
+// The time of a wish is its place in the queue.
+void RollingRestart::wish_anew(WallTime wall) {
+    const auto now = static_cast<std::uint64_t>(std::max<std::int64_t>(wall.value(), 0));
+    wish_ = last_wish_ = std::max(last_wish_ + 1, now);
+}
+
+bool RollingRestart::add(const TaskKey& key, WallTime wall) {
+    if (wish_ == 0) wish_anew(wall);
+    return std::exchange(outdated_[key.task], key.attempt) != key.attempt;
+}
+
+RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
+                                             const std::vector<TaskFacts>& tasks,
+                                             const std::string& complaint, const HealthRules& rules,
+                                             const Turn& turn) {
+    Step step;
+    // A task that has started again meanwhile has read the new files.
+    step.has_changed = 0 != std::erase_if(outdated_, [&](const auto& one) {
+                           const auto task = std::ranges::find(tasks, one.first, &TaskFacts::name);
+                           return task == tasks.end() || task->attempt != one.second ||
+                                  task->situation != Situation::running;
+                       });
+    if (has_begun_) judge(tasks, complaint, rules, turn, step);
+    // A change during its turn waits for another turn, unless it may mend what the last one broke.
+    if (granted == wish_ && !outdated_.empty() && (!has_begun_ || is_overdue_)) {
+        for (const auto& [name, attempt] : outdated_) step.restarts.push_back(name);
+        outdated_.clear();
+        has_begun_ = step.has_changed = true;
+        is_overdue_ = false;
+        health_.emplace(rules, turn.now);
+    }
+    if (!has_begun_ && outdated_.empty()) wish_ = 0;
+    return step;
+}
+
+// One that misses its deadline keeps its turn, and is judged on without a deadline.
+void RollingRestart::judge(const std::vector<TaskFacts>& tasks, const std::string& complaint,
+                           const HealthRules& rules, const Turn& turn, Step& step) {
+    if (!health_) health_.emplace(rules, turn.now);
+    const auto verdict = health_->judge(tasks, turn.now, complaint);
+    if (!verdict) return;
+    if (!verdict->healthy) {
+        if (!std::exchange(is_overdue_, true)) step.unhealthy = verdict->reason;
+        health_->lift_deadline();
+        return;
+    }
+    health_.reset();
+    has_begun_ = is_overdue_ = false;
+    step.has_changed = true;
+    wish_anew(turn.wall);
+}
+
+std::optional<Instant> RollingRestart::deadline() const {
+    if (!health_ || health_->deadline() == Instant::max()) return std::nullopt;
+    return health_->deadline();
+}
+
+}  // namespace drover::client

@@ -1,0 +1,32 @@
+// The address and port that an `address_mode` and a port's label stand for.
+#pragma once
+
+#include <string>
+
+#include "engine/base/result.hpp"
+
+namespace drover::schema {
+class Allocation;
+class DriverNetwork;
+class Node;
+}  // namespace drover::schema
+
+namespace drover::client {
+
+struct Endpoint {
+    std::string address;
+    int port{};  // 0 without a label
+};
+
+struct Networks {
+    const schema::Node& node;
+    const schema::Allocation& allocation;
+    const std::string& task;              // empty: the group
+    const schema::DriverNetwork* driver;  // null: the task has no address of its own
+};
+
+// `label` names a port of the group or the task, or is a number, or is empty.
+[[nodiscard]] Result<Endpoint> find_endpoint(const Networks& networks, const std::string& mode,
+                                             const std::string& label);
+
+}  // namespace drover::client

@@ -1,0 +1,29 @@
+// Restarts that the agent itself asks of a task: for a check that fails, and in a rolling restart.
+#include <algorithm>
+
+#include "engine/client/instants.hpp"
+#include "engine/client/task_events.hpp"
+#include "engine/client/task_runner.hpp"
+
+namespace drover::client {
+
+void TaskRunner::restart_unhealthy(const std::string& check, const Assignment& assignment,
+                                   Turn& turn) {
+    if (!serves()) return;
+    note(events::restart_signaled("healthcheck: check \"" + check + "\" unhealthy"), turn);
+    is_unhealthy_ = true;
+    send_stop(assignment, turn);
+}
+
+void TaskRunner::restart_in_turn(const Assignment& assignment, Turn& turn) {
+    if (!serves()) return;
+    note(events::restart_signaled("Template with change_mode restart re-rendered"), turn);
+    restart_asked_ = true;
+    const Duration delay{
+        std::max(assignment.task(name_)->shutdown_delay(), assignment.group().shutdown_delay())};
+    if (delay <= Duration{}) return send_stop(assignment, turn);
+    note(events::waiting_shutdown_delay(delay), turn);
+    phase_ = DelayingStop{after(turn.now, delay)};
+}
+
+}  // namespace drover::client

@@ -1,0 +1,122 @@
+// The catalogue: the names of all services, and the instances of a service, a job or an allocation.
+#include <array>
+#include <map>
+#include <set>
+
+#include "engine/state/catalog.hpp"
+#include "engine/state/query/listing.hpp"
+#include "engine/state/query/read.hpp"
+
+namespace drover::state {
+namespace {
+
+void list_service_names(const Asked& asked) {
+    const auto& table = asked.view.tables().of<Services>();
+    const JobKey low = asked.job(asked.query.prefix());
+    const auto range = asked.namespace_ == "*"
+                           ? table.all()
+                           : table.between({low, ""}, {{low.namespace_, low.id + '\xff'}, ""});
+    std::map<JobKey, std::set<std::string_view>> tags;
+    for (const auto& row : range) {
+        if (!row->service_name().starts_with(low.id) || !asked.passes(row)) continue;
+        tags[{row->namespace_(), row->service_name()}].insert(row->tags().begin(),
+                                                              row->tags().end());
+    }
+    auto& spaces = *asked.response.mutable_service_names()->mutable_namespaces();
+    for (const auto& [service, own] : tags) {
+        if (spaces.empty() || spaces.rbegin()->namespace_() != service.namespace_) {
+            spaces.Add()->set_namespace_(service.namespace_);
+        }
+        schema::ServiceName& named = *spaces.rbegin()->add_services();
+        named.set_service_name(service.id);
+        for (const std::string_view tag : own) named.add_tags(std::string{tag});
+    }
+}
+
+// Tokens of pages are "namespace.id".
+void list_instances(const Asked& asked) {
+    const Query& query = asked.query;
+    const JobKey service = asked.job(query.service());
+    std::optional<InstanceKey> token;
+    if (const std::string& told = query.next_token(); !told.empty()) {
+        token = InstanceKey{service, told.substr(told.find('.') + 1)};
+    }
+    auto& out = *asked.response.mutable_services();
+    PageCounter page{query};
+    walk(asked.view.tables().of<Services>(), instances_of(asked.view.tables(), service), token,
+         query.reverse(), [&](const InstanceKey& key, const auto& row) {
+             if (!asked.passes(row)) return true;
+             if (page.full()) {
+                 asked.response.set_next_token(service.namespace_ + '.' + key.id);
+                 return false;
+             }
+             page.count();
+             *out.add_instances() = *row;
+             return true;
+         });
+}
+
+// A restored snapshot changes the settings too, and may bring back lower indexes.
+IndexSource index_of_service(const StateView& view, const Question& question) {
+    const auto rows = instances_of(view.tables(), question.job(question.query.service()));
+    const std::uint64_t restored = view.table_index(Table::settings);
+    if (rows.empty())
+        return {std::max(view.table_index(Table::services), restored), Table::services};
+    std::uint64_t index = restored;
+    for (const auto& row : rows) index = std::max(index, row->changed_index());
+    return {index};
+}
+
+void add_instances_of(const Asked& asked, const Uuid& allocation) {
+    for (const Services::Pointer& row : instances_of(asked.view.tables(), allocation)) {
+        if (asked.sight.sees(*row)) *asked.response.mutable_services()->add_instances() = *row;
+    }
+}
+
+void list_instances_of_job(const Asked& asked) {
+    const JobKey key = asked.job(asked.query.job_services());
+    if (!asked.view.job(key)) return refuse(asked.response, Errc::not_found, "job not found");
+    asked.response.mutable_services();
+    for (const AllocationPtr& row : asked.view.allocations_of(key))
+        add_instances_of(asked, row->id);
+}
+
+void list_instances_of_allocation(const Asked& asked) {
+    const Uuid id = to_uuid(asked.query.allocation_services());
+    if (!asked.view.allocation(id)) {
+        return refuse(asked.response, Errc::not_found, "alloc not found");
+    }
+    asked.response.mutable_services();
+    add_instances_of(asked, id);
+}
+
+// The answer also changes when its owner comes or goes.
+template <Table Owners>
+IndexSource index_with_owners(const StateView& view, const Question& /*question*/) {
+    return {std::max(view.table_index(Table::services), view.table_index(Owners))};
+}
+template <Table Owners>
+std::vector<WatchKey> wakes_with_owners(const Question& /*question*/) {
+    return {watch_any(Table::services), watch_any(Owners)};
+}
+
+constexpr std::array service_read_table{
+    Read{Query::kListServices, list_service_names, index_of_all<Table::services>,
+         any_of<Table::services>, rows_of<schema::ServiceRegistration>},
+    Read{Query::kService, list_instances, index_of_service,
+         [](const Question& question) -> std::vector<WatchKey> {
+             return {watch_row(Table::services, question.job(question.query.service())),
+                     watch_any(Table::settings)};
+         },
+         rows_of<schema::ServiceRegistration>},
+    Read{Query::kJobServices, list_instances_of_job, index_with_owners<Table::jobs>,
+         wakes_with_owners<Table::jobs>},
+    Read{Query::kAllocationServices, list_instances_of_allocation,
+         index_with_owners<Table::allocations>, wakes_with_owners<Table::allocations>},
+};
+
+}  // namespace
+
+std::span<const Read> service_reads() { return service_read_table; }
+
+}  // namespace drover::state

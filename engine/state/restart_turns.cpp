@@ -1,0 +1,84 @@
+// Rolling restarts. An allocation whose template has changed reports a wish, and restarts once that
+// wish is granted. It keeps its turn until it is healthy again, so a template that breaks tasks
+// breaks no more of them than max_parallel.
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "engine/schema/services.hpp"
+#include "engine/state/apply.hpp"
+#include "engine/state/catalog.hpp"
+#include "engine/state/view.hpp"
+
+namespace drover::state {
+namespace {
+
+bool can_restart(const AllocationRow& row) {
+    return !row.terminal() && row.client_status != ClientStatus::unknown;
+}
+
+// One that failed in its turn keeps it until a replacement is healthy, or none is wanted any more.
+bool awaits_replacement(const Context& context, AllocationPtr row) {
+    if (row->client_status != ClientStatus::failed) return false;
+    while (!row->body.next_allocation().empty()) {
+        const AllocationPtr next = context.allocation(to_uuid(row->body.next_allocation()));
+        if (!next || next->body.create_index() <= row->body.create_index()) return false;
+        if (next->body.deployment_status().healthy()) return false;
+        row = next;
+    }
+    return !row->server_terminal();
+}
+
+struct GroupTurns {
+    std::int32_t taken{};
+    std::vector<AllocationPtr> waiting;
+};
+
+void grant_turn(Context& context, const AllocationRow& row) {
+    AllocationChange change;
+    change.set(schema::Allocation::kRestartGrantedFieldNumber, row.body.restart_wish())
+        .set(schema::Allocation::kModifyIndexFieldNumber, context.index())
+        .set(schema::Allocation::kAllocModifyIndexFieldNumber, context.index());
+    context.write.put_allocation(
+        make_allocation_row(change.applied_to(row.body), row.usage, row.job));
+}
+
+}  // namespace
+
+bool concerns_turns(const AllocationRow& row) {
+    if (row.body.restart_wish() != 0) return true;
+    if (row.body.previous_allocation().empty()) return false;
+    const schema::TaskGroup* const group = group_named(*row.job, row.body.task_group());
+    return group != nullptr && schema::has_rolling_templates(*group);
+}
+
+void grant_turns(Context& context, const JobKey& key) {
+    const JobPtr job = context.job(key);
+    if (!job) return;
+    std::map<std::string, GroupTurns> groups;
+    const StateView view = borrowed_view(context.tables());
+    for (const AllocationPtr& row : view.allocations_of(key)) {
+        const std::uint64_t wish = row->body.restart_wish();
+        if (wish == 0 || row->body.job_create_index() != job->create_index()) continue;
+        GroupTurns& turns = groups[std::string{row->body.task_group()}];
+        if (wish != row->body.restart_granted()) {
+            if (can_restart(*row)) turns.waiting.push_back(row);
+        } else if (can_restart(*row) || awaits_replacement(context, row)) {
+            ++turns.taken;
+        }
+    }
+    for (auto& [name, turns] : groups) {
+        const schema::TaskGroup* const group = group_named(*job, name);
+        const std::int32_t most =
+            std::max(group != nullptr ? group->update().max_parallel() : 1, 1);
+        std::ranges::sort(turns.waiting, {}, [](const AllocationPtr& row) {
+            return std::tuple{row->body.restart_wish(), row->id};
+        });
+        for (const AllocationPtr& row : turns.waiting) {
+            if (turns.taken++ >= most) break;
+            grant_turn(context, *row);
+        }
+    }
+}
+
+}  // namespace drover::state
