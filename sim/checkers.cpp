@@ -3,6 +3,7 @@
 #include <string>
 #include <variant>
 
+#include "sim/catalog_checker.hpp"
 #include "sim/history.hpp"
 #include "sim/promises.hpp"
 #include "sim/world.hpp"
@@ -103,6 +104,7 @@ void Checkers::task_started(World& world, const NodeProcess& node,
 void Checkers::look(World& world) {
     drains_.look(world);
     waits_.look(world);
+    check_catalog(world);
     world.readers.look(world);
 }
 

@@ -13,6 +13,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/children.hpp"
 #include "engine/state/view.hpp"
+#include "sim/catalog_checker.hpp"
 #include "sim/job_report.hpp"
 #include "sim/world.hpp"
 
@@ -235,6 +236,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (!world.rollouts.settled()) return "what an operator asked for is not decided yet";
     if (!world.workload.settled()) return "a job's registration is not acknowledged yet";
     if (auto reason = nodes_ready(world, view); !reason.empty()) return reason;
+    if (auto reason = catalog_difference(world, view); !reason.empty()) return reason;
     const Standing standing = standing_of(world, view.applied_index());
     if (settled_ == standing) return {};
     if (auto reason = evaluations_done(view); !reason.empty()) return reason;

@@ -90,7 +90,8 @@ void Faults::perform(World& world, std::size_t number) {
             break;
         case Verb::change_templates:
             for (NodeProcess& node : world.nodes) {
-                node.change_templates(world, step.job, step.lasting.value_or(Duration{}));
+                node.change_templates(world, step.job, step.lasting.value_or(Duration{}),
+                                      step.broken);
             }
             break;
         case Verb::stop_job:
@@ -257,6 +258,9 @@ void Faults::perform_on_node(World& world, const Step& step, std::uint32_t node,
             break;
         case Verb::restart_engine:
             world.nodes[node].restart_engine(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::fail_checks:
+            world.nodes[node].fail_checks(world, step.lasting.value_or(default_absence));
             break;
         case Verb::fill_disk:
             world.nodes[node].fill_disk(world, step.lasting.value_or(default_absence));

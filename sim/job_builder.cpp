@@ -62,6 +62,37 @@ void fill_disconnect(schema::TaskGroup& group, const DisconnectLoad& load) {
     disconnect.set_reconcile(load.reconcile);
 }
 
+// The task's environment tells the simulated driver how it answers probes.
+void fill_service(schema::TaskGroup& group, const JobLoad& job, bool broken) {
+    const ServiceLoad& load = *job.service;
+    schema::Task& task = *group.mutable_tasks(0);
+    schema::Service& service = load.of_group ? *group.add_services() : *task.add_services();
+    service.set_name(job.id);
+    service.set_provider("nomad");
+    service.set_port_label("8080");
+    task.set_shutdown_delay(load.shutdown_delay.count());
+    if (!load.check) return;
+    schema::ServiceCheck& check = *service.add_checks();
+    check.set_type("tcp");
+    check.set_interval(load.check->count());
+    check.set_timeout(Duration{std::chrono::seconds{1}}.count());
+    if (load.restart_limit > 0) {
+        check.mutable_check_restart()->set_limit(static_cast<std::int32_t>(load.restart_limit));
+        check.mutable_check_restart()->set_grace((load.ready_after + *load.check).count());
+    }
+    add_variable(task, "SIM_READY_AFTER_NS", load.ready_after.count());
+    if (broken || load.hangs_after) {
+        add_variable(task, "SIM_HANGS_AFTER_NS", broken ? 0 : load.hangs_after->count());
+    }
+}
+
+void add_rolling_template(schema::Task& task) {
+    schema::Template& file = *task.add_templates();
+    file.set_embedded_tmpl("{{ nomadVar \"settings\" }}");
+    file.set_dest_path("local/settings");
+    file.set_rolling(true);
+}
+
 void fill_policies(schema::Job& job, const JobLoad& load) {
     schema::TaskGroup& group = *job.mutable_task_groups(0);
     if (load.disconnect) fill_disconnect(group, *load.disconnect);
@@ -126,7 +157,9 @@ server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::ui
     }
     // Another revision is another job version; an operator's retry of one revision is not.
     add_variable(*task, std::string{revision_key}, static_cast<std::int64_t>(revision));
-    if (broken) {
+    if (load.service) fill_service(*job.mutable_task_groups(0), load, broken);
+    if (load.rolls) add_rolling_template(*task);
+    if (broken && !(load.service && load.service->check)) {
         add_variable(*task, "SIM_EXIT_CODE", 1);
         add_variable(*task, "SIM_RUN_FOR_NS", Duration{std::chrono::milliseconds{200}}.count());
     } else if (load.run_for || load.type == "batch" || load.type == "sysbatch") {

@@ -47,6 +47,9 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     client::Config config;
     config.node = node_;
     config.alloc_dir = "/var/lib/drover/alloc";
+    config.runs_checks = true;
+    has_services_ = std::ranges::any_of(world.scenario.jobs,
+                                        [](const JobLoad& job) { return job.service.has_value(); });
     std::vector<std::pair<std::string, std::string>> durable;
     for (const auto& [key, value] : durable_) durable.emplace_back(key, *value);
     if (release_.empty()) {
@@ -203,7 +206,8 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
                   if (task->second.running) --running_;
                   tasks_.erase(task);
               },
-              [](client::RunProbe&) {}, [](client::AnnounceServices&) {},
+              [&](client::RunProbe& one) { run_probe(world, one); },
+              [](client::AnnounceServices&) {},  // no Consul is simulated
               // Nobody in a scenario asks for these.
               [](client::SignalTasks&) {}, [](client::RunScripts&) {}, [](client::Answer&) {},
               [&](client::Report& one) {
@@ -216,8 +220,8 @@ void NodeProcess::send_request(World& world, const client::SendRequest& effect) 
     world.requests.ask(
         world, world.endpoint_of_node(number_), server_, effect.request,
         Duration{effect.request->timeout_ns()},
-        [number = number_, agent = agent_incarnation_, ticket = effect.ticket, asked = server_](
-            World& later, const Answer& answer) {
+        [number = number_, agent = agent_incarnation_, ticket = effect.ticket, asked = server_,
+         known = known_with(*effect.request)](World& later, const Answer& answer) {
             NodeProcess& node = later.nodes[number];
             if (node.agent_incarnation_ != agent) return;
             // The next question goes to another server.
@@ -225,6 +229,10 @@ void NodeProcess::send_request(World& world, const client::SendRequest& effect) 
                 node.server_ = static_cast<std::uint32_t>((asked + 1) % later.servers.size());
             }
             if (answer.response) {
+                if (known && !answer.response->has_failure()) {
+                    node.confirmed_ = *known;
+                    node.confirmed_.index = answer.response->index();
+                }
                 node.tell(later, client::ResponseReceived{ticket, answer.response});
                 return;
             }

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -47,8 +48,12 @@ public:
     void restart_engine(World& world, Duration away);
     // For so long nothing can be written.
     void fill_disk(World& world, Duration lasting);
-    // Restarts the job's tasks here, each after a random part of the splay.
-    void change_templates(World& world, const std::string& job, Duration splay);
+    // Restarts the job's tasks here, each after a random part of the splay or in its turn. After a
+    // `broken` change, and until the next one, the job's tasks that start here fail their checks.
+    void change_templates(World& world, const std::string& job, Duration splay,
+                          bool broken = false);
+    // For so long every probe fails.
+    void fail_checks(World& world, Duration lasting);
     // The machine is gone with all its tasks; its disk stays.
     void lose(World& world);
 
@@ -67,6 +72,17 @@ public:
         std::uint64_t started_number{};  // tells this process from every other of the run
     };
     [[nodiscard]] std::vector<RunningTask> running_tasks() const;
+    // Whether a task of the allocation runs, and would pass its check now.
+    [[nodiscard]] bool answers(const Uuid& allocation, Instant now) const;
+    [[nodiscard]] bool runs_task_of(const Uuid& allocation) const;
+    [[nodiscard]] bool is_of_today() const { return release_.empty(); }
+    // What the agent knew when it sent the latest report that the servers have taken.
+    struct Confirmed {
+        std::uint64_t index{};
+        std::set<Uuid> with_process;
+        std::set<Uuid> not_ended;
+    };
+    [[nodiscard]] const Confirmed& confirmed() const { return confirmed_; }
     // Another attempt at the same task that still runs.
     [[nodiscard]] std::optional<client::TaskKey> other_attempt_at(const client::TaskKey& key) const;
     [[nodiscard]] std::size_t running_task_count() const { return running_; }
@@ -81,7 +97,12 @@ private:
         bool running{true};
         client::ExitStatus status;
         std::uint64_t number{};
+        Instant ready_at{};
+        Instant hangs_at{Instant::max()};
     };
+    [[nodiscard]] const Task* running_task_of(const Uuid& allocation) const;
+    void run_probe(World& world, const client::RunProbe& effect);
+    [[nodiscard]] std::optional<Confirmed> known_with(const schema::Request& request) const;
     void tell(World& world, client::Input input);
     void tell_later(World& world, Duration delay, client::Input input);
     void step(World& world, std::vector<client::Input> inputs);
@@ -99,6 +120,8 @@ private:
         std::optional<std::pair<Duration, int>> end;  // that its environment asks for
         bool keeps_data{};
         Instant asked_at{};
+        Duration ready_after{};
+        std::optional<Duration> hangs_after{};
     };
     // Data that come from another node.
     struct Fetch {
@@ -156,6 +179,10 @@ private:
     Instant engine_away_until_{};
     bool engine_restarted_{};  // ever
     Instant disk_full_until_{};
+    Instant checks_fail_until_{};
+    std::set<std::string> broken_templates_;  // by job
+    bool has_services_{};                     // some job of the scenario
+    Confirmed confirmed_;
     NodeNetworks networks_;
     // By allocation.
     struct {

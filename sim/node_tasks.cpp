@@ -100,7 +100,12 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
                 effect.task->driver(),
                 asked_end(effect),
                 environment_number(effect, "SIM_KEEPS_DATA").has_value(),
-                world.now()};
+                world.now(),
+                Duration{environment_number(effect, "SIM_READY_AFTER_NS").value_or(0)}};
+    if (const auto hangs = environment_number(effect, "SIM_HANGS_AFTER_NS")) {
+        order.hangs_after = Duration{*hangs};
+    }
+    if (broken_templates_.contains(effect.allocation->job_id())) order.hangs_after = Duration{};
     world.after(delay, [number = number_, machine = machine_incarnation_,
                         order = std::move(order)](World& later) {
         NodeProcess& node = later.nodes[number];
@@ -120,6 +125,8 @@ void NodeProcess::task_starts(World& world, const Order& order) {
     if (fresh) {
         ++next_task_;
         ++running_;
+        task->second.ready_at = world.now() + order.ready_after;
+        if (order.hangs_after) task->second.hangs_at = world.now() + *order.hangs_after;
         world.marks.add("task.started");
         world.trace.event(world.now(), "task.started", number_ + 1, fingerprint(handle_text(key)),
                           key.attempt);
@@ -218,11 +225,20 @@ void NodeProcess::fill_disk(World& world, Duration lasting) {
     world.trace.event(world.now(), "node.disk_full", number_ + 1, running_);
 }
 
-void NodeProcess::change_templates(World& world, const std::string& job, Duration splay) {
+void NodeProcess::change_templates(World& world, const std::string& job, Duration splay,
+                                   bool broken) {
+    if (broken) {
+        broken_templates_.insert(job);
+    } else {
+        broken_templates_.erase(job);
+    }
+    const bool rolls = std::ranges::any_of(
+        world.scenario.jobs, [&](const JobLoad& load) { return load.id == job && load.rolls; });
     for (const auto& [key, task] : tasks_) {
         if (!task.running || task.job != job) continue;
         world.marks.add("task.changed");
-        tell_later(world, Duration{}, client::TaskFilesChanged{key, splay, true, {}});
+        tell_later(world, Duration{},
+                   client::TaskFilesChanged{key, splay, true, {}, {}, false, rolls});
     }
 }
 

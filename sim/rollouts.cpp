@@ -181,7 +181,12 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
         const bool done =
             granted || (wish.repeated && has_count(world, wish.scaled_job, wish.count));
         if (done && !wish.scaled_job.empty()) {
-            world.workload.scaled(wish.scaled_job, wish.count);
+            // Answers may overtake each other: the later entry has the last word.
+            std::uint64_t& latest = scaled_at_[wish.scaled_job];
+            if (!granted || answer.response->index() >= latest) {
+                world.workload.scaled(wish.scaled_job, wish.count);
+            }
+            if (granted) latest = std::max(latest, answer.response->index());
         }
         open_.erase(number);
         return;

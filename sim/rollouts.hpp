@@ -45,6 +45,7 @@ private:
 
     Prng prng_;
     std::uint64_t wishes_ = 0;
+    std::map<std::string, std::uint64_t> scaled_at_;  // by job: the index of its latest count
     std::map<std::uint64_t, Wish> open_;
 };
 

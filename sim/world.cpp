@@ -16,6 +16,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/view.hpp"
+#include "sim/catalog_checker.hpp"
 #include "sim/job_builder.hpp"
 
 namespace drover::sim {
@@ -423,6 +424,7 @@ std::int64_t World::state_fact(std::string_view name, std::string_view argument)
         for ([[maybe_unused]] const auto& row : view.evaluations_of(key)) ++count;
         return count;
     }
+    if (name.starts_with("service.")) return service_fact(*this, view, name, key);
     if (name == "job.blocked") return count_blocked(view, key);
     if (name.starts_with("deployment.")) return deployment_fact(view, name, argument);
     if (name.starts_with("job.children")) return count_children(view, name, key);

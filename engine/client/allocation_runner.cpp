@@ -528,7 +528,7 @@ schema::Allocation AllocationRunner::report() const {
     if (allocation.has_network_status()) {
         *told.mutable_network_status() = allocation.network_status();
     }
-    if (has_offer() && offer_.front().told_epoch != 0) {
+    if (has_offer() && offer_.front().told_epoch) {
         *told.mutable_service_report() = offer_.front().told;
     }
     return told;

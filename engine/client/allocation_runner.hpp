@@ -174,7 +174,7 @@ private:
         RollingRestart restart{};
         std::uint64_t assignment_revision{};
         schema::ServiceReport told{};
-        std::uint64_t told_epoch{};  // 0: `told` is not for the servers
+        std::optional<std::uint64_t> told_epoch{};  // none: `told` is not for the servers
     };
     std::vector<Offer> offer_;  // one at most, and small where there is none
 

@@ -57,7 +57,7 @@ std::string AllocationRunner::complaint() const {
 bool AllocationRunner::servers_have_sequence(std::uint64_t sequence) {
     if (offer_.empty() || sequence <= offer_.front().told.sequence()) return false;
     offer_.front().told.set_sequence(sequence);
-    offer_.front().told_epoch = 0;
+    offer_.front().told_epoch.reset();
     return true;
 }
 
@@ -94,7 +94,7 @@ void AllocationRunner::follow_services(Turn& turn) {
 // The sequence follows the wall clock where it can, so that it beats a late report of an earlier
 // life of the agent.
 void AllocationRunner::report_services(Turn& turn) {
-    if (offer_.empty() || turn.catalog_epoch == 0) return;
+    if (offer_.empty()) return;
     Offer& offer = offer_.front();
     if (!offer.services.is_known()) return;
     schema::ServiceReport now;

@@ -23,7 +23,7 @@ struct Turn {
     std::vector<Effect>& effects;
     std::size_t& starting_bytes;  // of the environments of tasks that are being started
     bool jobs_apart{};            // in records of their own, not in those of their allocations
-    std::uint64_t catalog_epoch{};  // as the servers last said; 0: they keep no services
+    std::uint64_t catalog_epoch{};  // services are reported again when it changes
 
     template <class One>
     void ask(One effect) {

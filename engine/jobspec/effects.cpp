@@ -52,9 +52,9 @@ constexpr std::array table{
     // The validation names each block below `connect`.
     Parts{"Service",
           "name tags canary_tags enable_tag_override port_label address_mode address checks "
-          "check_restart connect meta canary_meta tagged_addresses task_name on_update identity "
+          "check_restart meta canary_meta tagged_addresses task_name on_update identity "
           "weights provider cluster kind namespace",
-          ""},
+          "connect"},
     Parts{"ServiceCheck",
           "name type command args path protocol port_label address_mode interval timeout "
           "initial_status notes tls_server_name tls_skip_verify header method check_restart "
@@ -65,6 +65,11 @@ constexpr std::array table{
           "source_path dest_path embedded_tmpl change_mode change_script change_signal once splay "
           "perms uid gid left_delim right_delim envvars err_missing_key wait rolling",
           "vault_grace"},
+    Parts{
+        "Vault",
+        "role namespace cluster env disable_file change_mode change_signal allow_token_expiration",
+        "policies"},
+    Parts{"Secret", "name provider path config", "env"},
     Parts{"VolumeRequest", "name type source read_only sticky per_alloc",
           "access_mode attachment_mode mount_options"},
     Parts{"VolumeMount", "volume destination read_only propagation_mode", "selinux_label"},
@@ -85,7 +90,6 @@ constexpr std::array working_messages{
     "ServiceWeights",
     "StringListPair",
     "Consul",
-    "Vault",
     "TaskSchedule",
     "TaskScheduleCron",
     "WaitConfig",
@@ -113,7 +117,6 @@ constexpr std::array working_messages{
     "RequestedDevice",
     "LogConfig",
     "TaskLifecycle",
-    "Secret",
     "DispatchPayloadConfig",
     "StringPair",
     "ValuePair",

@@ -172,6 +172,8 @@ Validation validate(const schema::Job& job, const ValidationLimits& limits) {
 Validation review(const schema::Job& job, const ValidationLimits& limits) {
     Validation validation = validate(job, limits);
     warn_of_idle_parts(job, Findings{validation, {}});
+    std::set<std::string> said;
+    std::erase_if(validation.warnings, [&](const auto& one) { return !said.insert(one).second; });
     return validation;
 }
 

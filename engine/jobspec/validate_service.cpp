@@ -122,7 +122,6 @@ void validate_service(const schema::Service& service, bool of_group, Findings fi
         "address_mode " + quoted(service.address_mode()) + " is not known");
     findings.require(service.provider() != "nomad" || !service.has_connect(),
                      "provider nomad does not support connect");
-    // Named apart from the service, which is of use without it.
     if (service.has_connect()) warn_of_connect(service.connect(), findings);
     if (service.provider() == "nomad") warn_of_consul_parts(service, findings);
     findings.require(service.address().empty() || service.address_mode() == "auto",

@@ -117,6 +117,7 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
         }
         schema::Allocation report = update;
         report.clear_job();
+        if (context.view.feature_level() < state::catalog_level) report.clear_service_report();
         report.set_modify_time(context.mint.wall.value());
         if (notes_news_alone) {
             note_report(body, std::move(report), *row);

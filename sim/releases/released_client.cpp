@@ -214,6 +214,7 @@ void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects
         // Nobody in a scenario asks for these.
         case Kind::kSignalTasks:
         case Kind::kAnswer:
+        case Kind::kRunProbe:  // a loaded engine is not told to run checks
         case Kind::KIND_NOT_SET:
             break;
     }

@@ -214,6 +214,17 @@ struct DisconnectLoad {
     bool operator==(const DisconnectLoad&) const = default;
 };
 
+// A service with provider "nomad" that has the job's name.
+struct ServiceLoad {
+    bool of_group{};                      // else of the task
+    std::optional<Duration> check;        // its interval; absent: it has no check
+    Duration ready_after{};               // a task listens so long after its start
+    std::optional<Duration> hangs_after;  // and fails its check from then on
+    std::uint32_t restart_limit{};        // of check_restart
+    Duration shutdown_delay{};
+    bool operator==(const ServiceLoad&) const = default;
+};
+
 struct JobLoad {
     Position position;
     std::string id;
@@ -249,6 +260,8 @@ struct JobLoad {
     Duration progress_deadline{std::chrono::minutes{2}};
     bool reschedules{true};  // what failed is placed anew, at any time
     std::optional<DisconnectLoad> disconnect;
+    std::optional<ServiceLoad> service{};
+    bool rolls{};        // its templates restart it in turns
     std::string cron{};  // not empty: periodic, in UTC; a second in front, a year behind
     bool prohibit_overlap{};
     bool parameterized{};  // nothing runs until it is dispatched
@@ -346,7 +359,8 @@ enum class Verb : std::uint8_t {
     move,
     change_templates,
     restart_engine,
-    fill_disk
+    fill_disk,
+    fail_checks
 };
 
 // What a crash leaves of the batches that were written but not yet synced.
@@ -382,7 +396,7 @@ struct Step {
     std::optional<std::uint32_t> count;
     std::string group;        // promote: this one alone
     std::uint64_t version{};  // revert-job
-    bool broken{};            // register-job: its tasks fail
+    bool broken{};            // register-job: its tasks fail; change-templates: their checks
     Chance chance;
     std::optional<Distribution> distribution;
 };

@@ -245,6 +245,23 @@ DisconnectLoad read_disconnect(Section& section) {
     return disconnect;
 }
 
+ServiceLoad read_service(Section& section) {
+    ServiceLoad service;
+    service.of_group = section.choice("of", {"task", "group"}) == "group";
+    service.check = section.parsed("check", parse_duration);
+    if (service.check && *service.check < std::chrono::seconds{1})
+        section.refuse("check", "at least 1s");
+    for (const char* const key : {"ready_after", "hangs_after", "restart_limit"}) {
+        if (!service.check && section.has(key)) section.refuse(key, "only with check");
+    }
+    service.ready_after = section.parsed("ready_after", parse_duration).value_or(Duration{});
+    service.hangs_after = section.parsed("hangs_after", parse_duration);
+    service.restart_limit =
+        static_cast<std::uint32_t>(section.number("restart_limit", 0, 1000).value_or(0));
+    service.shutdown_delay = section.parsed("shutdown_delay", parse_duration).value_or(Duration{});
+    return service;
+}
+
 JobLoad read_job(Section& section) {
     JobLoad job;
     job.position = section.position();
@@ -279,6 +296,8 @@ JobLoad read_job(Section& section) {
     job.reschedules = section.boolean("reschedules").value_or(true);
     inside(section, "disconnect",
            [&](Section& disconnect) { job.disconnect = read_disconnect(disconnect); });
+    inside(section, "service", [&](Section& service) { job.service = read_service(service); });
+    job.rolls = section.boolean("rolling").value_or(false);
     job.cron = section.text("cron").value_or("");
     job.prohibit_overlap = section.boolean("prohibit_overlap").value_or(false);
     job.parameterized = section.boolean("parameterized").value_or(false);

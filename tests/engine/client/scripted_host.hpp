@@ -58,6 +58,8 @@ public:
     bool answers_pulls_at_once = false;  // though there is no news
     bool tells_changes_only = true;      // as servers do since level 2
     std::uint32_t feature_level = 3;     // of the cluster
+    std::uint64_t catalog_epoch = 1;
+    std::optional<ProbeResult::Outcome> probes;  // how they end; none: never
 
     // Inputs wait here until delivered; a property test takes them in any order.
     std::deque<Input> happened;
@@ -353,6 +355,7 @@ private:
             schema::Response response;
             response.mutable_node_written()->set_status(holds_node_for_lost ? "initializing"
                                                                             : "ready");
+            response.mutable_node_written()->set_catalog_epoch(catalog_epoch);
             response.mutable_node_written()->set_heartbeat_ttl_ns(ttl.count());
             respond(effect.ticket, std::move(response));
         } else if (request.has_update_allocations()) {
@@ -553,7 +556,10 @@ private:
         log.emplace_back(effect);
         EXPECT_EQ(effect.handle, handle_of(effect.key));
     }
-    void carry_out(const RunProbe& effect, int&) { log.emplace_back(effect); }
+    void carry_out(const RunProbe& effect, int&) {
+        log.emplace_back(effect);
+        if (probes) happened.emplace_back(ProbeEnded{effect.key, {*probes}});
+    }
     void carry_out(const AnnounceServices& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
     void carry_out(const Report& effect, int&) { log.emplace_back(effect); }

@@ -61,6 +61,19 @@ TEST(Effects, each_part_that_does_nothing_is_named_with_its_place) {
     service {
       name     = "web"
       provider = "nomad"
+      meta {
+        a = "b"
+      }
+    }
+    service {
+      name = "mesh"
+      connect {
+        sidecar_service {
+          proxy {
+            transparent_proxy {}
+          }
+        }
+      }
     }
     network {
       device = "eth0"
@@ -80,12 +93,15 @@ TEST(Effects, each_part_that_does_nothing_is_named_with_its_place) {
         env = true
       })");
     for (const char* line :
-         {"group \"g\": service has no effect in this release\n", "network: device has no effect",
+         {"group \"g\", service \"mesh\": connect has no effect in this release\n",
+          "connect.sidecar_service has no effect", "proxy.transparent_proxy has no effect",
+          "network: device has no effect",
           "group \"g\", task \"t\", template: vault_grace has no effect in this release\n",
-          "task \"t\": vault has no effect"}) {
+          "service \"web\": meta has no effect with provider nomad"}) {
         EXPECT_NE(text.find(line), std::string::npos) << line << "is not in\n" << text;
     }
     EXPECT_EQ(text.find("ephemeral_disk"), std::string::npos) << text;
+    EXPECT_EQ(text.find("vault has"), std::string::npos) << text;
     EXPECT_EQ(text.find("identity"), std::string::npos) << text;
 }
 

@@ -325,10 +325,14 @@ TEST(Validate, rules_of_services_and_templates) {
         {[](auto& job) { group(job).mutable_services(0)->mutable_checks(0)->set_interval(1); },
          "group \"front\", service \"web\", check \"service: \"web\" check\": interval 1ns must be "
          "at least 1s"},
-        {[](auto& job) { group(job).mutable_services(0)->mutable_checks(0)->set_type("grpc"); },
-         "group \"front\", service \"web\", check \"service: \"web\" check\": provider nomad "
-         "checks by tcp and http "
-         "only, not by grpc"},
+        {[](auto& job) { group(job).mutable_services(0)->set_task_name("other"); },
+         "group \"front\", service \"web\": task \"other\" is no task of the group"},
+        {[](auto& job) {
+             task(job).mutable_templates(0)->set_rolling(true);
+             task(job).mutable_templates(0)->set_change_mode("noop");
+         },
+         "group \"front\", task \"server\", template \"local/web.conf\": rolling needs change_mode "
+         "restart, not \"noop\""},
         {[](auto& job) { task(job).mutable_templates(0)->set_source_path("x"); },
          "group \"front\", task \"server\", template \"local/web.conf\": give either source or "
          "data"},

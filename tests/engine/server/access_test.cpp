@@ -144,15 +144,24 @@ TEST_F(Access, a_credential_that_is_not_valid_is_refused_for_every_kind_of_reque
 TEST_F(Access, a_token_of_another_namespace_reaches_nothing_in_this_one) {
     const auto token = token_with(R"(namespace "other" { policy = "write" })");
     // Lists are filtered, and the objects that the others name by id do not exist.
-    const std::set<std::string> open{"leader",           "list_auth_methods",
-                                     "list_namespaces",  "list_node_pools",
-                                     "list_variables",   "list_acl_policies",
-                                     "list_acl_roles",   "own_acl_policies",
-                                     "own_acl_token",    "allocation",
-                                     "evaluation",       "evaluation_allocations",
-                                     "deployment",       "deployment_allocations",
-                                     "scaling_policy",   "stop_allocation",
-                                     "update_deployment"};
+    const std::set<std::string> open{"leader",
+                                     "list_auth_methods",
+                                     "list_namespaces",
+                                     "list_node_pools",
+                                     "list_variables",
+                                     "list_acl_policies",
+                                     "list_acl_roles",
+                                     "own_acl_policies",
+                                     "own_acl_token",
+                                     "allocation",
+                                     "evaluation",
+                                     "evaluation_allocations",
+                                     "deployment",
+                                     "deployment_allocations",
+                                     "scaling_policy",
+                                     "stop_allocation",
+                                     "update_deployment",
+                                     "allocation_services"};
     EXPECT_EQ(open_to_token(token.secret_id()), open);
 }
 
@@ -165,10 +174,10 @@ TEST_F(Access, a_node_speaks_only_for_itself_and_no_token_speaks_for_it) {
     EXPECT_EQ(failure_of(cluster.call(leader, as_node(1, node_status(2, "down")))),
               Errc::permission_denied);
     EXPECT_EQ(failure_of(call(root, node_status(2, "down"))), Errc::permission_denied);
-    // It may report no allocations, and is told that an unknown one is gone.
+    // It may report no allocations, is told that an unknown one is gone, and reads services.
     EXPECT_EQ(open_to([](const Request& request) { return as_node(1, request); }),
-              (std::set<std::string>{"allocation", "leader", "list_auth_methods",
-                                     "update_allocations", "upgrade_status"}));
+              (std::set<std::string>{"allocation", "leader", "list_auth_methods", "list_services",
+                                     "service", "update_allocations", "upgrade_status"}));
 
     Request nodes;
     nodes.mutable_query()->mutable_list_nodes();

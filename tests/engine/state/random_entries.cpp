@@ -13,6 +13,7 @@
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/scaling.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
+#include "engine/schema/services.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state::testing {
@@ -162,6 +163,30 @@ schema::Entry reaping_of_a_job(Dice& dice, const State& state) {
     return entry;
 }
 
+std::string instance_id(std::uint32_t allocation) {
+    return schema::instance_id_prefix(allocation_id(allocation)) + "1";
+}
+
+// Of an allocation that is stored, where there is one.
+schema::Entry random_service_report(Dice& dice, const State& state) {
+    std::uint32_t number = dice.below(12);
+    for (int i = 0; i < 12 && !state.view().allocation(allocation_id(number)); ++i)
+        number = (number + 1) % 12;
+    schema::Entry entry;
+    auto& report = *entry.mutable_update_allocations()->add_allocations();
+    report.set_id(allocation_id(number).raw());
+    report.set_client_status("running");
+    schema::ServiceReport& services = *report.mutable_service_report();
+    services.set_sequence(state.view().applied_index() + dice.below(9));
+    services.set_restart_wish(dice.below(3));
+    if (dice.below(4) == 0) return entry;
+    schema::ServiceRegistration& instance = *services.add_instances();
+    instance.set_id(instance_id(number));
+    instance.set_service_name(dice.one_of({"x", "y"}));
+    instance.set_health(static_cast<schema::ServiceRegistration::Health>(dice.below(5)));
+    return entry;
+}
+
 // With policies for its group and its task, and an event of it.
 void scale(Dice& dice, schema::JobRegistration& registration) {
     schema::TaskGroup& group = *registration.mutable_job()->mutable_task_groups(0);
@@ -200,6 +225,11 @@ schema::Entry random_entry(Dice& dice, const State& state) {
         case 0:
             *entry.mutable_register_job()->mutable_job() =
                 make_job(dice.job(), static_cast<int>(dice.below(4)));
+            entry.mutable_register_job()
+                ->mutable_job()
+                ->mutable_task_groups(0)
+                ->add_services()
+                ->set_provider("nomad");
             // Who is registered again keeps its parent: drafts see to that.
             if (entry.register_job().job().id().starts_with("a/")) {
                 entry.mutable_register_job()->mutable_job()->set_parent_id("a");
@@ -315,7 +345,7 @@ schema::Entry random_entry(Dice& dice, const State& state) {
 
 schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
     schema::Entry entry;
-    switch (dice.below(30)) {
+    switch (dice.below(36)) {
         case 0: {
             auto& change = *entry.mutable_change_node_eligibility();
             change.set_node_id(node_id(dice.below(3)).raw());
@@ -366,6 +396,16 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
         case 13:
             *entry.mutable_change_root_key() = random_root_key_change(dice);
             return entry;
+        case 14:
+            entry.mutable_remove_service()->set_namespace_("default");
+            entry.mutable_remove_service()->set_service_name(dice.one_of({"x", "y"}));
+            entry.mutable_remove_service()->set_id(instance_id(dice.below(12)));
+            return entry;
+        case 15:
+        case 16:
+        case 17:
+        case 18:
+            return random_service_report(dice, state);
         default:
             return random_entry(dice, state);
     }

@@ -1,0 +1,26 @@
+// Judges the catalogue of services against the tasks that really run.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "engine/state/view.hpp"
+
+namespace drover::sim {
+
+class World;
+
+// No instance outlives its task: it is gone once the servers have ended its allocation, hold its
+// node for down, or have taken any report that its agent sent after it learnt of the task's end.
+void check_catalog(World& world);
+
+// At rest the catalogue equals what runs, every health is true, and no allocation waits for a turn
+// to restart. Returns what differs.
+[[nodiscard]] std::string catalog_difference(const World& world, const state::StateView& view);
+
+// service.instances, service.passing, service.stale.
+[[nodiscard]] std::int64_t service_fact(const World& world, const state::StateView& view,
+                                        std::string_view name, const state::JobKey& job);
+
+}  // namespace drover::sim
