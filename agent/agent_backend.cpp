@@ -4,6 +4,7 @@
 #include "agent/access_checks.hpp"
 #include "agent/agent_impl.hpp"
 #include "agent/api/audit_log.hpp"
+#include "agent/api/check_json.hpp"
 #include "agent/api/members.hpp"
 #include "agent/api/use_json.hpp"
 #include "agent/client_identity.hpp"
@@ -213,6 +214,15 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
             if (!told) return receiver.on_end(told.error());
             FileChunk chunk;
             chunk.bytes = schema::print_json(schema::JsonValue::Object{{"ScheduleState", *told}});
+            (void)receiver.on_chunk(chunk);
+            receiver.on_end({});
+        });
+    }
+    if (wish.kind == TaskWish::Kind::tell_checks) {
+        return client->tell_checks(wish.allocation, [receiver](const auto& checks) {
+            // An allocation that has not arrived yet, or whose files have gone, has no results.
+            FileChunk chunk;
+            chunk.bytes = checks ? schema::print_json(checks_json(*checks)) : "{}";
             (void)receiver.on_chunk(chunk);
             receiver.on_end({});
         });

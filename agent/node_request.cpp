@@ -114,6 +114,8 @@ std::string opening_for(const Uuid& node, const TaskWish& wish) {
     } else if (wish.kind == TaskWish::Kind::change_hours) {
         opening.mutable_change_hours()->set_task(wish.task);
         opening.mutable_change_hours()->set_wish(static_cast<wire::ChangeHours::Wish>(wish.hours));
+    } else if (wish.kind == TaskWish::Kind::tell_checks) {
+        opening.mutable_tell_checks();
     } else if (wish.kind == TaskWish::Kind::tell_hours) {
         opening.mutable_tell_hours()->set_task(wish.task);
     } else if (wish.kind == TaskWish::Kind::tell_identity ||
@@ -164,6 +166,10 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
     }
     if (auto hours = read_hours(*allocation, other)) {
         request.wish = std::move(hours);
+        return request;
+    }
+    if (other.has_tell_checks()) {
+        request.wish = TaskWish{*allocation, TaskWish::Kind::tell_checks};
         return request;
     }
     if (other.has_measure_use()) {

@@ -22,7 +22,8 @@ struct TaskWish {
         collect_node,
         collect_allocation,
         tell_identity,  // of the node
-        renew_identity
+        renew_identity,
+        tell_checks
     };
 
     // Of change_hours: whatever its schedule says, or as that says.

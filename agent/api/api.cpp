@@ -36,6 +36,8 @@ constexpr std::array routes{
     std::pair{std::string_view{"scaling"}, Route{route_scaling}},
     std::pair{std::string_view{"system"}, Route{route_system}},
     std::pair{std::string_view{"acl"}, Route{route_acl}},
+    std::pair{std::string_view{"services"}, Route{route_services}},
+    std::pair{std::string_view{"service"}, Route{route_service}},
     std::pair{std::string_view{"vars"}, Route{route_variables}},
     std::pair{std::string_view{"var"}, Route{route_variable}},
 };

@@ -34,7 +34,8 @@ void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind k
     const auto id = Uuid::from_text(text);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + text + "\"");
     TaskWish wish{*id, kind};
-    if (kind != Kind::collect_allocation) wish.task = exchange->text("task");
+    if (kind != Kind::collect_allocation && kind != Kind::tell_checks)
+        wish.task = exchange->text("task");
     exchange->ask(exchange->allocation_question(*id, need_for(wish)),
                   [exchange, wish](Exchange&, const schema::Response& response) {
                       const auto node = Uuid::from_raw(response.allocation().node_id());
@@ -44,6 +45,11 @@ void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind k
 }
 
 }  // namespace
+
+void route_checks(const ExchangePtr& exchange, const std::string& allocation) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    ask_allocation(exchange, allocation, Kind::tell_checks);
+}
 
 void route_client(const ExchangePtr& exchange, const Rest& rest) {
     if (!rest.empty() && rest[0] == "fs")

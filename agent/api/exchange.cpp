@@ -159,9 +159,10 @@ void Exchange::add_own_headers(io::HttpFields& headers) const {
 // know that as 0. Nomad says 1 for the tables of access control.
 std::string Exchange::index_text(const schema::Response& response) const {
     if (response.index() > 1) return std::to_string(response.index());
-    // A watcher of variables that is told 0 asks again at once, without waiting.
-    return request_.path.starts_with("/v1/acl/") || request_.path.starts_with("/v1/var") ? "1"
-                                                                                         : "0";
+    // A watcher of variables or services that is told 0 asks again at once, without waiting.
+    const std::string& path = request_.path;
+    const bool is_watched = path.starts_with("/v1/var") || path.starts_with("/v1/service");
+    return is_watched || path.starts_with("/v1/acl/") ? "1" : "0";
 }
 
 void Exchange::send_failure(unsigned status, const std::string& text,

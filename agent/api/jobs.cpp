@@ -412,6 +412,7 @@ void route_job(const ExchangePtr& exchange, const Rest& rest) {
     const bool get = exchange->is_get();
     if (what == "revert" || what == "stable") return route_job_version(exchange, id, what);
     if (what == "scale") return route_job_scale(exchange, id);
+    if (what == "services") return route_job_services(exchange, id);
     if (what == "action") return route_job_action(exchange, id);
     if (what == "actions") return route_job_actions(exchange, id);
     if (what == "plan")

@@ -19,6 +19,7 @@ const char* need_for(const TaskWish& wish) {
         case TaskWish::Kind::change_hours:
             return "pause-allocation";
         case TaskWish::Kind::tell_hours:
+        case TaskWish::Kind::tell_checks:
         case TaskWish::Kind::measure_allocation:
             return "read-job";
         case TaskWish::Kind::collect_allocation:

@@ -176,6 +176,8 @@ void route_allocations(const ExchangePtr& exchange, const Rest& rest) {
 
 void route_allocation(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() == 2 && rest[1] == "checks") return route_checks(exchange, rest[0]);
+    if (rest.size() == 2 && rest[1] == "services")
+        return route_allocation_services(exchange, rest[0]);
     const bool stops = rest.size() == 2 && rest[1] == "stop";
     const auto raw = rest.empty() ? std::nullopt : raw_id(rest[0]);
     if (!raw) return exchange->fail(404, stops ? "allocation not found" : "alloc not found");

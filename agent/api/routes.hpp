@@ -34,6 +34,14 @@ void route_search(const ExchangePtr& exchange, const Rest& rest);       // /v1/s
 void route_scaling(const ExchangePtr& exchange, const Rest& rest);      // /v1/scaling/…
 void route_system(const ExchangePtr& exchange, const Rest& rest);       // /v1/system/…
 
+// ---- services
+
+void route_services(const ExchangePtr& exchange, const Rest& rest);  // /v1/services
+void route_service(const ExchangePtr& exchange, const Rest& rest);   // /v1/service/…
+// /v1/job/:id/services, /v1/allocation/:id/services
+void route_job_services(const ExchangePtr& exchange, const std::string& id);
+void route_allocation_services(const ExchangePtr& exchange, const std::string& allocation);
+
 // ---- access and secrets
 
 void route_acl(const ExchangePtr& exchange, const Rest& rest);  // /v1/acl/…

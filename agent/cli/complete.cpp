@@ -35,6 +35,22 @@ std::string_view context_of(const Command& command, const Flags& flags) {
     return {};
 }
 
+// /v1/search knows no services.
+int complete_services(ApiClient& api, const Flags& flags, const std::string& prefix) {
+    const bool wants_id = !flags.positional().empty();
+    const auto reply = wants_id ? api.get("/v1/service/" + segment(flags.positional().front()))
+                                : api.get("/v1/services");
+    if (!reply) return 0;
+    const auto offer = [&](const std::string& word) {
+        if (word.starts_with(prefix)) std::cout << word << "\n";
+    };
+    for (const JsonValue& one : elements(reply->json)) {
+        if (wants_id) offer(text(one, "ID"));
+        for (const JsonValue& service : list(one, "Services")) offer(text(service, "ServiceName"));
+    }
+    return 0;
+}
+
 }  // namespace
 
 int complete_ids(const std::vector<std::string>& words) {
@@ -48,6 +64,9 @@ int complete_ids(const std::vector<std::string>& words) {
     if (!flags) return 0;
     const std::string_view context = context_of(*found.command, *flags);
     auto api = ApiClient::create(*flags);
+    if (api && noun_of(*found.command) == "service" &&
+        flags->positional().size() < found.command->arguments.max)
+        return complete_services(*api, *flags, words.front());
     if (context.empty() || !api) return 0;
     const auto reply = api->put("/v1/search", JsonValue::Object{{"Prefix", words.front()},
                                                                 {"Context", std::string{context}}});

@@ -121,6 +121,7 @@ void print_tasks(const Invocation& invocation, const JsonValue& allocation) {
         return;
     }
     print_addresses(allocation);
+    print_check_table(invocation, allocation);
     JsonValue usage;
     if (text(allocation, "ClientStatus") == "running") {
         auto reply =

@@ -12,4 +12,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> alloc_exec_commands();
 [[nodiscard]] std::vector<Command> alloc_check_commands();
 
+// For `alloc status`. It prints nothing where there are no checks, or the node does not answer.
+void print_check_table(const Invocation& invocation, const schema::JsonValue& allocation);
+
 }  // namespace drover::agent::cli

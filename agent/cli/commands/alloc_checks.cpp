@@ -1,4 +1,5 @@
 // Results of the health checks of an allocation.
+#include <algorithm>
 #include <iostream>
 
 #include "agent/cli/allocation.hpp"
@@ -48,11 +49,27 @@ int alloc_checks(const Invocation& invocation) {
 
 }  // namespace
 
+void print_check_table(const Invocation& invocation, const JsonValue& allocation) {
+    if (text(allocation, "ClientStatus") != "running") return;
+    const auto reply =
+        invocation.api->get("/v1/client/allocation/" + text(allocation, "ID") + "/checks");
+    if (!reply || reply->json.object() == nullptr || reply->json.object()->empty()) return;
+    std::vector<Row> rows;
+    for (const auto& [id, check] : *reply->json.object()) {
+        const std::string task = text(check, "Task");
+        rows.push_back({text(check, "Service"), task.empty() ? "(group)" : task,
+                        text(check, "Check"), text(check, "Mode"), text(check, "Status")});
+    }
+    std::ranges::sort(rows);
+    rows.insert(rows.begin(), {"Service", "Task", "Name", "Mode", "Status"});
+    std::cout << "\nNomad Service Checks:\n" << columns(rows);
+}
+
 std::vector<Command> alloc_check_commands() {
     return {{.names = {"alloc checks"},
              .usage = "[options] <allocation>",
              .summary = "Show the results of an allocation's health checks",
-             .help = "Checks do not run in this release, so there are no results yet.",
+             .help = "The allocation's node answers, with the latest result of each check.",
              .flags = {json_flag, template_flag, verbose_flag},
              .arguments = {1, 1},
              .run = alloc_checks}};

@@ -31,6 +31,7 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> operator_upgrade_commands();
 [[nodiscard]] std::vector<Command> scaling_commands();
 [[nodiscard]] std::vector<Command> server_commands();
+[[nodiscard]] std::vector<Command> service_commands();
 [[nodiscard]] std::vector<Command> status_commands();
 [[nodiscard]] std::vector<Command> system_commands();
 [[nodiscard]] std::vector<Command> acl_token_commands();

@@ -84,7 +84,7 @@ void list_instances_of_job(const Asked& asked) {
 void list_instances_of_allocation(const Asked& asked) {
     const Uuid id = to_uuid(asked.query.allocation_services());
     if (!asked.view.allocation(id)) {
-        return refuse(asked.response, Errc::not_found, "alloc not found");
+        return refuse(asked.response, Errc::not_found, "allocation not found");
     }
     asked.response.mutable_services();
     add_instances_of(asked, id);

@@ -81,6 +81,8 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/jobs", "/v1/job/web", "/v1/job/web/allocations", "/v1/job/web/evaluations",
         "/v1/job/web/deployments", "/v1/job/web/deployment", "/v1/job/web/versions",
         "/v1/job/web/submission?version=0", "/v1/job/web/summary", "/v1/job/web/scale",
+        "/v1/services", "/v1/service/web", "/v1/job/web/services",
+        "/v1/allocation/" + alloc + "/services",
         "/v1/job/web/actions", "/v1/nodes", node, node + "/allocations", "/v1/node/pool/default",
         "/v1/node/pool/default/nodes", "/v1/node/pool/default/jobs", "/v1/allocations",
         "/v1/allocation/" + alloc, "/v1/allocation/" + alloc + "/checks", "/v1/evaluations",
@@ -111,10 +113,11 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/namespace/space", "/v1/operator/raft/peer?id=" + unknown_id,
         "/v1/operator/keyring/key/" + unknown_id, "/v1/var/some/path", token, "/v1/acl/policy/p",
         "/v1/acl/role/" + unknown_id, "/v1/acl/auth-method/m",
-        "/v1/acl/binding-rule/" + unknown_id});
+        "/v1/acl/binding-rule/" + unknown_id, "/v1/service/web/" + unknown_id});
     add("GET", Open::to_known, {
         "/v1/namespaces", "/v1/node/pools", "/v1/vars", "/v1/acl/policies", "/v1/acl/policy/self",
-        "/v1/acl/roles", "/v1/acl/token/self", "/v1/jobs?namespace=*"});
+        "/v1/acl/roles", "/v1/acl/token/self", "/v1/jobs?namespace=*",
+        "/v1/services?namespace=*"});
     add("GET", Open::to_all, {
         "/v1/status/leader", "/v1/status/peers", "/v1/regions", "/v1/agent/health",
         "/v1/acl/auth-methods", "/.well-known/jwks.json"});

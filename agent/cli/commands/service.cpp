@@ -1,0 +1,153 @@
+// `service`: the catalogue of the services with provider "nomad".
+#include <algorithm>
+#include <iostream>
+
+#include "agent/cli/command.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/rows.hpp"
+#include "agent/cli/text.hpp"
+#include "io/address.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+constexpr const char* no_registrations = "No service registrations found\n";
+
+std::string tags_text(const JsonValue& service) {
+    std::string all;
+    for (const JsonValue& tag : list(service, "Tags")) {
+        if (tag.text() != nullptr) all += (all.empty() ? "" : ",") + *tag.text();
+    }
+    return "[" + all + "]";
+}
+
+int service_list(const Invocation& invocation) {
+    const auto reply = invocation.api->get("/v1/services");
+    if (!reply)
+        return report_error("Error listing service registrations: " + reply.error().message);
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    std::vector<Row> rows{{"Service Name", "Namespace", "Tags"}};
+    for (const JsonValue& space : elements(reply->json)) {
+        for (const JsonValue& one : list(space, "Services"))
+            rows.push_back({text(one, "ServiceName"), text(space, "Namespace"), tags_text(one)});
+    }
+    if (invocation.api->namespace_name() != "*") {
+        for (Row& row : rows) row.erase(row.begin() + 1);
+    }
+    std::cout << (rows.size() == 1 ? no_registrations : columns(rows));
+    return 0;
+}
+
+struct NamedService {
+    std::string name, space;
+};
+
+// The service of this name, or the only one whose name begins so. Reports what is wrong.
+std::optional<NamedService> find_service(const Invocation& invocation, const std::string& prefix) {
+    const auto reply = invocation.api->get("/v1/services", {{"prefix", prefix}});
+    if (!reply) {
+        report_error("Error listing service registrations: " + reply.error().message);
+        return std::nullopt;
+    }
+    std::vector<NamedService> found;
+    for (const JsonValue& space : elements(reply->json)) {
+        for (const JsonValue& one : list(space, "Services"))
+            found.push_back({text(one, "ServiceName"), text(space, "Namespace")});
+    }
+    if (std::ranges::count(found, prefix, &NamedService::name) != 0)
+        std::erase_if(found, [&](const NamedService& one) { return one.name != prefix; });
+    if (found.empty()) return NamedService{prefix, {}};
+    if (found.size() == 1) return found.front();
+    std::vector<Row> rows{{"Service Name", "Namespace"}};
+    for (const NamedService& one : found) rows.push_back({one.name, one.space});
+    report_error("Prefix matched multiple services\n\n" + columns(rows));
+    return std::nullopt;
+}
+
+std::string instance_address(const JsonValue& instance) {
+    const auto port = static_cast<std::uint16_t>(integer(instance, "Port"));
+    const std::string address = text(instance, "Address");
+    return port == 0 ? address : io::join_address(address, port);
+}
+
+std::string instances_text(JsonValue::Array instances, bool verbose) {
+    std::ranges::stable_sort(instances, {}, [](const auto& one) { return text(one, "JobID"); });
+    std::vector<Row> rows{{"Job ID", "Address", "Tags", "Node ID", "Alloc ID"}};
+    std::string blocks;
+    for (const JsonValue& one : instances) {
+        rows.push_back({text(one, "JobID"), instance_address(one), tags_text(one),
+                        short_id(text(one, "NodeID"), false),
+                        short_id(text(one, "AllocID"), false)});
+        blocks +=
+            (blocks.empty() ? "" : "\n") + key_values({{"ID", text(one, "ID")},
+                                                       {"Service Name", text(one, "ServiceName")},
+                                                       {"Namespace", text(one, "Namespace")},
+                                                       {"Job ID", text(one, "JobID")},
+                                                       {"Alloc ID", text(one, "AllocID")},
+                                                       {"Node ID", text(one, "NodeID")},
+                                                       {"Datacenter", text(one, "Datacenter")},
+                                                       {"Address", instance_address(one)},
+                                                       {"Tags", tags_text(one)}});
+    }
+    return verbose ? blocks : columns(rows);
+}
+
+int service_info(const Invocation& invocation) {
+    const auto service = find_service(invocation, invocation.arguments()[0]);
+    if (!service) return 1;
+    Parameters parameters = paging(invocation.flags);
+    if (!service->space.empty()) parameters.emplace_back("namespace", service->space);
+    const auto reply = invocation.api->get("/v1/service/" + segment(service->name), parameters);
+    if (!reply)
+        return report_error("Error listing service registrations: " + reply.error().message);
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const JsonValue::Array& instances = elements(reply->json);
+    std::cout << (instances.empty() ? no_registrations
+                                    : instances_text(instances, invocation.flags.on("verbose")));
+    return tell_next_page(*reply);
+}
+
+int service_delete(const Invocation& invocation) {
+    const auto& arguments = invocation.arguments();
+    const auto reply = invocation.api->remove("/v1/service/" + segment(arguments[0]) + "/" +
+                                              segment(arguments[1]));
+    if (!reply)
+        return report_error("Error deleting service registration: " + reply.error().message);
+    std::cout << "Successfully deleted service registration\n";
+    return 0;
+}
+
+}  // namespace
+
+std::vector<Command> service_commands() {
+    return {
+        {.names = {"service list"},
+         .usage = "[options]",
+         .summary = "List services with their tags",
+         .flags = {json_flag, template_flag},
+         .run = service_list},
+        {.names = {"service info"},
+         .usage = "[options] <service>",
+         .summary = "List the instances of a service",
+         .help = "Instances whose checks fail are listed too; `alloc checks` shows the results.",
+         .flags = {{"filter", true, "list only instances for which this expression is true"},
+                   {"per-page", true, "list at most this many"},
+                   {"page-token", true, "begin where an earlier page has ended"},
+                   json_flag,
+                   template_flag,
+                   verbose_flag},
+         .arguments = {1, 1},
+         .run = service_info},
+        {.names = {"service delete"},
+         .usage = "[options] <service> <id>",
+         .summary = "Remove an instance from the catalogue",
+         .help = "`service info -verbose` shows the ids. The task goes on running, and its node "
+                 "registers it again\nwhen a service or a check of the allocation changes.",
+         .arguments = {2, 2},
+         .run = service_delete},
+    };
+}
+
+}  // namespace drover::agent::cli
