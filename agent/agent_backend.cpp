@@ -75,8 +75,9 @@ Result<void> Agent::Impl::start_client() {
     if (server) {
         ask_server = [this](const client::RequestPtr& request, Duration,
                             const ClientHost::Reply& reply) {
-            server->ask(request,
-                        [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
+            const Asked asked = server->ask(
+                request, [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
+            return [this, asked] { abandon(asked); };
         };
     } else {
         // Only servers with access control name the caller in their answers.
@@ -89,12 +90,13 @@ Result<void> Agent::Impl::start_client() {
         };
         ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
                                             const ClientHost::Reply& reply) {
-            link->ask(
+            const Asked asked = link->ask(
                 request, timeout,
                 [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
                     if (response) follow_servers(*response);
                     reply(std::move(response), std::move(reason));
                 });
+            return [this, asked] { abandon(asked); };
         };
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {

@@ -54,6 +54,8 @@ io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
     const Protection& protection = config_.protection;
     io::TransportOptions options;
     options.handshake_timeout = timeout_of(protection.limits.rpc_handshake_timeout);
+    // A node's templates park up to HubLimits::lookups_max queries, and its heartbeats must pass.
+    if (port == AgentPort::rpc) options.incoming_requests_max = 12288;
     options.connections_per_address_max = protection.limits.rpc_max_conns_per_client;
     // On the serf port as well: whoever is heard there can have a server added to the cluster.
     if (protection.tls.rpc) {

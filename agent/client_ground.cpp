@@ -62,7 +62,7 @@ void ClientHost::destroy_ground(const client::DestroyGround& effect) {
     work_.deliver([this, effect] {
         arrivals_.end(effect.allocation);
         end_network(effect.allocation.text());
-        setups_->identities().remove_allocation(effect.allocation.text());
+        setups_->remove_allocation(effect.allocation.text());
         const drivers::AllocDir directory{config_.alloc_dir(), effect.allocation.text()};
         if (auto destroyed = directory.destroy(); !destroyed) {
             log(LogLevel::warn, "client.alloc_dir", destroyed.error().message);
@@ -81,7 +81,7 @@ void ClientHost::end_forgotten_directories(const std::set<std::string>& known) {
     for (const auto& entry : std::filesystem::directory_iterator{config_.alloc_dir(), error}) {
         const std::string name = entry.path().filename().string();
         if (!Uuid::from_text(name) || known.contains(name)) continue;
-        setups_->identities().remove_allocation(name);
+        setups_->remove_allocation(name);
         work_.deliver([directory = drivers::AllocDir{config_.alloc_dir(), name}] {
             if (auto destroyed = directory.destroy(); !destroyed)
                 log(LogLevel::warn, "client.alloc_dir", destroyed.error().message);

@@ -47,9 +47,10 @@ struct TemplateWish;
 class ClientHost {
 public:
     using Reply = std::function<void(client::ResponsePtr response, std::string reason)>;
-    // Asks some server; the reply is called once, with a response or with a reason for none.
-    using AskServer =
-        std::function<void(client::RequestPtr request, Duration timeout, Reply reply)>;
+    // Asks some server; the reply is called once, with a response or with a reason for none. What
+    // it returns abandons the request, and then there may be no reply.
+    using AskServer = std::function<std::function<void()>(client::RequestPtr request,
+                                                          Duration timeout, Reply reply)>;
 
     // Fingerprints the machine, opens the state, restores the agent, and begins.
     [[nodiscard]] static Result<std::unique_ptr<ClientHost>> start(const Config& config,
@@ -106,6 +107,10 @@ private:
     void end_forgotten_directories(const std::set<std::string>& known);
     void destroy_ground(const client::DestroyGround& effect);
     void start_task(client::StartTask&& effect);
+    [[nodiscard]] std::function<void(std::string)> progress_of(const client::TaskKey& key,
+                                                               const std::string& event_type);
+    void launch_task(const client::StartTask& effect, const PreparedTask& prepared,
+                     drivers::Driver& driver, const std::stop_token& given_up);
     [[nodiscard]] drivers::TaskSpec spec_of(const client::StartTask& effect,
                                             const PreparedTask& prepared) const;
     [[nodiscard]] bool attach_task(const client::StartTask& effect, drivers::Driver& driver);

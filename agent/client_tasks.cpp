@@ -183,6 +183,7 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
     const client::TaskHandle told{handle.driver, handle.opaque};
     setups_->recovered({effect.key, told, std::move(task)});
     engine_->deliver(client::TaskStarted{effect.key, told, network_of((*found)->address)});
+    setups_->follow(effect.key);
     return true;
 }
 
@@ -206,30 +207,49 @@ void ClientHost::start_task(client::StartTask&& asked) {
         }
         if (config_.client.denies_user(effect.task->driver(), effect.task->user()))
             return start_failed(effect.key, user_refusal(*effect.task), false);
-        const auto on_progress = [this, key = effect.key](std::string message) {
-            engine_->deliver(client::TaskProgress{key, std::move(message)});
-        };
-        const auto prepared = setups_->prepare(effect, on_progress, given_up);
+        auto prepared = setups_->prepare(effect, progress_of(effect.key, ""), given_up);
         if (!prepared)
             return start_failed(effect.key, prepared.error().reason, prepared.error().recoverable);
-        drivers::TaskSpec spec = spec_of(effect, *prepared);
-        spec.on_progress = on_progress;
-        spec.given_up = given_up;
-        auto started = driver->start(
-            spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
-        if (started) {
-            starting_.end(effect.key);
-            note_running(effect.key, started->handle);
-            setups_->started(effect);
-            const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
-            engine_->deliver(client::TaskStarted{effect.key, handle, network_of(started->address)});
-            if (!prepared->scripts.empty()) run_scripts({effect.key, handle, prepared->scripts});
-        } else {
-            setups_->ended(effect.key);
-            start_failed(effect.key, started.error().message,
-                         drivers::is_recoverable(started.error()));
-        }
+        if (!TaskSetups::needs_filling(*effect.task))
+            return launch_task(effect, *prepared, *driver, given_up);
+        setups_->fill(start, std::move(*prepared), progress_of(effect.key, "Template"), given_up,
+                      [this, start, driver, given_up](auto outcome) {
+                          work_.deliver([=, this, filled = std::move(outcome)] {
+                              if (filled) return launch_task(*start, *filled, *driver, given_up);
+                              setups_->ended(start->key);
+                              start_failed(start->key, filled.error().reason,
+                                           filled.error().recoverable);
+                          });
+                      });
     });
+}
+
+std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& key,
+                                                         const std::string& event_type) {
+    return [this, key, event_type](std::string message) {
+        engine_->deliver(client::TaskProgress{key, std::move(message), event_type});
+    };
+}
+
+void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask& prepared,
+                             drivers::Driver& driver, const std::stop_token& given_up) {
+    drivers::TaskSpec spec = spec_of(effect, prepared);
+    spec.on_progress = progress_of(effect.key, "");
+    spec.given_up = given_up;
+    auto started = driver.start(
+        spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
+    if (!started) {
+        setups_->ended(effect.key);
+        return start_failed(effect.key, started.error().message,
+                            drivers::is_recoverable(started.error()));
+    }
+    starting_.end(effect.key);
+    note_running(effect.key, started->handle);
+    setups_->started(effect);
+    const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
+    engine_->deliver(client::TaskStarted{effect.key, handle, network_of(started->address)});
+    setups_->follow(effect.key);
+    if (!prepared.scripts.empty()) run_scripts({effect.key, handle, prepared.scripts});
 }
 
 void ClientHost::recover_task(const client::RecoverTask& effect) {
@@ -250,6 +270,7 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
             note_running(effect.key, to_driver(effect.handle));
             setups_->recovered(effect);
             engine_->deliver(client::TaskRecovered{effect.key});
+            setups_->follow(effect.key);
         } else if (recovered->state == State::exited) {
             exited(effect.key, recovered->exit);
         } else {

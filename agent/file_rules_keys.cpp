@@ -16,18 +16,48 @@ void read_wait(ConfigBlock& block, Duration& min, Duration& max) {
     block.finish();
 }
 
+void read_retry(ConfigBlock& parent, std::string_view key, TemplateRetry& retry) {
+    auto block = parent.block(key);
+    if (!block) return;
+    block->read_number("attempts", retry.attempts, 0, 1'000'000'000);
+    block->read("backoff", retry.backoff);
+    block->read("max_backoff", retry.max_backoff);
+    if (retry.backoff < Duration{}) block->refuse("backoff", "must not be negative");
+    if (retry.max_backoff < Duration{}) block->refuse("max_backoff", "must not be negative");
+    if (retry.max_backoff > Duration{} && retry.backoff > retry.max_backoff)
+        block->refuse("backoff", "must not be more than max_backoff");
+    block->finish();
+}
+
+void read_lookup_rules(ConfigBlock& block, TemplateRules& rules) {
+    block.read("block_query_wait", rules.block_query_wait);
+    if (rules.block_query_wait < Duration{})
+        block.refuse("block_query_wait", "must not be negative");
+    if (rules.block_query_wait == Duration{})
+        rules.block_query_wait = TemplateRules{}.block_query_wait;
+    // No read is stale, so every limit is kept.
+    Duration max_stale{};
+    block.read("max_stale", max_stale);
+    if (max_stale < Duration{}) block.refuse("max_stale", "must not be negative");
+    read_retry(block, "nomad_retry", rules.nomad_retry);
+    read_retry(block, "consul_retry", rules.consul_retry);
+    read_retry(block, "vault_retry", rules.vault_retry);
+}
+
 void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::string>& idle) {
     std::vector<std::string> denied;
     block.read("function_blacklist", denied);
     block.read("function_denylist", denied);
     if (!denied.empty()) rules.denied = std::move(denied);
     block.read("disable_file_sandbox", rules.reads_anywhere);
-    if (auto wait = block.block("wait")) read_wait(*wait, rules.wait.min, rules.wait.max);
+    if (auto wait = block.block("wait")) {
+        read_wait(*wait, rules.wait.min, rules.wait.max);
+        rules.is_wait_told = true;
+    }
     if (auto bounds = block.block("wait_bounds"))
         read_wait(*bounds, rules.wait_min_least, rules.wait_max_most);
-    block.accept({"max_stale", "block_query_wait", "consul_retry", "vault_retry", "nomad_retry",
-                  "vault_default_lease_duration"},
-                 idle);
+    read_lookup_rules(block, rules);
+    block.accept({"vault_default_lease_duration"}, idle);
     block.finish();
 }
 

@@ -200,6 +200,7 @@ void ServerLink::tidy() {
     }
     kept_ = kept;
     dialled_.insert(kept.begin(), kept.end());
+    if (dialled_.size() == kept.size()) return;  // thousands of queries may be waiting
     std::set<std::string> wanted = kept;
     for (const auto& [asked, question] : questions_) wanted.insert(question.server);
     std::erase_if(dialled_, [&](const std::string& server) {

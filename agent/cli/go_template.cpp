@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "agent/go_template/go_template.hpp"
+#include "agent/go_template/task_functions.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
@@ -53,12 +53,23 @@ bool is_duration(std::string_view name) {
     return names.contains(name);
 }
 
+// Nomad's command line has Sprig's functions without their prefix.
+go_template::Functions command_line_functions(const go_template::Style& style) {
+    constexpr std::string_view prefix = "sprig_";
+    const go_template::Functions pure = go_template::pure_functions(style);
+    go_template::Functions all = pure;
+    for (const auto& [name, function] : pure) {
+        if (name.starts_with(prefix)) all.try_emplace(name.substr(prefix.size()), function);
+    }
+    return all;
+}
+
 }  // namespace
 
 Result<std::string> render_template(std::string_view text, const schema::JsonValue& data) {
     go_template::Options options;
     options.style.is_duration = is_duration;
-    static const go_template::Functions functions = go_template::language_functions(options.style);
+    static const go_template::Functions functions = command_line_functions(options.style);
     return go_template::render(text, data, functions, options);
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/go_template/fields.hpp"
 #include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {
@@ -20,10 +21,12 @@ std::int64_t length(const JsonValue& value) {
 JsonValue index(const Arguments& arguments) {
     const JsonValue* value = &arguments[0];
     for (std::size_t i = 1; i < arguments.size(); ++i) {
-        const JsonValue& key = arguments[i];
+        const JsonValue& key = content_of(arguments[i]);
+        const JsonValue* const instead = field_of(*value, missing_field);
+        value = &content_of(*value);
         if (value->object() != nullptr && key.text() != nullptr) {
             value = value->find(*key.text());
-            if (value == nullptr) return {};
+            if (value == nullptr) return instead != nullptr ? *instead : JsonValue{};
         } else if (value->array() != nullptr && key.integer() != nullptr) {
             const auto& list = *value->array();
             if (*key.integer() < 0 || *key.integer() >= static_cast<std::int64_t>(list.size())) {
@@ -40,7 +43,7 @@ JsonValue index(const Arguments& arguments) {
 
 // Part of a string or list, from one index up to another.
 JsonValue slice(const Arguments& arguments) {
-    const JsonValue& whole = arguments[0];
+    const JsonValue& whole = content_of(arguments[0]);
     if (whole.text() == nullptr && whole.array() == nullptr)
         refuse(std::string{whole.kind()} + " has no parts");
     const std::int64_t size = length(whole);
@@ -143,6 +146,9 @@ Functions language_functions(const Style& style) {
                       [=](const Arguments& some) { return JsonValue{printed(some, true, style)}; }};
     all["printf"] = {1, Function::any,
                      [=](const Arguments& some) { return JsonValue{printf_text(some, style)}; }};
+    for (const char* const name : {"index", "slice"}) all.at(name).takes = Function::Takes::fields;
+    for (const char* const name : {"print", "println", "printf", "html", "urlquery"})
+        all.at(name).takes = Function::Takes::printed;
     return all;
 }
 

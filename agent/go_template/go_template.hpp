@@ -1,6 +1,6 @@
 // Go's text/template: what `-t` of the command line and the `template` blocks of tasks are written
 // in. Fields, variables, if, with, range, pipelines, templates within templates, and functions that
-// the caller chooses. Values are JSON; they have no methods.
+// the caller chooses. Values are JSON; fields.hpp stands in for methods.
 //
 //     {{range .}}{{.ID}} {{if .Enabled}}on{{else}}off{{end}}{{"\n"}}{{end}}
 #pragma once
@@ -29,9 +29,13 @@ struct Problem {
 struct Function {
     static constexpr std::size_t any = static_cast<std::size_t>(-1);
 
+    // Of arguments that have fields (fields.hpp).
+    enum class Takes : std::uint8_t { content, printed, fields };
+
     std::size_t least{}, most{any};  // arguments
     std::function<schema::JsonValue(const Arguments&)> run{};
     std::string refusal{};  // not empty: why no template may call it
+    Takes takes{};
 };
 using Functions = std::map<std::string, Function, std::less<>>;
 
@@ -56,6 +60,8 @@ struct Options {
     std::string left{"{{"}, right{"}}"};
     Style style{};
     Missing missing{Missing::refused};
+    // Asked when a function fails, whose message may repeat its arguments.
+    std::function<bool()> has_read_secrets{};
 };
 
 // Errors name the action that is wrong, and what could stand there. Time and memory are bounded,

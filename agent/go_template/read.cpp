@@ -101,9 +101,26 @@ private:
 
     Expression command() {
         Expression first = operand();
+        if (has_operand() && !first.fields.empty() && first.fields.back() == "Contains")
+            first = contains_call(std::move(first));
         if (first.kind != Expression::Kind::call) return first;
-        while (!done() && left_[0] != ')' && left_[0] != '|') first.arguments.push_back(operand());
+        while (has_operand()) first.arguments.push_back(operand());
         return first;
+    }
+
+    bool has_operand() { return !done() && left_[0] != ')' && left_[0] != '|'; }
+
+    // The one method that takes an argument: `.Tags.Contains "a"` is `in .Tags "a"`.
+    [[nodiscard]] Expression contains_call(Expression list) const {
+        const auto found = functions_->find("in");
+        if (found == functions_->end() || !found->second.refusal.empty()) return list;
+        list.fields.pop_back();
+        Expression call;
+        call.kind = Expression::Kind::call;
+        call.name = "Contains";
+        call.function = &found->second;
+        call.arguments.push_back(std::move(list));
+        return call;
     }
 
     Expression operand() {

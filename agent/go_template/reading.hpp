@@ -25,6 +25,7 @@ namespace drover::agent::go_template {
 // The groups that task_functions() is made of.
 void add_text_functions(Functions& all);
 void add_data_functions(Functions& all);
+void add_grouping_functions(Functions& all);
 void add_number_functions(Functions& all);
 void add_sprig_functions(Functions& all);
 

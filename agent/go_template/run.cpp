@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/go_template/fields.hpp"
 #include "agent/go_template/parts.hpp"
 #include "agent/go_template/values.hpp"
 
@@ -65,7 +66,7 @@ private:
         JsonValue value = value_of(node, dot);
         switch (node.kind) {
             case Kind::show:
-                return write(text_of(value, *node.expression));
+                return write(text_of(std::move(value), *node.expression));
             case Kind::declare:
                 variables_.emplace_back(node.name, std::move(value));
                 return Flow::on;
@@ -75,7 +76,7 @@ private:
             case Kind::include:
                 return include(node, std::move(value));
             case Kind::range:
-                return range(node, value, dot);
+                return range(node, content_of(value), dot);
             default:
                 return branch(node, value, dot);
         }
@@ -87,7 +88,8 @@ private:
         return Flow::on;
     }
 
-    [[nodiscard]] std::string text_of(const JsonValue& value, const Expression& from) const {
+    [[nodiscard]] std::string text_of(JsonValue value, const Expression& from) const {
+        drop_fields(value, true);
         if (value.is_null()) return std::string{options_->style.nothing};
         return shown(value, options_->style, last_name(from));
     }
@@ -101,7 +103,8 @@ private:
         const std::size_t known = variables_.size();
         set(node, node.name, value);
         const JsonValue& inner = node.kind == Kind::branch_with ? value : dot;
-        const Flow flow = is_true(value) ? nodes(node.body, inner) : nodes(node.otherwise, dot);
+        const Flow flow =
+            is_true(content_of(value)) ? nodes(node.body, inner) : nodes(node.otherwise, dot);
         variables_.resize(known);
         return flow;
     }
@@ -206,19 +209,27 @@ private:
             return first_that_decides(expression, dot);
         Arguments arguments;
         for (const auto& one : expression.arguments) arguments.push_back(evaluate(one, dot));
-        JsonValue value = run(expression.name, function, arguments);
+        if (function.takes != Function::Takes::fields) {
+            for (JsonValue& one : arguments)
+                drop_fields(one, function.takes == Function::Takes::printed);
+        }
+        JsonValue value = run(expression, arguments);
         Measure measure;
         measure.add(value);
         step(measure.members + measure.bytes / 16);
         return value;
     }
 
-    static JsonValue run(const std::string& name, const Function& function,
-                         const Arguments& arguments) {
+    JsonValue run(const Expression& call, const Arguments& arguments) const {
         try {
-            return function.run(arguments);
+            return call.function->run(arguments);
         } catch (const Problem& problem) {
-            refuse(name + ": " + problem.message);
+            const bool is_written = std::ranges::all_of(call.arguments, [](const Expression& one) {
+                return one.kind == Expression::Kind::literal;
+            });
+            if (is_written || !options_->has_read_secrets || !options_->has_read_secrets())
+                refuse(call.name + ": " + problem.message);
+            refuse(call.name + ": it cannot use its arguments, which may be secrets");
         }
     }
 
@@ -228,7 +239,7 @@ private:
         JsonValue value;
         for (const auto& one : expression.arguments) {
             value = evaluate(one, dot);
-            if (is_true(value) == (expression.name == "or")) break;
+            if (is_true(content_of(value)) == (expression.name == "or")) break;
         }
         return value;
     }
@@ -240,13 +251,20 @@ private:
         return is_group ? last_name(expression.arguments[0]) : std::string_view{};
     }
 
-    [[nodiscard]] const JsonValue& member(const JsonValue& of, const std::string& field) const {
+    [[nodiscard]] const JsonValue& member(const JsonValue& whole, const std::string& field) const {
         static const JsonValue nothing;
+        if (const JsonValue* const found = field_of(whole, field)) return *found;
+        const JsonValue& of = content_of(whole);
+        // An item of a variable that has passed through a function has lost its fields.
+        if (of.text() != nullptr && field == "Value") return of;
         const bool lenient = options_->missing == Options::Missing::null;
         if (lenient && of.is_null()) return nothing;
         if (of.object() == nullptr) refuse("." + field + " cannot be found in " + of.kind());
         if (const JsonValue* const found = of.find(field)) return *found;
-        if (lenient) return nothing;
+        if (lenient) {
+            const JsonValue* const instead = field_of(whole, missing_field);
+            return instead != nullptr ? *instead : nothing;
+        }
         if (options_->missing == Options::Missing::refused_short) refuse("there is no ." + field);
         std::string known;
         for (const auto& [name, value] : *of.object()) known += " ." + name;

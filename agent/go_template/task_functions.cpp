@@ -19,16 +19,12 @@ constexpr std::array absent{
     Absent{"comes with Consul, which this node does not ask: put the value into the job file, or "
            "read it with file",
            "key keyExists keyExistsGet keyOrDefault ls safeLs tree safeTree service services "
-           "connect node nodes datacenters partitions peerings exportedServices caLeaf caRoots "
-           "byKey byTag byMeta byPort explode"},
+           "connect node nodes datacenters partitions peerings exportedServices caLeaf caRoots"},
     Absent{"comes with Vault, which this node does not ask: put the value into the job file, or "
            "read it with file",
            "secret secrets pkiCert"},
-    Absent{"comes with variables, which this release does not have: put the value into the job "
-           "file, or read it with file",
-           "nomadVar nomadVarList nomadVarListSafe nomadVarExists"},
-    Absent{"comes with service discovery, which this release does not have",
-           "nomadService nomadServices"},
+    Absent{"comes with a task: it reads the cluster as that task",
+           "nomadVar nomadVarList nomadVarListSafe nomadVarExists nomadService nomadServices"},
     Absent{"is refused on every node: a template runs no program and writes no other file",
            "plugin writeToFile"},
     Absent{"is refused on every node: {{template \"name\"}} does the same", "executeTemplate"},
@@ -199,18 +195,25 @@ void add_scratch(Functions& all) {
 
 }  // namespace
 
-Functions task_functions(Surroundings surroundings, const Style& style) {
+Functions pure_functions(const Style& style) {
     Functions all = language_functions(style);
     add_text_functions(all);
     add_number_functions(all);
     add_data_functions(all);
+    add_grouping_functions(all);
     add_sprig_functions(all);
+    all["spew_sprintf"] = all.at("printf");
+    return all;
+}
+
+Functions task_functions(Surroundings surroundings, const Style& style) {
+    Functions all = pure_functions(style);
     refuse_absent(all);
     const auto around = std::make_shared<const Surroundings>(std::move(surroundings));
     add_surroundings(all, around);
     add_sprig_times(all, around->now);
     add_scratch(all);
-    all["spew_sprintf"] = all.at("printf");
+    if (around->add_functions) around->add_functions(all);
     for (const std::string& name : around->denied) {
         // A function that no node has keeps its own reason, which names what to write instead.
         std::string& refusal = all[name].refusal;

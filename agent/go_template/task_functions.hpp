@@ -19,9 +19,14 @@ struct Surroundings {
     std::function<Result<std::string>(const std::string& path)> read_file;
     // Addresses of the machine, by a query such as "GetPrivateIP".
     std::function<Result<std::string>(const std::string& query)> find_addresses;
+    // Adds the functions that need a service, in place of their refusals.
+    std::function<void(Functions& all)> add_functions;
     WallTime now{};
     std::set<std::string> denied;  // functions that this node refuses
 };
+
+// Those that depend on their arguments alone. The command line has them too.
+[[nodiscard]] Functions pure_functions(const Style& style);
 
 // For one template: what it notes in its scratch is kept by the functions.
 [[nodiscard]] Functions task_functions(Surroundings surroundings, const Style& style);

@@ -47,6 +47,8 @@ struct Lookup {
     // The hub uses that of any task that still needs the key, and turns to another's when that task
     // ends. So it may hold its task's credentials.
     Fetch fetch;
+    // The errors of a rendering that has asked for it give no reason that could show its value.
+    bool is_secret{true};
 };
 
 // What template functions ask through, during one rendering.
@@ -57,9 +59,9 @@ public:
     Asker& operator=(const Asker&) = delete;
     virtual ~Asker() = default;
 
-    // Null while there is no value. The function then returns something empty, so that the rendering
-    // goes on and finds further lookups. Its text and its errors are discarded, and it is repeated
-    // when the value comes. The value lives as long as the rendering.
+    // Null while there is no value. The function then returns something empty, so that the
+    // rendering goes on and finds further lookups. Its text and its errors are discarded, and it is
+    // repeated when the value comes. The value lives as long as the rendering.
     [[nodiscard]] virtual const schema::JsonValue* ask(Lookup lookup) = 0;
 };
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "agent/log.hpp"
-#include "agent/task_setup/env_file.hpp"
+#include "agent/lookups/cluster_functions.hpp"
 #include "agent/task_setup/volumes.hpp"
 #include "drivers/task_file.hpp"
 #include "engine/client/shared_job.hpp"
@@ -32,6 +32,14 @@ bool is_given_secrets(const schema::Task& task) {
                                [](const auto& one) { return names_secrets(one.relative_dest()); });
 }
 
+std::shared_ptr<const lookups::ClusterAccess> cluster_access(const SetupRules& rules,
+                                                             const schema::Node& node,
+                                                             const std::string& region) {
+    return std::make_shared<lookups::ClusterAccess>(
+        lookups::ClusterAccess{rules.ask_server, region, node.id(), node.secret_id(),
+                               rules.templates.block_query_wait, rules.templates.nomad_retry});
+}
+
 }  // namespace
 
 TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
@@ -39,6 +47,8 @@ TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
     : rules_{std::move(rules)},
       node_{std::move(node)},
       region_{std::move(region)},
+      cluster_{cluster_access(rules_, *node_(), region_)},
+      origins_{rules_.client_dir},
       artifacts_{rules_.artifacts, rules_.fetch_dir},
       watch_{act},
       identities_{rules_.alloc_dir, rules_.client_dir, std::move(call), std::move(act)} {}
@@ -49,6 +59,8 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
     const schema::Task& task = *start.task;
     const drivers::AllocDir directory{rules_.alloc_dir, start.key.allocation.text()};
     PreparedTask prepared{task, {start.environment.begin(), start.environment.end()}, {}};
+    if (const auto usable = refuse_secrets_in_artifacts(task); !usable)
+        return tl::unexpected{SetupFailure{usable.error().message, false}};
     auto done = mount_secrets(task, directory);
     if (done) done = put_payload(start);
     if (done) done = find_volumes(start, prepared);
@@ -58,7 +70,6 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
             [&] { on_progress("Downloading Artifacts"); }, given_up);
     // After downloads, which may take longer than an identity lives; templates may use it.
     if (done) done = give_identities(start, prepared, on_progress, given_up);
-    if (done) done = fill_templates(start, prepared);
     if (!done) return tl::unexpected{done.error()};
     return prepared;
 }
@@ -120,8 +131,23 @@ std::string_view TaskSetups::isolation_of(const schema::Task& task) const {
     return found->second;
 }
 
-TemplateView TaskSetups::view_of(const client::TaskKey& key, const schema::Task& task,
-                                 std::map<std::string, std::string> environment) const {
+// Every source of data for templates and `secret` blocks is added here.
+TemplateSources TaskSetups::sources_of(const client::TaskKey& key, const schema::Task& task,
+                                       const TaskOrigin& origin) {
+    TemplateSources sources;
+    const auto reader = std::make_shared<lookups::ClusterReader>(
+        cluster_, lookups::Workload{key.allocation.text(), origin.namespace_, origin.job,
+                                    origin.group, task.name()});
+    sources.functions.push_back(lookups::cluster_functions(reader));
+    sources.secret_providers["nomad"] = [reader](const schema::Secret& block) {
+        return lookups::cluster_secret(*reader, block);
+    };
+    return sources;
+}
+
+TemplateTask TaskSetups::templates_of(const client::TaskKey& key, const schema::Task& task,
+                                      std::map<std::string, std::string> environment,
+                                      TaskOrigin origin) {
     // The text comes back as it is where nobody knows the name.
     const auto of_node = [current = node_,
                           region = region_](const std::string& name) -> std::optional<std::string> {
@@ -130,62 +156,64 @@ TemplateView TaskSetups::view_of(const client::TaskKey& key, const schema::Task&
         std::string known = client::Interpolation{*node, region}.text(asked);
         return known == asked ? std::nullopt : std::optional{std::move(known)};
     };
-    return {drivers::AllocDir{rules_.alloc_dir, key.allocation.text()},
-            key.task,
-            std::move(environment),
-            of_node,
-            rules_.templates,
-            isolation_of(task) == "chroot"};
+    std::vector<schema::Secret> secrets{task.secrets().begin(), task.secrets().end()};
+    if (!secrets.empty()) {
+        const auto node = node_();
+        client::Interpolation interpolation{*node, region_};
+        interpolation.add_environment(environment);
+        for (schema::Secret& secret : secrets) {
+            secret.set_path(interpolation.text(secret.path()));
+            for (auto& pair : *secret.mutable_config()) interpolation.apply(*pair.mutable_value());
+        }
+    }
+    TemplateView view{drivers::AllocDir{rules_.alloc_dir, key.allocation.text()},
+                      key.task,
+                      std::move(environment),
+                      of_node,
+                      rules_.templates,
+                      isolation_of(task) == "chroot",
+                      sources_of(key, task, origin)};
+    return {key,
+            std::move(view),
+            std::move(origin),
+            {task.templates().begin(), task.templates().end()},
+            std::move(secrets)};
 }
 
-TaskSetups::Step TaskSetups::fill_templates(const client::StartTask& start,
-                                            PreparedTask& prepared) {
-    if (start.task->templates().empty()) return {};
-    const TemplateView view = view_of(start.key, *start.task, prepared.environment);
-    std::vector<TemplateWatch::Watched> watched;
-    std::map<std::string, std::string> added;
-    for (const schema::Template& block : start.task->templates()) {
-        const auto refuse = [&](const std::string& why, bool recoverable) {
-            return tl::unexpected{
-                SetupFailure{"template \"" + block.dest_path() + "\": " + why, recoverable}};
-        };
-        auto filled = fill_in(block, view, io::wall_now());
-        // A file that is not there yet may come, as from a task that prepares it.
-        if (!filled)
-            return refuse(filled.error().message, filled.error().code != Errc::unsupported);
-        // The task may have edited the file. One that follows other files is kept up to date, and
-        // so is one of variables: they reach the driver's config, which no task may choose.
-        const bool keeps = start.keeps_templates && filled->files.empty() && !block.envvars();
-        if (auto there = keeps ? find_filled_in(block, view) : fail(Errc::not_found, "")) {
-            filled = std::move(there);
-        } else if (const auto put = put_in_place(block, view, *filled); !put) {
-            return refuse(put.error().message, put.error().code != Errc::invalid_argument);
-        } else if (block.change_script().run_on_first_render()) {
-            prepared.scripts.push_back(
-                std::make_shared<schema::ChangeScript>(block.change_script()));
-        }
-        if (block.envvars()) {
-            auto variables = parse_env(filled->text);
-            if (!variables) return refuse(variables.error().message, true);
-            for (auto& [name, value] : *variables) added.insert_or_assign(name, std::move(value));
-        }
-        watched.push_back({block, std::move(*filled)});
-    }
-    watch_.keep(start.key, view, std::move(watched));
-    if (!added.empty()) add_variables(start, std::move(added), prepared);
-    return {};
+bool TaskSetups::needs_filling(const schema::Task& task) {
+    return !task.templates().empty() || !task.secrets().empty();
+}
+
+void TaskSetups::fill(std::shared_ptr<const client::StartTask> start, PreparedTask prepared,
+                      std::function<void(std::string)> on_missing, std::stop_token given_up,
+                      OnPrepared on_prepared) {
+    TemplateTask task =
+        templates_of(start->key, *start->task, prepared.environment, origin_of(*start));
+    task.keeps = start->keeps_templates;
+    if (!task.templates.empty()) origins_.save(start->key, task.origin);
+    auto on_filled = [this, start = std::move(start), prepared = std::move(prepared),
+                      on_prepared = std::move(on_prepared)](FilledOrNot filled) mutable {
+        if (!filled) return on_prepared(tl::unexpected{filled.error()});
+        prepared.scripts = std::move(filled->scripts);
+        if (!filled->variables.empty() || !filled->secrets.empty())
+            add_variables(*start, std::move(filled->variables), prepared, filled->secrets);
+        on_prepared(std::move(prepared));
+    };
+    watch_.fill(std::move(task),
+                {std::move(on_missing), std::move(given_up), std::move(on_filled)});
 }
 
 // The config is interpolated anew from the job's own text: a template's variable wins over one of
 // the same name that the engine has put in already, and no value is expanded twice.
 void TaskSetups::add_variables(const client::StartTask& start,
-                               std::map<std::string, std::string> added,
-                               PreparedTask& prepared) const {
+                               std::map<std::string, std::string> added, PreparedTask& prepared,
+                               const SecretValues& secrets) const {
     added.merge(prepared.environment);
     prepared.environment = std::move(added);
     const auto node = node_();
     client::Interpolation interpolation{*node, region_};
     interpolation.add_environment(prepared.environment);
+    interpolation.add_environment(secrets);
     const auto group = start.job->group(start.allocation->task_group());
     if (!group) return;
     for (const schema::Task& written : group->tasks()) {
@@ -203,7 +231,6 @@ void TaskSetups::add_variables(const client::StartTask& start,
 }
 
 void TaskSetups::started(const client::StartTask& start) {
-    watch_.started(start.key);
     identities_.runs({start.key, *start.task, isolation_of(*start.task) == "chroot"});
 }
 
@@ -212,27 +239,19 @@ void TaskSetups::recovered(const client::RecoverTask& task) {
         identities_.runs({task.key, *task.task, isolation_of(*task.task) == "chroot"});
     if (task.task->templates().empty()) return;
     for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
-    const TemplateView view = view_of(task.key, *task.task, std::move(environment));
-    std::vector<TemplateWatch::Watched> watched;
-    for (const schema::Template& block : task.task->templates()) {
-        // What the task was started with, or was told of last, is what stands there. Where it would
-        // be another text now, at the same time, the file counts as changed.
-        auto there = find_filled_in(block, view);
-        auto filled = fill_in(block, view, there ? there->at : io::wall_now());
-        if (!filled || filled->files.empty()) continue;
-        if (!there || there->text != filled->text) {
-            for (auto& [path, trace] : filled->files) trace.clear();
-            filled->text = there ? std::move(there->text) : std::string{};
-        }
-        watched.push_back({block, std::move(*filled)});
-    }
-    watch_.keep(task.key, view, std::move(watched));
-    watch_.started(task.key);
+    watch_.find_again(
+        templates_of(task.key, *task.task, std::move(environment), origins_.load(task)));
 }
 
 void TaskSetups::ended(const client::TaskKey& key) {
     watch_.forget(key);
     identities_.forget(key);
+}
+
+void TaskSetups::remove_allocation(const std::string& allocation) {
+    watch_.remove_allocation(allocation);
+    origins_.remove_allocation(allocation);
+    identities_.remove_allocation(allocation);
 }
 
 void TaskSetups::stop() {

@@ -1,6 +1,6 @@
 // What happens before a task starts, step by step: a tmpfs for its secrets, the payload of a
-// dispatched job, volumes, artifacts, identities, templates. And after it: templates whose files
-// change are filled in again, and identities are renewed.
+// dispatched job, volumes, artifacts, identities, secrets, templates. And after it: templates
+// whose data change are filled in again, and identities are renewed.
 #pragma once
 
 #include <atomic>
@@ -10,6 +10,7 @@
 #include <stop_token>
 #include <string>
 
+#include "agent/lookups/cluster_reader.hpp"
 #include "agent/task_setup/artifacts.hpp"
 #include "agent/task_setup/task_identities.hpp"
 #include "agent/task_setup/template_file.hpp"
@@ -40,10 +41,7 @@ struct SetupRules {
     HostVolumes host_volumes;
     std::map<std::string, std::string> isolations;  // DriverCapabilities::isolation, by driver
     bool mounts_secrets{};
-    // Asks some server; the reply is called once, with a response or with a reason for none.
-    std::function<void(client::RequestPtr, Duration timeout,
-                       std::function<void(client::ResponsePtr, std::string reason)>)>
-        ask_server{};
+    lookups::AskCluster ask_server{};
 };
 
 class TaskSetups {
@@ -59,13 +57,23 @@ public:
     [[nodiscard]] tl::expected<PreparedTask, SetupFailure> prepare(
         const client::StartTask& start, const std::function<void(std::string)>& on_progress,
         const std::stop_token& given_up = {});
-    // The task runs: its templates and identities are kept up to date from now on.
+    // The last step, for secrets and templates. It returns at once, since their data may take any
+    // time to come; `on_missing` is told which. `on_prepared` is called once, from another thread,
+    // unless the agent stops before.
+    using OnPrepared = std::function<void(tl::expected<PreparedTask, SetupFailure>)>;
+    [[nodiscard]] static bool needs_filling(const schema::Task& task);
+    void fill(std::shared_ptr<const client::StartTask> start, PreparedTask prepared,
+              std::function<void(std::string)> on_missing, std::stop_token given_up,
+              OnPrepared on_prepared);
+    // The task runs: its identities are kept up to date from now on.
     void started(const client::StartTask& start);
     // It ran already when this agent started.
     void recovered(const client::RecoverTask& task);
+    // The engine has been told that it runs, and so heeds what its templates want.
+    void follow(const client::TaskKey& key) { watch_.follow(key); }
     void ended(const client::TaskKey& key);
+    void remove_allocation(const std::string& allocation);
     void stop();
-    [[nodiscard]] const TaskIdentities& identities() const { return identities_; }
 
 private:
     using Step = tl::expected<void, SetupFailure>;
@@ -75,16 +83,20 @@ private:
     [[nodiscard]] Step give_identities(const client::StartTask& start, PreparedTask& prepared,
                                        const std::function<void(std::string)>& on_progress,
                                        const std::stop_token& given_up);
-    [[nodiscard]] Step fill_templates(const client::StartTask& start, PreparedTask& prepared);
-    [[nodiscard]] TemplateView view_of(const client::TaskKey& key, const schema::Task& task,
-                                       std::map<std::string, std::string> environment) const;
+    [[nodiscard]] TemplateSources sources_of(const client::TaskKey& key, const schema::Task& task,
+                                             const TaskOrigin& origin);
+    [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,
+                                            std::map<std::string, std::string> environment,
+                                            TaskOrigin origin);
     void add_variables(const client::StartTask& start, std::map<std::string, std::string> added,
-                       PreparedTask& prepared) const;
+                       PreparedTask& prepared, const SecretValues& secrets = {}) const;
     [[nodiscard]] std::string_view isolation_of(const schema::Task& task) const;
 
     SetupRules rules_;
     CurrentNode node_;
     std::string region_;
+    std::shared_ptr<const lookups::ClusterAccess> cluster_;
+    OriginNotes origins_;
     ArtifactStore artifacts_;
     TemplateWatch watch_;
     TaskIdentities identities_;

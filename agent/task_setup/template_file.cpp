@@ -60,7 +60,7 @@ std::string trace_of(const std::string& path) {
 }
 
 Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateView& view,
-                                 WallTime now) {
+                                 WallTime now, lookups::Asking& asking) {
     const auto text = text_of(block, view);
     if (!text) return tl::unexpected{text.error()};
     RenderedTemplate rendered;
@@ -83,6 +83,10 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
             return io::expand_template("{{ " + query + " }}", interfaces);
         });
     };
+    around.add_functions = [&](go_template::Functions& all) {
+        for (const lookups::AddFunctions& add : view.sources.functions) add(all, asking);
+    };
+    options.has_read_secrets = [&] { return view.has_secrets || asking.has_secrets(); };
     around.now = now;
     around.denied = {view.rules.denied.begin(), view.rules.denied.end()};
     const auto functions = go_template::task_functions(std::move(around), options.style);

@@ -9,7 +9,9 @@
 #include <string>
 
 #include "agent/file_rules.hpp"
+#include "agent/lookups/asking.hpp"
 #include "agent/task_setup/place.hpp"
+#include "agent/task_setup/template_sources.hpp"
 #include "engine/base/result.hpp"
 #include "engine/client/interpolation.hpp"
 #include "engine/schema/task.pb.h"
@@ -24,6 +26,8 @@ struct TemplateView {
     std::function<std::optional<std::string>(const std::string&)> of_node;  // attr.*, meta.*, ...
     TemplateRules rules;
     bool is_root{};  // as for find_place()
+    TemplateSources sources{};
+    bool has_secrets{};  // in its environment
 };
 
 struct RenderedTemplate {
@@ -33,8 +37,10 @@ struct RenderedTemplate {
     WallTime at{};  // what `timestamp` gave; the file's time of change says it for later
 };
 
+// Where `asking` has gaps afterwards, neither the text nor an error means anything.
 [[nodiscard]] Result<RenderedTemplate> fill_in(const schema::Template& block,
-                                               const TemplateView& view, WallTime now);
+                                               const TemplateView& view, WallTime now,
+                                               lookups::Asking& asking);
 // The file as it stands there, and when it was filled in.
 [[nodiscard]] Result<RenderedTemplate> find_filled_in(const schema::Template& block,
                                                       const TemplateView& view);

@@ -21,6 +21,16 @@ TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules) 
     return wait;
 }
 
+TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& rules) {
+    if (block.has_wait() || rules.is_wait_told) return wait_of(block, rules);
+    TemplateWait wait;
+    wait.min = std::max<Duration>(std::chrono::milliseconds{100}, rules.wait_min_least);
+    wait.max = std::max<Duration>(std::chrono::seconds{1}, wait.min);
+    if (rules.wait_max_most > Duration{}) wait.max = std::min(wait.max, rules.wait_max_most);
+    wait.min = std::min(wait.min, wait.max);
+    return wait;
+}
+
 bool GatheredChanges::settled(const Traces& last, const Traces& current, Clock::time_point now) {
     if (current == last) {
         changes_.reset();

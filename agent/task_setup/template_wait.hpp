@@ -1,4 +1,4 @@
-// How long the changes of a template's files are gathered before it is filled in again.
+// How long the changes of what a template reads are gathered before it is filled in again.
 #pragma once
 
 #include <chrono>
@@ -16,6 +16,9 @@ namespace drover::agent {
 
 // What the template says, within the node's bounds; or else what the node says.
 [[nodiscard]] TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules);
+// The same for lookups. Where neither says anything the wait is short: a proxy must learn soon
+// that an instance has gone.
+[[nodiscard]] TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& rules);
 
 class GatheredChanges {
 public:

@@ -1,22 +1,29 @@
-// Looks every few seconds whether files that templates read have changed. Once that has settled
-// (template_wait.hpp), those templates are filled in again, and what they want of their task is
-// told at once for all of them. One thread serves all tasks of the node.
+// The templates of all tasks of the node. It fills them in before a task starts, and again when
+// what they read has changed and settled (template_wait.hpp); what they want of their task is told
+// at once for all of them. A task that waits for data holds no thread.
 #pragma once
 
 #include <chrono>
 #include <condition_variable>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <set>
+#include <stop_token>
 #include <thread>
 #include <vector>
 
+#include "agent/driver_threads.hpp"
+#include "agent/lookups/lookup_hub.hpp"
+#include "agent/task_setup/artifacts.hpp"
+#include "agent/task_setup/task_secrets.hpp"
 #include "agent/task_setup/template_file.hpp"
-#include "agent/task_setup/template_wait.hpp"
 #include "engine/client/boundary.hpp"
 
 namespace drover::agent {
+
+struct LastFilling;
 
 struct TemplateWish {
     bool restart{};
@@ -24,52 +31,78 @@ struct TemplateWish {
     std::vector<client::ScriptPtr> scripts{};
     Duration splay{};  // the longest
     bool is_of_identity{};
-    bool rolling{};        // every template that asks for the restart says so
+    bool rolling{};        // a template that asks for the restart says so
     std::string reason{};  // of a restart that is neither a template's nor an identity's
 
     [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
 };
 
+struct TemplateTask {
+    client::TaskKey key;
+    TemplateView view;
+    TaskOrigin origin;
+    std::vector<schema::Template> templates;
+    std::vector<schema::Secret> secrets;  // with variables filled in
+    bool keeps{};                         // as StartTask::keeps_templates
+};
+
+struct FilledTask {
+    std::map<std::string, std::string> variables;  // new and changed ones
+    SecretValues secrets;
+    std::vector<client::ScriptPtr> scripts;  // to run once it has started
+};
+using FilledOrNot = tl::expected<FilledTask, SetupFailure>;
+
 class TemplateWatch {
 public:
     using Act = std::function<void(const client::TaskKey& key, const TemplateWish& wish)>;
+    struct Start {
+        std::function<void(std::string)> on_missing;  // what the task waits for
+        std::stop_token given_up;
+        std::function<void(FilledOrNot)> on_filled;  // once, unless the watch stops before
+    };
 
-    explicit TemplateWatch(Act act, Duration interval = std::chrono::seconds{2});
-    ~TemplateWatch() { stop(); }
+    // All callbacks come from threads of the watch.
+    explicit TemplateWatch(Act act);
+    ~TemplateWatch();
     TemplateWatch(const TemplateWatch&) = delete;
     TemplateWatch& operator=(const TemplateWatch&) = delete;
 
-    struct Watched {
-        schema::Template block;
-        RenderedTemplate last;
-        GatheredChanges changes{TemplateWait{}};
-    };
-    // Templates that read no file are not watched. Nothing happens before started().
-    void keep(const client::TaskKey& key, TemplateView view, std::vector<Watched> templates);
-    void started(const client::TaskKey& key);
+    void fill(TemplateTask task, Start start);
+    // The task ran already when this agent started.
+    void find_again(TemplateTask task);
+    // The engine knows that the task runs. Changes since its templates were filled in count now.
+    void follow(const client::TaskKey& key);
     void forget(const client::TaskKey& key);
+    void remove_allocation(const std::string& allocation);
     void stop();
 
 private:
-    struct Task {
-        TemplateView view;
-        std::vector<Watched> templates;
-        bool runs{};
-    };
+    using Clock = std::chrono::steady_clock;
+    struct Entry;
+    using EntryPtr = std::shared_ptr<Entry>;
 
+    // Null once the watch stops.
+    EntryPtr add(TemplateTask task, Start start);
+    void plan(Entry& entry, Clock::time_point at);  // with the mutex held
+    void wake(std::uint64_t number);
+    void note_news(const std::set<lookups::Holder>& holders);
     void run();
-    [[nodiscard]] Duration pause() const;  // with the mutex held
-    // Both work on a copy, without the lock: a template may take its time.
-    void look(const client::TaskKey& key, Task& task);
-    [[nodiscard]] bool fill_in_again(const client::TaskKey& key, Task& task, Watched& one);
+    void look(std::uint64_t number);
 
     Act act_;
-    Duration interval_;
-    std::mutex mutex_;
+    lookups::LookupHub hub_;
+    std::mutex mutex_;  // guards what follows; an entry is never destroyed while it is held
     std::condition_variable woken_;
-    std::map<client::TaskKey, Task> tasks_;
+    std::map<std::uint64_t, EntryPtr> entries_;
+    std::map<client::TaskKey, std::uint64_t> numbers_;
+    std::set<std::pair<Clock::time_point, std::uint64_t>> agenda_;
+    std::map<std::string, std::map<std::string, std::shared_ptr<LastFilling>>> last_;
+    std::uint64_t last_number_{};
     bool stopping_{};
-    std::thread thread_;  // begins with the first task that has something to watch
+    // Both begin with the first task that has a template. One that is slow holds up no other.
+    std::unique_ptr<DriverThreads> workers_;
+    std::thread thread_;
 };
 
 }  // namespace drover::agent

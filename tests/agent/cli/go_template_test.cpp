@@ -22,6 +22,8 @@ TEST(GoTemplate, fills_in_what_go_would) {
     };
     for (const auto& [text, out] : {
              Row{"plain", "plain"},
+             Row{"{{.ID | toUpper}} {{.ID | upper}} {{.Target | toJSON}} {{add 1 .Count}}",
+                 R"(WEB WEB {"Group":"g","Job":"web"} 4)"},
              Row{"{{.ID}} has {{.Count}}, {{.Share}}, {{.Enabled}}, {{.Policy}}",
                  "web has 3, 0.5, true, <nil>"},
              Row{"{{.Target.Group}} {{.Target}}", "g map[Group:g Job:web]"},

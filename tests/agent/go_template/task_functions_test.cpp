@@ -133,6 +133,23 @@ TEST(TaskFunctions, sprig_calculates_from_left_to_right_and_knows_the_time) {
     });
 }
 
+TEST(TaskFunctions, instances_and_pairs_are_put_into_groups) {
+    expect_all({
+        {R"({{range $t, $l := parseJSON `[{"Tags":["b","a"]},{"Tags":["b"]}]` | byTag}})"
+         R"({{$t}}{{len $l}}{{end}})",
+         "a1b2"},
+        {R"({{range $p, $l := parseJSON `[{"Port":10},{"Port":9}]` | byPort}}{{$p}} {{end}})",
+         "9 10 "},
+        {R"({{range $m, $l := parseJSON `[{"ServiceMeta":{"n":"7"}}]` | byMeta "n|int,x"}})"
+         R"({{$m}}{{end}})",
+         "00007__no_x_"},
+        {R"({{parseJSON `[{"Key":"a/b","Value":"1"},{"Key":"c","Value":""}]` | byKey | toJSON}})",
+         R"({"a":[{"Key":"b","Value":"1"}]})"},
+        {R"({{parseJSON `[{"Key":"a/b","Value":"1"}]` | explode | toJSON}})", R"({"a":{"b":"1"}})"},
+        {R"({{with parseJSON `{"Tags":["a"]}`}}{{.Tags.Contains "a"}}{{end}})", "true"},
+    });
+}
+
 TEST(TaskFunctions, those_that_are_not_there_say_why) {
     for (const auto& [text, part] : std::initializer_list<Row>{
              {R"({{key "a"}})", "key comes with Consul"},

@@ -1,0 +1,27 @@
+// Values that have fields beside their content, as Go's values have methods: the items of a
+// variable are a map, and also have .Keys and .Metadata. Such a value is an object of a form that
+// only this file knows. Functions get the content alone unless they ask for more (Function::Takes).
+#pragma once
+
+#include <string_view>
+
+#include "engine/schema/json_value.hpp"
+
+namespace drover::agent::go_template {
+
+// This field is printed in place of the content.
+constexpr const char* printed_field = "String";
+// This field stands for every member that the content lacks, unless that is an error.
+constexpr const char* missing_field = "";
+
+[[nodiscard]] schema::JsonValue with_fields(schema::JsonValue content,
+                                            schema::JsonValue::Object fields);
+// The value itself where it has no fields. Its members may have some.
+[[nodiscard]] const schema::JsonValue& content_of(const schema::JsonValue& value);
+// Null where it has no such field.
+[[nodiscard]] const schema::JsonValue* field_of(const schema::JsonValue& value,
+                                                std::string_view name);
+// Removes the fields at every depth. `for_printing` puts each printed_field in its value's place.
+void drop_fields(schema::JsonValue& value, bool for_printing);
+
+}  // namespace drover::agent::go_template

@@ -1,0 +1,111 @@
+// Functions that put the instances of services, and pairs of keys and values, into groups.
+#include <map>
+#include <utility>
+
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/reading.hpp"
+
+namespace drover::agent::go_template {
+namespace {
+
+using schema::JsonValue;
+using Groups = std::map<std::string, JsonValue::Array>;
+
+const JsonValue& needed_member(const JsonValue& element, const std::string& name) {
+    const JsonValue* found = field_of(element, name);
+    if (found == nullptr) found = content_of(element).find(name);
+    if (found == nullptr) refuse("the elements of the list have no ." + name);
+    return content_of(*found);
+}
+
+JsonValue map_of_groups(Groups&& groups) {
+    JsonValue::Object out;
+    for (auto& [name, members] : groups) out.emplace_back(name, std::move(members));
+    return out;
+}
+
+JsonValue by_tag(const Arguments& all) {
+    Groups groups;
+    for (const JsonValue& one : list_in(content_of(all[0]))) {
+        for (const JsonValue& tag : list_in(needed_member(one, "Tags")))
+            groups[text_in(tag)].push_back(one);
+    }
+    return map_of_groups(std::move(groups));
+}
+
+JsonValue by_port(const Arguments& all) {
+    std::map<std::int64_t, JsonValue::Array> groups;
+    for (const JsonValue& one : list_in(content_of(all[0])))
+        groups[integer_in(needed_member(one, "Port"))].push_back(one);
+    JsonValue::Object out;
+    for (auto& [port, members] : groups) out.emplace_back(std::to_string(port), std::move(members));
+    return out;
+}
+
+// "shard|int" pads the number, so that the groups are in its order.
+std::string meta_value_in(const JsonValue& meta, std::string_view name) {
+    constexpr std::string_view of_number = "|int";
+    constexpr std::size_t digits = 5;
+    const bool is_number = name.ends_with(of_number);
+    if (is_number) name.remove_suffix(of_number.size());
+    const JsonValue* const found = meta.find(name);
+    std::string value = found == nullptr ? "" : text_in(*found);
+    if (!is_number) return value.empty() ? "_no_" + std::string{name} + "_" : value;
+    if (value.find_first_not_of("0123456789") != std::string::npos)
+        refuse("\"" + value + "\" is no whole number");
+    return std::string(digits - std::min(value.size(), digits), '0') + value;
+}
+
+JsonValue by_meta(const Arguments& all) {
+    const std::string names = text_in(content_of(all[0]));
+    Groups groups;
+    for (const JsonValue& one : list_in(content_of(all[1]))) {
+        std::string group;
+        for (std::string_view rest = names; !rest.empty();) {
+            const std::size_t end = std::min(rest.find(','), rest.size());
+            if (!group.empty()) group += '_';
+            group += meta_value_in(needed_member(one, "ServiceMeta"), rest.substr(0, end));
+            rest.remove_prefix(std::min(end + 1, rest.size()));
+        }
+        groups[group].push_back(one);
+    }
+    return map_of_groups(std::move(groups));
+}
+
+// By the first part of each key, which the pairs lose. Keys of one part are left out.
+JsonValue by_key(const Arguments& all) {
+    JsonValue out{JsonValue::Object{}};
+    for (const JsonValue& pair : list_in(content_of(all[0]))) {
+        const std::string key = text_in(needed_member(pair, "Key"));
+        const std::size_t slash = key.find('/');
+        if (slash == std::string::npos || slash + 1 == key.size()) continue;
+        const std::string folder = key.substr(0, slash);
+        if (out.find(folder) == nullptr) out.set(folder, JsonValue::Array{});
+        JsonValue shorter = content_of(pair);
+        if (shorter.object() == nullptr) refuse("the elements of the list must be pairs");
+        shorter.set("Key", key.substr(slash + 1));
+        out.find(folder)->array()->push_back(std::move(shorter));
+    }
+    return sorted(std::move(out));
+}
+
+}  // namespace
+
+// After add_data_functions().
+void add_grouping_functions(Functions& all) {
+    all["byTag"] = {1, 1, by_tag};
+    all["byPort"] = {1, 1, by_port};
+    all["byMeta"] = {2, 2, by_meta};
+    all["byKey"] = {1, 1, by_key};
+    all["explode"] = {1, 1, [explode_map = all.at("explodeMap").run](const Arguments& one) {
+                          JsonValue::Object flat;
+                          for (const JsonValue& pair : list_in(content_of(one[0])))
+                              flat.emplace_back(text_in(needed_member(pair, "Key")),
+                                                needed_member(pair, "Value"));
+                          return explode_map({JsonValue{std::move(flat)}});
+                      }};
+    for (const char* const name : {"byTag", "byPort", "byMeta", "byKey", "explode"})
+        all.at(name).takes = Function::Takes::fields;
+}
+
+}  // namespace drover::agent::go_template
