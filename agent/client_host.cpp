@@ -6,6 +6,7 @@
 
 #include "agent/checks/prober.hpp"
 #include "agent/client_identity.hpp"
+#include "agent/external/external.hpp"
 #include "agent/log.hpp"
 #include "agent/node.hpp"
 #include "agent/node_engines.hpp"
@@ -67,6 +68,8 @@ ClientHost::~ClientHost() {
         end_tasks();
         for (const std::string& allocation : networks_.left_behind({})) end_network(allocation);
     }
+    if (external_ && config_.dev_mode) external_->leave();
+    if (external_) external_->stop();
     store_.reset();
     drivers_ = drivers::DriverRegistry{};  // no exit is reported once they are gone; tasks run on
 }
@@ -102,8 +105,10 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     node_name_ = node_->name();
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
     prepare_prober();
+    if (auto found = prepare_external(); !found) return found;
     SetupRules rules;
     rules.ask_server = ask_;
+    rules.external = external_.get();
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
     rules.mounts_secrets = ::geteuid() == 0;
@@ -165,6 +170,7 @@ Result<void> ClientHost::restore() {
         std::move(*restored), [this](client::Client& one, std::vector<client::Effect>& effects) {
             perform(one, effects);
         });
+    begin_external(std::move(allocations));
     engine_->start();
     engine_->deliver(client::TimePassed{});
     disk_watch_ = std::make_unique<DiskWatch>(config_.alloc_dir(), config_.client.gc_interval,

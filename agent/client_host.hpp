@@ -38,6 +38,7 @@ class Node;
 
 namespace drover::agent {
 
+class External;
 class NodeIdentity;
 class Prober;
 class TaskSetups;
@@ -124,6 +125,8 @@ private:
     void act(const client::TaskKey& key, const TemplateWish& wish);
     void run_scripts(const client::RunScripts& effect);
     void prepare_prober();
+    [[nodiscard]] Result<void> prepare_external();
+    void begin_external(std::set<std::string> allocations);
     void run_probe(client::RunProbe&& effect);
     void announce_services(client::AnnounceServices&& effect);
     void start_failed(const client::TaskKey& key, std::string reason, bool recoverable);
@@ -140,6 +143,7 @@ private:
     std::shared_ptr<schema::Node> node_;
     std::unique_ptr<io::RocksStore> store_;
     drivers::DriverRegistry drivers_;
+    std::unique_ptr<External> external_;
     std::unique_ptr<TaskSetups> setups_;
     std::unique_ptr<NodeIdentity> identity_;
     network::Networks networks_;

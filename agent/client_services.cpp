@@ -3,6 +3,9 @@
 
 #include "agent/checks/prober.hpp"
 #include "agent/client_host.hpp"
+#include "agent/external/external.hpp"
+#include "agent/node_engines.hpp"
+#include "engine/schema/node.pb.h"
 
 namespace drover::agent {
 
@@ -19,14 +22,48 @@ void ClientHost::prepare_prober() {
         });
 }
 
-void ClientHost::run_probe(client::RunProbe&& effect) {
-    prober_->run(std::move(effect.target),
-                 [this, key = std::move(effect.key)](client::ProbeResult result) {
-                     engine_->deliver(client::ProbeEnded{key, std::move(result)});
-                 });
+Result<void> ClientHost::prepare_external() {
+    auto started = External::start(config_, *node_, ask_);
+    if (!started) return tl::unexpected{started.error()};
+    external_ = std::move(*started);
+    set_attributes(*node_, external_->first_attributes());
+    return {};
 }
 
-void ClientHost::announce_services(client::AnnounceServices&&) {}
+void ClientHost::begin_external(std::set<std::string> allocations) {
+    const auto on_attributes = [this](const External::Variables& attributes) {
+        const std::lock_guard lock{node_mutex_};
+        auto node = std::make_shared<schema::Node>(*node_);
+        set_attributes(*node, attributes);
+        if (node->SerializeAsString() == node_->SerializeAsString()) return;
+        node_ = std::move(node);
+        engine_->deliver(client::NodeChanged{node_});
+    };
+    external_->begin(
+        {on_attributes,
+         [this](const Uuid& allocation, const std::string& task) {
+             return watch_end(allocation, task);
+         },
+         [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); }},
+        std::move(allocations));
+}
+
+void ClientHost::run_probe(client::RunProbe&& effect) {
+    const client::CheckTargetPtr target = std::move(effect.target);
+    const bool is_script = target->check.type() == "script";
+    auto on_result = [this, target, is_script,
+                      key = std::move(effect.key)](client::ProbeResult result) {
+        if (target->consul_cluster && is_script) external_->tell_script_result(target, result);
+        engine_->deliver(client::ProbeEnded{key, std::move(result)});
+    };
+    if (target->consul_cluster && !is_script)
+        return external_->ask_status(target, std::move(on_result));
+    prober_->run(target, std::move(on_result));
+}
+
+void ClientHost::announce_services(client::AnnounceServices&& effect) {
+    external_->announce(std::move(effect));
+}
 
 void ClientHost::tell_checks(const Uuid& allocation, OnChecks on_checks) {
     check_results_.ask(allocation, std::move(on_checks));

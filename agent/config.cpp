@@ -6,6 +6,7 @@
 
 #include "agent/config_block.hpp"
 #include "agent/config_keys.hpp"
+#include "agent/external/clusters.hpp"
 #include "agent/node_network.hpp"
 #include "drivers/driver_kind.hpp"
 #include "drivers/topology.hpp"
@@ -148,6 +149,10 @@ Result<void> check(const Config& config) {
         if (auto fine = drivers::find_driver_kind(name)->check(options); !fine) return fine;
     }
     if (auto fine = check_networks(config.client.network); !fine) return fine;
+    if (config.client.enabled) {
+        if (auto fine = external::usable_clusters(config); !fine)
+            return tl::unexpected{fine.error()};
+    }
     const std::string& family = config.client.preferred_address_family;
     if (!family.empty() && family != "ipv4" && family != "ipv6")
         return refuse("client.preferred_address_family \"" + family + "\": write ipv4 or ipv6");

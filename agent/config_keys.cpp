@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "agent/driver_keys.hpp"
+#include "agent/external/clusters.hpp"
 #include "agent/file_rules_keys.hpp"
 #include "drivers/driver_kind.hpp"
 
@@ -258,10 +259,11 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     if (auto autopilot = root.block("autopilot"))
         read_autopilot(*autopilot, config.server.autopilot, idle);
     read_plugins(root, config.client, idle);
+    external::read_clusters(root, config, idle);
     root.accept({"plugin_dir", "log_include_location", "log_file", "log_rotate_duration",
                  "log_rotate_bytes", "log_rotate_max_files", "enable_syslog", "syslog_facility",
                  "disable_update_check", "disable_anonymous_signature", "eventlog", "rpc",
-                 "reporting", "sentinel", "consul", "vault", "ui", "telemetry"},
+                 "reporting", "sentinel", "ui", "telemetry"},
                 idle);
     root.finish();
 }

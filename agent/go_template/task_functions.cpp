@@ -16,13 +16,15 @@ struct Absent {
     std::string_view names;
 };
 constexpr std::array absent{
-    Absent{"comes with Consul, which this node does not ask: put the value into the job file, or "
-           "read it with file",
-           "key keyExists keyExistsGet keyOrDefault ls safeLs tree safeTree service services "
-           "connect node nodes datacenters partitions peerings exportedServices caLeaf caRoots"},
-    Absent{"comes with Vault, which this node does not ask: put the value into the job file, or "
-           "read it with file",
-           "secret secrets pkiCert"},
+    Absent{"comes with Consul, which this node does not ask: give its agent a consul block for the "
+           "task's cluster",
+           "key keyExists keyOrDefault ls safeLs tree safeTree service services node nodes "
+           "datacenters"},
+    Absent{"comes with Consul, but this release does not have it",
+           "keyExistsGet connect partitions peerings exportedServices caLeaf caRoots"},
+    Absent{
+        "comes with Vault, which this node does not ask: give its agent and the task a vault block",
+        "secret secrets pkiCert"},
     Absent{"comes with a task: it reads the cluster as that task",
            "nomadVar nomadVarList nomadVarListSafe nomadVarExists nomadService nomadServices"},
     Absent{"is refused on every node: a template runs no program and writes no other file",

@@ -7,7 +7,8 @@ namespace drover::agent::secrets {
 constexpr const char* public_keys_call = "public-keys";
 // Anybody, without a payload: server.oidc_issuer, which may be empty.
 constexpr const char* issuer_call = "issuer";
-// The node that holds the allocation, with {Allocation, Task, Identity}: a JWT.
+// The node that holds the allocation, with {Allocation, Task, Identity}, or for a service in Consul
+// with {Allocation, Task, Service, Port}: a JWT.
 constexpr const char* workload_identity_call = "workload-identity";
 // A node, without a payload: its JWT.
 constexpr const char* node_identity_call = "node-identity";

@@ -8,6 +8,7 @@
 
 #include "agent/log.hpp"
 #include "agent/secrets/call_names.hpp"
+#include "agent/secrets/identity_external.hpp"
 #include "agent/secrets/json_members.hpp"
 #include "engine/base/duration.hpp"
 #include "io/clock.hpp"
@@ -101,8 +102,7 @@ Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const Js
     if (allocation.node_id() != node.id()) return only_for_its_node();
     if (has_ended_on_node(allocation))
         return fail(Errc::permission_denied, "Permission denied: the allocation has ended");
-    return workload_claims(issuer(), allocation, text_member(wanted, "Task"),
-                           text_member(wanted, "Identity"));
+    return claims_for_workload(issuer(), config_.external.get(), node, allocation, wanted);
 }
 
 Result<JsonValue> IdentityCalls::for_node(const schema::Node& node) {

@@ -102,16 +102,23 @@ Result<JsonValue> workload_claims(const Issuer& issuer, const schema::Allocation
         return fail(Errc::not_found, "task " + drover::quoted(task) + " has no identity " +
                                          drover::quoted(identity));
     }
+    JsonValue claims = claims_of_block(issuer, allocation, task, *block);
+    claims.set("nomad_task", task);
+    return claims;
+}
+
+JsonValue claims_of_block(const Issuer& issuer, const schema::Allocation& allocation,
+                          const std::string& workload, const schema::WorkloadIdentity& block) {
     const schema::Job& job = allocation.job();
     const std::string& job_id = job.parent_id().empty() ? job.id() : job.parent_id();
+    const std::string name = block.name().empty() ? "default" : block.name();
     JsonValue claims = common_claims(issuer,
                                      issuer.region + ':' + job.namespace_() + ':' + job_id + ':' +
-                                         allocation.task_group() + ':' + task + ':' + identity,
-                                     audience_of(*block), Duration{block->ttl()});
+                                         allocation.task_group() + ':' + workload + ':' + name,
+                                     audience_of(block), Duration{block.ttl()});
     claims.set("nomad_namespace", job.namespace_());
     claims.set("nomad_job_id", job_id);
     claims.set("nomad_allocation_id", Uuid::from_raw(allocation.id()).value_or(Uuid{}).text());
-    claims.set("nomad_task", task);
     return claims;
 }
 

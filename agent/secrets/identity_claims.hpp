@@ -22,6 +22,11 @@ struct Issuer {
                                                         const schema::Allocation& allocation,
                                                         const std::string& task,
                                                         const std::string& identity);
+// What the identities of tasks and of services have in common. `workload` is the name of either.
+[[nodiscard]] schema::JsonValue claims_of_block(const Issuer& issuer,
+                                                const schema::Allocation& allocation,
+                                                const std::string& workload,
+                                                const schema::WorkloadIdentity& block);
 [[nodiscard]] schema::JsonValue introduction_claims(const Issuer& issuer,
                                                     const schema::Vouched::Introduction& allowed,
                                                     Duration ttl);

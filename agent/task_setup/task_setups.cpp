@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/external/external.hpp"
 #include "agent/log.hpp"
 #include "agent/lookups/cluster_functions.hpp"
 #include "agent/task_setup/volumes.hpp"
@@ -24,8 +25,8 @@ bool names_secrets(const std::string& path) {
 // release 0.2.0 may rely on a folder without a limit.
 bool is_given_secrets(const schema::Task& task) {
     const auto as_file = [](const auto& one) { return one.file(); };
-    return task.resources().secrets_mb() > 0 || as_file(task.identity()) ||
-           std::ranges::any_of(task.identities(), as_file) ||
+    return task.resources().secrets_mb() > 0 || task.has_vault() || task.has_consul() ||
+           as_file(task.identity()) || std::ranges::any_of(task.identities(), as_file) ||
            std::ranges::any_of(task.templates(),
                                [](const auto& one) { return names_secrets(one.dest_path()); }) ||
            std::ranges::any_of(task.artifacts(),
@@ -70,6 +71,7 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
             [&] { on_progress("Downloading Artifacts"); }, given_up);
     // After downloads, which may take longer than an identity lives; templates may use it.
     if (done) done = give_identities(start, prepared, on_progress, given_up);
+    if (done) done = give_tokens(start, prepared, on_progress, given_up);
     if (!done) return tl::unexpected{done.error()};
     return prepared;
 }
@@ -125,6 +127,17 @@ TaskSetups::Step TaskSetups::give_identities(const client::StartTask& start, Pre
     return {};
 }
 
+TaskSetups::Step TaskSetups::give_tokens(const client::StartTask& start, PreparedTask& prepared,
+                                         const std::function<void(std::string)>& on_progress,
+                                         const std::stop_token& given_up) {
+    if (rules_.external == nullptr) return {};
+    auto added = rules_.external->prepare(start, isolation_of(*start.task) == "chroot", on_progress,
+                                          given_up);
+    if (!added) return tl::unexpected{added.error()};
+    if (!added->empty()) add_variables(start, std::move(*added), prepared);
+    return {};
+}
+
 std::string_view TaskSetups::isolation_of(const schema::Task& task) const {
     const auto found = rules_.isolations.find(task.driver());
     if (found == rules_.isolations.end()) return "none";
@@ -142,6 +155,7 @@ TemplateSources TaskSetups::sources_of(const client::TaskKey& key, const schema:
     sources.secret_providers["nomad"] = [reader](const schema::Secret& block) {
         return lookups::cluster_secret(*reader, block);
     };
+    if (rules_.external != nullptr) rules_.external->add_sources(key, task, sources);
     return sources;
 }
 
@@ -231,19 +245,29 @@ void TaskSetups::add_variables(const client::StartTask& start,
 }
 
 void TaskSetups::started(const client::StartTask& start) {
-    identities_.runs({start.key, *start.task, isolation_of(*start.task) == "chroot"});
+    const bool is_root = isolation_of(*start.task) == "chroot";
+    identities_.runs({start.key, *start.task, is_root});
+    if (rules_.external != nullptr) rules_.external->runs(start.key, *start.task, is_root);
 }
 
 void TaskSetups::recovered(const client::RecoverTask& task) {
-    auto environment =
-        identities_.runs({task.key, *task.task, isolation_of(*task.task) == "chroot"});
+    const bool is_root = isolation_of(*task.task) == "chroot";
+    auto environment = identities_.runs({task.key, *task.task, is_root});
+    if (rules_.external != nullptr)
+        environment.merge(rules_.external->runs(task.key, *task.task, is_root));
     if (task.task->templates().empty()) return;
     for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
     watch_.find_again(
         templates_of(task.key, *task.task, std::move(environment), origins_.load(task)));
 }
 
+void TaskSetups::follow(const client::TaskKey& key) {
+    watch_.follow(key);
+    if (rules_.external != nullptr) rules_.external->follow(key);
+}
+
 void TaskSetups::ended(const client::TaskKey& key) {
+    if (rules_.external != nullptr) rules_.external->ended(key);
     watch_.forget(key);
     identities_.forget(key);
 }

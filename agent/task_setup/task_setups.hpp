@@ -1,6 +1,6 @@
 // What happens before a task starts, step by step: a tmpfs for its secrets, the payload of a
-// dispatched job, volumes, artifacts, identities, secrets, templates. And after it: templates
-// whose data change are filled in again, and identities are renewed.
+// dispatched job, volumes, artifacts, identities, tokens, secrets, templates. And after it:
+// templates whose data change are filled in again, and identities are renewed.
 #pragma once
 
 #include <atomic>
@@ -24,6 +24,8 @@ class Node;
 
 namespace drover::agent {
 
+class External;
+
 // What the steps have made of a task, for its driver.
 struct PreparedTask {
     schema::Task task;  // its configuration knows the variables that templates have added
@@ -42,6 +44,7 @@ struct SetupRules {
     std::map<std::string, std::string> isolations;  // DriverCapabilities::isolation, by driver
     bool mounts_secrets{};
     lookups::AskCluster ask_server{};
+    External* external{};  // Consul and Vault; it outlives the setups. Null: there are none
 };
 
 class TaskSetups {
@@ -70,7 +73,7 @@ public:
     // It ran already when this agent started.
     void recovered(const client::RecoverTask& task);
     // The engine has been told that it runs, and so heeds what its templates want.
-    void follow(const client::TaskKey& key) { watch_.follow(key); }
+    void follow(const client::TaskKey& key);
     void ended(const client::TaskKey& key);
     void remove_allocation(const std::string& allocation);
     void stop();
@@ -83,6 +86,9 @@ private:
     [[nodiscard]] Step give_identities(const client::StartTask& start, PreparedTask& prepared,
                                        const std::function<void(std::string)>& on_progress,
                                        const std::stop_token& given_up);
+    [[nodiscard]] Step give_tokens(const client::StartTask& start, PreparedTask& prepared,
+                                   const std::function<void(std::string)>& on_progress,
+                                   const std::stop_token& given_up);
     [[nodiscard]] TemplateSources sources_of(const client::TaskKey& key, const schema::Task& task,
                                              const TaskOrigin& origin);
     [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,

@@ -218,6 +218,11 @@ void validate_tasks(const schema::Job& job, const schema::TaskGroup& group, Find
 }  // namespace
 
 void validate_group(const schema::Job& job, const schema::TaskGroup& group, Findings findings) {
+    const auto names_partition = [](const auto& one) { return !one.consul().partition().empty(); };
+    if (names_partition(group) || std::ranges::any_of(group.tasks(), names_partition)) {
+        findings.at("consul").warning(
+            "partition has no effect: constrain the group by ${attr.consul.partition}");
+    }
     const bool batch = is_one_of(job.type(), {"batch", "sysbatch"});
     const bool system = is_one_of(job.type(), {"system", "sysbatch"});
     findings.require(!group.name().empty() && group.name().find('\0') == std::string::npos,

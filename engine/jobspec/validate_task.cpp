@@ -10,7 +10,10 @@ namespace {
 // Warnings, since release 0.2.0 accepted all of these.
 void warn_of_identity(const schema::WorkloadIdentity& identity, Findings& findings) {
     const std::string& mode = identity.change_mode();
-    if (!identity.env() && !identity.file())
+    // The node itself logs in with these.
+    const bool is_for_login =
+        identity.name().starts_with("vault_") || identity.name().starts_with("consul_");
+    if (!identity.env() && !identity.file() && !is_for_login)
         findings.warning("the task does not get it: set env or file");
     if (identity.audience().empty())
         findings.warning("it has no aud, so every service that trusts the cluster may accept it");

@@ -41,7 +41,9 @@ const std::map<std::string, Names> marks_of_fields{
 const std::map<std::string, std::string> marks_of_keys{
     {"acl.replication_token", "replication token"},
     {"client.intro_token", "own introduction"},
-    {"server.encrypt", "gossip key"}};
+    {"consul.token", "other systems token"},
+    {"server.encrypt", "gossip key"},
+    {"vault.token", "other systems token"}};
 // The replicated state holds these as they are, and so do a snapshot and a server's data_dir.
 const Names in_the_state{"management token", "client token",  "one-time token",
                          "node secret",      "client secret", "assertion key"};
@@ -177,7 +179,10 @@ protected:
             acl { replication_token = "<replication token>" }
             server { encrypt = "<gossip key>" }
             client { intro_token = "<own introduction>" }
-            consul { token = "<other systems token>" }
+            consul {
+              address = "unix:///nonexistent/consul.sock"
+              token   = "<other systems token>"
+            }
             vault { token = "<other systems token>" }
             telemetry { circonus_api_token = "<other systems token>" }
             )") + "keyring \"aead\" { key_file = \"" +
