@@ -29,7 +29,7 @@ target_link_libraries(agent_generated PUBLIC protobuf::libprotobuf)
 target_include_directories(agent_generated SYSTEM PUBLIC ${out})
 target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl)
 file(GLOB setups CONFIGURE_DEPENDS task_setup/*.cpp secrets/*.cpp login/*.cpp checks/*.cpp dns/*.cpp lookups/*.cpp
-     external/*.cpp)
+     external/*.cpp metrics/*.cpp inspection/*.cpp)
 target_sources(drover_agent PRIVATE ${setups})
 
 # What tasks run under: a program of its own, which the agent carries with it.

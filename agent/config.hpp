@@ -55,6 +55,11 @@ struct FirstScheduling {
     std::uint32_t node_limit{};
 };
 
+struct SearchBlock {
+    bool fuzzy_enabled{true};
+    std::int32_t limit_query{20}, limit_results{100}, min_term_length{2};
+};
+
 struct ServerBlock {
     bool enabled{};
     std::uint32_t bootstrap_expect{};
@@ -86,6 +91,11 @@ struct ServerBlock {
     bool tracks_plan_rejections{};
     std::uint32_t plan_rejection_threshold{100};
     Duration plan_rejection_window{std::chrono::minutes{5}};
+    std::int32_t job_default_priority{50}, job_max_priority{100};
+    std::int64_t job_max_source_size{std::int64_t{1} << 20};
+    bool enable_event_broker{true};
+    std::uint32_t event_buffer_size{100};
+    SearchBlock search;
     FirstScheduling first_scheduling;
     control::AutopilotConfig autopilot;  // its block stands beside `server` in the files
 };
@@ -116,6 +126,8 @@ struct ClientBlock {
     std::string preferred_address_family;  // ipv4, ipv6; empty: IPv4 where there is one
     Duration max_kill_timeout{std::chrono::seconds{30}};
     bool disable_remote_exec{};
+    std::int32_t node_max_allocs{};  // 0: no limit
+    bool default_ineligible{};       // when it first registers
     std::optional<ShutdownDrain> drain_on_shutdown;
     std::int64_t cpu_total_compute{}, memory_total_mb{};  // 0: detected
     std::int64_t disk_total_mb{}, disk_free_mb{};         // 0: detected
@@ -150,6 +162,18 @@ struct DnsBlock {
 // The `consul` and `vault` blocks; agent/external/clusters.hpp.
 struct ExternalClusters;
 
+// Where the log goes beside the standard output.
+struct LogOutputs {
+    std::string file;
+    Duration rotate_duration{std::chrono::hours{24}};
+    std::int64_t rotate_bytes{}, rotate_max_files{};  // 0: no limit
+    bool syslog{};
+    std::string syslog_facility{"LOCAL0"};
+};
+
+// The `telemetry` block; agent/metrics/telemetry.hpp.
+struct Telemetry;
+
 struct Config {
     std::string region{"global"};
     std::string datacenter{"dc1"};
@@ -166,6 +190,8 @@ struct Config {
     std::map<std::string, std::string> http_api_response_headers;
     bool dev_mode{};
     Protection protection;
+    LogOutputs log_outputs;
+    std::shared_ptr<const Telemetry> telemetry;  // null: there is no such block
     DnsBlock dns;
     std::shared_ptr<const ExternalClusters> external;  // null: there is no such block
     ServerBlock server;

@@ -199,6 +199,10 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.control.node_garbage_age = told.node_gc_threshold;
     engine.control.first_scheduler_configuration = first_configuration(told.first_scheduling);
     engine.control.autopilot = told.autopilot;
+    engine.job_bounds = {told.job_default_priority, told.job_max_priority,
+                         static_cast<std::size_t>(told.job_max_source_size)};
+    engine.has_event_stream = told.enable_event_broker;
+    engine.event_buffer_size = told.event_buffer_size;
     engine.control.zones = io::time_zones();
     engine.snapshot_threshold_entries = told.raft_snapshot_threshold;
     engine.snapshot_trailing_entries = told.raft_trailing_logs;

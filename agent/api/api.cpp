@@ -35,6 +35,7 @@ constexpr std::array routes{
     std::pair{std::string_view{"search"}, Route{route_search}},
     std::pair{std::string_view{"scaling"}, Route{route_scaling}},
     std::pair{std::string_view{"system"}, Route{route_system}},
+    std::pair{std::string_view{"event"}, Route{route_events}},
     std::pair{std::string_view{"acl"}, Route{route_acl}},
     std::pair{std::string_view{"services"}, Route{route_services}},
     std::pair{std::string_view{"service"}, Route{route_service}},
@@ -50,6 +51,7 @@ struct InnerRoute {
 constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introduction},
                                   InnerRoute{"client", "identity", route_node_identity},
                                   InnerRoute{"operator", "keyring", route_root_keyring},
+                                  InnerRoute{"operator", "autopilot", route_autopilot},
                                   InnerRoute{"agent", "keyring", route_gossip_keyring}};
 constexpr std::array<std::string_view, 6> login_routes{
     "auth-method", "auth-methods", "binding-rule", "binding-rules", "oidc", "login"};

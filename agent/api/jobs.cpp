@@ -88,6 +88,7 @@ void register_job(const ExchangePtr& exchange, const std::string* id) {
     registration.set_job_modify_index(
         static_cast<std::uint64_t>(integer_of(*body, "JobModifyIndex")));
     registration.set_preserve_counts(truth_of(*body, "PreserveCounts"));
+    registration.set_preserve_resources(truth_of(*body, "PreserveResources"));
     registration.set_evaluation_priority(
         static_cast<std::int32_t>(integer_of(*body, "EvalPriority")));
     if (const JsonValue* const source = member_of(*body, "Submission");

@@ -74,6 +74,28 @@ void update_drain(const ExchangePtr& exchange, const std::string& raw) {
     exchange->ask(std::move(request), answer_node_change);
 }
 
+void order_for_node(const ExchangePtr& exchange, const std::string& node, bool purges) {
+    auto request = exchange->envelope();
+    if (purges) {
+        request->set_purge_node(node);
+    } else {
+        request->set_evaluate_node(node);
+    }
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array ids;
+        for (const auto& id : response.node_written().evaluation_ids())
+            ids.emplace_back(id_text(id));
+        const std::uint64_t created = ids.empty() ? 0 : response.index();
+        JsonValue json = JsonValue::Object{
+            {"HeartbeatTTL", 0},          {"EvalIDs", ids.empty() ? JsonValue{} : JsonValue{ids}},
+            {"EvalCreateIndex", created}, {"NodeModifyIndex", response.index()},
+            {"LeaderRPCAddr", ""},        {"NumNodes", 0},
+            {"Servers", JsonValue{}}};
+        add_query_meta(json, response);
+        one.answer(json, &response);
+    });
+}
+
 void update_eligibility(const ExchangePtr& exchange, const std::string& raw) {
     const auto body = exchange->body();
     if (!body) return;
@@ -159,9 +181,11 @@ void route_node(const ExchangePtr& exchange, const Rest& rest) {
         return update_eligibility(exchange, *raw);
     if (rest.size() == 2 && rest[1] == "drain" && exchange->is_write())
         return update_drain(exchange, *raw);
-    const bool known =
-        rest.size() == 1 || (rest.size() == 2 && (rest[1] == "allocations" ||
-                                                  rest[1] == "eligibility" || rest[1] == "drain"));
+    const bool is_order = rest.size() == 2 && (rest[1] == "purge" || rest[1] == "evaluate");
+    if (is_order && exchange->is_write()) return order_for_node(exchange, *raw, rest[1] == "purge");
+    const bool known = rest.size() == 1 || is_order ||
+                       (rest.size() == 2 && (rest[1] == "allocations" || rest[1] == "eligibility" ||
+                                             rest[1] == "drain"));
     if (!known) return exchange->fail(404, "");
     exchange->invalid_method();
 }
@@ -196,6 +220,9 @@ void route_allocation(const ExchangePtr& exchange, const Rest& rest) {
     if (!no_delay) return;
     request->mutable_stop_allocation()->set_allocation_id(*raw);
     request->mutable_stop_allocation()->set_no_shutdown_delay(*no_delay);
+    const auto reschedule = exchange->truth("reschedule");
+    if (!reschedule) return;
+    request->mutable_stop_allocation()->set_reschedule(*reschedule);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(
             JsonValue::Object{{"EvalID", id_text(response.allocation_stopped().evaluation_id())},

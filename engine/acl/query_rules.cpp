@@ -1,5 +1,6 @@
 // What each read needs. Lists are then cut down to what the caller may see (state::Sight).
 #include <algorithm>
+#include <array>
 
 #include "engine/acl/policy/limits.hpp"
 #include "engine/acl/policy/vocabulary.hpp"
@@ -169,6 +170,27 @@ std::optional<Lack> for_reading_named(const Case& asked) {
     }
 }
 
+// Each event is then shown to those who may see its object.
+Lack for_topic(const Case& asked, const std::string& topic) {
+    constexpr std::array of_jobs{"Job",        "Evaluation", "Allocation",
+                                 "Deployment", "Service",    "CSIPlugin"};
+    if (std::ranges::count(of_jobs, topic) != 0)
+        return asked.for_list(NamespaceCapability::read_job);
+    if (topic == "HostVolume") return asked.for_list(NamespaceCapability::host_volume_read);
+    if (topic == "CSIVolume") return asked.for_list(NamespaceCapability::csi_read_volume);
+    if (topic == "Node") return asked.reading(Scope::node);
+    if (topic == "Operator") return asked.reading(Scope::operator_);
+    if (topic == "Variable" || topic == "NodePool") return asked.known_caller();
+    return Case::management();
+}
+
+Lack for_events(const Case& asked, const schema::EventSubscription& subscription) {
+    for (const auto& topic : subscription.topics()) {
+        if (Lack lack = for_topic(asked, topic.name()); !lack.empty()) return lack;
+    }
+    return subscription.topics().empty() ? Case::management() : Lack{};
+}
+
 std::optional<Lack> for_reading_cluster(const Case& asked) {
     const Query& query = asked.request.query();
     switch (query.kind_case()) {
@@ -177,6 +199,10 @@ std::optional<Lack> for_reading_cluster(const Case& asked) {
             return Lack{};
         case Query::kUpgradeStatus:
             return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
+        case Query::kEvents:
+            return for_events(asked, query.events());
+        case Query::kAutopilotConfiguration:
+        case Query::kGauges:
         case Query::kRaftState:
         case Query::kSchedulerConfiguration:
             return asked.reading(Scope::operator_);

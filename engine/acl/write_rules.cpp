@@ -140,11 +140,16 @@ std::optional<Lack> for_changing_cluster(const Case& asked) {
     switch (request.body_case()) {
         case Request::kUpdateNodeEligibility:
         case Request::kUpdateNodeDrain:
+        case Request::kPurgeNode:
+        case Request::kEvaluateNode:
             return asked.writing(Scope::node);
         case Request::kUpsertNodePool:
             return asked.of_pool(request.upsert_node_pool().name(), NodePoolCapability::write);
         case Request::kDeleteNodePool:
             return asked.of_pool(request.delete_node_pool(), NodePoolCapability::remove);
+        case Request::kAutopilotHealth:
+            return asked.reading(Scope::operator_);
+        case Request::kChangeAutopilot:
         case Request::kSetSchedulerConfiguration:
             return asked.writing(Scope::operator_);
         case Request::kFinalizeUpgrade:

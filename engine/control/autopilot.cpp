@@ -30,9 +30,7 @@ void Autopilot::observe(Instant now, const std::vector<SeenServer>& servers) {
         } else {
             one.silence += awake;
         }
-        const bool healthy = one.silence <= config_.last_contact_threshold + heartbeat_ &&
-                             server.in_step && server.lacks <= config_.max_trailing_logs;
-        if (!healthy) {
+        if (!is_healthy(server, one.silence)) {
             one.healthy_since.reset();
         } else if (!one.healthy_since) {
             one.healthy_since = now;
@@ -42,10 +40,20 @@ void Autopilot::observe(Instant now, const std::vector<SeenServer>& servers) {
     seen_ = std::move(seen);
 }
 
+bool Autopilot::is_healthy(const SeenServer& server, Duration silence) const {
+    return silence - heartbeat_ <= config_.last_contact_threshold && server.in_step &&
+           server.lacks <= config_.max_trailing_logs;
+}
+
+std::optional<Instant> Autopilot::healthy_since(std::uint64_t raft_id) const {
+    const auto found = seen_.find(raft_id);
+    return found == seen_.end() ? std::nullopt : found->second.healthy_since;
+}
+
 bool Autopilot::may_vote(Instant now, const SeenServer& server) const {
     const auto& since = seen_.at(server.raft_id).healthy_since;
     if (server.voter || !since) return false;
-    return !server.came_back || now >= *since + config_.server_stabilization_time;
+    return !server.came_back || now - *since >= config_.server_stabilization_time;
 }
 
 bool Autopilot::majority_in_reach(const std::vector<SeenServer>& servers) const {

@@ -57,6 +57,11 @@ public:
 
     [[nodiscard]] MemberChanges look(Instant now, const std::vector<SeenServer>& servers);
     [[nodiscard]] Instant next_look() const { return next_look_; }
+    void configure(const AutopilotConfig& config) { config_ = config; }
+
+    [[nodiscard]] bool is_healthy(const SeenServer& server, Duration silence) const;
+    // None: it was not healthy at the last look.
+    [[nodiscard]] std::optional<Instant> healthy_since(std::uint64_t raft_id) const;
 
 private:
     struct Seen {

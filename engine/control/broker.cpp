@@ -174,4 +174,24 @@ std::optional<Instant> Broker::next_deadline() const {
 std::vector<EvaluationPtr> Broker::take_cancelable() { return std::exchange(cancelable_, {}); }
 std::vector<EvaluationPtr> Broker::take_failed() { return std::exchange(failed_, {}); }
 
+std::map<std::string, std::size_t> Broker::counts() const {
+    std::map<std::string, std::size_t> counts{{"total_ready", 0},
+                                              {"total_unacked", 0},
+                                              {"total_pending", 0},
+                                              {"total_waiting", 0},
+                                              {"total_cancelable", cancelable_.size()}};
+    for (const std::string type : {"service", "batch", "system", "sysbatch"}) {
+        counts[type + ".ready"] = counts[type + ".unacked"] = 0;
+    }
+    for (const auto& [id, known] : known_) {
+        if (known.place == Place::waiting) ++counts["total_waiting"];
+        if (known.place == Place::pending) ++counts["total_pending"];
+        if (known.place != Place::ready && known.place != Place::out) continue;
+        const std::string place = known.place == Place::ready ? "ready" : "unacked";
+        ++counts["total_" + place];
+        ++counts[known.evaluation->type() + "." + place];
+    }
+    return counts;
+}
+
 }  // namespace drover::control

@@ -30,6 +30,7 @@ public:
     // Looked at again soon: the word about it could not be spread.
     void retry(const Uuid& node, Instant now);
 
+    [[nodiscard]] std::size_t count() const { return timers_.size(); }
     [[nodiscard]] bool watches(const Uuid& node) const { return timers_.contains(node); }
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 

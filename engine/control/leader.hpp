@@ -81,6 +81,7 @@ public:
     [[nodiscard]] const Broker& broker() const { return broker_; }
     [[nodiscard]] const BlockedEvaluations& blocked() const { return blocked_; }
     [[nodiscard]] const Heartbeats& heartbeats() const { return heartbeats_; }
+    [[nodiscard]] std::size_t plans_waiting() const { return computed_.size(); }
 
 private:
     struct Computed {

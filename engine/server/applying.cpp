@@ -61,7 +61,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
                               " cannot be read; restore this server from its peers");
     }
     auto foreseen = leadership_ ? leadership_->leader.take_foreseen(index, *command) : std::nullopt;
-    const state::ApplyResult result = state_.apply(index, *command, std::move(foreseen));
+    state::ApplyResult result = state_.apply(index, *command, std::move(foreseen));
     if (result.outcome == state::Applied::unknown) {
         return halt(step, "nothing is applied from entry " + std::to_string(index) +
                               " on: " + result.error.message);
@@ -86,6 +86,9 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
     if (!result.changes.of<state::Servers>().empty()) {
         servers_changed(step);
         if (leadership_) leadership_->next_level_check = step.now;
+    }
+    if (config_.has_event_stream && !command->has_restore_state()) {
+        events_.note(index, *command, std::move(result.changes), entry.payload().size());
     }
     if (!command->has_change_feature_level()) return;
     offer_workers();

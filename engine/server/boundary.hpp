@@ -32,6 +32,10 @@ namespace drover::acl {
 struct Caller;
 }  // namespace drover::acl
 
+namespace drover::state {
+struct EventSlice;
+}  // namespace drover::state
+
 namespace drover::server {
 
 using RequestPtr = std::shared_ptr<const schema::Request>;
@@ -200,6 +204,7 @@ struct AnswerQuery {
     bool known_leader{};
     std::shared_ptr<const SaveSnapshot> file{};  // where a snapshot file is what was asked for
     std::shared_ptr<const acl::Caller> caller{};  // null: lists hold everything
+    std::shared_ptr<const state::EventSlice> events{};  // where events are what was asked for
 };
 // Who the servers are and where they listen, whenever that changes.
 struct UpdatePeers {

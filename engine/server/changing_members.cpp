@@ -80,6 +80,9 @@ void Server::Core::steer_members(Step& step) {
     };
     if (!leadership_) return;
     change(leadership_->steering.difference(step.now, group()));
+    if (step.now >= leadership_->steering.autopilot().next_look()) {
+        leadership_->steering.configure(autopilot_config());
+    }
     change(leadership_->steering.autopilots_wish(step.now, group()));
 }
 

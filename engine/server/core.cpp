@@ -44,7 +44,9 @@ Server::Core::Core(Config config, raft::Raft raft, AppliedState state, Instant n
       news_{now, config_.raft.election_timeout()},
       requests_{first_number(prng_)},
       read_indexes_{first_number(prng_)},
-      snapshots_{config_.snapshot_transfer} {}
+      snapshots_{config_.snapshot_transfer} {
+    events_.begin_at(view());
+}
 
 Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, DurableState durable,
                                                             Instant now, std::uint64_t seed) {

@@ -42,6 +42,7 @@
 #include "engine/server/snapshots.hpp"
 #include "engine/server/steering.hpp"
 #include "engine/server/step.hpp"
+#include "engine/state/query/events.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/watch.hpp"
 
@@ -168,6 +169,11 @@ private:
     [[nodiscard]] bool admit_read(Step& step, RequestKey key);
     void renew_lock(Step& step, RequestKey key);
 
+    // own_answers.cpp; what this server knows beside the state
+    [[nodiscard]] control::AutopilotConfig autopilot_config() const;
+    [[nodiscard]] bool answer_own(Step& step, RequestKey key);
+    void tell_health(Step& step, RequestKey key);
+
     // hand_over.cpp
     void hand_over(Step& step, RequestKey key);
     void settle_hand_overs(Step& step);
@@ -223,6 +229,7 @@ private:
     Requests requests_;
     ParkedReads parked_;
     ReadIndexes read_indexes_;
+    state::EventLog events_{config_.event_buffer_size};
 
     std::uint64_t last_work_ = 0;
     PlanDesk plans_;

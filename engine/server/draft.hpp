@@ -14,6 +14,7 @@
 #include "engine/base/time_zone.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/schema/request.pb.h"
+#include "engine/server/server.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/view.hpp"
 
@@ -27,6 +28,7 @@ struct DraftContext {
     std::int64_t job_max_count = 50'000;  // of all groups of a job together
     acl::CallerPtr caller = acl::unchecked_caller();
     acl::LifetimeBounds token_lifetime{};
+    JobBounds job_bounds{};
 };
 
 struct Draft {
@@ -50,6 +52,9 @@ struct Draft {
 [[nodiscard]] Result<Draft> draft_register_node(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_status(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_eligibility(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_purge_node(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_evaluate_node(const DraftContext& context);
+[[nodiscard]] Result<Draft> draft_change_autopilot(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_node_drain(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_deployment(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_register_server(const DraftContext& context);
@@ -97,7 +102,7 @@ struct AdmittedJob {
 };
 [[nodiscard]] Result<AdmittedJob> admit_job(const state::StateView& view,
                                             const schema::Request& request, const schema::Job& job,
-                                            std::int64_t max_count);
+                                            std::int64_t max_count, const JobBounds& bounds = {});
 [[nodiscard]] Result<void> check_capabilities(const state::StateView& view, const schema::Job& job);
 // Keeps groups that use Consul or Vault to the nodes that have it. Where no node has, the group is
 // placed anywhere, as in release 0.2.0, and a warning says what it will lack.

@@ -93,6 +93,7 @@ Result<Draft> draft_stop_allocation(const DraftContext& context) {
     auto& one = *body.add_transitions();
     one.set_allocation_id(row->id.raw());
     one.mutable_transition()->set_migrate(true);
+    if (request.reschedule()) one.mutable_transition()->set_reschedule(true);
     if (request.no_shutdown_delay()) one.mutable_transition()->set_no_shutdown_delay(true);
     const state::JobPtr job = context.view.job(state::key_of(*row->job));
     *body.add_evaluations() =

@@ -7,6 +7,7 @@
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/draft.hpp"
+#include "engine/state/catalog.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/scheduler_configuration.hpp"
@@ -15,7 +16,6 @@ namespace drover::server {
 namespace {
 
 constexpr std::int32_t default_priority = 50;
-constexpr std::size_t source_bytes_max = std::size_t{1} << 20;
 
 schema::Evaluation job_evaluation(const DraftContext& context, const schema::Job& job,
                                   const char* trigger, std::int32_t priority) {
@@ -33,6 +33,19 @@ void keep_origin(const DraftContext& context, schema::Job& job) {
     job.set_dispatched(origin.dispatched());
     job.set_dispatch_idempotency_token(origin.dispatch_idempotency_token());
     job.set_payload(origin.payload());
+}
+
+void keep_resources(const state::StateView& view, schema::Job& job) {
+    const state::JobPtr stored = view.job(state::key_of(job));
+    if (!stored) return;
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        const schema::TaskGroup* const before = state::group_named(*stored, group.name());
+        if (before == nullptr) continue;
+        for (schema::Task& task : *group.mutable_tasks()) {
+            const auto found = std::ranges::find(before->tasks(), task.name(), &schema::Task::name);
+            if (found != before->tasks().end()) *task.mutable_resources() = found->resources();
+        }
+    }
 }
 
 // A job that keeps its times keeps its rhythm: what is due already is not put off.
@@ -99,6 +112,7 @@ std::string keep_source(const DraftContext& context, schema::JobRegistration& bo
     const auto& request = context.request.register_job();
     const std::size_t size = request.submission().source().size();
     if (size == 0 || state::effective_level(context.view.feature_level()) < 3) return {};
+    const std::size_t source_bytes_max = context.job_bounds.source_bytes_max;
     if (size > source_bytes_max) {
         return "the source of the job has " + std::to_string(size) +
                " bytes and is not kept: " + std::to_string(source_bytes_max) + " are the most";
@@ -135,7 +149,8 @@ void note_beginning(const DraftContext& context, schema::JobRegistration& body) 
 }
 
 Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Request& request,
-                              const schema::Job& job, std::int64_t max_count) {
+                              const schema::Job& job, std::int64_t max_count,
+                              const JobBounds& bounds) {
     AdmittedJob admitted{job, {}};
     if (!job.has_id() || job.id().empty()) {
         return fail(Errc::invalid_argument, "job.id is missing; give the job an id");
@@ -143,9 +158,11 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
     jobspec::CanonicaliseDefaults defaults;
     defaults.namespace_ = namespace_of(request);
     if (!request.region().empty()) defaults.region = request.region();
+    if (job.priority() == 0) admitted.job.set_priority(bounds.default_priority);
     jobspec::canonicalise(admitted.job, defaults);
     jobspec::add_implied_constraints(admitted.job);
-    jobspec::Validation validation = jobspec::review(admitted.job, {.total_count_max = max_count});
+    jobspec::Validation validation = jobspec::review(
+        admitted.job, {.priority_max = bounds.priority_max, .total_count_max = max_count});
     if (!validation.errors.empty()) {
         return fail(Errc::invalid_argument, jobspec::error_text(validation.errors));
     }
@@ -172,10 +189,12 @@ Result<Draft> draft_register_job(const DraftContext& context) {
     if (auto allowed = check_registration_allowed(context.view); !allowed) {
         return tl::unexpected{allowed.error()};
     }
-    auto admitted = admit_job(context.view, context.request, request.job(), context.job_max_count);
+    auto admitted = admit_job(context.view, context.request, request.job(), context.job_max_count,
+                              context.job_bounds);
     if (!admitted) return tl::unexpected{admitted.error()};
     schema::Job& job = admitted->job;
     keep_origin(context, job);
+    if (request.preserve_resources()) keep_resources(context.view, job);
     if (auto due = next_launch(job, context.zones, context.mint.wall); !due) {
         return tl::unexpected{due.error()};
     }

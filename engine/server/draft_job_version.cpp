@@ -55,7 +55,8 @@ Result<Draft> draft_revert_job(const DraftContext& context) {
     }
     const state::JobPtr target = context.view.job_version(key, request.version());
     if (!target) return no_such_version(key, request.version());
-    auto admitted = admit_job(context.view, context.request, *target, context.job_max_count);
+    auto admitted = admit_job(context.view, context.request, *target, context.job_max_count,
+                              context.job_bounds);
     if (!admitted) return tl::unexpected{admitted.error()};
     return Draft{sealed(next_version(context, std::move(admitted->job), "job-register")),
                  std::move(admitted->warnings)};

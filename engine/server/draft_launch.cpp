@@ -15,7 +15,6 @@ namespace drover::server {
 namespace {
 
 constexpr std::size_t payload_max = 16 << 10;
-constexpr std::int32_t priority_max = 100;
 
 template <class Names>
 std::string listed(const Names& names) {
@@ -63,7 +62,8 @@ Result<void> check_meta(const schema::ParameterizedJobConfig& config,
     return {};
 }
 
-Result<void> check_rest(const schema::Job& parent, const schema::DispatchJobRequest& request) {
+Result<void> check_rest(const schema::Job& parent, const schema::DispatchJobRequest& request,
+                        std::int32_t priority_max) {
     if (!parent.has_parameterized_job() || parent.dispatched()) {
         return fail(Errc::invalid_argument,
                     "job " + quoted(parent.id()) + " is not a parameterized job: run it as it is");
@@ -74,7 +74,8 @@ Result<void> check_rest(const schema::Job& parent, const schema::DispatchJobRequ
     }
     if (request.priority() < 0 || request.priority() > priority_max) {
         return fail(Errc::invalid_argument, "Priority is " + std::to_string(request.priority()) +
-                                                "; write 1 to 100, or 0 for the job's own");
+                                                "; write 1 to " + std::to_string(priority_max) +
+                                                ", or 0 for the job's own");
     }
     const std::string& prefix = request.id_prefix_template();
     const bool printable = std::none_of(prefix.begin(), prefix.end(), [](char c) {
@@ -131,7 +132,8 @@ Result<Draft> draft_dispatch_job(const DraftContext& context) {
     }
     const state::JobPtr parent = context.view.job(key);
     if (!parent) return no_such_job(key);
-    if (auto fits = check_rest(*parent, request); !fits) return tl::unexpected{fits.error()};
+    if (auto fits = check_rest(*parent, request, context.job_bounds.priority_max); !fits)
+        return tl::unexpected{fits.error()};
     const auto& config = parent->parameterized_job();
     if (auto fits = check_payload(config, request.payload()); !fits) {
         return tl::unexpected{fits.error()};

@@ -115,6 +115,25 @@ Result<Draft> draft_register_node(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
+Result<Draft> draft_purge_node(const DraftContext& context) {
+    const state::NodePtr node = context.view.node(state::to_uuid(context.request.purge_node()));
+    if (!node) return no_such_node(context.request.purge_node());
+    auto entry = entry_for(context);
+    entry->mutable_purge_node()->set_node_id(node->id());
+    copy_evaluations(control::node_evaluations(context.view, *node, context.mint),
+                     *entry->mutable_purge_node()->mutable_evaluations());
+    return Draft{sealed(std::move(entry))};
+}
+
+Result<Draft> draft_evaluate_node(const DraftContext& context) {
+    const state::NodePtr node = context.view.node(state::to_uuid(context.request.evaluate_node()));
+    if (!node) return no_such_node(context.request.evaluate_node());
+    auto entry = entry_for(context);
+    auto& evaluations = *entry->mutable_upsert_evaluations()->mutable_evaluations();
+    copy_evaluations(control::node_evaluations(context.view, *node, context.mint), evaluations);
+    return Draft{evaluations.empty() ? nullptr : sealed(std::move(entry))};
+}
+
 Result<Draft> draft_node_status(const DraftContext& context) {
     const auto& request = context.request.update_node_status();
     const state::NodePtr node = context.view.node(state::to_uuid(request.node_id()));

@@ -22,6 +22,18 @@ Result<Draft> draft_scheduler_configuration(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
+Result<Draft> draft_change_autopilot(const DraftContext& context) {
+    const schema::AutopilotChange& change = context.request.change_autopilot();
+    if (change.configuration().last_contact_threshold_ns() < 0 ||
+        change.configuration().server_stabilization_time_ns() < 0) {
+        return fail(Errc::invalid_argument,
+                    "LastContactThreshold and ServerStabilizationTime must not be negative");
+    }
+    auto entry = entry_for(context);
+    *entry->mutable_change_autopilot() = change;
+    return Draft{sealed(std::move(entry))};
+}
+
 Result<Draft> draft_collect_garbage(const DraftContext& context) {
     return Draft{control::collect_everything(context.view, context.mint, entry_for(context))};
 }

@@ -14,7 +14,7 @@ Result<JobTrial> try_job(const state::StateView& view, state::StateConfig state_
                          const control::Mint& mint) {
     const auto& wanted = request.plan_job();
     if (!wanted.has_job()) return fail(Errc::invalid_argument, "job is missing");
-    auto admitted = admit_job(view, request, wanted.job(), config.job_max_count);
+    auto admitted = admit_job(view, request, wanted.job(), config.job_max_count, config.job_bounds);
     if (!admitted) return tl::unexpected{std::move(admitted.error())};
     const auto due = next_launch(admitted->job, config.control.zones.get(), mint.wall);
     if (!due) return tl::unexpected{due.error()};

@@ -89,6 +89,7 @@ void Server::Core::finish_read(Step& step, RequestKey key) {
     if (!admit_read(step, key)) return;
     if (pending.request->has_plan_job()) return plan_job(step, key);
     const schema::Query& query = pending.request->query();
+    if (answer_own(step, key)) return;
     if (is_about_group(query)) {
         schema::Response response = new_response(*pending.request);
         response.set_index(view().applied_index());
@@ -130,6 +131,12 @@ void Server::Core::park(Step& step, RequestKey key) {
 
 void Server::Core::answer_query(Step& step, RequestKey key) {
     const Pending pending = requests_.at(key);
+    std::shared_ptr<const state::EventSlice> events;
+    if (pending.request->query().has_events()) {
+        auto slice = events_.slice(pending.request->query(), view().applied_index());
+        if (!slice) return refuse(step, key, std::move(slice.error()));
+        events = std::make_shared<const state::EventSlice>(std::move(*slice));
+    }
     forget(key);
     AnswerQuery query{{},
                       view(),
@@ -137,7 +144,8 @@ void Server::Core::answer_query(Step& step, RequestKey key) {
                       group().last_contact(last_now_),
                       group().leader().has_value(),
                       nullptr,
-                      pending.caller};
+                      pending.caller,
+                      std::move(events)};
     if (pending.request->query().has_snapshot()) {
         const raft::Index applied{view().applied_index()};
         const raft::Term term = raft_.term_at(applied).value_or(raft_.term());

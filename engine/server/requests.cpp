@@ -107,6 +107,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
     const RequestPtr request = pending.request;
     requests_.take_up(key);
     if (request->has_remove_peer()) return remove_peer(step, key);
+    if (request->has_autopilot_health()) return tell_health(step, key);
     if (request->has_finalize_upgrade()) {
         if (!registration_.is_known(group(), *config_.self)) {
             return refuse(step, key,
@@ -124,7 +125,8 @@ void Server::Core::execute(Step& step, RequestKey key) {
                           config_.control.zones.get(),
                           config_.job_max_count,
                           pending.caller,
-                          config_.acl.token_lifetime});
+                          config_.acl.token_lifetime,
+                          config_.job_bounds});
     if (!drafted) {
         return refuse(step, key, std::move(drafted.error()));
     }

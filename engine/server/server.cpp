@@ -52,6 +52,9 @@ ResponsePtr answer(const AnswerQuery& query) {
     if (query.file) {
         response->set_snapshot_file(snapshot_file(*query.file));
         response->set_index(query.view.applied_index());
+    } else if (query.events) {
+        state::tell_events(*query.events, namespace_of(*query.request), query.request->query(),
+                           query.caller.get(), *response);
     } else {
         state::query(query.view, namespace_of(*query.request), query.request->query(), *response,
                      query.caller.get());

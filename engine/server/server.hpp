@@ -36,6 +36,12 @@ namespace drover::server {
 
 using ServerInfoPtr = std::shared_ptr<const schema::ServerInfo>;
 
+struct JobBounds {
+    std::int32_t default_priority = 50;
+    std::int32_t priority_max = 100;
+    std::size_t source_bytes_max = std::size_t{1} << 20;  // a longer source is not kept
+};
+
 struct Config {
     ServerInfoPtr self;  // raft_id, id, name, addresses, raft_protocol, release
     // The first voters, this server among them. Empty: wait until a cluster makes contact. Ignored
@@ -66,6 +72,9 @@ struct Config {
     // Versions of a job that are kept, from feature level 2 on: as whoever leads is set.
     std::uint32_t tracked_job_versions = 6;
     std::int64_t job_max_count = 50'000;  // allocations that one job may ask for
+    JobBounds job_bounds;
+    bool has_event_stream = true;
+    std::size_t event_buffer_size = 100;  // entries that a new reader finds
 
     // The highest feature level to work at; 0: this release's own. One more rehearses the next
     // release, with the gates that it will have.

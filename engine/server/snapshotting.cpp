@@ -29,6 +29,7 @@ std::vector<RequestKey> answer_all_that_wait(Requests& requests) {
 // An operator brought another state back: nothing that was known about the old one holds.
 void Server::Core::restored(Step& step, const std::vector<state::SnapshotSection>& unknown) {
     state_.keep(unknown);
+    events_.begin_at(view());
     drop_leaders_work();
     parked_.wake(answer_all_that_wait(requests_));
     step.report(Severity::warning, "the state was replaced by that of a snapshot at entry " +
@@ -65,6 +66,7 @@ void Server::Core::install(Step& step, const raft::Snapshot& snapshot) {
                               " cannot be loaded: " + loaded.error().message);
     }
     state_.replace(std::move(*loaded));
+    events_.begin_at(view());
     snapshots_.installed(snapshot.meta.index, snapshot.data);
     if (group().is_member(raft_.id())) belonging_.take_in();
     // What the log held is gone, and with it the proof of what became of these.

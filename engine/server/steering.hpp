@@ -25,6 +25,9 @@ public:
     Steering(control::Autopilot autopilot, Instant now)
         : autopilot_{std::move(autopilot)}, next_comparison_{now} {}
 
+    void configure(const control::AutopilotConfig& config) { autopilot_.configure(config); }
+    [[nodiscard]] const control::Autopilot& autopilot() const { return autopilot_; }
+
     // Table or configuration has changed.
     void compare_again(Instant now) { next_comparison_ = now; }
     // Where the two differ: who made itself known is to be added, who is marked is to go.

@@ -67,6 +67,14 @@ constexpr std::array writes{
           [](const Written& written) {
               tell_node(written, written.entry.change_node_drain().evaluations());
           }},
+    Write{Request::kPurgeNode, draft_purge_node,
+          [](const Written& written) {
+              tell_node(written, written.entry.purge_node().evaluations());
+          }},
+    Write{Request::kEvaluateNode, draft_evaluate_node,
+          [](const Written& written) {
+              tell_node(written, written.entry.upsert_evaluations().evaluations());
+          }},
     Write{Request::kUpsertNodePool, draft_upsert_node_pool},
     Write{Request::kDeleteNodePool, draft_delete_node_pool},
     Write{Request::kUpsertNamespace, draft_upsert_namespace},
@@ -81,6 +89,8 @@ constexpr std::array writes{
     Write{Request::kRegisterServer, draft_register_server},
     Write{Request::kTransferLeadership},
     Write{Request::kRemovePeer},
+    Write{Request::kAutopilotHealth},
+    Write{Request::kChangeAutopilot, draft_change_autopilot},
     Write{Request::kFinalizeUpgrade, draft_finalize_upgrade,
           [](const Written& written) {
               written.response.mutable_upgrade_finalized()->set_level(

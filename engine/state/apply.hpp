@@ -181,5 +181,7 @@ void forget_restoration(Context& context);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::VariableChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::RootKeyChange& body);
 [[nodiscard]] Result<void> apply_body(Context& context, const schema::ServiceRemoval& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::NodePurge& body);
+[[nodiscard]] Result<void> apply_body(Context& context, const schema::AutopilotChange& body);
 
 }  // namespace drover::state

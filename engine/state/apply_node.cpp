@@ -132,6 +132,16 @@ Result<void> apply_body(Context& context, const schema::NodeStatusChange& body) 
     return {};
 }
 
+Result<void> apply_body(Context& context, const schema::NodePurge& body) {
+    const Uuid id = to_uuid(body.node_id());
+    if (!context.node(id)) return unknown_node(body.node_id());
+    if (auto checked = check_ids("an evaluation", body.evaluations()); !checked) return checked;
+    deregister_services_of_node(context, id);
+    context.write.erase<Nodes>(id);
+    upsert_evaluations(context, body.evaluations());
+    return {};
+}
+
 Result<void> apply_body(Context& context, const schema::NodeEligibilityChange& body) {
     NodePtr stored = context.node(to_uuid(body.node_id()));
     if (!stored) return unknown_node(body.node_id());
@@ -256,6 +266,22 @@ Result<void> apply_body(Context& context, const schema::DepartureNote& body) {
     row->set_departed_at_ns(context.wall_ns);
     row->set_modify_index(context.index());
     context.write.put<Servers>(std::move(row));
+    return {};
+}
+
+// A configuration that was never stored has the index 1, as every empty table has.
+Result<void> apply_body(Context& context, const schema::AutopilotChange& body) {
+    const auto* const stored = context.tables().of<AutopilotSettings>().find(OnlyRow::only);
+    const std::uint64_t index = stored != nullptr ? (*stored)->modify_index() : 1;
+    if (body.enforce_index() && body.modify_index() != index) {
+        return fail(Errc::conflict, "the autopilot configuration has the index " +
+                                        std::to_string(index) + ", not " +
+                                        std::to_string(body.modify_index()) + "; read it again");
+    }
+    auto row = std::make_shared<schema::AutopilotConfiguration>(body.configuration());
+    row->set_create_index(stored != nullptr ? (*stored)->create_index() : context.index());
+    row->set_modify_index(context.index());
+    context.write.put<AutopilotSettings>(std::move(row));
     return {};
 }
 

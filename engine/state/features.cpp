@@ -19,10 +19,10 @@ constexpr std::array<std::uint32_t, 7> second_types{
     schema::Entry::kReconcileSummaries, schema::Entry::kTagJobVersion,
     schema::Entry::kChangeNodePool,     schema::Entry::kChangeNamespace,
     schema::Entry::kNoteScaling};
-constexpr std::array<std::uint32_t, 6> third_types{
-    schema::Entry::kNoteDeparture, schema::Entry::kStageRestoration,
-    schema::Entry::kChangeAcl,     schema::Entry::kChangeVariable,
-    schema::Entry::kChangeRootKey, schema::Entry::kRemoveService};
+constexpr std::array<std::uint32_t, 8> third_types{
+    schema::Entry::kNoteDeparture,  schema::Entry::kStageRestoration, schema::Entry::kChangeAcl,
+    schema::Entry::kChangeVariable, schema::Entry::kChangeRootKey,    schema::Entry::kRemoveService,
+    schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
 constexpr std::array<FeatureLevel, 4> levels{
@@ -39,7 +39,8 @@ constexpr std::array<FeatureLevel, 4> levels{
                  "servers that leave, or are removed because they are dead, and are taken in again "
                  "when they come back, snapshots of any size that are restored into a running "
                  "cluster, access control, variables, the keys of workload identities, the "
-                 "catalogue of services, and rolling restarts",
+                 "catalogue of services, rolling restarts, purges of nodes, and the autopilot's "
+                 "configuration",
                  third_types},
     FeatureLevel{rehearsal_level, "after 0.3.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};

@@ -24,6 +24,7 @@ class AclBootstrap;
 class AclPolicy;
 class AclRole;
 class AclToken;
+class AutopilotConfiguration;
 class JobSubmission;
 class OneTimeToken;
 class RestorationPiece;
@@ -63,6 +64,7 @@ enum class Table : std::uint8_t {
     variables = 23,
     root_keys = 24,
     services = 25,
+    autopilot = 26,
 };
 
 // ---- what a row is found by
@@ -296,12 +298,17 @@ struct Services : Kind<Table::services, schema::ServiceRegistration, ByService> 
     static constexpr std::string_view name = "services";
 };
 
+struct AutopilotSettings : Kind<Table::autopilot, schema::AutopilotConfiguration, OnlyRow> {
+    static constexpr std::uint32_t since = 3;
+    static constexpr std::string_view name = "autopilot";
+};
+
 // In the order of their numbers, which is that of the sections of a snapshot.
-using Kinds =
-    std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations, AllocationJobs,
-               Deployments, Servers, PeriodicLaunches, NodePools, Namespaces, ScalingEvents,
-               RestorationPieces, JobSubmissions, AclPolicies, AclRoles, AclTokens, OneTimeTokens,
-               AclBootstraps, AuthMethods, BindingRules, Variables, RootKeys, Services>;
+using Kinds = std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations,
+                         AllocationJobs, Deployments, Servers, PeriodicLaunches, NodePools,
+                         Namespaces, ScalingEvents, RestorationPieces, JobSubmissions, AclPolicies,
+                         AclRoles, AclTokens, OneTimeTokens, AclBootstraps, AuthMethods,
+                         BindingRules, Variables, RootKeys, Services, AutopilotSettings>;
 
 // Rows are messages, stored as they are. Only those of allocations and their jobs are not.
 template <class Kind>

@@ -12,6 +12,30 @@ namespace drover::state {
 
 namespace {
 
+Result<void> dispatch_third_level(Context& context, const schema::Entry& entry) {
+    using Body = schema::Entry;
+    switch (entry.body_case()) {
+        case Body::kNoteDeparture:
+            return apply_body(context, entry.note_departure());
+        case Body::kStageRestoration:
+            return apply_body(context, entry.stage_restoration());
+        case Body::kChangeAcl:
+            return apply_body(context, entry.change_acl());
+        case Body::kChangeVariable:
+            return apply_body(context, entry.change_variable());
+        case Body::kChangeRootKey:
+            return apply_body(context, entry.change_root_key());
+        case Body::kRemoveService:
+            return apply_body(context, entry.remove_service());
+        case Body::kPurgeNode:
+            return apply_body(context, entry.purge_node());
+        case Body::kChangeAutopilot:
+            return apply_body(context, entry.change_autopilot());
+        default:
+            return fail(Errc::internal, "an entry that no applier takes reached them");
+    }
+}
+
 Result<void> dispatch(Context& context, const schema::Entry& entry) {
     using Body = schema::Entry;
     switch (entry.body_case()) {
@@ -59,23 +83,9 @@ Result<void> dispatch(Context& context, const schema::Entry& entry) {
             return apply_body(context, entry.rehearse());
         case Body::kNoteScaling:
             return apply_body(context, entry.note_scaling());
-        case Body::kNoteDeparture:
-            return apply_body(context, entry.note_departure());
-        case Body::kStageRestoration:
-            return apply_body(context, entry.stage_restoration());
-        case Body::kChangeAcl:
-            return apply_body(context, entry.change_acl());
-        case Body::kChangeVariable:
-            return apply_body(context, entry.change_variable());
-        case Body::kChangeRootKey:
-            return apply_body(context, entry.change_root_key());
-        case Body::kRemoveService:
-            return apply_body(context, entry.remove_service());
-        case Body::kRestoreState:
-        case Body::BODY_NOT_SET:
-            break;
+        default:
+            return dispatch_third_level(context, entry);
     }
-    return fail(Errc::internal, "an entry that no applier takes reached them");
 }
 
 // The level that a server must support to apply the entry. What is behind a level must not be

@@ -39,6 +39,7 @@ using RowsOf = std::vector<typename Kind::Pointer>;
 // The rows that one entry changed: as they are now, or, where it removed them, as they were last.
 struct Changes : PerKind<RowsOf> {
     bool settings = false;
+    std::vector<const void*> removed{};  // which of the rows above, but for allocations
 
     [[nodiscard]] std::set<WatchKey> keys() const;
 };

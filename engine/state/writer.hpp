@@ -125,6 +125,7 @@ void TableWriter::erase(const typename Kind::Key& key) {
     if (before->hash) subtract(Kind::table, *before->hash);
     touched(Kind::table);
     follow(Kind{}, before->row, nullptr);
+    changes_.removed.push_back(before->row.get());
 }
 
 }  // namespace drover::state

@@ -73,6 +73,7 @@ std::span<const Read> cluster_reads();
 std::span<const Read> acl_reads();
 std::span<const Read> variable_reads();  // and root keys
 std::span<const Read> service_reads();
+std::span<const Read> event_reads();
 
 // ---- what many of them do
 

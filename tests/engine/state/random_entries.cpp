@@ -345,7 +345,7 @@ schema::Entry random_entry(Dice& dice, const State& state) {
 
 schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
     schema::Entry entry;
-    switch (dice.below(36)) {
+    switch (dice.below(38)) {
         case 0: {
             auto& change = *entry.mutable_change_node_eligibility();
             change.set_node_id(node_id(dice.below(3)).raw());
@@ -400,6 +400,12 @@ schema::Entry entry_of_any_kind(Dice& dice, const State& state) {
             entry.mutable_remove_service()->set_namespace_("default");
             entry.mutable_remove_service()->set_service_name(dice.one_of({"x", "y"}));
             entry.mutable_remove_service()->set_id(instance_id(dice.below(12)));
+            return entry;
+        case 19:
+            entry.mutable_purge_node()->set_node_id(node_id(dice.below(3)).raw());
+            return entry;
+        case 20:
+            entry.mutable_change_autopilot()->set_enforce_index(dice.below(2) == 0);
             return entry;
         case 15:
         case 16:

@@ -1,0 +1,13 @@
+// Events as the lines of /v1/event/stream.
+#pragma once
+
+#include <string>
+
+#include "engine/schema/event.pb.h"
+
+namespace drover::agent {
+
+// One line for each index; empty where there are no events.
+[[nodiscard]] std::string event_lines(const schema::EventList& list);
+
+}  // namespace drover::agent

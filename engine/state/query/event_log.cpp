@@ -1,0 +1,153 @@
+// Which entries the event log keeps, and what wakes its readers. See events.hpp.
+#include <algorithm>
+#include <utility>
+
+#include "engine/state/query/events.hpp"
+#include "engine/state/query/read.hpp"
+
+namespace drover::state {
+namespace {
+
+constexpr std::size_t spare_happenings = 1024;
+constexpr std::size_t spare_bytes = std::size_t{8} << 20;
+constexpr std::size_t slice_bytes = std::size_t{256} << 10;  // and one entry beyond
+
+std::string_view type_of_deployment_change(const schema::DeploymentChange& change) {
+    if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
+    const bool judges =
+        !change.healthy_allocation_ids().empty() || !change.unhealthy_allocation_ids().empty();
+    return judges ? "DeploymentAllocHealth" : "DeploymentStatusUpdate";
+}
+
+// Empty: only topics with types of their own have events.
+std::string_view event_type_of(const schema::Entry& entry) {
+    using Entry = schema::Entry;
+    switch (entry.body_case()) {
+        case Entry::kRegisterJob:
+            return "JobRegistered";
+        case Entry::kDeregisterJob:
+            return "JobDeregistered";
+        case Entry::kRegisterNode:
+            return "NodeRegistration";
+        case Entry::kPurgeNode:
+            return "NodeDeregistration";
+        case Entry::kChangeNodeStatus:
+            return "NodeStreamEvent";
+        case Entry::kChangeNodeEligibility:
+            return "NodeEligibility";
+        case Entry::kChangeNodeDrain:
+            return "NodeDrain";
+        case Entry::kUpsertEvaluations:
+            return "EvaluationUpdated";
+        case Entry::kApplyPlan:
+            return "PlanResult";
+        case Entry::kUpdateAllocations:
+            return "AllocationUpdated";
+        case Entry::kTransitionAllocations:
+            return "AllocationUpdateDesiredStatus";
+        case Entry::kChangeDeployment:
+            return type_of_deployment_change(entry.change_deployment());
+        default:
+            return {};
+    }
+}
+
+template <class Visit>
+void each_changed_topic(const Changes& changes, Visit visit) {
+    for_each_kind([&]<class Kind>(Kind) {
+        if constexpr (std::ranges::count(event_topics, Kind::table, &EventTopic::table) != 0) {
+            if (!changes.of<Kind>().empty()) visit(Kind::table);
+        }
+    });
+}
+
+IndexSource index_of_events(const StateView& view, const Question& question) {
+    std::uint64_t index = 1;
+    for (const Table table : tables_of(question.query.events())) {
+        index = std::max(index, view.table_index(table));
+    }
+    return {index};
+}
+
+// A reader that is woken is judged again, so one that has lost its rights is refused at once.
+std::vector<WatchKey> wakes_of_events(const Question& question) {
+    std::vector<Table> tables = tables_of(question.query.events());
+    for (const Table rights : {Table::acl_tokens, Table::acl_policies, Table::acl_roles}) {
+        if (std::ranges::count(tables, rights) == 0) tables.push_back(rights);
+    }
+    std::vector<WatchKey> keys;
+    keys.reserve(tables.size());
+    for (const Table table : tables) keys.push_back(watch_any(table));
+    return keys;
+}
+
+// The state alone has no events: a server answers from its log.
+constexpr std::array event_read_table{
+    Read{Query::kEvents, [](const Asked& asked) { asked.response.mutable_events(); },
+         index_of_events, wakes_of_events}};
+
+}  // namespace
+
+std::span<const Read> event_reads() { return event_read_table; }
+
+std::vector<Table> tables_of(const schema::EventSubscription& subscription) {
+    std::vector<Table> tables;
+    for (const EventTopic& topic : event_topics) {
+        const auto names_it = [&](const auto& one) {
+            return one.name() == "*" || one.name() == topic.name;
+        };
+        if (std::ranges::any_of(subscription.topics(), names_it)) tables.push_back(topic.table);
+    }
+    return tables;
+}
+
+void EventLog::begin_at(const StateView& view) {
+    kept_.clear();
+    bytes_ = 0;
+    dropped_ = view.tables().last_index;
+}
+
+void EventLog::note(std::uint64_t index, const schema::Entry& entry, Changes changes,
+                    std::size_t bytes) {
+    bool has_events = false;
+    each_changed_topic(changes, [&](Table /*table*/) { has_events = true; });
+    if (!has_events) return;
+    kept_.push_back(std::make_shared<const Happening>(
+        Happening{index, event_type_of(entry), std::move(changes), bytes}));
+    bytes_ += bytes;
+    while (kept_.size() > size_ && (kept_.size() > spare_happenings || bytes_ > spare_bytes)) {
+        const Happening& oldest = *kept_.front();
+        each_changed_topic(oldest.changes, [&](Table table) {
+            dropped_.at(static_cast<std::size_t>(table)) = oldest.index;
+        });
+        bytes_ -= oldest.bytes;
+        kept_.pop_front();
+    }
+}
+
+Result<EventSlice> EventLog::slice(const schema::Query& query, std::uint64_t applied_index) const {
+    const std::uint64_t after = query.min_index();
+    auto at = std::ranges::upper_bound(kept_, after, {}, &Happening::index);
+    if (query.events().continues()) {
+        for (const Table table : tables_of(query.events())) {
+            if (dropped_.at(static_cast<std::size_t>(table)) <= after) continue;
+            return fail(
+                Errc::conflict,
+                "subscription closed by server, client should resubscribe: the events after "
+                "index " +
+                    std::to_string(after) + " are no longer kept");
+        }
+    } else {
+        at = std::max(at, kept_.end() - static_cast<std::ptrdiff_t>(std::min(size_, kept_.size())));
+    }
+    // A new reader names an index in the future to get only what happens from now on.
+    EventSlice slice{{}, std::max(applied_index, query.events().continues() ? after : 0)};
+    for (std::size_t bytes = 0; at != kept_.end() && bytes < slice_bytes; ++at) {
+        slice.happenings.push_back(*at);
+        bytes += (*at)->bytes;
+    }
+    if (at != kept_.end()) slice.through = slice.happenings.back()->index;
+    return slice;
+}
+
+}  // namespace drover::state

@@ -1,0 +1,162 @@
+// From the rows that an entry changed to the events that a reader gets. See events.hpp.
+#include "engine/state/query/events.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "engine/state/query/read.hpp"
+#include "engine/state/query/shown_acl.hpp"
+
+namespace drover::state {
+namespace {
+
+using schema::Event;
+
+std::string event_id(std::string_view raw) { return raw.empty() ? "" : to_uuid(raw).text(); }
+
+Event event_about(std::string key, std::string_view namespace_ = {},
+                  std::initializer_list<std::string> filter_keys = {}) {
+    Event event;
+    event.set_key(std::move(key));
+    event.set_namespace_(std::string{namespace_});
+    for (const std::string& one : filter_keys) event.add_filter_keys(one);
+    return event;
+}
+
+// ---- what readers choose an event by
+
+Event head_of(const schema::Job& row) { return event_about(row.id(), row.namespace_()); }
+Event head_of(const schema::Evaluation& row) {
+    return event_about(event_id(row.id()), row.namespace_(),
+                       {row.job_id(), event_id(row.deployment_id())});
+}
+Event head_of(const AllocationRow& row) {
+    return event_about(row.id.text(), row.body.namespace_(),
+                       {std::string{row.body.job_id()}, event_id(row.body.deployment_id())});
+}
+Event head_of(const schema::Deployment& row) {
+    return event_about(event_id(row.id()), row.namespace_(), {row.job_id()});
+}
+Event head_of(const schema::Node& row) { return event_about(event_id(row.id())); }
+Event head_of(const schema::NodePool& row) { return event_about(row.name()); }
+Event head_of(const schema::ServiceRegistration& row) {
+    return event_about(row.id(), row.namespace_(), {row.job_id(), row.service_name()});
+}
+Event head_of(const schema::AclToken& row) { return event_about(event_id(row.accessor_id())); }
+Event head_of(const schema::AclPolicy& row) { return event_about(row.name()); }
+Event head_of(const schema::AclRole& row) {
+    return event_about(event_id(row.id()), {}, {row.name()});
+}
+Event head_of(const schema::AclAuthMethod& row) { return event_about(row.name()); }
+Event head_of(const schema::AclBindingRule& row) {
+    return event_about(event_id(row.id()), {}, {row.auth_method()});
+}
+Event head_of(const schema::Variable& row) { return event_about(row.path(), row.namespace_()); }
+
+// ---- what it carries
+
+void carry(Event& event, const schema::Job& row) { *event.mutable_job() = row; }
+void carry(Event& event, const schema::Evaluation& row) { *event.mutable_evaluation() = row; }
+void carry(Event& event, const AllocationRow& row) {
+    *event.mutable_allocation() = shown(row.body);
+}
+void carry(Event& event, const schema::Deployment& row) { *event.mutable_deployment() = row; }
+void carry(Event& event, const schema::Node& row) {
+    (*event.mutable_node() = row).clear_secret_id();
+}
+void carry(Event& event, const schema::NodePool& row) { *event.mutable_node_pool() = row; }
+void carry(Event& event, const schema::ServiceRegistration& row) { *event.mutable_service() = row; }
+void carry(Event& event, const schema::AclToken& row) {
+    (*event.mutable_token() = row).clear_secret_id();
+}
+void carry(Event& event, const schema::AclPolicy& row) { *event.mutable_policy() = row; }
+void carry(Event& event, const schema::AclRole& row) { *event.mutable_role() = row; }
+void carry(Event& event, const schema::AclAuthMethod& row) {
+    *event.mutable_auth_method() = redacted(row);
+}
+void carry(Event& event, const schema::AclBindingRule& row) { *event.mutable_binding_rule() = row; }
+void carry(Event& event, const schema::Variable& row) {
+    (*event.mutable_variable() = row).clear_sealed();
+    event.mutable_variable()->clear_lock();
+}
+
+// Empty: the change is no event, as when garbage is collected.
+std::string type_of_event(const EventTopic& topic, const Happening& happening, bool is_removal) {
+    const std::string name{topic.name};
+    if (name.starts_with("ACL") || name == "NodePool") {
+        return name + (is_removal ? "Deleted" : "Upserted");
+    }
+    if (name == "Service") return is_removal ? "ServiceDeregistration" : "ServiceRegistration";
+    if (name == "Variable") return "VariableUpdated";
+    if (!is_removal) return std::string{happening.type};
+    if (name == "Node") return "NodeDeregistration";
+    if (name != "Job") return {};
+    return happening.type.empty() ? "JobBatchDeregistered" : std::string{happening.type};
+}
+
+struct EventReader {
+    std::string_view namespace_;
+    const schema::EventSubscription& subscription;
+    Sight sight;
+
+    [[nodiscard]] bool wants(const Event& event) const {
+        const std::string& own = event.namespace_();
+        if (!own.empty() && namespace_ != "*" && own != namespace_) return false;
+        return std::ranges::any_of(subscription.topics(), [&](const auto& one) {
+            return (one.name() == "*" || one.name() == event.topic()) &&
+                   (one.key() == "*" || one.key() == event.key() ||
+                    std::ranges::count(event.filter_keys(), one.key()) != 0);
+        });
+    }
+};
+
+// A row that an entry wrote several times is one event, as it stands in the end. One whose index
+// has not moved has changed in nothing that readers see.
+template <class Kind>
+void add_events(const EventTopic& topic, const Happening& happening, const EventReader& reader,
+                schema::EventList& list) {
+    const RowsOf<Kind>& rows = happening.changes.of<Kind>();
+    if (rows.empty()) return;
+    const std::set<const void*> removed{happening.changes.removed.begin(),
+                                        happening.changes.removed.end()};  // only asked
+    std::set<std::pair<std::string, std::string>> seen;
+    const int first = list.events_size();
+    for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
+        const bool is_removal = removed.contains(row->get());
+        if (!is_removal && modify_index(*row) != happening.index) continue;
+        Event event = head_of(**row);
+        event.set_topic(std::string{topic.name});
+        if (!reader.wants(event) || !reader.sight.sees(**row)) continue;
+        if (!seen.emplace(event.namespace_(), event.key()).second) continue;
+        event.set_type(type_of_event(topic, happening, is_removal));
+        if (event.type().empty()) continue;
+        event.set_index(happening.index);
+        event.set_is_removal(is_removal);
+        carry(event, **row);
+        *list.add_events() = std::move(event);
+    }
+    std::reverse(list.mutable_events()->pointer_begin() + first,
+                 list.mutable_events()->pointer_end());
+}
+
+}  // namespace
+
+void tell_events(const EventSlice& slice, std::string_view namespace_, const schema::Query& query,
+                 const acl::Caller* caller, schema::Response& response) {
+    const EventReader reader{namespace_, query.events(), Sight{caller, query}};
+    const std::vector<Table> tables = tables_of(query.events());
+    schema::EventList& list = *response.mutable_events();
+    response.set_index(slice.through);
+    for (const HappeningPtr& happening : slice.happenings) {
+        for_each_kind([&]<class Kind>(Kind) {
+            constexpr auto topic = std::ranges::find(event_topics, Kind::table, &EventTopic::table);
+            if constexpr (topic != event_topics.end()) {
+                if (std::ranges::count(tables, Kind::table) == 0) return;
+                add_events<Kind>(*topic, *happening, reader, list);
+            }
+        });
+    }
+}
+
+}  // namespace drover::state
