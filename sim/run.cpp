@@ -60,6 +60,7 @@ private:
         }
         world_.workload.start(world_);
         world_.readers.start(world_);
+        world_.subscribers.start(world_);
         world_.token_holders.start(world_);
         world_.lock_holders.start(world_);
         world_.faults.start(world_);

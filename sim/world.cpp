@@ -245,6 +245,7 @@ World::World(const Scenario& told, std::uint64_t seed, Trace written, Background
       network{Prng{seed}, told.world.servers, told.world.clients, told.cluster.servers},
       workload{told, Prng{seed}},
       readers{told, Prng{seed}},
+      subscribers{told, Prng{seed}},
       token_holders{told, Prng{seed}},
       lock_holders{told, Prng{seed}},
       members{Prng{seed}},

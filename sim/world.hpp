@@ -30,6 +30,7 @@
 #include "sim/scenario/predicate.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/server_process.hpp"
+#include "sim/subscribers.hpp"
 #include "sim/swarm.hpp"
 #include "sim/token_holders.hpp"
 #include "sim/trace.hpp"
@@ -105,6 +106,7 @@ public:
     std::vector<NodeProcess> nodes;
     Workload workload;
     Readers readers;
+    Subscribers subscribers;
     TokenHolders token_holders;
     LockHolders lock_holders;
     Members members;

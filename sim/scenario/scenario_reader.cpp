@@ -344,7 +344,8 @@ ClientLoad read_client(Section& section) {
     ClientLoad client;
     client.position = section.position();
     client.kind = section.required_text("kind");
-    (void)section.choice("kind", {"cas-register", "watcher", "token-holder", "lock-holder"});
+    (void)section.choice("kind",
+                         {"cas-register", "watcher", "subscriber", "token-holder", "lock-holder"});
     if (client.kind != "cas-register" && section.has("keys"))
         section.refuse("keys", "only with kind cas-register");
     client.count = static_cast<std::uint32_t>(section.number("count", 1, 1000).value_or(1));

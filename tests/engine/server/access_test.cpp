@@ -165,6 +165,31 @@ TEST_F(Access, a_token_of_another_namespace_reaches_nothing_in_this_one) {
     EXPECT_EQ(open_to_token(token.secret_id()), open);
 }
 
+TEST_F(Access, a_reader_of_events_sees_its_own_and_is_sent_away_when_its_token_goes) {
+    make_job_in("mine", "a");
+    make_job_in("other", "b");
+    const auto token = token_with(R"(namespace "mine" { policy = "read" })");
+    Request request;
+    request.set_namespace_("*");
+    auto& topic = *request.mutable_query()->mutable_events()->add_topics();
+    topic.set_key("*");
+    topic.set_name("*");
+    EXPECT_EQ(failure_of(call(token.secret_id(), request)), Errc::permission_denied);
+    EXPECT_EQ(call(root, request).SerializeAsString().find(token.secret_id()), std::string::npos);
+    topic.set_name("Job");
+    cluster.run_for(1s);
+    const schema::Response seen = call(token.secret_id(), request);
+    ASSERT_FALSE(seen.events().events().empty());
+    for (const auto& event : seen.events().events()) EXPECT_EQ(event.key(), "a");
+    const Ticket waiting =
+        cluster.ask(leader, with(token.secret_id(), blocking(request, seen.index(), 5min)));
+    cluster.run_for(1s);
+    ASSERT_EQ(cluster.answer_to(waiting), nullptr);
+    revoke(token);
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.answer_to(waiting) != nullptr; }, 1s));
+    EXPECT_EQ(failure_of(*cluster.answer_to(waiting)), Errc::permission_denied);
+}
+
 TEST_F(Access, a_node_speaks_only_for_itself_and_no_token_speaks_for_it) {
     for (const int node : {1, 2}) {
         const auto number = static_cast<std::uint8_t>(node);
