@@ -127,9 +127,10 @@ void EventLog::note(std::uint64_t index, const schema::Entry& entry, Changes cha
 
 Result<EventSlice> EventLog::slice(const schema::Query& query, std::uint64_t applied_index) const {
     const std::uint64_t after = query.min_index();
+    const std::vector<Table> tables = tables_of(query.events());
     auto at = std::ranges::upper_bound(kept_, after, {}, &Happening::index);
     if (query.events().continues()) {
-        for (const Table table : tables_of(query.events())) {
+        for (const Table table : tables) {
             if (dropped_.at(static_cast<std::size_t>(table)) <= after) continue;
             return fail(
                 Errc::conflict,
@@ -143,6 +144,11 @@ Result<EventSlice> EventLog::slice(const schema::Query& query, std::uint64_t app
     // A new reader names an index in the future to get only what happens from now on.
     EventSlice slice{{}, std::max(applied_index, query.events().continues() ? after : 0)};
     for (std::size_t bytes = 0; at != kept_.end() && bytes < slice_bytes; ++at) {
+        bool is_wanted = false;
+        each_changed_topic((*at)->changes, [&](Table table) {
+            is_wanted |= std::ranges::count(tables, table) != 0;
+        });
+        if (!is_wanted) continue;
         slice.happenings.push_back(*at);
         bytes += (*at)->bytes;
     }
