@@ -31,6 +31,8 @@ target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl)
 file(GLOB setups CONFIGURE_DEPENDS task_setup/*.cpp secrets/*.cpp login/*.cpp checks/*.cpp dns/*.cpp lookups/*.cpp
      external/*.cpp metrics/*.cpp inspection/*.cpp)
 target_sources(drover_agent PRIVATE ${setups})
+pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
+target_link_libraries(drover_agent PRIVATE PkgConfig::LDNS)
 
 # What tasks run under: a program of its own, which the agent carries with it.
 add_executable(drover_executor main/executor_program.cpp)

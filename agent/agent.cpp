@@ -80,6 +80,7 @@ void Agent::reload(const TlsBlock& wanted) {
 Agent::Impl::~Impl() {
     watch.reset();
     join_limit.reset();
+    dns_server.reset();
     http.clear();
     measuring.stop();
     serf_work.stop();
@@ -113,7 +114,7 @@ Result<void> Agent::Impl::start() {
     for (const Part part :
          {&Impl::prepare_directories, &Impl::choose_addresses, &Impl::load_secrets,
           &Impl::describe_server, &Impl::start_transport, &Impl::start_server, &Impl::start_client,
-          &Impl::start_http, &Impl::limit_joining}) {
+          &Impl::start_http, &Impl::start_dns, &Impl::limit_joining}) {
         if (auto done = (this->*part)(); !done) return done;
     }
     watch_interfaces();

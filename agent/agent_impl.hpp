@@ -15,6 +15,7 @@
 #include "agent/backend.hpp"
 #include "agent/client_host.hpp"
 #include "agent/contact.hpp"
+#include "agent/dns/dns_server.hpp"
 #include "agent/file_readings.hpp"
 #include "agent/gossip_keeper.hpp"
 #include "agent/gossip_keyring.hpp"
@@ -56,6 +57,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     [[nodiscard]] Result<void> join_somebody(const Addressing& where);
     [[nodiscard]] Result<void> start_client();
     [[nodiscard]] Result<void> start_http();
+    [[nodiscard]] Result<void> start_dns();
     [[nodiscard]] Result<void> limit_joining();
     void watch_interfaces();
 
@@ -128,6 +130,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     std::unique_ptr<ClientHost> client;
     std::unique_ptr<Api> api;
     std::vector<std::unique_ptr<io::HttpServer>> http;
+    std::unique_ptr<dns::DnsServer> dns_server;
     std::unique_ptr<JoinLimit> join_limit;
     std::unique_ptr<io::InterfaceWatch> watch;
     io::WorkerPool measuring{{.threads = 1, .queue_bytes_max = measurements_bytes_max}};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/dns/dns_keys.hpp"
 #include "agent/driver_keys.hpp"
 #include "agent/external/clusters.hpp"
 #include "agent/file_rules_keys.hpp"
@@ -244,8 +245,15 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     root.read("leave_on_interrupt", config.leave_on_interrupt);
     root.read("leave_on_terminate", config.leave_on_terminate);
     root.read("http_api_response_headers", config.http_api_response_headers);
-    if (auto ports = root.block("ports")) read_ports(*ports, config.ports);
-    if (auto addresses = root.block("addresses")) read_addresses(*addresses, config.addresses);
+    if (auto ports = root.block("ports")) {
+        read_dns_port(*ports, "dns", config.dns);
+        read_ports(*ports, config.ports);
+    }
+    if (auto addresses = root.block("addresses")) {
+        read_dns_address(*addresses, "dns", config.dns);
+        read_addresses(*addresses, config.addresses);
+    }
+    read_dns(root, config.dns);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
     read_protection(root, config.protection, idle);
     if (auto server = root.block("server")) {

@@ -64,6 +64,18 @@ void end_with(const io::Stream& stream, const std::optional<Error>& error) {
     stream.end();
 }
 
+// The reader gives the stream room only for whole pieces, so a long result is cut.
+std::string in_pieces(const std::string& bytes) {
+    constexpr std::size_t piece_bytes = std::size_t{32} << 10;
+    std::string all;
+    for (std::size_t at = 0; at < bytes.size(); at += piece_bytes) {
+        schema::LogStreamPiece piece;
+        piece.set_bytes(bytes.substr(at, piece_bytes));
+        all += delimited(piece);
+    }
+    return all;
+}
+
 void refuse(const io::Stream& stream, Errc code, const std::string& message) {
     stream.start({[](const std::string&) {}, [](std::optional<Error>) {}, [] {}});
     end_with(stream, Error{code, message});
@@ -189,9 +201,7 @@ void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin)
 void NodeService::Impl::fulfil_here(const TaskWish& wish, const io::Stream& stream) {
     stream.start({[](const std::string&) {}, [](std::optional<Error>) {}, [] {}});
     here.fulfil(wish, {[stream](const FileChunk& chunk) {
-                           schema::LogStreamPiece piece;
-                           piece.set_bytes(chunk.bytes);
-                           return stream.write(delimited(piece)) ? Taken::yes : Taken::never;
+                           return stream.write(in_pieces(chunk.bytes)) ? Taken::yes : Taken::never;
                        },
                        [stream](const std::optional<Error>& error) { end_with(stream, error); }});
 }

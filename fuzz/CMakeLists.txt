@@ -16,6 +16,7 @@ function(drover_fuzz name)
 endfunction()
 
 drover_fuzz(consul_query drover_agent)
+drover_fuzz(dns drover_agent)
 drover_fuzz(frame io)
 drover_fuzz(gossip drover_agent)
 drover_fuzz(hcl engine_jobspec)

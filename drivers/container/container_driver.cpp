@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "drivers/alloc_dir.hpp"
+#include "drivers/container/container_address.hpp"
 #include "drivers/container/container_labels.hpp"
 #include "drivers/container/engine_exec.hpp"
 #include "drivers/container/held_places.hpp"
@@ -323,7 +324,7 @@ Result<StartedTask> ContainerDriver::start(const TaskSpec& spec, ExitCallback on
         }
         task.container = *launched;
     }
-    return follow(task, std::move(on_exit));
+    return follow(task, *order, std::move(on_exit));
 }
 
 Result<std::optional<StartedTask>> ContainerDriver::attach(const TaskSpec& spec,
@@ -337,11 +338,17 @@ Result<std::optional<StartedTask>> ContainerDriver::attach(const TaskSpec& spec,
     if (!*earlier) return std::nullopt;
     Task task = task_of(spec, *order);
     task.container = text_in(**earlier, {"Id"});
-    return follow(task, std::move(on_exit));
+    return follow(task, *order, std::move(on_exit));
 }
 
-Result<StartedTask> ContainerDriver::follow(const Task& task, ExitCallback on_exit) {
+Result<StartedTask> ContainerDriver::follow(const Task& task, const ContainerOrder& order,
+                                            ExitCallback on_exit) {
     StartedTask started{{name_, task.text()}, 0, wall_now()};
+    // Without an answer the task runs all the same, and a service that needs the address says so.
+    if (order.namespace_path.empty() && !order.joins_task) {
+        if (const auto container = engine_.get("/containers/" + task.container + "/json"))
+            started.address = address_of_container(*container, order);
+    }
     if (auto watched = watch(task, std::move(on_exit)); !watched) {
         (void)destroy(started.handle);
         return tl::unexpected{watched.error()};

@@ -54,8 +54,10 @@ struct ContainerOrder {
     ConfigValue::Object body;                // of the call that creates the container
     bool has_terminal = false;
     bool copies_output = true;
-    std::string namespace_path;  // of the network to join; or none
-    bool joins_task = false;     // the network of another container of its allocation
+    std::string namespace_path;              // of the network to join; or none
+    bool joins_task = false;                 // the network of another container of its allocation
+    std::map<std::string, int> inner_ports;  // of port_map, by label
+    bool advertises_ipv6 = false;
     NameFiles names;
     std::string init_program;  // as the container sees it; it runs first, and starts the task's
     int name_attempts = 5;
@@ -122,7 +124,8 @@ private:
     // The container of this very attempt, from before; what is left of others is removed.
     [[nodiscard]] Result<std::optional<ConfigValue>> find_earlier(const std::string& name,
                                                                   const TaskSpec& spec);
-    [[nodiscard]] Result<StartedTask> follow(const Task& task, ExitCallback on_exit);
+    [[nodiscard]] Result<StartedTask> follow(const Task& task, const ContainerOrder& order,
+                                             ExitCallback on_exit);
     [[nodiscard]] Result<void> watch(const Task& task, ExitCallback on_exit);
     [[nodiscard]] std::unique_ptr<MemoryWatch> memory_watch_of(const std::string& container);
     [[nodiscard]] std::shared_ptr<ContainerWatch> watch_of(const std::string& container);

@@ -78,6 +78,7 @@ void read_ports(TaskDraft& draft, bool has_own_ports) {
         }
         publish(draft, "port_map", label, static_cast<int>(inside), exposed, bindings);
         tell_port(draft, label, static_cast<int>(inside));
+        draft.order.inner_ports[label] = static_cast<int>(inside);
     }
     // A task's own ports are published whether its config names them or not.
     for (const TaskPort& port : draft.spec.network.ports) {

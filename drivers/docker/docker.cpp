@@ -139,7 +139,7 @@ Result<ContainerOrder> Docker::order_of(const TaskSpec& spec) const {
     if (!isolation.empty() && isolation != "default") {
         draft.reader.refuse("isolation", "is for Windows; remove it");
     }
-    draft.accept_idle("advertise_ipv6_address", "services get the address of the group's network");
+    draft.order.advertises_ipv6 = draft.reader.truth("advertise_ipv6_address").value_or(false);
     if (std::exchange(draft.order.image.any_certificate, false)) {
         draft.order.warnings.emplace_back(
             "\"auth.tls_verify\" has no effect: name the registry in Docker's insecure-registries");

@@ -1,6 +1,9 @@
 #include "drivers/mock_driver/mock_driver.hpp"
 
+#include <algorithm>
+#include <charconv>
 #include <csignal>
+#include <sstream>
 
 #include "drivers/log_rotator.hpp"
 #include "drivers/posix.hpp"
@@ -28,6 +31,7 @@ struct Script {
     std::string signal_error;
     TaskExit exit;
     Output out, err;
+    TaskAddress address;
 };
 
 void read_output(ConfigReader& reader, const std::string& stream, Output& output) {
@@ -40,6 +44,26 @@ void read_output(ConfigReader& reader, const std::string& stream, Output& output
     if (output.interval < Duration{0} || output.interval > std::chrono::hours{24}) {
         reader.refuse(stream + "_repeat_duration", "must be from 0 to 24h");
     }
+}
+
+// driver_port_map is "http:80,db:5432".
+TaskAddress read_address(ConfigReader& reader) {
+    TaskAddress address{reader.text("driver_ip").value_or(""),
+                        reader.truth("driver_advertise").value_or(false),
+                        {}};
+    std::istringstream pairs{reader.text("driver_port_map").value_or("")};
+    for (std::string pair; std::getline(pairs, pair, ',');) {
+        const std::size_t colon = std::min(pair.find(':'), pair.size());
+        const char* const end = pair.data() + pair.size();
+        std::uint16_t port = 0;
+        if (colon == pair.size() || std::from_chars(&pair[colon + 1], end, port).ptr != end ||
+            port == 0) {
+            reader.refuse("driver_port_map",
+                          "must be like \"http:80,db:5432\", not \"" + pair + "\"");
+        }
+        address.ports[pair.substr(0, colon)] = port;
+    }
+    return address;
 }
 
 Result<Script> read_script(const TaskSpec& spec) {
@@ -66,8 +90,8 @@ Result<Script> read_script(const TaskSpec& spec) {
     script.exit.error = reader.text("exit_err_msg").value_or("");
     read_output(reader, "stdout", script.out);
     read_output(reader, "stderr", script.err);
-    for (const char* key : {"plugin_exit_after", "driver_ip", "driver_advertise", "driver_port_map",
-                            "exec_command", "fs_isolation"}) {
+    script.address = read_address(reader);
+    for (const char* key : {"plugin_exit_after", "exec_command", "fs_isolation"}) {
         reader.accept(key);
         if (reader.has(key)) reader.refuse(key, "is not offered by this release; remove it");
     }
@@ -250,7 +274,7 @@ Result<StartedTask> MockDriver::start(const TaskSpec& spec, ExitCallback on_exit
     if (spec.attempt) attempts_[attempt_of(spec)] = handle;
     schedule_output(task);
     schedule_end(task, task->script.run_for, task->script.exit);
-    return StartedTask{std::move(handle), 0, task->started_at};
+    return StartedTask{std::move(handle), 0, task->started_at, task->script.address};
 }
 
 // This attempt was started before: the caller may have lost its handle.
@@ -265,7 +289,7 @@ std::optional<StartedTask> MockDriver::attach(const TaskSpec& spec, const ExitCa
     } else {
         task->on_exit = on_exit;
     }
-    return StartedTask{known->second, 0, task->started_at};
+    return StartedTask{known->second, 0, task->started_at, task->script.address};
 }
 
 std::shared_ptr<MockDriver::Task> MockDriver::find(const TaskHandle& handle) {

@@ -75,6 +75,18 @@ Result<void> apply_join_flags(Config& config, const Flags& flags) {
     return take_number(flags, "retry-max", join.retry_max);
 }
 
+Result<void> apply_dns_flag(DnsBlock& dns, const Flags& flags) {
+    const std::string* const told = flags.value("dns-port");
+    if (told == nullptr) return {};
+    const auto number = hcl::Number::parse(*told);
+    const auto port = number ? number->as_int64() : std::nullopt;
+    if (!port || *port < 1 || *port > UINT16_MAX)
+        return fail(Errc::invalid_argument, "-dns-port \"" + *told + "\": write 1 to 65535");
+    dns.port = static_cast<std::uint16_t>(*port);
+    dns.enabled = true;
+    return {};
+}
+
 Result<void> apply_flags(Config& config, const Flags& flags) {
     take_text(flags, "data-dir", config.data_dir);
     take_text(flags, "bind", config.bind_addr);
@@ -95,6 +107,7 @@ Result<void> apply_flags(Config& config, const Flags& flags) {
     config.server.enabled = flags.on("server", config.server.enabled);
     config.client.enabled = flags.on("client", config.client.enabled);
     if (auto taken = apply_join_flags(config, flags); !taken) return taken;
+    if (auto taken = apply_dns_flag(config.dns, flags); !taken) return taken;
     for (const auto& pair : flags.values("meta")) {
         const auto equals = pair.find('=');
         if (equals == std::string::npos)
@@ -252,6 +265,7 @@ std::vector<Command> agent_commands() {
                    {"config", true, "configuration file or folder (HCL or JSON); repeatable"},
                    {"data-dir", true, "folder for the agent's state; needed unless -dev is given"},
                    {"bind", true, "address to listen on (default: all)"},
+                   {"dns-port", true, "answer DNS queries for services at this port"},
                    {"region", true, "region of the agent (default global)"},
                    {"dc", true, "datacenter of the agent (default dc1)"},
                    {"node", true, "name of the agent (default: the machine's)"},

@@ -1,5 +1,6 @@
 // What the keys of a task's config become, in the forms in which people write them, and what they
 // must not ask for.
+#include "drivers/container/container_address.hpp"
 #include "tests/drivers/container/container_task.hpp"
 
 namespace drover::drivers {
@@ -183,10 +184,26 @@ TEST(ContainerOptions, name_the_engine_in_every_form) {
 }
 
 TEST(ContainerOptions, without_effect_are_said_so) {
-    const auto order = order_of({{"advertise_ipv6_address", true}});
+    const auto order = order_of({{"network_mode", "task:db"}, {"hostname", "web"}});
     ASSERT_TRUE(order.has_value());
     ASSERT_EQ(order->warnings.size(), 1U);
-    EXPECT_TRUE(order->warnings[0].starts_with("\"advertise_ipv6_address\" has no effect"));
+    EXPECT_TRUE(order->warnings[0].starts_with("\"hostname\" has no effect"));
+}
+
+TEST(ContainerOptions, decide_which_address_services_get) {
+    const auto in = [](const std::string& network, bool wants_ipv6) {
+        const auto container =
+            parse_json(R"({"NetworkSettings": {"Networks": {")" + network +
+                       R"(": {"IPAddress": "10.1.0.2", "GlobalIPv6Address": "fd00::2"}}}})");
+        const TaskAddress found = address_of_container(
+            container.value(), order_of({{"advertise_ipv6_address", wants_ipv6}}).value());
+        return found.address + (found.is_advertised ? " advertised" : "");
+    };
+    EXPECT_EQ(in("bridge", false), "10.1.0.2");
+    EXPECT_EQ(in("podman", false), "10.1.0.2");
+    EXPECT_EQ(in("overlay", false), "10.1.0.2 advertised");
+    EXPECT_EQ(in("bridge", true), "fd00::2 advertised");
+    EXPECT_EQ(address_of_container({}, {}).address, "");
 }
 
 }  // namespace

@@ -45,10 +45,12 @@ public:
         auto started = driver.start(spec, exits.callback());
         EXPECT_TRUE(started.has_value()) << started.error().message;
         if (started) handle = started->handle;
+        if (started) address = started->address;
     }
     ~Running() { EXPECT_TRUE(driver_.destroy(handle).has_value()); }
 
     TaskHandle handle;
+    TaskAddress address;
 
 private:
     ContainerDriver& driver_;
@@ -172,6 +174,23 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     }
     EXPECT_EQ(containers(), before);
     EXPECT_EQ(std::system(("umount " + network).c_str()), 0);
+}
+
+TEST_P(RealContainers, tell_their_address_in_a_network_of_the_engine) {
+    EngineApi engine{{.socket = engines()[GetParam()]->socket()}};
+    const auto made =
+        engine.post("/networks/create", ConfigValue::Object{{"Name", "own"}, {"Internal", true}});
+    ASSERT_TRUE(made) << made.error().message;
+    {
+        const auto one = task("sleep 600");
+        one->spec.config["network_mode"] = "own";
+        const Running running{*driver, one->spec, exits};
+        EXPECT_NE(running.address.address, "");
+        EXPECT_TRUE(running.address.is_advertised);
+        const auto again = driver->attach(one->spec, exits.callback());
+        EXPECT_EQ(again.value().value().address.address, running.address.address);
+    }
+    EXPECT_TRUE(engine.remove("/networks/own"));
 }
 
 TEST_P(RealContainers, have_their_own_names_in_the_network_of_their_allocation) {

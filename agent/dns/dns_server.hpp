@@ -1,0 +1,37 @@
+// Answers DNS queries for services, on a thread of its own. docs/dns.md describes the names.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "agent/config.hpp"
+#include "engine/server/boundary.hpp"
+#include "io/ip.hpp"
+
+namespace drover::agent::dns {
+
+// The way to the catalogue. Neither function blocks.
+struct Servers {
+    using OnResponse = std::function<void(server::ResponsePtr)>;
+    // It adds the request's id, region and credential. The response comes once, from any thread.
+    std::function<std::uint64_t(schema::Request, OnResponse)> ask;
+    std::function<void(std::uint64_t asked)> abandon;
+};
+
+class DnsServer {
+public:
+    [[nodiscard]] static Result<std::unique_ptr<DnsServer>> start(
+        const DnsBlock& settings, const std::vector<io::Ip>& addresses, Servers servers);
+    ~DnsServer();
+    DnsServer(const DnsServer&) = delete;
+    DnsServer& operator=(const DnsServer&) = delete;
+
+private:
+    struct Parts;
+    explicit DnsServer(std::unique_ptr<Parts> parts);
+    std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace drover::agent::dns

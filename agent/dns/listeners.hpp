@@ -1,0 +1,56 @@
+// The UDP and TCP sockets of the DNS server. They carry messages, and know nothing of their
+// content.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "agent/dns/message.hpp"
+#include "agent/socket_loop.hpp"
+#include "engine/base/result.hpp"
+
+namespace drover::agent::dns {
+
+// It is destroyed after its loop has stopped.
+class Listeners {
+public:
+    // It is called once, at once or later. Empty bytes: the query gets no answer.
+    using Respond = std::function<void(const std::string& bytes)>;
+    using OnQuery = std::function<void(std::string_view bytes, Carrier, Respond)>;
+
+    Listeners(SocketLoop& loop, OnQuery on_query) : loop_{loop}, on_query_{std::move(on_query)} {}
+
+    // Before serve(), from any thread. The error names the remedy.
+    [[nodiscard]] Result<void> bind(const io::Ip& address, std::uint16_t port);
+    // On the loop's thread.
+    void serve();
+
+private:
+    struct Connection {
+        drivers::UniqueFd socket;
+        std::string in{}, out{};
+        bool awaits_answer{};
+        bool is_advancing{};
+        SocketLoop::Timer idle{};
+    };
+
+    void receive(int socket);
+    void listen(int socket);
+    void accept(int socket);
+    void on_ready(std::uint64_t number);
+    void advance(std::uint64_t number);
+    void take_answer(std::uint64_t number, const std::string& bytes);
+    void keep_open(std::uint64_t number);
+    void close(std::uint64_t number);
+
+    SocketLoop& loop_;
+    const OnQuery on_query_;
+    std::vector<drivers::UniqueFd> udp_, tcp_;
+    std::map<std::uint64_t, Connection> connections_;
+    std::uint64_t accepted_{};
+};
+
+}  // namespace drover::agent::dns

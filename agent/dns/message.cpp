@@ -1,0 +1,183 @@
+// See message.hpp.
+#include "agent/dns/message.hpp"
+
+#include <ldns/ldns.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+#include <span>
+
+namespace drover::agent::dns {
+namespace {
+
+using Packet = std::unique_ptr<ldns_pkt, decltype(&::ldns_pkt_free)>;
+
+constexpr std::size_t plain_udp_bytes = 512, tcp_bytes = 65'535;
+constexpr std::size_t smallest_record_bytes = 16;
+constexpr std::size_t label_bytes_max = 63, host_name_bytes_max = 253;
+
+Name labels_of(const ldns_rdf* name) {
+    const std::string_view wire{reinterpret_cast<const char*>(::ldns_rdf_data(name)),
+                                ::ldns_rdf_size(name)};
+    Name labels;
+    for (std::size_t at = 0; at < wire.size() && wire[at] != '\0';) {
+        labels.emplace_back(wire.substr(at + 1, static_cast<unsigned char>(wire[at])));
+        at += labels.back().size() + 1;
+    }
+    return labels;
+}
+
+ldns_rdf* name_field(const Name& labels) {
+    std::string wire;
+    for (const std::string& label : labels) wire += static_cast<char>(label.size()) + label;
+    wire += '\0';
+    return ::ldns_dname_new_frm_data(static_cast<std::uint16_t>(wire.size()), wire.data());
+}
+
+ldns_rr* record_head(const Name& owner, Type type) {
+    ldns_rr* const made = ::ldns_rr_new();
+    ::ldns_rr_set_owner(made, name_field(owner));
+    ::ldns_rr_set_type(made, static_cast<ldns_rr_type>(type));
+    return made;
+}
+
+ldns_rr* wire_record(const Record& record, const Name& asked, std::uint32_t ttl) {
+    ldns_rr* const made = record_head(record.owner.empty() ? asked : record.owner, record.type);
+    ::ldns_rr_set_ttl(made, ttl);
+    const auto add = [made](ldns_rdf* field) { ::ldns_rr_push_rdf(made, field); };
+    if (record.type == Type::a || record.type == Type::aaaa) {
+        const io::Ip& ip = record.address;
+        add(::ldns_rdf_new_frm_data(ip.v6 ? LDNS_RDF_TYPE_AAAA : LDNS_RDF_TYPE_A, ip.size(),
+                                    ip.bytes.data()));
+        return made;
+    }
+    if (record.type == Type::srv) {
+        for (const std::uint16_t number : {std::uint16_t{1}, record.weight, record.port})
+            add(::ldns_native2rdf_int16(LDNS_RDF_TYPE_INT16, number));
+    }
+    add(name_field(record.target));
+    if (record.type == Type::soa) {
+        Name mailbox = record.target;
+        mailbox.insert(mailbox.begin(), "hostmaster");
+        add(name_field(mailbox));
+        // Serial, refresh, retry and expiry are for secondaries; the last is the TTL of a denial.
+        for (const std::uint32_t number : {1U, 3600U, 600U, 86'400U, ttl})
+            add(::ldns_native2rdf_int32(LDNS_RDF_TYPE_INT32, number));
+    }
+    return made;
+}
+
+Packet reply_head(const Question& question, Code code) {
+    Packet packet{::ldns_pkt_new(), ::ldns_pkt_free};
+    const auto number = static_cast<std::uint8_t>(code);
+    ::ldns_pkt_set_id(packet.get(), question.id);
+    ::ldns_pkt_set_qr(packet.get(), true);
+    ::ldns_pkt_set_opcode(packet.get(), static_cast<ldns_pkt_opcode>(question.opcode));
+    ::ldns_pkt_set_aa(packet.get(), code == Code::no_error || code == Code::no_such_name);
+    ::ldns_pkt_set_rd(packet.get(), question.wants_recursion);
+    ::ldns_pkt_set_rcode(packet.get(), number & 0xf);
+    if (question.edns_bytes) {
+        ::ldns_pkt_set_edns_udp_size(packet.get(), query_bytes_max);
+        ::ldns_pkt_set_edns_extended_rcode(packet.get(), number >> 4);
+    }
+    if (!question.name) return packet;
+    ldns_rr* const asked = record_head(*question.name, question.type);
+    ::ldns_rr_set_class(asked, static_cast<ldns_rr_class>(question.record_class));
+    ::ldns_rr_set_question(asked, true);
+    ::ldns_pkt_push_rr(packet.get(), LDNS_SECTION_QUESTION, asked);
+    return packet;
+}
+
+// With the first `count` records of the reply, in the order of their sections.
+std::string reply_bytes(const Question& question, const Reply& reply, std::uint32_t ttl,
+                        std::size_t count) {
+    const Packet packet = reply_head(question, reply.code);
+    ::ldns_pkt_set_tc(packet.get(), count < reply.answers.size() + reply.authority.size());
+    for (const auto& [section, records] : {std::pair{LDNS_SECTION_ANSWER, &reply.answers},
+                                           std::pair{LDNS_SECTION_AUTHORITY, &reply.authority},
+                                           std::pair{LDNS_SECTION_ADDITIONAL, &reply.additional}}) {
+        for (const Record& record : std::span{*records}.first(std::min(count, records->size()))) {
+            ::ldns_pkt_push_rr(packet.get(), section, wire_record(record, *question.name, ttl));
+            --count;
+        }
+    }
+    std::uint8_t* wire = nullptr;
+    std::size_t size = 0;
+    if (::ldns_pkt2wire(&wire, packet.get(), &size) != LDNS_STATUS_OK) return {};
+    std::string bytes{reinterpret_cast<const char*>(wire), size};
+    std::free(wire);
+    return bytes;
+}
+
+}  // namespace
+
+std::optional<Question> read_question(std::string_view bytes) {
+    const auto* const wire = reinterpret_cast<const std::uint8_t*>(bytes.data());
+    if (bytes.size() < LDNS_HEADER_SIZE || LDNS_QR_WIRE(wire) != 0) return std::nullopt;
+    Question question{LDNS_ID_WIRE(wire), static_cast<std::uint8_t>(LDNS_OPCODE_WIRE(wire)),
+                      LDNS_RD_WIRE(wire) != 0};
+    const bool is_query = question.opcode == LDNS_PACKET_QUERY;
+    question.refusal = is_query ? Code::format_error : Code::not_implemented;
+    // A query has few records. Each one costs time, whatever it holds.
+    if (LDNS_QDCOUNT(wire) != 1 || LDNS_ANCOUNT(wire) + LDNS_NSCOUNT(wire) > 1 ||
+        LDNS_ARCOUNT(wire) > 2 || bytes.size() > query_bytes_max)
+        return question;
+    ldns_pkt* read = nullptr;
+    if (::ldns_wire2pkt(&read, wire, bytes.size()) != LDNS_STATUS_OK) return question;
+    const Packet packet{read, ::ldns_pkt_free};
+    const ldns_rr* const asked = ::ldns_rr_list_rr(::ldns_pkt_question(read), 0);
+    question.name = labels_of(::ldns_rr_owner(asked));
+    question.type = static_cast<Type>(::ldns_rr_get_type(asked));
+    question.record_class = static_cast<std::uint16_t>(::ldns_rr_get_class(asked));
+    if (::ldns_pkt_edns(read)) question.edns_bytes = ::ldns_pkt_edns_udp_size(read);
+    if (is_query)
+        question.refusal = ::ldns_pkt_edns_version(read) == 0 ? Code::no_error : Code::bad_version;
+    return question;
+}
+
+std::string write_reply(const Question& question, const Reply& reply, std::uint32_t ttl_seconds,
+                        Carrier carrier) {
+    const std::size_t room = carrier == Carrier::tcp
+                                 ? tcp_bytes
+                                 : std::clamp<std::size_t>(question.edns_bytes.value_or(0),
+                                                           plain_udp_bytes, query_bytes_max);
+    const std::size_t all = reply.answers.size() + reply.authority.size() + reply.additional.size();
+    std::size_t too_many = std::min(all, room / smallest_record_bytes);
+    std::string bytes = reply_bytes(question, reply, ttl_seconds, too_many);
+    if (bytes.size() <= room) return bytes;
+    std::size_t fitting = 0;
+    while (too_many - fitting > 1) {
+        const std::size_t middle = (fitting + too_many) / 2;
+        const bool fits = reply_bytes(question, reply, ttl_seconds, middle).size() <= room;
+        (fits ? fitting : too_many) = middle;
+    }
+    return reply_bytes(question, reply, ttl_seconds, fitting);
+}
+
+std::optional<Name> parse_host_name(std::string_view text) {
+    if (text.ends_with('.')) text.remove_suffix(1);
+    if (text.size() > host_name_bytes_max) return std::nullopt;
+    Name labels(1);
+    for (const char c : lower_case(std::string{text})) {
+        if (c == '.') {
+            labels.emplace_back();
+        } else if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_') {
+            labels.back() += c;
+        } else {
+            return std::nullopt;
+        }
+    }
+    const auto is_bad = [](const auto& one) { return one.empty() || one.size() > label_bytes_max; };
+    if (std::ranges::any_of(labels, is_bad)) return std::nullopt;
+    return labels;
+}
+
+std::string lower_case(std::string text) {
+    for (char& c : text) {
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    return text;
+}
+
+}  // namespace drover::agent::dns

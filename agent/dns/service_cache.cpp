@@ -1,0 +1,93 @@
+// See service_cache.hpp.
+#include "agent/dns/service_cache.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace drover::agent::dns {
+namespace {
+
+constexpr std::size_t followed_services_max = 1024;
+constexpr Duration unused_time_max = std::chrono::hours{24};
+
+schema::Request request_for_names() {
+    schema::Request request;
+    request.set_namespace_("*");
+    request.mutable_query()->mutable_list_services();
+    return request;
+}
+
+}  // namespace
+
+ServiceCache::ServiceCache(std::shared_ptr<SocketLoop> loop, Servers servers,
+                           std::function<void()> on_news)
+    : loop_{std::move(loop)},
+      servers_{std::move(servers)},
+      on_news_{std::move(on_news)},
+      names_{loop_, servers_, request_for_names(), false, [this] { take_names(); }} {}
+
+ServiceCache::~ServiceCache() { loop_->cancel(news_timer_); }
+
+void ServiceCache::tell_soon() {
+    loop_->cancel(news_timer_);
+    news_timer_ = loop_->after({}, on_news_);
+}
+
+void ServiceCache::take_names() {
+    spellings_.clear();
+    std::set<Key> existing;
+    for (const auto& space : names_.latest()->service_names().namespaces()) {
+        for (const auto& service : space.services()) {
+            const Key key{space.namespace_(), service.service_name()};
+            spellings_.emplace(Key{lower_case(key.first), lower_case(key.second)}, key);
+            if (entries_.contains(key)) existing.insert(key);
+        }
+    }
+    const auto now = SocketLoop::Clock::now();
+    std::erase_if(entries_, [&](const auto& one) {
+        return !existing.contains(one.first) || now - one.second.used_at > unused_time_max;
+    });
+    tell_soon();
+}
+
+const FollowedQuery& ServiceCache::follow(const Key& key) {
+    if (!entries_.contains(key) && entries_.size() >= followed_services_max) {
+        entries_.erase(std::ranges::min_element(
+            entries_, {}, [](const auto& one) { return one.second.used_at; }));
+    }
+    Entry& entry = entries_[key];
+    entry.used_at = SocketLoop::Clock::now();
+    if (!entry.query) {
+        schema::Request request;
+        request.set_namespace_(key.first);
+        request.mutable_query()->set_service(key.second);
+        entry.query = std::make_unique<FollowedQuery>(
+            loop_, servers_, std::move(request), names_.has_trouble(), [this] { tell_soon(); });
+    }
+    return *entry.query;
+}
+
+std::optional<Directory::Instances> ServiceCache::instances(const std::string& space,
+                                                            const std::string& service) {
+    if (names_.latest() == nullptr) return std::nullopt;
+    Instances all;
+    bool is_known = true;
+    const auto [first, last] = spellings_.equal_range({space, service});
+    for (auto one = first; one != last; ++one) {
+        // Following a further spelling may drop an earlier one; the answer is then unknown anyway.
+        const schema::Response* const response = follow(one->second).latest();
+        is_known = is_known && response != nullptr;
+        if (!is_known) continue;
+        for (const auto& instance : response->services().instances()) all.push_back(&instance);
+    }
+    if (!is_known) return std::nullopt;
+    return all;
+}
+
+std::optional<bool> ServiceCache::has_services(const std::string& space) {
+    if (names_.latest() == nullptr) return std::nullopt;
+    const auto found = spellings_.lower_bound({space, ""});
+    return found != spellings_.end() && found->first.first == space;
+}
+
+}  // namespace drover::agent::dns
