@@ -18,8 +18,10 @@ constexpr int events_per_turn = 256;
 
 }  // namespace
 
-SocketLoop::SocketLoop()
-    : poll_{::epoll_create1(EPOLL_CLOEXEC)}, bell_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
+SocketLoop::SocketLoop(Duration rest)
+    : rest_{rest},
+      poll_{::epoll_create1(EPOLL_CLOEXEC)},
+      bell_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
     // Every write is an edge, so the bell need not be read.
     epoll_event event{EPOLLIN | EPOLLET, {.u64 = bell_mark}};
     ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, bell_.get(), &event);
@@ -102,6 +104,7 @@ void SocketLoop::run() {
     std::array<epoll_event, events_per_turn> events{};
     while (run_posted()) {
         run_timers();
+        if (rest_ > Duration{} && wait_ms() != 0) std::this_thread::sleep_for(rest_);
         const int count = ::epoll_wait(poll_.get(), events.data(), events_per_turn, wait_ms());
         for (const epoll_event& event :
              std::span{events}.first(static_cast<std::size_t>(std::max(count, 0)))) {

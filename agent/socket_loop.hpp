@@ -25,7 +25,8 @@ public:
     using OnReady = std::function<void(std::uint32_t events)>;  // those of epoll
     using Timer = std::pair<Clock::time_point, std::uint64_t>;
 
-    SocketLoop();
+    // With `rest` the thread sleeps so long after its work, and then finds more to do at once.
+    explicit SocketLoop(Duration rest = {});
     ~SocketLoop();
     SocketLoop(const SocketLoop&) = delete;
     SocketLoop& operator=(const SocketLoop&) = delete;
@@ -56,6 +57,7 @@ private:
     [[nodiscard]] bool run_posted();
     void run_timers();
 
+    const Duration rest_;
     drivers::UniqueFd poll_, bell_;
     std::unordered_map<int, Watched> watched_;
     std::map<Timer, Task> timers_;

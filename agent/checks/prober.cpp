@@ -14,6 +14,8 @@
 namespace drover::agent {
 namespace {
 
+// Waking this thread and the engine's for each probe costs more than the probe.
+constexpr Duration rest_between_probes = std::chrono::milliseconds{4};
 // Sockets that are ready are served between two batches of starts.
 constexpr int probe_starts_per_turn = 32;
 // A closed connection keeps its port for a minute, and the kernel searches slowly among many.
@@ -59,7 +61,7 @@ struct Prober::Parts {
     void finish(std::uint64_t number, client::ProbeResult result);
 
     const Exec exec;
-    SocketLoop loop;
+    SocketLoop loop{rest_between_probes};
     ProbeQueue connections{limits_of_connections()}, scripts{limits_of_scripts()};
     std::optional<WebProbes> web_probes;  // both are made when they are first needed
     std::optional<ScriptProbes> script_probes;

@@ -66,7 +66,7 @@ void print_overview(std::ostream& out) {
     std::vector<Line> lines;
     for (const Noun& noun : nouns()) lines.emplace_back(noun.name, noun.summary);
     print_lines(out, lines);
-    out << "\n`drover job` lists the commands of \"job\", and `drover job run -help` explains "
+    out << "`drover job` lists the commands of \"job\", and `drover job run -help` explains "
            "one.\n";
 }
 

@@ -51,7 +51,6 @@ public:
     [[nodiscard]] int command(std::vector<std::string> arguments, std::string& output) const;
     // The command line without an agent, for commands that work on files.
     [[nodiscard]] int offline(std::vector<std::string> arguments, std::string& output) const;
-    [[nodiscard]] pid_t pid() const { return process_->pid(); }
     [[nodiscard]] bool runs() { return process_ && process_->runs(); }
     [[nodiscard]] pid_t pid() const { return process_->pid(); }
     [[nodiscard]] Api api(std::chrono::seconds timeout = std::chrono::seconds{20}) const {

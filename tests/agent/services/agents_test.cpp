@@ -140,7 +140,7 @@ TEST_F(Services, whose_check_cannot_pass_fail_their_deployment_and_are_reverted)
     ASSERT_TRUE(deployment_becomes("reverted", "successful"));
     job.path = "/missing";
     job.update += "\nhealthy_deadline = \"2s\"\nprogress_deadline = \"3s\"";
-    job.task = "env {\n VERSION = \"2\"\n}";
+    job.task = "kill_timeout = \"1s\"\nenv {\n VERSION = \"2\"\n}";
     run(job);
     ASSERT_TRUE(eventually([] { return number(get("/v1/job/reverted"), {"Version"}) == 2; }));
     EXPECT_FALSE(mentions(server().send("GET", "/v1/job/reverted").body, "/missing"));

@@ -48,7 +48,8 @@ std::string RealEngine::command() const {
                " --exec-opt native.cgroupdriver=cgroupfs";
     }
     return "CONTAINERS_CONF=" + root + "/conf exec podman --root " + root + "/data --runroot " +
-           root + "/run --tmpdir " + root + "/tmp system service --time=0 " + socket;
+           root + "/run --tmpdir " + root + "/tmp --network-config-dir " + root +
+           "/networks system service --time=0 " + socket;
 }
 
 void RealEngine::write_certificates() const {
