@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 
 #include "agent/release.hpp"
 #include "engine/base/quoted.hpp"
@@ -88,6 +89,10 @@ void set_common_options(WebRequest& request, const ProbeOrder& order) {
         ::curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, prepare_crowded_socket);
     // libcurl keeps the system's authorities between connections only where it reads no folder.
     ::curl_easy_setopt(handle, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+    // As in Nomad, and in every other program written in Go.
+    static const char* const authorities = std::getenv("SSL_CERT_FILE");
+    if (authorities != nullptr && *authorities != '\0')
+        ::curl_easy_setopt(handle, CURLOPT_CAINFO, authorities);
     if (order.target->check.tls_skip_verify()) {
         ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
         ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
