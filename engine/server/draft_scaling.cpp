@@ -110,8 +110,8 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
         groups, [&](const auto& one) { return one.name() == request.group(); });
     if (group == groups.end()) {
         return fail(Errc::invalid_argument, "task group \"" + request.group() +
-                                                "\" is not one of job \"" + key.id +
-                                                "\"; name one that is, as Target.Group");
+                                                "\" does not exist in job \"" + key.id +
+                                                "\"; name one that does, as Target.Group");
     }
     if (request.only_note()) {
         auto entry = entry_for(context);

@@ -77,7 +77,11 @@ Result<raft::RaftId> peer_meant(const Group& group, const schema::RemovePeerRequ
     }
     const std::string described = named.id().empty() ? "the address \"" + named.address() + "\""
                                                      : "the id \"" + named.id() + "\"";
-    if (meant.empty()) return fail(Errc::not_found, "no peer has " + described + "; " + list_them);
+    if (meant.empty()) {
+        // Nomad's clients look for these words.
+        return fail(Errc::not_found,
+                    described + " was not found in the Raft configuration; " + list_them);
+    }
     if (meant.size() > 1) {
         return fail(Errc::invalid_argument, std::to_string(meant.size()) + " peers have " +
                                                 described + ": name the one by its id");

@@ -181,7 +181,8 @@ TEST(RemovePeer, refuses_what_must_not_be) {
         const char* says;
     };
     const Case cases[] = {
-        {"nobody has this id", [] { return remove_by_id(7); }, Errc::not_found, "no peer has"},
+        {"nobody has this id", [] { return remove_by_id(7); }, Errc::not_found,
+         "was not found in the Raft configuration"},
         {"nobody is named", remove_nobody, Errc::invalid_argument,
          "either by its id or by its address"},
         {"protocol 3 has ids", [] { return remove_by_address(1); }, Errc::invalid_argument,
