@@ -10,6 +10,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr Duration pause_when_full = std::chrono::seconds{5};
+// Of more allocations each look goes on where the last one left off, so that a full node rests too.
+constexpr std::size_t walked_at_once = 64;
 // Less is no news.
 constexpr std::uint64_t step = std::uint64_t{1} << 20;
 
@@ -75,12 +77,15 @@ client::DisksMeasured DiskWatch::measure() {
     std::error_code error;
     for (const auto& entry : fs::directory_iterator{directory_, error}) {
         const auto id = Uuid::from_text(entry.path().filename().string());
-        if (!id) continue;
-        const std::uint64_t bytes = bytes_below(entry.path());
-        const std::uint64_t told = told_[*id];
-        const bool news = bytes >= told + step;
-        held[*id] = news ? bytes : told;
-        if (news) measured.bytes.emplace_back(*id, bytes);
+        if (id) held[*id] = told_[*id];
+    }
+    auto next = held.upper_bound(walked_last_);
+    for (std::size_t i = 0; i < std::min(held.size(), walked_at_once); ++i, ++next) {
+        if (next == held.end()) next = held.begin();
+        auto& [id, told] = *next;
+        walked_last_ = id;
+        const std::uint64_t bytes = bytes_below(fs::path{directory_} / id.text());
+        if (bytes >= told + step) measured.bytes.emplace_back(id, told = bytes);
     }
     told_ = std::move(held);
     return measured;

@@ -31,6 +31,7 @@ private:
     const Duration interval_;
     const Tell tell_;
     std::map<Uuid, std::uint64_t> told_;
+    Uuid walked_last_;
     std::mutex mutex_;
     std::condition_variable over_;
     bool stopping_ = false;

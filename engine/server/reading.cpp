@@ -122,7 +122,14 @@ void Server::Core::park(Step& step, RequestKey key) {
     Duration wait{query.wait_ns()};
     if (wait <= Duration::zero()) wait = config_.blocking_wait_max;
     wait = std::min(wait, config_.blocking_wait_max);
-    wait += prng_.between(Duration::zero(), wait / 16);
+    // Templates park thousands of these. Waits that end together wake each thread once, not for
+    // each query, which is most of what an answer without news costs.
+    constexpr Duration beat = std::chrono::seconds{4};
+    if ((query.has_service() || query.has_variable()) && wait / 16 >= beat) {
+        wait += beat - (step.now + wait).time_since_epoch() % beat;
+    } else {
+        wait += prng_.between(Duration::zero(), wait / 16);
+    }
     requests_.move(key, Phase::parked);
     pending.deadline = step.now + wait;
     requests_.wake_at(key, pending.deadline);

@@ -48,7 +48,8 @@ std::string watchers_job(int count, bool are_distinct) {
            own + ")).k }}{{ nomadService (print `s-` " + own + ") }}\"\n }\n }\n }\n}\n";
 }
 
-// Arguments: the number of tasks, and whether each follows a variable and a service of its own.
+// Arguments: the number of tasks, whether each follows a variable and a service of its own, and the
+// seconds before the minute. From 150 seconds on, the waits of blocking queries run out.
 void quiet_minute(benchmark::State& state) {
     const int count = static_cast<int>(state.range(0));
     const bool are_distinct = state.range(1) != 0;
@@ -63,7 +64,7 @@ void quiet_minute(benchmark::State& state) {
             pause_for(std::chrono::seconds{1});
         }
         state.counters["start_s"] = std::chrono::duration<double>{Clock::now() - began}.count();
-        pause_for(std::chrono::seconds{15});
+        pause_for(std::chrono::seconds{state.range(2)});
         const double server = processor_seconds(agents.server());
         const double node = processor_seconds(agents.node());
         pause_for(std::chrono::minutes{1});
@@ -88,8 +89,8 @@ void quiet_minute(benchmark::State& state) {
     }
 }
 BENCHMARK(quiet_minute)
-    ->Args({2000, 0})
-    ->Args({2000, 1})
+    ->Args({2000, 0, 15})
+    ->Args({2000, 1, 165})
     ->Iterations(1)
     ->UseManualTime()
     ->Unit(benchmark::kSecond);
