@@ -17,6 +17,13 @@ bool is_without_leader(const schema::Response& response) {
 // Asked twice, it does no more than once.
 bool is_repeatable(const schema::Request& request) { return request.has_query(); }
 
+// Templates and DNS follow these, and must not go stale for the minutes that a query may wait.
+bool is_followed(const schema::Request& request) {
+    const schema::Query& query = request.query();
+    return query.min_index() != 0 && (query.has_service() || query.has_list_services() ||
+                                      query.has_variable() || query.has_list_variables());
+}
+
 std::string trouble_with(const std::string& server, const io::RequestFailure& failure) {
     // The port on which servers find each other answers, and takes no requests.
     if (failure.reason.find("takes no requests") != std::string::npos ||
@@ -117,6 +124,7 @@ void ServerLink::heard(Asked asked, const std::string& server, io::RequestOutcom
             reply = std::move(found->second.reply);
             questions_.erase(found);
         }
+        if (is_without_leader(*response)) turn_from(server, server + " has no leader", is_followed);
         tidy();
     }
     if (!reply) return;
@@ -138,7 +146,7 @@ void ServerLink::not_heard(Asked asked, const std::string& server,
         if (!was_turned) {
             choice_.failed(server);
             question.trouble = trouble_with(server, failure);
-            if (seen) turn_from(server, question.trouble);
+            if (seen) turn_from(server, question.trouble, is_repeatable);
         }
         again = !seen || is_repeatable(*question.request);
         if (!again) {
@@ -153,11 +161,11 @@ void ServerLink::not_heard(Asked asked, const std::string& server,
 
 // A server that owes one answer may owe the others too: what can be asked again is asked elsewhere
 // now, not when its connection is found to be dead. Each goes on where its end is told.
-void ServerLink::turn_from(const std::string& server, const std::string& trouble) {
+void ServerLink::turn_from(const std::string& server, const std::string& trouble,
+                           bool (*turns)(const schema::Request&)) {
     for (auto& [asked, question] : questions_) {
         const bool can_turn = question.server == server && !question.turned &&
-                              is_repeatable(*question.request) &&
-                              !choice_.next(question.tried).empty();
+                              turns(*question.request) && !choice_.next(question.tried).empty();
         if (!can_turn) continue;
         question.turned = true;
         question.trouble = trouble;
@@ -172,7 +180,8 @@ void ServerLink::learn(const schema::Response& response) {
     }
     const auto gone = choice_.learn(servers);
     if (!gone) return;
-    for (const auto& server : *gone) turn_from(server, server + ": the server has moved");
+    for (const auto& server : *gone)
+        turn_from(server, server + ": the server has moved", is_repeatable);
     if (on_named_) on_named_(std::move(servers));
 }
 

@@ -56,7 +56,8 @@ private:
     void try_next(Asked asked);
     void heard(Asked asked, const std::string& server, io::RequestOutcome outcome);
     void not_heard(Asked asked, const std::string& server, const io::RequestFailure& failure);
-    void turn_from(const std::string& server, const std::string& trouble);
+    void turn_from(const std::string& server, const std::string& trouble,
+                   bool (*turns)(const schema::Request&));
     void learn(const schema::Response& response);
     void tidy();
 

@@ -23,12 +23,17 @@ public:
         options.self.node = name_;
         options.self.protocol_min = options.self.protocol_max = 1;
         io::TransportHandlers handlers;
-        handlers.on_request = [this, answers](const io::Handshake&, const std::string&,
+        handlers.on_request = [this, answers](const io::Handshake&, const std::string& bytes,
                                               const io::Responder& responder) {
             responder.on_abandoned([this] { ++abandoned; });
             ++asked;
-            if (!answers) return kept_.push_back(responder);
             schema::Response response;
+            if (schema::Request request;
+                is_cut_off && request.ParseFromString(bytes) && !request.has_query()) {
+                response.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::no_leader));
+                return responder.respond(response.SerializeAsString());
+            }
+            if (!answers) return kept_.push_back(responder);
             response.mutable_node_written()->set_status(name_);
             for (const auto& other : names_) {
                 response.mutable_node_written()->add_servers()->set_address(other);
@@ -41,6 +46,7 @@ public:
     // What it tells of the cluster, from the beginning on.
     void name(std::vector<std::string> others) { names_ = std::move(others); }
 
+    std::atomic<bool> is_cut_off{false};  // from the leader: it refuses writes
     std::atomic<int> asked{0};
     std::atomic<int> abandoned{0};
 
@@ -73,6 +79,9 @@ protected:
         } else {
             request->mutable_update_node_status();
         }
+        return ask(request, timeout);
+    }
+    std::future<Answer> ask(const server::RequestPtr& request, Duration timeout) {
         auto promise = std::make_shared<std::promise<Answer>>();
         asked_ =
             link_->ask(request, timeout,
@@ -122,6 +131,20 @@ TEST_F(ServerLinkTest, asks_a_read_elsewhere_once_its_server_owes_another_answer
     const Answer failed = heartbeat.get();
     EXPECT_FALSE(failed.never_sent);
     EXPECT_EQ(read.get().text, "other");
+}
+
+TEST_F(ServerLinkTest, follows_a_service_elsewhere_once_its_server_has_no_leader) {
+    FakeServer lonely{"lonely", false};
+    FakeServer other{"other"};
+    lonely.is_cut_off = true;
+    connect({lonely.address(), other.address()});
+    auto request = std::make_shared<schema::Request>();
+    request->mutable_query()->set_service("web");
+    request->mutable_query()->set_min_index(7);
+    auto followed = ask(request, std::chrono::minutes{5});
+    (void)ask(false).get();
+    ASSERT_EQ(followed.wait_for(seconds{60}), std::future_status::ready);
+    EXPECT_EQ(followed.get().text, "other");
 }
 
 TEST_F(ServerLinkTest, frees_an_abandoned_request_on_the_server_too) {
