@@ -179,29 +179,33 @@ JsonValue metadata_value(const JsonValue& metadata) {
                        {{go_template::printed_field, *metadata.find("Path")}});
 }
 
-JsonValue item_value(const std::string& key, const JsonValue& value) {
-    return with_fields(value, {{"Key", key}, {"Value", value}});
+// Its parent lacks the items, or a variable would grow with the square of their number.
+JsonValue item_value(const std::string& key, const JsonValue& value, const JsonValue& metadata) {
+    return with_fields(
+        value, {{"Key", key}, {"Value", value}, {"Metadata", metadata}, {"Parent", metadata}});
 }
 
 JsonValue variable_value(const JsonValue& whole) {
     const JsonValue& plain = *whole.find("Items");
+    JsonValue metadata = whole;
+    metadata.remove("Items");
+    const JsonValue of_item =
+        with_fields(metadata, {{go_template::printed_field, *whole.find("Path")}});
     JsonValue::Object items;
     JsonValue::Array keys, values, tuples;
     for (const auto& [key, value] : *plain.object()) {
-        items.emplace_back(key, item_value(key, value));
+        items.emplace_back(key, item_value(key, value, of_item));
         keys.emplace_back(key);
         values.push_back(value);
         tuples.emplace_back(JsonValue::Object{{"K", key}, {"V", value}});
     }
-    JsonValue metadata = whole;
-    metadata.remove("Items");
     return with_fields(std::move(items), {{"Keys", std::move(keys)},
                                           {"Values", std::move(values)},
                                           {"Tuples", std::move(tuples)},
                                           {"ItemsMap", plain},
                                           {"Metadata", metadata_value(metadata)},
                                           {"Parent", with_times(whole)},
-                                          {go_template::missing_field, item_value("", "")}});
+                                          {go_template::missing_field, item_value("", "", {})}});
 }
 
 JsonValue nomad_var(ClusterReader& reader, Asker& asker, const Arguments& all) {

@@ -67,7 +67,7 @@ TEST(GoTemplate, names_the_action_that_is_wrong_and_what_there_is) {
              Row{"{{.ID", "not closed by }}"},
              Row{"{{if .ID}}a", "{{if .ID}} has no {{end}}"},
              Row{"a{{end}}", "{{end}} has no block that it belongs to"},
-             Row{"{{upper .ID}}", "\"upper\" is neither a value nor a function"},
+             Row{"{{shout .ID}}", "\"shout\" is neither a value nor a function"},
              Row{"{{.ID .Count}}", "unexpected text after the value"},
              Row{"{{.ID | .Count}}", "only a function can follow a |"},
              Row{"{{index .Events 2}}", "2 is out of range: there are 2"},

@@ -20,6 +20,15 @@ std::string shop_job(const std::string& role, int count, const std::string& in_g
            role + "\", \"" + argument + "\"]\n }\n }\n }\n}\n";
 }
 
+int passing(const TwoAgents& agents, const std::string& job) {
+    int count = 0;
+    for (const Json& one : agents.allocations(job)) {
+        const Json checks = agents.get("/v1/client/allocation/" + text(one, {"ID"}) + "/checks");
+        count += schema::print_json(checks).find("\"success\"") != std::string::npos ? 1 : 0;
+    }
+    return count;
+}
+
 constexpr const char* upstreams_template = R"(template {
   destination = "local/upstreams"
   change_mode = "signal"
@@ -32,19 +41,13 @@ constexpr const char* upstreams_template = R"(template {
 
 Shop::Shop(const TwoAgents& agents, int web_servers) : agents_{&agents} {
     agents.run(shop_job("database", 1, "", "", "type = \"tcp\""));
+    if (!eventually([&] { return passing(agents, "database") == 1; }))
+        throw std::runtime_error{"the database does not pass its check"};
     agents.run(shop_job("web", web_servers, "shutdown_delay = \"2s\"", "",
                         "type = \"http\"\n path = \"/health\"", std::to_string(agents.dns_port())));
     // A signal would end a proxy that has not yet set its handler.
-    const bool are_healthy = eventually([&] {
-        int passing = 0;
-        for (const Json& one : agents.allocations("web")) {
-            const Json checks =
-                agents.get("/v1/client/allocation/" + text(one, {"ID"}) + "/checks");
-            passing += schema::print_json(checks).find("\"success\"") != std::string::npos ? 1 : 0;
-        }
-        return passing == web_servers;
-    });
-    if (!are_healthy) throw std::runtime_error{"the web servers do not pass their checks"};
+    if (!eventually([&] { return passing(agents, "web") == web_servers; }))
+        throw std::runtime_error{"the web servers do not pass their checks"};
     agents.run(shop_job("proxy", 1, "", upstreams_template, "type = \"tcp\""));
     const bool is_registered = eventually([&] {
         const Json instances = agents.get("/v1/service/proxy");

@@ -1,5 +1,6 @@
-// Web servers with checks, a proxy whose configuration is a template over nomadService, a database,
-// and a customer who sends requests through the proxy without a pause.
+// Web servers with checks, a proxy whose configuration is a template over nomadService, a database
+// that the web servers find by DNS for each request, and a customer who sends requests through the
+// proxy without a pause.
 #pragma once
 
 #include <atomic>

@@ -30,6 +30,7 @@ TwoAgents::TwoAgents(bool has_acl, const std::string& client_settings)
               "\"]\n network_interface = \"lo\"\n cpu_total_compute = 1000000\n"
               " memory_total_mb = 1000000\n disk_total_mb = 10000000\n disk_free_mb = 10000000\n" +
               client_settings + "\n}\nplugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n" +
+              "dns {\n enabled = true\n port = " + std::to_string(dns_port()) + "\n}\n" +
               acl_block(has_acl)} {
     server_.start();
     const bool leads = eventually([&] {
