@@ -114,7 +114,9 @@ void Server::Core::park(Step& step, RequestKey key) {
     // Woken, but not for what it waits for; that may have come to be, or have gone.
     if (requests_.is(key, Phase::parked)) return parked_.park(key, keys);
     if (group().outside) return refuse(step, key, removed_from_group());
-    if (parked_.size() >= config_.blocked_queries_max) {
+    // Templates and other watchers must not keep nodes from their work.
+    const std::uint64_t most = config_.blocked_queries_max * (query.has_node_work() ? 2 : 1);
+    if (parked_.size() >= most) {
         return refuse(
             step, key,
             {Errc::overloaded, "too many blocking queries wait on this server; try again later"});
