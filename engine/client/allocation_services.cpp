@@ -83,7 +83,9 @@ void AllocationRunner::follow_services(Turn& turn) {
         if (task.serves()) serving.tasks.push_back({name, kind, task.attempt(), task.network()});
         if (!task.is_dead() && kind != TaskKind::poststop) serving.is_group_open = true;
     }
-    if (killing_ || (ground_ != Ground::built && ground_ != Ground::renewing)) {
+    const bool is_leaving =
+        std::ranges::any_of(tasks_, [](const auto& one) { return one.second.is_leaving(); });
+    if (is_leaving || killing_ || (ground_ != Ground::built && ground_ != Ground::renewing)) {
         serving.is_group_open = false;
     }
     for (const std::string& problem : offer.services.follow(serving, assignment_, turn)) {
@@ -101,7 +103,9 @@ void AllocationRunner::report_services(Turn& turn) {
     offer.services.report(now);
     now.set_restart_wish(offer.restart.wish());
     const schema::TaskGroup& group = assignment_.group();
-    if (!schema::has_native_services(group) && !schema::has_rolling_templates(group)) return;
+    if (!schema::has_native_services(group) && !schema::has_rolling_templates(group)) {
+        return offer.told_epoch.reset();  // the servers have dropped what it had
+    }
     now.set_sequence(offer.told.sequence());
     const bool is_told = offer.told_epoch == turn.catalog_epoch &&
                          now.SerializeAsString() == offer.told.SerializeAsString();

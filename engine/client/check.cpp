@@ -60,8 +60,11 @@ void Check::begin(const Turn& turn) {
     failing_since_.reset();
     wants_restart_ = false;
     is_spread_ = false;
-    awaits_listener_ = rules().initial_status().empty();
-    due_ = awaits_listener_ ? turn.now : after(turn.now, interval() / 2);
+    const bool is_at_once = rules().initial_status().empty();
+    // A status that was earned before one of its tasks ended must not outlast a refusal.
+    awaits_listener_ = is_at_once && summary_.status != CheckStatus::passing &&
+                       summary_.status != CheckStatus::warning;
+    due_ = is_at_once ? turn.now : after(turn.now, interval() / 2);
 }
 
 std::optional<Instant> Check::deadline() const {

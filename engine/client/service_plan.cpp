@@ -160,8 +160,9 @@ ServicePlan plan_services(const Config& config, const Assignment& assignment,
         if (auto made = planner.instance_of(service)) {
             plan.instances.push_back(std::make_shared<const ServiceInstance>(std::move(*made)));
         } else {
-            plan.problems.push_back("Service " + quoted(service.name()) +
-                                    " is not registered: " + made.error().message);
+            plan.problems.push_back({"Service " + quoted(service.name()) +
+                                         " is not registered: " + made.error().message,
+                                     !service.has_connect()});
         }
     }
     return plan;

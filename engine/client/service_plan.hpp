@@ -10,9 +10,17 @@
 
 namespace drover::client {
 
+// A service that has no instance.
+struct ServiceProblem {
+    std::string text;
+    bool blocks_health{};  // not that of a Connect service, whose port may be its sidecar's
+
+    friend bool operator==(const ServiceProblem&, const ServiceProblem&) = default;
+};
+
 struct ServicePlan {
     std::vector<ServiceInstancePtr> instances;
-    std::vector<std::string> problems;  // one for each service that has no instance
+    std::vector<ServiceProblem> problems;
 };
 
 // `owner` is a task, or empty for the group. `network` is null unless the task's driver gave one.

@@ -6,7 +6,6 @@
 #include <iterator>
 
 #include "engine/base/quoted.hpp"
-#include "engine/client/service_plan.hpp"
 
 namespace drover::client {
 namespace {
@@ -54,7 +53,7 @@ std::vector<std::string> ServiceSet::follow(Serving serving, const Assignment& a
     if (serving_ == serving) return {};
     serving_ = std::move(serving);
     instances_.clear();
-    const std::vector<std::string> known = std::exchange(problems_, {});
+    const std::vector<ServiceProblem> known = std::exchange(problems_, {});
     const auto add = [&](const std::string& owner, const schema::DriverNetwork* network) {
         const ServicePlan plan = plan_services(turn.config, assignment, owner, network);
         instances_.insert(instances_.end(), plan.instances.begin(), plan.instances.end());
@@ -65,8 +64,10 @@ std::vector<std::string> ServiceSet::follow(Serving serving, const Assignment& a
     announce(assignment.id(), turn);
     follow_checks(turn);
     is_resumed_ = false;
-    std::vector<std::string> fresh = problems_;
-    std::erase_if(fresh, [&](const auto& one) { return std::ranges::count(known, one) != 0; });
+    std::vector<std::string> fresh;
+    for (const ServiceProblem& one : problems_) {
+        if (std::ranges::find(known, one) == known.end()) fresh.push_back(one.text);
+    }
     return fresh;
 }
 
@@ -133,7 +134,9 @@ std::vector<CheckTargetPtr> ServiceSet::failed_for_good() const {
 
 std::string ServiceSet::complaint() const {
     if (!serving_) return "The tasks were not found again";
-    if (!problems_.empty()) return problems_.front();
+    for (const ServiceProblem& one : problems_) {
+        if (one.blocks_health) return one.text;
+    }
     for (const auto& [id, check] : checks_) {
         if (!check.blocks_health()) continue;
         const CheckSummary& state = check.summary();

@@ -13,6 +13,7 @@
 #include "engine/client/assignment.hpp"
 #include "engine/client/check.hpp"
 #include "engine/client/lifecycle.hpp"
+#include "engine/client/service_plan.hpp"
 #include "engine/schema/catalog.pb.h"
 
 namespace drover::client {
@@ -70,7 +71,7 @@ private:
     bool has_announced_{};
     std::optional<Serving> serving_;
     std::vector<ServiceInstancePtr> instances_;
-    std::vector<std::string> problems_;
+    std::vector<ServiceProblem> problems_;
     std::map<std::string, Check> checks_;  // by id
     std::set<std::pair<Instant, std::string>> due_;
     std::uint64_t probes_{};

@@ -23,6 +23,7 @@ void TaskRunner::restart_in_turn(const Assignment& assignment, Turn& turn) {
         std::max(assignment.task(name_)->shutdown_delay(), assignment.group().shutdown_delay())};
     if (delay <= Duration{}) return send_stop(assignment, turn);
     note(events::waiting_shutdown_delay(delay), turn);
+    is_leaving_ = true;
     phase_ = DelayingStop{after(turn.now, delay)};
 }
 

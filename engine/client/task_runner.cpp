@@ -196,6 +196,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
     handle_ = news.handle;
     handle_attempt_ = attempt_;
     network_ = news.network;
+    is_leaving_ = false;
     phase_ = Running{};
     edit().set_state("running");
     edit().set_started_at(turn.wall.value());

@@ -52,6 +52,8 @@ public:
     [[nodiscard]] bool is_recovering() const { return is<Recovering>(); }
     // It runs, and has not been asked to stop.
     [[nodiscard]] bool serves() const { return is<Running>(); }
+    // A rolling restart with a shutdown delay has begun, and it has not started again.
+    [[nodiscard]] bool is_leaving() const { return is_leaving_ && !is<Dead>(); }
     // Null unless its driver gave the latest attempt an address.
     [[nodiscard]] const DriverNetworkPtr& network() const { return network_; }
 
@@ -192,6 +194,7 @@ private:
     bool setup_failed_{};   // it ends because of that
     bool restart_asked_{};  // by somebody: the end of the latest attempt is no failure
     bool is_unhealthy_{};   // the latest attempt has failed, however it ends
+    bool is_leaving_{};
     Phase phase_;
 };
 

@@ -148,6 +148,7 @@ bool has_port(const schema::TaskGroup& group, const schema::Task* task, const st
 
 void validate_named_tasks(const schema::TaskGroup& group, const schema::Service& service,
                           Findings findings) {
+    if (service.has_connect()) return;  // it may name its sidecar
     std::set<std::string> named{service.task_name()};
     for (const schema::ServiceCheck& check : service.checks()) named.insert(check.task_name());
     named.erase("");

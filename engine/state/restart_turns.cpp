@@ -17,13 +17,21 @@ bool can_restart(const AllocationRow& row) {
     return !row.terminal() && row.client_status != ClientStatus::unknown;
 }
 
+// Nodes judge the health of other jobs than services only within a deployment.
+bool has_proven_itself(const AllocationRow& row) {
+    if (row.body.deployment_status().healthy()) return true;
+    const bool is_judged = row.job->type() == "service" || !row.body.deployment_id().empty();
+    return !is_judged && (row.client_status == ClientStatus::running ||
+                          row.client_status == ClientStatus::complete);
+}
+
 // One that failed in its turn keeps it until a replacement is healthy, or none is wanted any more.
 bool awaits_replacement(const Context& context, AllocationPtr row) {
     if (row->client_status != ClientStatus::failed) return false;
     while (!row->body.next_allocation().empty()) {
         const AllocationPtr next = context.allocation(to_uuid(row->body.next_allocation()));
         if (!next || next->body.create_index() <= row->body.create_index()) return false;
-        if (next->body.deployment_status().healthy()) return false;
+        if (has_proven_itself(*next)) return false;
         row = next;
     }
     return !row->server_terminal();

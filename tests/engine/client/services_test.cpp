@@ -149,6 +149,56 @@ TEST(Services, one_without_an_address_says_why_and_keeps_its_allocation_unhealth
     EXPECT_TRUE(host.verdict().has_healthy() && !host.verdict().healthy());
 }
 
+TEST(Services, one_that_is_taken_out_of_the_job_and_put_back_is_reported_again) {
+    Served host{[](auto& service) { service.clear_checks(); }};
+    host.advance(seconds{1});
+    const std::uint64_t first = host.told().sequence();
+    for (const char* const provider : {"consul", "nomad"}) {
+        schema::TaskGroup& group = *host.touch(1).mutable_job()->mutable_task_groups(0);
+        group.mutable_tasks(0)->mutable_services(0)->set_provider(provider);
+        host.publish();
+        host.advance(seconds{2});
+    }
+    EXPECT_GT(host.told().sequence(), first);
+}
+
+TEST(Services, one_that_waits_for_connect_does_not_fail_its_deployment) {
+    Served host{[](auto& service) {
+        service.set_port_label("of-the-sidecar");
+        service.mutable_connect();
+    }};
+    host.advance(minutes{1});
+    EXPECT_TRUE(host.verdict().healthy());
+}
+
+TEST(Checks, a_check_of_a_group_fails_at_once_when_one_of_two_tasks_took_its_listener_along) {
+    JobSpec spec;
+    spec.tasks.emplace_back().name = "logs";
+    Served host{{}, true, spec};
+    host.advance(seconds{2});
+    host.probes = Outcome::refused;
+    host.exit(1, "web", {.exit_code = 1});
+    host.advance(seconds{1});
+    EXPECT_EQ(host.health(), Health::FAILING);
+}
+
+TEST(RollingRestart, the_service_of_a_group_leaves_for_the_shutdown_delay) {
+    JobSpec spec;
+    spec.shutdown_delay = seconds{5};
+    Served host{[](auto& service) { service.clear_checks(); }, true, spec};
+    host.advance(seconds{20});
+    host.happened.emplace_back(
+        TaskFilesChanged{.key = host.last<StartTask>().key, .restart = true, .rolling = true});
+    host.advance(seconds{1});
+    host.touch(1).set_restart_granted(host.told().restart_wish());
+    host.publish();
+    host.advance(seconds{4});
+    EXPECT_EQ(host.told().instances_size(), 0);
+    EXPECT_EQ(host.count<StopTask>(), 0);
+    host.advance(seconds{2});
+    EXPECT_EQ(host.told().instances_size(), 1);
+}
+
 TEST(Services, each_address_mode_names_its_own_place) {
     const schema::Node node;
     schema::Allocation allocation;
