@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "engine/schema/json_text.hpp"
+
 namespace drover::agent::cli {
 namespace {
 
@@ -99,8 +101,8 @@ const std::vector<FlagSpec>& client_flags() {
         {"region", true, "region of the servers (default: the agent's)", "NOMAD_REGION"},
         {"namespace", true, "namespace to work in (default \"default\")", "NOMAD_NAMESPACE"},
         {"token", true, "secret of an ACL token", "NOMAD_TOKEN"},
-        {"no-color", false, "no colours"},
-        {"force-color", false, ""},
+        {"no-color", false, "no colours", "NOMAD_CLI_NO_COLOR"},
+        {"force-color", false, "colours even without a terminal", "NOMAD_CLI_FORCE_COLOR"},
         {"ca-cert", true, "PEM file of the CA that signed the agent's certificate", "NOMAD_CACERT"},
         {"ca-path", true, "folder of such files", "NOMAD_CAPATH"},
         {"client-cert", true, "PEM file of a certificate to show the agent", "NOMAD_CLIENT_CERT"},
@@ -114,9 +116,13 @@ const std::vector<FlagSpec>& client_flags() {
     return flags;
 }
 
+std::string general_setting(const Flags& flags, std::string_view flag) {
+    return setting(flags, flag);
+}
+
 std::string segment(const std::string& text) { return io::percent_encode(text); }
 
-Result<ApiClient> ApiClient::create(const Flags& flags) {
+Result<ApiClient> ApiClient::create(const Flags& flags, Duration silence) {
     ApiClient client;
     client.address_ = setting(flags, "address");
     if (client.address_.empty()) client.address_ = usual_address;
@@ -130,6 +136,12 @@ Result<ApiClient> ApiClient::create(const Flags& flags) {
     // A token that comes from a file may bring the end of its line along.
     const std::string token = trimmed(setting(flags, "token"));
     if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
+    if (const char* const user = std::getenv("NOMAD_HTTP_AUTH"); user != nullptr && *user != '\0') {
+        std::string pair = trimmed(user);
+        if (pair.find(':') == std::string::npos) pair += ':';
+        options.headers.emplace_back("Authorization", "Basic " + schema::base64(pair));
+    }
+    if (silence != Duration{}) options.silence_timeout = silence;
     client.options_ = options;
     auto http = io::HttpClient::create(std::move(options));
     if (!http) return tl::unexpected{http.error()};
@@ -153,10 +165,11 @@ std::string ApiClient::target(const std::string& path, const Parameters& paramet
 }
 
 Result<Reply> ApiClient::send(const std::string& method, const std::string& path,
-                              const Parameters& parameters, std::string body) {
+                              const Parameters& parameters, std::string body, unsigned also_good) {
     auto response = http_->request(method, target(path, parameters), std::move(body));
     if (!response) return unanswered(response.error(), address_);
-    if (response->status != 200) return unexpected(*response);
+    const bool is_good = response->status == also_good && response->body.starts_with('{');
+    if (response->status != 200 && !is_good) return unexpected(*response);
     Reply reply;
     if (const auto* index = io::find_header(response->headers, "X-Nomad-Index")) {
         reply.index = std::strtoull(index->c_str(), nullptr, 10);
@@ -177,6 +190,16 @@ Result<Reply> ApiClient::send(const std::string& method, const std::string& path
 
 Result<Reply> ApiClient::get(const std::string& path, const Parameters& parameters) {
     return send("GET", path, parameters, {});
+}
+
+Result<Reply> ApiClient::get_despite(unsigned status, const std::string& path,
+                                     const Parameters& parameters) {
+    return send("GET", path, parameters, {}, status);
+}
+
+Result<Reply> ApiClient::post(const std::string& path, const schema::JsonValue& body,
+                              const Parameters& parameters) {
+    return send("POST", path, parameters, schema::print_json(body));
 }
 
 Result<Reply> ApiClient::list(const std::string& path, Parameters parameters) {

@@ -17,6 +17,8 @@ namespace drover::agent::cli {
 
 // The flags that every command which talks to an agent takes.
 [[nodiscard]] const std::vector<FlagSpec>& client_flags();
+// The value of one of them, or else of its variable.
+[[nodiscard]] std::string general_setting(const Flags& flags, std::string_view flag);
 
 struct Reply {
     schema::JsonValue json;
@@ -30,14 +32,20 @@ using Parameters = std::vector<std::pair<std::string, std::string>>;
 class ApiClient {
 public:
     // Address, region, namespace and token from the flags, then the environment (NOMAD_ADDR, …).
-    [[nodiscard]] static Result<ApiClient> create(const Flags& flags);
+    // `silence` is how long an answer may pause, where that is to differ from the usual.
+    [[nodiscard]] static Result<ApiClient> create(const Flags& flags, Duration silence = {});
 
     // Errors: "Unexpected response code: 404 (job not found)"; Errc::not_found for 404.
     [[nodiscard]] Result<Reply> get(const std::string& path, const Parameters& parameters = {});
+    // An answer with this status counts as well, if it is JSON.
+    [[nodiscard]] Result<Reply> get_despite(unsigned status, const std::string& path,
+                                            const Parameters& parameters = {});
     // All of a list, which may be longer than one answer should be.
     [[nodiscard]] Result<Reply> list(const std::string& path, Parameters parameters = {});
     [[nodiscard]] Result<Reply> put(const std::string& path, const schema::JsonValue& body,
                                     const Parameters& parameters = {});
+    [[nodiscard]] Result<Reply> post(const std::string& path, const schema::JsonValue& body,
+                                     const Parameters& parameters = {});
     [[nodiscard]] Result<Reply> remove(const std::string& path, const Parameters& parameters = {},
                                        const schema::JsonValue& body = {});
     // A body that is no JSON.
@@ -50,13 +58,15 @@ public:
     [[nodiscard]] Result<std::unique_ptr<io::WebSocketClient>> web_socket(
         const std::string& path, const Parameters& parameters, io::WebSocketHandlers handlers);
 
+    [[nodiscard]] const io::HttpClientOptions& options() const { return options_; }
     [[nodiscard]] const std::string& address() const { return address_; }
     [[nodiscard]] const std::string& region() const { return region_; }
     [[nodiscard]] const std::string& namespace_name() const { return namespace_; }
 
 private:
     [[nodiscard]] Result<Reply> send(const std::string& method, const std::string& path,
-                                     const Parameters& parameters, std::string body);
+                                     const Parameters& parameters, std::string body,
+                                     unsigned also_good = 200);
     [[nodiscard]] std::string target(const std::string& path, const Parameters& parameters) const;
 
     io::HttpClientOptions options_;

@@ -7,6 +7,7 @@
 #include "agent/cli/complete.hpp"
 #include "agent/cli/go_template.hpp"
 #include "agent/cli/help.hpp"
+#include "agent/cli/refusals.hpp"
 #include "agent/release.hpp"
 #include "engine/base/near.hpp"
 
@@ -82,8 +83,6 @@ int usage_error(const Command& command, const std::string& message) {
 
 // Whoever names a certificate expects an encrypted connection.
 void warn_of_idle_settings(const Flags& flags, const std::string& address) {
-    if (std::getenv("NOMAD_HTTP_AUTH") != nullptr)
-        std::cerr << "Warning: NOMAD_HTTP_AUTH has no effect in this release\n";
     if (!address.starts_with("http://")) return;
     for (const FlagSpec& flag : client_flags()) {
         const bool is_for_tls = flag.name.starts_with("ca-") || flag.name.starts_with("client-") ||
@@ -150,6 +149,11 @@ int run_command_line(const std::vector<std::string>& arguments) {
         return run_command_line({"version"});
     }
     if (arguments[0] == "complete") return complete_ids({arguments.begin() + 1, arguments.end()});
+    if (const auto refusal = refusal_of(arguments)) {
+        if (std::ranges::none_of(arguments, is_help)) return report_error(*refusal);
+        std::cout << *refusal << "\n";
+        return 0;
+    }
     const Found found = find_command(arguments);
     if (found.command == nullptr) return explain(arguments);
     const std::vector<std::string> rest =

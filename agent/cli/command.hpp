@@ -43,6 +43,7 @@ struct Noun {
     std::string_view name;
     std::string_view summary;                // what its commands are for
     std::vector<std::string_view> topics{};  // of those that have one, in order
+    bool is_minor{};                         // the overview only names it
 };
 
 // Both in the order in which a newcomer needs them.

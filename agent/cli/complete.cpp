@@ -55,14 +55,16 @@ int complete_services(ApiClient& api, const Flags& flags, const std::string& pre
 
 int complete_ids(const std::vector<std::string>& words) {
     if (words.empty()) return 0;
-    const std::vector<std::string> before{words.begin() + 1, words.end()};
+    std::vector<std::string> before{words.begin() + 1, words.end()};
+    const bool wants_node = !before.empty() && before.back() == "-node-id";
+    if (wants_node) before.pop_back();
     const Found found = find_command(before);
     if (found.command == nullptr || !found.command->uses_api) return 0;
     const auto flags =
         Flags::parse(flags_of(*found.command),
                      {before.begin() + static_cast<std::ptrdiff_t>(found.words), before.end()});
     if (!flags) return 0;
-    const std::string_view context = context_of(*found.command, *flags);
+    const std::string_view context = wants_node ? "nodes" : context_of(*found.command, *flags);
     auto api = ApiClient::create(*flags);
     if (api && noun_of(*found.command) == "service" &&
         flags->positional().size() < found.command->arguments.max)

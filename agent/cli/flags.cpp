@@ -1,7 +1,9 @@
 #include "agent/cli/flags.hpp"
 
 #include <algorithm>
+#include <charconv>
 
+#include "engine/base/duration.hpp"
 #include "engine/base/near.hpp"
 
 namespace drover::agent::cli {
@@ -94,6 +96,43 @@ bool Flags::on(std::string_view name, bool absent) const {
 const std::string* Flags::value(std::string_view name) const {
     const auto found = values_.find(name);
     return found == values_.end() ? nullptr : &found->second.back();
+}
+
+std::string Flags::value_or(std::string_view name, std::string_view absent) const {
+    const std::string* const told = value(name);
+    return told == nullptr ? std::string{absent} : *told;
+}
+
+Result<std::int64_t> Flags::count(std::string_view name, std::int64_t absent) const {
+    const std::string* const told = value(name);
+    if (told == nullptr) return absent;
+    std::int64_t read = 0;
+    const char* const end = told->data() + told->size();
+    const auto [stop, error] = std::from_chars(told->data(), end, read);
+    if (error == std::errc{} && stop == end && read >= 0) return read;
+    return fail(Errc::invalid_argument,
+                "-" + std::string{name} + "=\"" + *told + "\": write a number, 0 or more");
+}
+
+Result<Duration> Flags::duration(std::string_view name, Duration absent) const {
+    const std::string* const told = value(name);
+    if (told == nullptr) return absent;
+    if (const auto read = parse_duration(*told); read && *read >= Duration{}) return *read;
+    return fail(Errc::invalid_argument,
+                "-" + std::string{name} + "=\"" + *told + "\": write a duration such as 30s");
+}
+
+std::vector<std::string> split_at_commas(const std::vector<std::string>& values) {
+    std::vector<std::string> words;
+    for (const std::string& value : values) {
+        for (std::size_t at = value.find_first_not_of(", "); at != std::string::npos;) {
+            const std::size_t end = value.find(',', at);
+            const std::string word = value.substr(at, end - at);
+            words.push_back(word.substr(0, word.find_last_not_of(' ') + 1));
+            at = value.find_first_not_of(", ", end);
+        }
+    }
+    return words;
 }
 
 std::vector<std::string> Flags::values(std::string_view name) const {

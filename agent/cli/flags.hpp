@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
 
 namespace drover::agent::cli {
 
@@ -24,6 +25,9 @@ struct FlagSpec {
 [[nodiscard]] std::size_t own_arguments(const std::vector<FlagSpec>& known,
                                         const std::vector<std::string>& arguments);
 
+// "a, b" and "c" are three words. Empty ones are left out.
+[[nodiscard]] std::vector<std::string> split_at_commas(const std::vector<std::string>& values);
+
 class Flags {
 public:
     // Errors name the flag and, where one is close, what was probably meant.
@@ -33,6 +37,10 @@ public:
     [[nodiscard]] bool on(std::string_view name) const;  // of a boolean; false where absent
     [[nodiscard]] bool on(std::string_view name, bool absent) const;
     [[nodiscard]] const std::string* value(std::string_view name) const;  // the last one
+    [[nodiscard]] std::string value_or(std::string_view name, std::string_view absent) const;
+    // Neither is negative. Errors name the flag and its value.
+    [[nodiscard]] Result<std::int64_t> count(std::string_view name, std::int64_t absent) const;
+    [[nodiscard]] Result<Duration> duration(std::string_view name, Duration absent) const;
     [[nodiscard]] std::vector<std::string> values(std::string_view name) const;
     [[nodiscard]] const std::vector<std::string>& positional() const { return positional_; }
 

@@ -64,8 +64,13 @@ void print_overview(std::ostream& out) {
     print_lines(out, steps);
     out << "\nCommands:\n";
     std::vector<Line> lines;
-    for (const Noun& noun : nouns()) lines.emplace_back(noun.name, noun.summary);
+    std::string others;
+    for (const Noun& noun : nouns()) {
+        if (noun.is_minor) others += (others.empty() ? "" : ", ") + std::string{noun.name};
+        if (!noun.is_minor) lines.emplace_back(noun.name, noun.summary);
+    }
     print_lines(out, lines);
+    out << "  Also: " << wrapped(others, 8) << "\n";
     out << "`drover job` lists the commands of \"job\", and `drover job run -help` explains "
            "one.\n";
 }

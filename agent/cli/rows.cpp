@@ -118,6 +118,19 @@ std::optional<JsonValue> find_by_name(const Invocation& invocation, const std::s
     return std::nullopt;
 }
 
+bool add_node_parameter(const Invocation& invocation, Parameters& parameters) {
+    constexpr std::size_t whole_size = 36;  // needs no look-up, which a token may not allow
+    std::string id = invocation.flags.value_or("node-id", "");
+    if (id.empty()) return true;
+    if (id.size() != whole_size) {
+        const auto node = find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", id);
+        if (!node) return false;
+        id = text(*node, "ID");
+    }
+    parameters.emplace_back("node_id", id);
+    return true;
+}
+
 std::string meta_text(const JsonValue& json) {
     std::vector<std::pair<std::string, std::string>> pairs;
     for (const auto& [key, value] : object(json, "Meta")) {

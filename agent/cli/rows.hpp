@@ -39,6 +39,10 @@ namespace drover::agent::cli {
 [[nodiscard]] std::optional<schema::JsonValue> find_job(const Invocation& invocation,
                                                         const std::string& id);
 
+// Adds the whole id of the node that -node-id names, if any. Reports what is wrong and returns
+// false.
+[[nodiscard]] bool add_node_parameter(const Invocation& invocation, Parameters& parameters);
+
 // Stubs as a list.
 void print_nodes(const Invocation& invocation, const schema::JsonValue& nodes);
 void print_jobs(const Invocation& invocation, const schema::JsonValue& jobs);

@@ -86,6 +86,9 @@ Program describe_drover() {
             continue;
         program.environment.push_back({variable, option.name + ": " + option.meaning});
     }
+    program.environment.push_back(
+        {"NOMAD_HTTP_AUTH",
+         "user:password for a proxy in front of the agent (HTTP basic authentication)"});
     return program;
 }
 

@@ -55,11 +55,11 @@ std::string offered(const Program& program, const std::string& line) {
 TEST(Manual, bash_completes_commands_and_options) {
     const Program drover = describe_drover(), sim = describe_sim();
     EXPECT_EQ(offered(drover, "drover dep"), "deployment\n");
-    EXPECT_EQ(offered(drover, "drover job sta"), "status\n");
+    EXPECT_EQ(offered(drover, "drover job sta"), "status start\n");
     EXPECT_EQ(offered(drover, "drover operator raft list"), "list-peers\n");
     EXPECT_EQ(offered(drover, "drover job run -det"), "-detach\n");
     EXPECT_EQ(offered(drover, "drover job run -detach -addr"), "-address=\n");
-    EXPECT_EQ(offered(drover, "drover operator snapshot "), "save restore inspect state\n");
+    EXPECT_EQ(offered(drover, "drover operator snapshot "), "save restore inspect state redact\n");
     EXPECT_EQ(offered(sim, "sim "), "run check upgrade-proof\n");
     EXPECT_EQ(offered(sim, "sim run --se"), "--seed --seeds\n");
 }

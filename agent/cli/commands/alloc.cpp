@@ -198,6 +198,7 @@ int alloc_stop(const Invocation& invocation) {
     Parameters parameters;
     if (invocation.flags.on("no-shutdown-delay"))
         parameters.emplace_back("no_shutdown_delay", "true");
+    if (invocation.flags.on("reschedule")) parameters.emplace_back("reschedule", "true");
     const auto reply = invocation.api->put("/v1/allocation/" + text(*allocation, "ID") + "/stop",
                                            JsonValue{}, parameters);
     if (!reply) return report_error("Error stopping allocation: " + reply.error().message);
@@ -274,7 +275,8 @@ std::vector<Command> alloc_commands() {
                    {"stats", false, "show what the tasks use; this is always shown"},
                    json_flag,
                    template_flag,
-                   verbose_flag},
+                   verbose_flag,
+                   ui_flag},
          .arguments = {0, 1},
          .run = alloc_status},
         {.names = {"alloc logs", "logs"},
@@ -295,7 +297,11 @@ std::vector<Command> alloc_commands() {
         {.names = {"alloc stop"},
          .usage = "[options] <allocation>",
          .summary = "Stop an allocation and replace it",
-         .flags = {detach_flag, no_shutdown_delay_flag, verbose_flag},
+         .flags = {detach_flag,
+                   no_shutdown_delay_flag,
+                   verbose_flag,
+                   {"reschedule", false,
+                    "replace it as a failed one is replaced, also in a batch job"}},
          .arguments = {1, 1},
          .run = alloc_stop},
     };

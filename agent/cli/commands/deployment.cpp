@@ -133,7 +133,7 @@ std::string deployment_text(const JsonValue& deployment, bool verbose) {
 namespace {
 
 int deployment_list(const Invocation& invocation) {
-    const auto reply = invocation.api->list("/v1/deployments");
+    const auto reply = invocation.api->list("/v1/deployments", paging(invocation.flags));
     if (!reply) return report_error("Error retrieving deployments: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
     std::cout << deployment_rows(reply->json, invocation.flags.on("verbose"));
@@ -202,7 +202,10 @@ std::vector<Command> deployment_commands() {
         {.names = {"deployment list"},
          .usage = "[options]",
          .summary = "List deployments",
-         .flags = {json_flag, template_flag, verbose_flag},
+         .flags = {json_flag,
+                   template_flag,
+                   verbose_flag,
+                   {"filter", true, "list only deployments for which this expression is true"}},
          .run = deployment_list},
         {.names = {"deployment status"},
          .usage = "[options] [deployment]",
@@ -210,7 +213,9 @@ std::vector<Command> deployment_commands() {
          .flags = {{"monitor", false, "follow the deployment until it ends"},
                    json_flag,
                    template_flag,
-                   verbose_flag},
+                   verbose_flag,
+                   ui_flag,
+                   {"wait", true, ""}},
          .arguments = {0, 1},
          .run = deployment_status},
         {.names = {"deployment promote"},

@@ -185,6 +185,30 @@ int stop_one(const Invocation& invocation, const std::string& told) {
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
+int job_start(const Invocation& invocation) {
+    auto job = find_job(invocation, invocation.arguments()[0]);
+    if (!job) return 1;
+    const std::string id = text(*job, "ID");
+    if (!truth(*job, "Stop")) return report_error("Job \"" + id + "\" has not been stopped");
+    job->set("Stop", false);
+    JsonValue body = JsonValue::Object{
+        {"Job", *job}, {"EnforceIndex", true}, {"JobModifyIndex", integer(*job, "JobModifyIndex")}};
+    // The stop made a version too; the source belongs to the version before it.
+    const std::int64_t newest = integer(*job, "Version");
+    for (const std::int64_t version : {newest, std::max<std::int64_t>(newest - 1, 0)}) {
+        auto source = invocation.api->get(path_of(id) + "/submission",
+                                          {{"version", std::to_string(version)}});
+        if (!source) continue;
+        body.set("Submission", std::move(source->json));
+        break;
+    }
+    const auto reply = invocation.api->put("/v1/jobs", body);
+    if (!reply) return report_error("Error starting job: " + reply.error().message);
+    if (invocation.flags.on("detach") || text(reply->json, "EvalID").empty())
+        std::cout << "Job start successful\n";
+    return follow(invocation, reply->json);
+}
+
 int job_stop(const Invocation& invocation) {
     int code = 0;
     for (const auto& job : invocation.arguments()) code = std::max(code, stop_one(invocation, job));
@@ -236,6 +260,14 @@ std::vector<Command> job_change_commands() {
                    verbose_flag},
          .arguments = {2, 3},
          .run = job_scale},
+        {.names = {"job start", "start"},
+         .usage = "[options] <job>",
+         .summary = "Start a stopped job again",
+         .topic = "Change",
+         .exits = rollout_exits,
+         .flags = {detach_flag, verbose_flag},
+         .arguments = {1, 1},
+         .run = job_start},
         {.names = {"job stop", "stop"},
          .usage = "[options] <job>...",
          .summary = "Stop jobs",

@@ -77,10 +77,33 @@ int follow(const Invocation& invocation, const std::string& evaluation) {
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
+// Only the last allocation of each chain counts: an earlier failure was tried again.
+int await_end(ApiClient& api, const std::string& id) {
+    for (std::uint64_t index = 0;;) {
+        const auto job = api.get(path_of(id), {{"index", std::to_string(index)}, {"wait", "5s"}});
+        if (!job) return report_error("Error waiting for the job: " + job.error().message);
+        if (text(job->json, "Status") == "dead") break;
+        index = job->index;
+    }
+    const auto allocations = api.get(path_of(id) + "/allocations");
+    if (!allocations)
+        return report_error("Error retrieving allocations: " + allocations.error().message);
+    for (const JsonValue& one : elements(allocations->json)) {
+        const std::string status = text(one, "ClientStatus");
+        if ((status == "failed" || status == "lost") && text(one, "NextAllocation").empty())
+            return report_error("Job \"" + id + "\" has failed", 2);
+    }
+    std::cout << "Job \"" << id << "\" has ended\n";
+    return 0;
+}
+
 int job_dispatch(const Invocation& invocation) {
     const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
+    const bool waits = invocation.flags.on("wait");
+    if (waits && invocation.flags.on("detach"))
+        return report_error("-wait and -detach exclude each other: leave one of them out");
     const auto body = dispatch_body(invocation, id);
     if (!body) return report_error(body.error().message);
     Parameters parameters;
@@ -96,7 +119,9 @@ int job_dispatch(const Invocation& invocation) {
         rows.emplace_back("Evaluation ID", short_id(evaluation, invocation.flags.on("verbose")));
     }
     std::cout << key_values(rows);
-    return follow(invocation, evaluation);
+    const int code = follow(invocation, evaluation);
+    return waits && code != 1 ? await_end(*invocation.api, text(reply->json, "DispatchedJobID"))
+                              : code;
 }
 
 int job_periodic_force(const Invocation& invocation) {
@@ -171,7 +196,10 @@ std::vector<Command> job_launch_commands() {
                    {"idempotency-token", true, "dispatch only once for each token"},
                    {"priority", true, "priority of the new job, 1 to 100"},
                    detach_flag,
-                   verbose_flag},
+                   verbose_flag,
+                   ui_flag,
+                   {"wait", false,
+                    "wait until the new job ends; exit code 2 if a task of it failed"}},
          .arguments = {1, 2},
          .run = job_dispatch},
         {.names = {"job periodic force"},

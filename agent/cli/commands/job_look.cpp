@@ -21,6 +21,10 @@ int print_source(const Invocation& invocation, const JsonValue& job) {
     if (!reply) return report_error("Error retrieving the job's source: " + reply.error().message);
     const std::string source = text(reply->json, "Source");
     std::cout << source << (source.ends_with('\n') ? "" : "\n");
+    if (!invocation.flags.on("with-vars")) return 0;
+    std::cerr << text(reply->json, "Variables");
+    for (const auto& [name, value] : object(reply->json, "VariableFlags"))
+        std::cerr << name << " = " << schema::print_json(value) << "\n";
     return 0;
 }
 
@@ -28,6 +32,7 @@ int job_inspect(const Invocation& invocation) {
     const auto job = find_job(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     if (invocation.flags.on("hcl")) return print_source(invocation, *job);
+    if (invocation.flags.on("with-vars")) return report_error("-with-vars needs -hcl");
     const auto show = [&](const JsonValue& shown) {
         if (invocation.flags.value("t") == nullptr) return print(JsonValue::Object{{"Job", shown}});
         return *print_as_asked(invocation, shown);
@@ -87,7 +92,9 @@ std::vector<Command> job_look_commands() {
          .flags = {{"hcl", false, "print the file that the job was run from"},
                    {"version", true, "print this version instead of the newest"},
                    json_flag,
-                   template_flag},
+                   template_flag,
+                   {"with-vars", false,
+                    "with -hcl: print the values of its variables to standard error"}},
          .arguments = {1, 1},
          .run = job_inspect},
         {.names = {"job allocs"},

@@ -3,9 +3,11 @@
 #include <fstream>
 #include <iostream>
 
+#include "agent/cli/colours.hpp"
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/example_job.hpp"
+#include "agent/cli/go_template.hpp"
 #include "agent/cli/job_diff.hpp"
 #include "agent/cli/job_file.hpp"
 #include "agent/cli/launch_times.hpp"
@@ -31,6 +33,10 @@ Result<jobspec::Parsed> read_job(const Invocation& invocation) {
     if (!parsed->job.has_namespace_() && !invocation.api->namespace_name().empty()) {
         parsed->job.set_namespace_(invocation.api->namespace_name());
     }
+    if (const auto* told = invocation.flags.value("consul-namespace"))
+        parsed->job.set_consul_namespace(*told);
+    if (const auto* told = invocation.flags.value("vault-namespace"))
+        parsed->job.set_vault_namespace(*told);
     return parsed;
 }
 
@@ -132,6 +138,7 @@ int job_run(const Invocation& invocation) {
     if (!submission) return report_error(submission.error().message);
     body.set("Submission", std::move(*submission));
     body.set("PreserveCounts", invocation.flags.on("preserve-counts"));
+    body.set("PreserveResources", invocation.flags.on("preserve-resources"));
     if (const auto* priority = invocation.flags.value("eval-priority")) {
         body.set("EvalPriority", std::int64_t{std::atoi(priority->c_str())});
     }
@@ -176,6 +183,15 @@ void print_placements(const schema::Job& job, const JsonValue& plan) {
     }
 }
 
+int exit_code_of(const JsonValue& plan) {
+    for (const auto& [group, updates] : object(at(plan, "Annotations"), "DesiredTGUpdates")) {
+        for (const char* what : {"Place", "Migrate", "Stop", "DestructiveUpdate", "Canary"}) {
+            if (integer(updates, what) != 0) return 1;
+        }
+    }
+    return 0;
+}
+
 int job_plan(const Invocation& invocation) {
     constexpr int error_code = 255;
     auto parsed = read_job(invocation);
@@ -187,7 +203,17 @@ int job_plan(const Invocation& invocation) {
         JsonValue::Object{{"Job", job_json(job)}, {"Diff", diff}}, namespace_of(job));
     if (!reply) return report_error("Error during plan: " + reply.error().message, error_code);
     const JsonValue& plan = reply->json;
-    if (diff) std::cout << job_diff_text(at(plan, "Diff"), invocation.flags.on("verbose")) << "\n";
+    if (const std::string* const form = invocation.flags.value("t")) {
+        const auto rendered = render_template(*form, plan);
+        if (!rendered) return report_error("-t: " + rendered.error().message, error_code);
+        std::cout << *rendered << "\n";
+        return exit_code_of(plan);
+    }
+    if (invocation.flags.on("json-output")) return print(plan) + exit_code_of(plan);
+    if (diff)
+        std::cout << painted_diff(invocation.flags,
+                                  job_diff_text(at(plan, "Diff"), invocation.flags.on("verbose")))
+                  << "\n";
     std::cout << "Scheduler dry-run:\n";
     print_placements(job, plan);
     std::cout << "\n";
@@ -204,22 +230,52 @@ int job_plan(const Invocation& invocation) {
         << index << " " << invocation.arguments()[0]
         << "\n\nWith that flag nothing happens unless the job is still as this plan found it: "
            "whoever\nregisters it in between changes its modify index.\n";
-    for (const auto& [group, updates] : object(at(plan, "Annotations"), "DesiredTGUpdates")) {
-        for (const char* what : {"Place", "Migrate", "Stop", "DestructiveUpdate", "Canary"}) {
-            if (integer(updates, what) != 0) return 1;
-        }
+    return exit_code_of(plan);
+}
+
+// Teams keep their own examples as variables below this path, in the item "template".
+constexpr std::string_view templates_path = "nomad/job-templates/";
+
+int list_templates(ApiClient& api) {
+    const auto reply = api.list("/v1/vars", {{"prefix", std::string{templates_path}}});
+    if (!reply) return report_error("Error retrieving job templates: " + reply.error().message);
+    if (elements(reply->json).empty())
+        return report_error("No variables in " + std::string{templates_path});
+    for (const JsonValue& one : elements(reply->json)) {
+        const std::string name = text(one, "Path");
+        if (name.starts_with(templates_path))
+            std::cout << name.substr(templates_path.size()) << "\n";
     }
     return 0;
 }
 
+Result<std::string> example_of(const Invocation& invocation) {
+    if (invocation.flags.on("connect"))
+        return fail(Errc::unsupported,
+                    "-connect is not offered: Drover has no Consul service mesh");
+    const std::string* const name = invocation.flags.value("template");
+    if (name == nullptr)
+        return std::string{invocation.flags.on("short") ? short_example_job : example_job};
+    const auto reply =
+        invocation.api->get("/v1/var/" + std::string{templates_path} + segment(*name));
+    const std::string source = reply ? text(at(reply->json, "Items"), "template") : "";
+    if (!source.empty()) return source;
+    return fail(Errc::not_found,
+                "Error retrieving job template \"" + *name +
+                    "\": " + (reply ? "it has no item \"template\"" : reply.error().message));
+}
+
 int job_init(const Invocation& invocation) {
+    if (invocation.flags.on("list-templates")) return list_templates(*invocation.api);
+    const auto example = example_of(invocation);
+    if (!example) return report_error(example.error().message);
     const std::string name =
         invocation.arguments().empty() ? "example.nomad.hcl" : invocation.arguments()[0];
     if (std::ifstream{name})
         return report_error("Job file '" + name +
                             "' already exists; remove it or give another name");
     std::ofstream out{name};
-    out << (invocation.flags.on("short") ? short_example_job : example_job);
+    out << *example;
     if (!out.flush())
         return report_error("Failed to write '" + name + "'; check that the folder is writable");
     std::cout << "Example job file written to " << name << "\nRun it with `drover job run " << name
@@ -234,9 +290,9 @@ std::vector<FlagSpec> with_variables(std::vector<FlagSpec> flags) {
                   {"var-file", true, "file with values of variables; repeatable"},
                   {"hcl2-strict", false, "reject unknown variables in files (default true)"},
                   {"hcl1", false, ""},
-                  {"vault-namespace", true, ""},
+                  {"vault-namespace", true, "Vault namespace to store in the job"},
                   {"vault-token", true, ""},
-                  {"consul-namespace", true, ""},
+                  {"consul-namespace", true, "Consul namespace to store in the job"},
                   {"consul-token", true, ""}});
     return flags;
 }
@@ -251,10 +307,12 @@ std::vector<Command> job_run_commands() {
          .topic = "Write and run",
          .help = "The file is example.nomad.hcl unless another name is given. An existing file is "
                  "never overwritten.",
-         .flags = {{"short", false, "leave the comments out"}},
+         .flags = {{"short", false, "leave the comments out"},
+                   {"template", true, "write the variable nomad/job-templates/<value> instead"},
+                   {"list-templates", false, "list those variables"},
+                   {"connect", false, "refused: Drover has no Consul service mesh"}},
          .arguments = {0, 1},
-         .run = job_init,
-         .uses_api = false},
+         .run = job_init},
         {.names = {"job validate", "validate"},
          .usage = "[options] <path>",
          .summary = "Check whether a job file is valid",
@@ -272,6 +330,8 @@ std::vector<Command> job_run_commands() {
                   "255 error",
          .flags = with_variables(
              {{"diff", false, "show the difference to the running job (default true)"},
+              {"json-output", false, "print the plan as JSON"},
+              template_flag,
               {"policy-override", false, ""},
               verbose_flag}),
          .arguments = {1, 1},
@@ -290,7 +350,8 @@ std::vector<Command> job_run_commands() {
               {"check-index", true, "register only if the job's modify index is this one (0: new)"},
               {"output", false, "print the job as JSON instead of running it"},
               {"preserve-counts", false, "keep the counts of the running job"},
-              {"preserve-resources", false, ""},
+              {"preserve-resources", false, "keep the resources of the running job's tasks"},
+              ui_flag,
               {"policy-override", false, ""},
               {"eval-priority", true, "priority of the evaluation (default: the job's)"}}),
          .arguments = {1, 1},

@@ -223,8 +223,18 @@ int job_history(const Invocation& invocation) {
     const auto job = find_job(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const bool diffs = invocation.flags.on("p");
-    const auto reply = invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/versions",
-                                           {{"diffs", diffs ? "true" : "false"}});
+    Parameters parameters{{"diffs", diffs ? "true" : "false"}};
+    if (const auto* tag = invocation.flags.value("diff-tag"))
+        parameters.emplace_back("diff_tag", *tag);
+    if (const auto* version = invocation.flags.value("diff-version"))
+        parameters.emplace_back("diff_version", *version);
+    if (parameters.size() > 2)
+        return report_error(
+            "-diff-tag and -diff-version exclude each other: leave one of them out");
+    if (parameters.size() > 1 && !diffs)
+        return report_error("-diff-tag and -diff-version need -p, which shows the differences");
+    const auto reply =
+        invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/versions", parameters);
     if (!reply) return report_error("Error retrieving job versions: " + reply.error().message);
     const auto& versions = list(reply->json, "Versions");
     if (const auto code = print_as_asked(invocation, JsonValue{versions})) return *code;
@@ -257,7 +267,8 @@ std::vector<FlagSpec> job_status_flags() {
             {"all-allocs", false, "include allocations of earlier jobs of the same name"},
             json_flag,
             template_flag,
-            verbose_flag};
+            verbose_flag,
+            ui_flag};
 }
 
 std::vector<Command> job_status_commands() {
@@ -274,6 +285,9 @@ std::vector<Command> job_status_commands() {
          .summary = "List the versions of a job",
          .topic = "Look at",
          .flags = {{"p", false, "show the differences between versions"},
+                   {"diff-tag", true,
+                    "with -p: compare each version with the one that has this tag"},
+                   {"diff-version", true, "with -p: compare each version with this one"},
                    {"full", false, "print each version whole"},
                    {"version", true, "show only this version"},
                    json_flag,

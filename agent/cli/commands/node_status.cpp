@@ -22,13 +22,16 @@ std::string running_on(const Invocation& invocation, const std::string& node) {
 }
 
 int list_nodes(const Invocation& invocation) {
-    const bool os = invocation.flags.on("os");
-    const auto reply =
-        invocation.api->list("/v1/nodes", os ? Parameters{{"os", "true"}} : Parameters{});
+    Parameters parameters = paging(invocation.flags);
+    if (invocation.flags.on("os")) parameters.emplace_back("os", "true");
+    const bool is_paged = invocation.flags.value("per-page") != nullptr ||
+                          invocation.flags.value("page-token") != nullptr;
+    const auto reply = is_paged ? invocation.api->get("/v1/nodes", parameters)
+                                : invocation.api->list("/v1/nodes", parameters);
     if (!reply) return report_error("Error querying node status: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
     print_nodes(invocation, reply->json);
-    return 0;
+    return is_paged ? tell_next_page(*reply) : 0;
 }
 
 }  // namespace
@@ -246,7 +249,11 @@ std::vector<Command> node_status_commands() {
                    {"os", false, "show operating systems in the list"},
                    json_flag,
                    template_flag,
-                   verbose_flag},
+                   verbose_flag,
+                   ui_flag,
+                   {"filter", true, "list only nodes for which this expression is true"},
+                   {"per-page", true, "list at most this many"},
+                   {"page-token", true, "begin where an earlier page has ended"}},
          .arguments = {0, 1},
          .run = node_status},
     };

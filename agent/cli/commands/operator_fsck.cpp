@@ -4,6 +4,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text.hpp"
+#include "agent/offline/client_state.hpp"
 #include "agent/offline/examine.hpp"
 
 namespace drover::agent::cli {
@@ -141,6 +142,12 @@ int operator_fsck(const Invocation& invocation) {
     return examined->findings.empty() ? 0 : found_code;
 }
 
+int show_client_state(const Invocation& invocation) {
+    const auto state = offline::client_state(invocation.arguments().front());
+    return state ? print(*state)
+                 : report_error("Error reading the client's state: " + state.error().message);
+}
+
 }  // namespace
 
 std::vector<Command> operator_fsck_commands() {
@@ -157,6 +164,12 @@ std::vector<Command> operator_fsck_commands() {
          .run = operator_fsck,
          .uses_api = false,
          .error_code = 2},
+        {.names = {"operator client-state"},
+         .usage = "<data_dir>",
+         .summary = "Print the allocations and tasks on a stopped client's disk as JSON",
+         .arguments = {1, 1},
+         .run = show_client_state,
+         .uses_api = false},
     };
 }
 

@@ -59,7 +59,7 @@ int gossip_remove(const Invocation& invocation) {
 
 std::vector<Command> operator_gossip_keyring_commands() {
     return {
-        {.names = {"operator gossip keyring generate"},
+        {.names = {"operator gossip keyring generate", "operator keygen", "keygen"},
          .summary = "Print a new gossip key",
          .help = "The key is 32 random bytes in base64, for server.encrypt or for `operator gossip "
                  "keyring install`.",

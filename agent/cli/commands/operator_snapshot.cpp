@@ -81,6 +81,11 @@ int snapshot_save(const Invocation& invocation) {
             return true;
         });
     if (!got) return report_error("Error saving snapshot: " + got.error().message);
+    if (invocation.flags.on("redact")) {
+        auto redacted = offline::without_root_keys(bytes);
+        if (!redacted) return report_error("Error saving snapshot: " + redacted.error().message);
+        bytes = std::move(*redacted);
+    }
     // Under another name first: a file of this name is whole and sound, or is not there.
     const std::string part = name + ".part";
     if (auto written = io::write_file_durably(part, bytes); !written) {
@@ -132,6 +137,23 @@ int snapshot_inspect(const Invocation& invocation) {
     return 0;
 }
 
+int snapshot_redact(const Invocation& invocation) {
+    const std::string& name = invocation.arguments().front();
+    const auto failed = [](const Error& error) {
+        return report_error("Error redacting snapshot: " + error.message);
+    };
+    const auto seen = offline::inspect_snapshot(name);
+    if (!seen) return failed(seen.error());
+    const auto bytes = io::read_file(name, 0, static_cast<std::size_t>(seen->bytes));
+    if (!bytes) return failed(bytes.error());
+    const auto redacted = offline::without_root_keys(*bytes);
+    if (!redacted) return failed(redacted.error());
+    if (const auto written = io::write_file_durably(name, *redacted); !written)
+        return failed(written.error());
+    std::cout << "Snapshot redacted\n";
+    return 0;
+}
+
 int snapshot_state(const Invocation& invocation) {
     const auto state = offline::snapshot_state(invocation.arguments().front());
     if (!state) return report_error("Error reading snapshot: " + state.error().message);
@@ -149,6 +171,7 @@ std::vector<Command> operator_snapshot_commands() {
                  "is verified before it\ngets its name; `operator snapshot inspect` shows its "
                  "contents.",
          .flags = {{"stale", false, "save what the asked server has, even without a leader"},
+                   {"redact", false, "leave the root keys out, as `operator snapshot redact` does"},
                    json_flag},
          .arguments = {0, 1},
          .run = snapshot_save},
@@ -175,6 +198,14 @@ std::vector<Command> operator_snapshot_commands() {
          .summary = "Print the rows of a snapshot file as JSON",
          .arguments = {1, 1},
          .run = snapshot_state,
+         .uses_api = false},
+        {.names = {"operator snapshot redact"},
+         .usage = "<file>",
+         .summary = "Remove the root keys from a snapshot file",
+         .help = "The file is overwritten, and its variables can never be decrypted again: keep a "
+                 "copy as the backup. Jobs and the secrets of ACL tokens stay in it.",
+         .arguments = {1, 1},
+         .run = snapshot_redact,
          .uses_api = false},
     };
 }

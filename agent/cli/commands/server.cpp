@@ -67,7 +67,10 @@ int server_force_leave(const Invocation& invocation) {
         invocation.api->put("/v1/agent/force-leave", JsonValue::Object{}, parameters);
     if (!reply)
         return report_error("Error force-leaving server " + node + ": " + reply.error().message);
-    return 0;
+    // The status is 200 for an unknown name too, as Nomad's clients expect.
+    const std::string warning = text(reply->json, "Warning");
+    return warning.empty() ? 0
+                           : report_error("Error force-leaving server " + node + ": " + warning);
 }
 
 int server_join(const Invocation& invocation) {
@@ -93,7 +96,11 @@ std::vector<Command> server_commands() {
         {.names = {"server members", "server-members"},
          .usage = "[options]",
          .summary = "List the servers",
-         .flags = {{"detailed", false, "show all tags"}, json_flag, template_flag, verbose_flag},
+         .flags = {{"detailed", false, "show all tags"},
+                   json_flag,
+                   template_flag,
+                   verbose_flag,
+                   ui_flag},
          .run = server_members},
         {.names = {"server join", "server-join"},
          .usage = "<address> [<address>...]",

@@ -29,6 +29,14 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> operator_scheduler_commands();
 [[nodiscard]] std::vector<Command> operator_snapshot_commands();
 [[nodiscard]] std::vector<Command> operator_upgrade_commands();
+[[nodiscard]] std::vector<Command> agent_look_commands();
+[[nodiscard]] std::vector<Command> fmt_commands();
+[[nodiscard]] std::vector<Command> job_restart_commands();
+[[nodiscard]] std::vector<Command> node_meta_commands();
+[[nodiscard]] std::vector<Command> operator_api_commands();
+[[nodiscard]] std::vector<Command> operator_autopilot_commands();
+[[nodiscard]] std::vector<Command> operator_debug_commands();
+[[nodiscard]] std::vector<Command> volume_commands();
 [[nodiscard]] std::vector<Command> scaling_commands();
 [[nodiscard]] std::vector<Command> server_commands();
 [[nodiscard]] std::vector<Command> service_commands();
@@ -52,6 +60,7 @@ inline constexpr FlagSpec template_flag{"t", true, "print that JSON through a Go
 inline constexpr FlagSpec verbose_flag{"verbose", false, "print whole ids and more details"};
 inline constexpr FlagSpec detach_flag{"detach", false,
                                       "print the evaluation's id and return without waiting"};
+inline constexpr FlagSpec ui_flag{"ui", false, ""};
 inline constexpr FlagSpec yes_flag{"yes", false, "do not ask"};
 inline constexpr FlagSpec json_file_flag{"json", false, "the file is JSON, as the API takes it"};
 inline constexpr FlagSpec no_shutdown_delay_flag{"no-shutdown-delay", false,

@@ -243,7 +243,6 @@ int var_init(const Invocation& invocation) {
 constexpr FlagSpec variable_template_flag{"template", true, "the Go template of -out=go-template"};
 constexpr FlagSpec variable_index_flag{"check-index", true,
                                        "only if the variable has this modify index; 0: it is new"};
-constexpr FlagSpec variable_ui_flag{"ui", false, ""};
 
 }  // namespace
 
@@ -261,7 +260,7 @@ std::vector<Command> var_commands() {
                    {"out", true, "none (on a terminal), json (elsewhere), table, hcl, go-template"},
                    variable_template_flag,
                    {"verbose", false, "tell on standard error what is written"},
-                   variable_ui_flag},
+                   ui_flag},
          .arguments = {1, SIZE_MAX},
          .run = var_put},
         {.names = {"var get"},
@@ -270,7 +269,7 @@ std::vector<Command> var_commands() {
          .flags = {{"item", true, "print only the value of this item"},
                    {"out", true, "table (on a terminal), json (elsewhere), hcl, go-template, none"},
                    variable_template_flag,
-                   variable_ui_flag},
+                   ui_flag},
          .arguments = {1, 1},
          .run = var_get},
         {.names = {"var list"},
@@ -281,7 +280,7 @@ std::vector<Command> var_commands() {
                    {"filter", true, "only what this expression is true of"},
                    {"per-page", true, "how many at most"},
                    {"page-token", true, "where the last page ended"},
-                   variable_ui_flag},
+                   ui_flag},
          .arguments = {0, 1},
          .run = var_list},
         {.names = {"var purge"},

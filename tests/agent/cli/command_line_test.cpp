@@ -5,8 +5,10 @@
 #include <fstream>
 
 #include "agent/cli/command.hpp"
+#include "agent/cli/debug_bundle.hpp"
 #include "agent/cli/first_steps.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/text.hpp"
 #include "tests/agent/api/dev_agent.hpp"
 #include "tests/io/temporary_directory.hpp"
 
@@ -100,14 +102,143 @@ TEST(CommandLine, every_command_is_listed_under_its_noun) {
     }
 }
 
-TEST(CommandLine, a_variable_without_effect_is_named) {
+TEST(CommandLine, the_user_for_a_proxy_is_sent_and_never_printed) {
     ASSERT_EQ(::setenv("NOMAD_HTTP_AUTH", "user:password", 1), 0);
-    const std::string address = "-address=http://127.0.0.1:" + std::to_string(free_port());
-    const Outcome warned = type({"job", "status", address});
+    const auto api = ApiClient::create(*Flags::parse({}, {}));
+    const Outcome curl = type({"operator", "api", "-dryrun", "-X=GET", "-token=hush",
+                               "-filter=a==b", "http://127.0.0.1:1/v1/jobs?prefix=a b"});
     ::unsetenv("NOMAD_HTTP_AUTH");
-    const std::string warning = "Warning: NOMAD_HTTP_AUTH has no effect in this release\n";
-    EXPECT_TRUE(warned.error.starts_with(warning)) << warned.error;
-    EXPECT_EQ(type({"job", "status", address}).error.find(warning), std::string::npos);
+    ASSERT_TRUE(api);
+    EXPECT_EQ(api->options().headers,
+              (io::HttpFields{{"Authorization", "Basic dXNlcjpwYXNzd29yZA=="}}));
+    EXPECT_EQ(curl.out,
+              "curl \\\n  -H \"X-Nomad-Token: ${NOMAD_TOKEN}\" \\\n  -u \"${NOMAD_HTTP_AUTH}\" \\\n"
+              "  'http://127.0.0.1:1/v1/jobs?prefix=a%20b&filter=a%3D%3Db'\n");
+}
+
+TEST(CommandLine, fmt_checks_before_it_writes_and_descends_only_when_asked) {
+    const io::TemporaryDirectory folder;
+    std::filesystem::create_directory(folder.path() / "below");
+    const std::string top = folder.path().string(), file = top + "/below/a.nomad";
+    std::ofstream{file} << "a=1\n";
+    EXPECT_EQ(type({"fmt", "-check", top}).code, 0);
+    EXPECT_EQ(type({"fmt", "-check", "-recursive", top}).code, 1);
+    EXPECT_EQ(type({"fmt", "-write=false", "-list=false", file}).out, "a = 1\n");
+    EXPECT_EQ(*read_text(file), "a=1\n");
+    EXPECT_EQ(type({"fmt", "-recursive", top}).out, file + "\n");
+    EXPECT_EQ(*read_text(file), "a = 1\n");
+}
+
+TEST(DebugBundle, loses_secrets_by_name_by_place_and_by_value) {
+    const auto json = schema::parse_json(
+        R"({"Key":"web","Payload":{"ACLToken":{"Name":"n","SecretID":"a"},"Env":{"X":"b"},)"
+        R"("Meta":{"db_password":"c","rack":"r"},"Payload":"d"}})");
+    EXPECT_EQ(without_secrets(*json),
+              *schema::parse_json(
+                  R"({"Key":"web","Payload":{"ACLToken":{"Name":"n","SecretID":"<redacted>"},)"
+                  R"("Env":{"X":"<redacted>"},"Meta":{"db_password":"<redacted>","rack":"r"},)"
+                  R"("Payload":"<redacted>"}})"));
+    EXPECT_EQ(without_secrets("hush https://u:p@host/a@b", {"hush"}),
+              "<redacted> https://<redacted>@host/a@b");
+}
+
+// A job of three allocations, each with two tasks, and the command line for its agent.
+class RunningJob : public testing::Test {
+protected:
+    void SetUp() override {
+        const std::string file = (folder.path() / "web.hcl").string();
+        std::ofstream{file} << R"(job "web" {
+  group "g" {
+    count = 3
+    dynamic "task" {
+      for_each = ["a", "b"]
+      labels   = [task.value]
+      content {
+        driver = "mock_driver"
+        env { PLAIN = "hush-hush" }
+        config { run_for = "1h" }
+      }
+    }
+  }
+})";
+        ASSERT_TRUE(agent.await_node());
+        ASSERT_EQ(ask({"job", "run", "-detach", file}).code, 0);
+        ASSERT_TRUE(await_running(3, 0));
+    }
+
+    Outcome ask(std::vector<std::string> words) {
+        words.push_back("-address=http://" + agent.address());
+        return type(words);
+    }
+
+    // Three run, among so many in all, and task "a" of each has restarted so often.
+    bool await_running(std::size_t in_all, std::int64_t restarts) {
+        return agent.await("/v1/allocations", [&](const schema::JsonValue& all) {
+            const auto count = std::ranges::count_if(elements(all), [&](const auto& one) {
+                const schema::JsonValue& tasks = at(one, "TaskStates");
+                return text(one, "ClientStatus") == "running" &&
+                       text(at(tasks, "a"), "State") == "running" &&
+                       integer(at(tasks, "a"), "Restarts") == restarts &&
+                       integer(at(tasks, "b"), "Restarts") == 0;
+            });
+            return count == 3 && elements(all).size() == in_all;
+        });
+    }
+
+    const io::TemporaryDirectory folder;
+    DevAgent agent;
+};
+
+TEST_F(RunningJob, is_restarted_in_batches_replaced_stopped_and_started) {
+    EXPECT_EQ(ask({"job", "restart", "-yes", "-task=c", "web"}).error,
+              "Task \"c\" not found in job \"web\"\n");
+    EXPECT_EQ(ask({"job", "restart", "-yes", "-batch-size=0", "web"}).code, 1);
+    const Outcome in_place = ask({"job", "restart", "-yes", "-batch-size=50%", "-task=a", "web"});
+    EXPECT_EQ(in_place.code, 0) << in_place.error;
+    EXPECT_NE(in_place.out.find("Restarting 2nd batch of 1 allocations\n"), std::string::npos);
+    EXPECT_EQ(in_place.out.find_first_of("\r\033"), std::string::npos) << "a pipe gets plain text";
+    ASSERT_TRUE(await_running(3, 1));
+    const Outcome replaced =
+        ask({"job", "restart", "-on-error=fail", "-reschedule", "-batch-size=2", "web"});
+    EXPECT_EQ(replaced.code, 0) << replaced.error;
+    ASSERT_TRUE(await_running(6, 0));
+
+    EXPECT_EQ(ask({"job", "start", "web"}).error, "Job \"web\" has not been stopped\n");
+    ASSERT_EQ(ask({"job", "stop", "web"}).code, 0);
+    EXPECT_EQ(ask({"job", "start", "-detach", "web"}).code, 0);
+    EXPECT_TRUE(await_running(9, 0));
+    EXPECT_TRUE(ask({"job", "inspect", "-hcl", "web"}).out.starts_with("job \"web\" {"));
+}
+
+TEST_F(RunningJob, shows_in_events_and_in_a_debug_bundle_without_its_environment) {
+    EXPECT_EQ(ask({"event", "-topic=Job", "-index=1", "-n=1", "-t={{.Type}} {{.Key}}"}).out,
+              "JobRegistered web\n");
+    const std::filesystem::path output = folder.path() / "debug";
+    const Outcome debug = ask({"operator", "debug", "-duration=1s", "-pprof-duration=0s",
+                               "-event-topic=Job", "-event-index=1", "-output=" + output.string()});
+    ASSERT_EQ(debug.code, 0) << debug.error;
+    const std::string bundle = std::filesystem::directory_iterator { output } -> path().string();
+    const std::string events = read_text(bundle + "/cluster/eventstream.json").value_or("");
+    EXPECT_NE(events.find("\"PLAIN\""), std::string::npos) << events;
+    EXPECT_EQ(events.find("hush-hush"), std::string::npos);
+    EXPECT_NE(read_text(bundle + "/interval/0000/jobs.json").value_or("").find("\"web\""),
+              std::string::npos);
+}
+
+TEST(CommandLine, the_autopilot_keeps_the_settings_that_are_not_named) {
+    DevAgent agent;
+    ASSERT_TRUE(agent.await_node());
+    const std::string address = "-address=http://" + agent.address();
+    EXPECT_EQ(type({"operator", "autopilot", "set-config", address, "-min-quorum=3"}).code, 0);
+    EXPECT_EQ(
+        type({"operator", "autopilot", "set-config", address, "-cleanup-dead-servers=false"}).code,
+        0);
+    EXPECT_EQ(type({"operator", "autopilot", "get-config", address,
+                    "-t={{.MinQuorum}} {{.CleanupDeadServers}}"})
+                  .out,
+              "3 false\n");
+    EXPECT_EQ(type({"check", address}).code, 0);
+    EXPECT_EQ(type({"check", address, "-min-peers=1"}).code, 2);
 }
 
 TEST(FirstSteps, a_dev_agent_says_only_what_does_not_work_here) {

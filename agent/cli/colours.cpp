@@ -1,0 +1,49 @@
+// See colours.hpp.
+#include "agent/cli/colours.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace drover::agent::cli {
+namespace {
+
+bool is_set(const char* variable) {
+    const char* const value = std::getenv(variable);
+    return value != nullptr && *value != '\0';
+}
+
+bool uses_colours(const Flags& flags) {
+    if (flags.on("no-color") || is_set("NOMAD_CLI_NO_COLOR")) return false;
+    if (flags.on("force-color") || is_set("NOMAD_CLI_FORCE_COLOR")) return true;
+    return ::isatty(STDOUT_FILENO) != 0 && !is_set("NO_COLOR");
+}
+
+}  // namespace
+
+std::string painted(const Flags& flags, Colour colour, const std::string& words) {
+    if (!uses_colours(flags)) return words;
+    return "\033[" + std::to_string(static_cast<int>(colour)) + "m" + words + "\033[0m";
+}
+
+std::string painted_diff(const Flags& flags, const std::string& diff) {
+    std::string out;
+    for (std::size_t at = 0; at < diff.size();) {
+        const std::size_t end = std::min(diff.find('\n', at), diff.size() - 1) + 1;
+        std::string line = diff.substr(at, end - at);
+        const std::size_t first = std::min(line.find_first_not_of(' '), line.size());
+        const std::string sign = line.substr(first, line.find(' ', first) - first);
+        if (sign == "+" || sign == "-" || sign == "+/-") {
+            const Colour colour = sign == "+"   ? Colour::green
+                                  : sign == "-" ? Colour::red
+                                                : Colour::yellow;
+            line.replace(first, sign.size(), painted(flags, colour, sign));
+        }
+        out += line;
+        at = end;
+    }
+    return out;
+}
+
+}  // namespace drover::agent::cli

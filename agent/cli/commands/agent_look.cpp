@@ -1,0 +1,213 @@
+// What a running agent says of itself: its numbers, its health, its log and the cluster's events.
+#include <algorithm>
+#include <iostream>
+
+#include "agent/cli/command.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/go_template.hpp"
+#include "agent/cli/rows.hpp"
+#include "agent/cli/streams.hpp"
+#include "agent/cli/text.hpp"
+#include "engine/base/duration.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+JsonValue::Object by_name(JsonValue::Object members) {
+    std::ranges::sort(members, {}, &JsonValue::Member::first);
+    return members;
+}
+
+int agent_info(const Invocation& invocation) {
+    const auto self = invocation.api->get("/v1/agent/self");
+    if (!self) return report_error("Error querying agent info: " + self.error().message);
+    // Templates written for Nomad use the names of its Go client.
+    const JsonValue for_templates = JsonValue::Object{{"Config", at(self->json, "config")},
+                                                      {"Member", at(self->json, "member")},
+                                                      {"Stats", at(self->json, "stats")}};
+    const bool is_template = invocation.flags.value("t") != nullptr;
+    if (const auto code = print_as_asked(invocation, is_template ? for_templates : self->json))
+        return *code;
+    for (const auto& [part, facts] : by_name(object(self->json, "stats"))) {
+        std::cout << part << "\n";
+        if (facts.object() == nullptr) continue;
+        for (const auto& [name, value] : by_name(*facts.object())) {
+            std::cout << "  " << name << " = "
+                      << (value.text() != nullptr ? *value.text() : schema::print_json(value))
+                      << "\n";
+        }
+    }
+    return 0;
+}
+
+constexpr int critical = 2;
+
+int check_client(const JsonValue& client, std::int64_t servers_min) {
+    const auto last = parse_duration(text(client, "last_heartbeat"));
+    const auto allowed = parse_duration(text(client, "heartbeat_ttl"));
+    if (last && allowed && *last > *allowed) {
+        return report_error("The last heartbeat was " + text(client, "last_heartbeat") +
+                                " ago, and is due every " + text(client, "heartbeat_ttl"),
+                            critical);
+    }
+    const std::string known = text(client, "known_servers");
+    const std::int64_t count = known.empty() ? 0 : std::ranges::count(known, ',') + 1;
+    if (count >= servers_min) return 0;
+    return report_error("The client knows " + std::to_string(count) + " servers, fewer than " +
+                            std::to_string(servers_min),
+                        critical);
+}
+
+int check_agent(const Invocation& invocation) {
+    const auto peers_min = invocation.flags.count("min-peers", 0);
+    const auto servers_min = invocation.flags.count("min-servers", 1);
+    if (!peers_min || !servers_min)
+        return report_error((peers_min ? servers_min : peers_min).error().message);
+    const auto self = invocation.api->get("/v1/agent/self");
+    if (!self) return report_error("Error querying agent info: " + self.error().message, critical);
+    const JsonValue& stats = at(self->json, "stats");
+    if (at(stats, "nomad").is_null()) return check_client(at(stats, "client"), *servers_min);
+    const auto peers = invocation.api->get("/v1/status/peers", {{"stale", "true"}});
+    if (!peers) return report_error("Error querying peers: " + peers.error().message, critical);
+    const std::int64_t count = std::max<std::int64_t>(std::ssize(elements(peers->json)) - 1, 0);
+    if (count >= *peers_min) return 0;
+    return report_error("The server has " + std::to_string(count) + " peers, fewer than " +
+                            std::to_string(*peers_min),
+                        critical);
+}
+
+// Each flag that is given becomes the parameter of the same name, with underscores.
+int print_log(const Invocation& invocation, const std::string& path, Parameters parameters,
+              std::initializer_list<const char*> passed_on) {
+    const Flags& flags = invocation.flags;
+    if (flags.value("node-id") != nullptr && flags.value("server-id") != nullptr)
+        return report_error("-node-id and -server-id exclude each other: leave one of them out");
+    if (!add_node_parameter(invocation, parameters)) return 1;
+    for (std::string name : passed_on) {
+        const std::string* const value = flags.value(name);
+        std::ranges::replace(name, '-', '_');
+        if (value != nullptr) parameters.emplace_back(name, *value);
+    }
+    const auto done = stream_objects(*invocation.api, path, parameters, [](const JsonValue& frame) {
+        std::cout << frame_data(frame) << std::flush;
+        return std::cout.good();
+    });
+    return done ? 0 : report_error("Error monitoring logs: " + done.error().message);
+}
+
+int monitor_log(const Invocation& invocation) {
+    return print_log(invocation, "/v1/agent/monitor",
+                     {{"log_json", invocation.flags.on("json") ? "true" : "false"}},
+                     {"server-id", "log-level", "log-include-location"});
+}
+
+int export_log(const Invocation& invocation) {
+    return print_log(invocation, "/v1/agent/monitor/export", {},
+                     {"server-id", "service-name", "logs-since", "follow", "on-disk"});
+}
+
+Result<std::string> event_line(const Flags& flags, const JsonValue& event) {
+    if (const std::string* const form = flags.value("t")) return render_template(*form, event);
+    if (flags.on("json")) return schema::print_json(event);
+    const std::string space = text(event, "Namespace");
+    return std::to_string(integer(event, "Index")) + "  " + text(event, "Topic") + "  " +
+           text(event, "Type") + "  " + (space.empty() ? "" : space + "/") + text(event, "Key");
+}
+
+int follow_events(const Invocation& invocation) {
+    const Flags& flags = invocation.flags;
+    if (flags.on("json") && flags.value("t") != nullptr)
+        return report_error("-json and -t exclude each other; leave one of them out");
+    const auto index = flags.count("index", 0), wanted = flags.count("n", INT64_MAX);
+    if (!index || !wanted) return report_error((index ? wanted : index).error().message);
+    Parameters parameters{{"index", std::to_string(*index)}};
+    for (const std::string& topic : flags.values("topic")) parameters.emplace_back("topic", topic);
+    std::int64_t left = *wanted;
+    std::string problem;
+    const auto done =
+        stream_objects(*invocation.api, "/v1/event/stream", parameters, [&](const JsonValue& told) {
+            if (!at(told, "Error").is_null()) problem = schema::print_json(at(told, "Error"));
+            for (const JsonValue& event : list(told, "Events")) {
+                if (left == 0 || !problem.empty()) break;
+                const auto line = event_line(flags, event);
+                if (line) std::cout << *line << std::endl;
+                if (!line) problem = "-t: " + line.error().message;
+                --left;
+            }
+            return left > 0 && problem.empty() && std::cout.good();
+        });
+    if (problem.empty() && !done) problem = done.error().message;
+    if (problem.empty() && left > 0 && std::cout.good()) problem = "the agent has ended the stream";
+    return problem.empty() ? 0 : report_error("Error following events: " + problem);
+}
+
+int show_address(const Invocation& invocation) {
+    std::cout << invocation.api->address() << "\n";
+    std::cerr << "Drover has no web interface; that is the address of its HTTP API. `drover status"
+              << (invocation.arguments().empty() ? "` lists the jobs"
+                                                 : " " + invocation.arguments()[0] + "` shows it")
+              << ".\n";
+    return 0;
+}
+
+constexpr FlagSpec log_of_node_flag{"node-id", true, "the log of this node"};
+constexpr FlagSpec log_of_server_flag{"server-id", true,
+                                      "the log of this server, or of the leader"};
+
+}  // namespace
+
+std::vector<Command> agent_look_commands() {
+    return {{.names = {"agent-info"},
+             .usage = "[options]",
+             .summary = "Show the state of the agent that is asked",
+             .flags = {json_flag, template_flag},
+             .run = agent_info},
+            {.names = {"check"},
+             .usage = "[options]",
+             .summary = "Check an agent's health, for Nagios and the like",
+             .exits = "0 healthy, 1 wrong options, 2 critical",
+             .flags = {{"min-peers", true, "other servers that a server must know (default 0)"},
+                       {"min-servers", true, "servers that a client must know (default 1)"}},
+             .run = check_agent},
+            {.names = {"monitor"},
+             .usage = "[options]",
+             .summary = "Follow the log of an agent",
+             .help = "The level may be finer than the one that the agent logs at.",
+             .flags = {{"log-level", true, "trace, debug, info (default), warn or error"},
+                       {"log-include-location", false, "ask for the source location of each line"},
+                       log_of_node_flag,
+                       log_of_server_flag,
+                       {"json", false, "print the lines as JSON"}},
+             .run = monitor_log},
+            {.names = {"monitor export"},
+             .usage = "[options]",
+             .summary = "Print what an agent has logged",
+             .flags = {{"on-disk", false, "read the agent's log_file"},
+                       {"service-name", true, "read the journal of this systemd unit"},
+                       {"logs-since", true, "how far to go back in the journal (default 72h)"},
+                       {"follow", false, "go on with new lines of the journal"},
+                       log_of_node_flag,
+                       log_of_server_flag},
+             .run = export_log},
+            {.names = {"event", "event stream"},
+             .usage = "[options]",
+             .summary = "Follow the events of the cluster",
+             .help = "Each line has the index, the topic, the type and the key of one event.",
+             .flags = {{"topic", true, "only this topic, as Job or Job:web; repeatable"},
+                       {"index", true, "begin at this index, if the server still has it"},
+                       {"n", true, "end after this many events"},
+                       {"json", false, "print each event whole, as one line of JSON"},
+                       {"t", true, "print each event through a Go template"}},
+             .run = follow_events},
+            {.names = {"ui"},
+             .usage = "[options] [id]",
+             .summary = "Print the agent's address; there is no web interface",
+             .flags = {{"show-url", false, "print the address; this is always done"},
+                       {"authenticate", false, ""}},
+             .arguments = {0, 1},
+             .run = show_address}};
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,438 @@
+// `job restart`: the allocations of a job, batch by batch, in place or by replacing them.
+#include <unistd.h>
+
+#include <algorithm>
+#include <atomic>
+#include <charconv>
+#include <iostream>
+#include <map>
+#include <set>
+#include <thread>
+
+#include "agent/cli/colours.hpp"
+#include "agent/cli/command.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/cli/monitor.hpp"
+#include "agent/cli/rows.hpp"
+#include "agent/cli/text.hpp"
+#include "engine/base/duration.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+struct RestartWishes {
+    std::size_t batch_size = 1;
+    bool is_percentage = false;
+    Duration wait{};
+    bool asks_between = false, fails_on_error = false;
+};
+
+Result<void> read_batch_size(const std::string& told, RestartWishes& wishes) {
+    wishes.is_percentage = told.ends_with('%');
+    const char* const end = told.data() + told.size() - (wishes.is_percentage ? 1 : 0);
+    const auto [stop, error] = std::from_chars(told.data(), end, wishes.batch_size);
+    if (error == std::errc{} && stop == end && wishes.batch_size > 0) return {};
+    return fail(Errc::invalid_argument, "Invalid -batch-size value \"" + told +
+                                            "\": write a number above 0, or a share such as 25%");
+}
+
+Result<RestartWishes> read_restart_wishes(const Flags& flags) {
+    RestartWishes wishes;
+    const auto wrong = [](const std::string& why) { return fail(Errc::invalid_argument, why); };
+    if (const auto read = read_batch_size(flags.value_or("batch-size", "1"), wishes); !read)
+        return tl::unexpected{read.error()};
+    wishes.asks_between = flags.value_or("batch-wait", "") == "ask";
+    if (!wishes.asks_between) {
+        const auto wait = flags.duration("batch-wait", {});
+        if (!wait) return wrong(wait.error().message + ", or ask");
+        wishes.wait = *wait;
+    }
+    const std::string on_error = flags.value_or("on-error", "ask");
+    if (on_error != "ask" && on_error != "fail")
+        return wrong("Invalid -on-error value \"" + on_error + "\": write ask or fail");
+    wishes.fails_on_error = on_error == "fail";
+    for (const char* const other : {"all-tasks", "reschedule"}) {
+        if (flags.on(other) && flags.value("task") != nullptr)
+            return wrong("-" + std::string{other} + " and -task exclude each other");
+    }
+    if (flags.on("yes") || ::isatty(STDIN_FILENO) != 0) return wishes;
+    if (wishes.asks_between)
+        return wrong("Invalid -batch-wait value \"ask\": there is no terminal; write a duration");
+    if (!wishes.fails_on_error) {
+        return wrong(
+            "Invalid -on-error value \"ask\": there is no terminal; give -on-error=fail or -yes");
+    }
+    return wishes;
+}
+
+// The groups to restart, each with those of the named tasks that it has.
+using TasksByGroup = std::map<std::string, std::vector<std::string>>;
+
+Result<TasksByGroup> chosen_groups(const Flags& flags, const JsonValue& job) {
+    const std::vector<std::string> groups = flags.values("group"), tasks = flags.values("task");
+    std::set<std::string> unknown_groups{groups.begin(), groups.end()};
+    std::set<std::string> unknown_tasks{tasks.begin(), tasks.end()};
+    TasksByGroup chosen;
+    for (const JsonValue& group : list(job, "TaskGroups")) {
+        const std::string name = text(group, "Name");
+        if (!groups.empty() && unknown_groups.erase(name) == 0) continue;
+        if (tasks.empty()) chosen.try_emplace(name);
+        for (const JsonValue& task : list(group, "Tasks")) {
+            if (std::ranges::find(tasks, text(task, "Name")) == tasks.end()) continue;
+            chosen[name].push_back(text(task, "Name"));
+            unknown_tasks.erase(text(task, "Name"));
+        }
+    }
+    const std::string in_job = "job \"" + text(job, "ID") + "\"";
+    if (!unknown_groups.empty())
+        return fail(Errc::not_found,
+                    "Group \"" + *unknown_groups.begin() + "\" not found in " + in_job);
+    if (unknown_tasks.empty()) return chosen;
+    return fail(Errc::not_found, "Task \"" + *unknown_tasks.begin() + "\" not found in " +
+                                     (groups.empty() ? "" : "these groups of ") + in_job);
+}
+
+bool is_running(const JsonValue& allocation) {
+    return text(allocation, "ClientStatus") == "running" &&
+           text(allocation, "DesiredStatus") == "run";
+}
+
+std::string ordinal(std::size_t count) {
+    const std::size_t last = count % 100 / 10 == 1 ? 0 : count % 10;
+    return std::to_string(count) + (last == 1 ? "st" : last == 2 ? "nd" : last == 3 ? "rd" : "th");
+}
+
+const JsonValue* stub_with_id(const JsonValue::Array& stubs, const std::string& id) {
+    const auto found =
+        std::ranges::find(stubs, id, [](const JsonValue& one) { return text(one, "ID"); });
+    return found == stubs.end() ? nullptr : &*found;
+}
+
+// The newest allocation that has taken the place of `old`; null while there is none.
+const JsonValue* successor_of(const JsonValue& old, const JsonValue::Array& stubs, bool by_node) {
+    const JsonValue* newest = nullptr;
+    if (by_node) {
+        for (const JsonValue& one : stubs) {
+            if (text(one, "NodeID") == text(old, "NodeID") &&
+                text(one, "TaskGroup") == text(old, "TaskGroup") &&
+                integer(one, "CreateIndex") > integer(newest ? *newest : old, "CreateIndex"))
+                newest = &one;
+        }
+        return newest;
+    }
+    const JsonValue* one = stub_with_id(stubs, text(old, "ID"));
+    for (std::size_t steps = 0; one != nullptr && steps < stubs.size(); ++steps) {
+        one = stub_with_id(stubs, text(*one, "NextAllocation"));
+        if (one != nullptr) newest = one;
+    }
+    return newest;
+}
+
+class JobRestart {
+public:
+    JobRestart(const Invocation& invocation, const JsonValue& job, RestartWishes wishes,
+               TasksByGroup groups)
+        : flags_{invocation.flags},
+          api_{*invocation.api},
+          path_{"/v1/job/" + segment(text(job, "ID"))},
+          in_namespace_{{"namespace", text(job, "Namespace")}},
+          is_system_{text(job, "Type") == "system"},
+          is_batch_{text(job, "Type") == "batch"},
+          wishes_{wishes},
+          groups_{std::move(groups)} {}
+
+    int run() {
+        const auto listed = api_.get(path_ + "/allocations", in_namespace_);
+        if (!listed) return report_error("Error retrieving allocations: " + listed.error().message);
+        JsonValue::Array all = elements(listed->json);
+        std::erase_if(all, [&](const JsonValue& one) {
+            return !is_running(one) || !groups_.contains(text(one, "TaskGroup"));
+        });
+        if (all.empty()) {
+            std::cout << "No allocations to restart\n";
+            return 0;
+        }
+        total_ = all.size();
+        const std::size_t size =
+            wishes_.is_percentage
+                ? (total_ * std::min<std::size_t>(wishes_.batch_size, 100) + 99) / 100
+                : std::min(wishes_.batch_size, total_);
+        title("Restarting " + std::to_string(total_) +
+              (total_ == 1 ? " allocation" : " allocations"));
+        while (done_ < total_) {
+            const std::size_t count = std::min(size, total_ - done_), errors = errors_.size();
+            if (size > 1) {
+                title("Restarting " + ordinal(done_ / size + 1) + " batch of " +
+                      std::to_string(count) + " allocations");
+            }
+            const auto first = all.begin() + static_cast<std::ptrdiff_t>(done_);
+            restart({first, first + static_cast<std::ptrdiff_t>(count)});
+            done_ += count;
+            if (done_ < total_ && !goes_on(errors_.size() > errors)) break;
+        }
+        return conclude();
+    }
+
+private:
+    // On a terminal the last line counts the allocations, and other lines appear above it.
+    void say(const std::string& words) const {
+        std::cout << (is_on_terminal_ ? "\r\033[K" : "") << words << "\n";
+        if (is_on_terminal_) std::cout << "    " << done_ << " of " << total_ << " done";
+        std::cout << std::flush;
+    }
+    void clear_count() const { std::cout << (is_on_terminal_ ? "\r\033[K" : "") << std::flush; }
+    void title(const std::string& words) const {
+        say(painted(flags_, Colour::bold, "==> " + clock_text() + ": " + words));
+    }
+    void line(const std::string& words) const { say("    " + clock_text() + ": " + words); }
+    [[nodiscard]] std::string name_of(const JsonValue& allocation) const {
+        return "\"" + short_id(text(allocation, "ID"), flags_.on("verbose")) + "\"";
+    }
+    [[nodiscard]] std::string with_group(const JsonValue& allocation) const {
+        return "allocation " + name_of(allocation) + " for group \"" +
+               text(allocation, "TaskGroup") + "\"";
+    }
+    void note_error(const JsonValue& allocation, const std::string& reason) {
+        errors_.push_back("Error restarting allocation " + name_of(allocation) + ": " + reason);
+        line(painted(flags_, Colour::red, errors_.back()));
+    }
+
+    void restart(JsonValue::Array batch) {
+        // An earlier batch may have taken long.
+        std::erase_if(batch, [&](const JsonValue& one) {
+            const auto now = api_.get("/v1/allocation/" + text(one, "ID"), in_namespace_);
+            if (now ? is_running(now->json) : now.error().code != Errc::not_found) return false;
+            line("Skipping allocation " + name_of(one) + " because it no longer runs");
+            return true;
+        });
+        if (flags_.on("reschedule")) return replace(std::move(batch));
+        restart_in_place(batch);
+    }
+
+    Result<void> restart_tasks(ApiClient& api, const JsonValue& allocation) const {
+        std::vector<std::string> tasks = groups_.at(text(allocation, "TaskGroup"));
+        if (tasks.empty()) tasks.emplace_back();
+        for (const std::string& task : tasks) {
+            const auto reply =
+                api.put("/v1/client/allocation/" + text(allocation, "ID") + "/restart",
+                        JsonValue::Object{{"TaskName", task}, {"AllTasks", flags_.on("all-tasks")}},
+                        in_namespace_);
+            if (!reply) return tl::unexpected{reply.error()};
+        }
+        return {};
+    }
+
+    // A request may last as long as its tasks take to stop, so several are under way at once.
+    void restart_in_place(const JsonValue::Array& batch) {
+        constexpr std::size_t connections_max = 32;
+        for (const JsonValue& one : batch) {
+            const auto& tasks = groups_.at(text(one, "TaskGroup"));
+            const std::string which = flags_.on("all-tasks") ? "all" : "running";
+            if (tasks.empty()) line("Restarting " + which + " tasks in " + with_group(one));
+            for (const std::string& task : tasks)
+                line("Restarting task \"" + task + "\" in " + with_group(one));
+        }
+        std::vector<Result<void>> results(batch.size());
+        std::atomic<std::size_t> next{0};
+        const auto work = [&] {
+            auto api = ApiClient::create(flags_);
+            for (std::size_t i = next++; i < batch.size(); i = next++)
+                results[i] = api ? restart_tasks(*api, batch[i]) : tl::unexpected{api.error()};
+        };
+        std::vector<std::thread> workers;
+        while (workers.size() < std::min(batch.size(), connections_max)) workers.emplace_back(work);
+        for (std::thread& worker : workers) worker.join();
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            if (!results[i]) note_error(batch[i], results[i].error().message);
+        }
+    }
+
+    void replace(JsonValue::Array batch) {
+        Parameters parameters = in_namespace_;
+        if (flags_.on("no-shutdown-delay")) parameters.emplace_back("no_shutdown_delay", "true");
+        if (is_batch_) parameters.emplace_back("reschedule", "true");
+        std::int64_t since = INT64_MAX;
+        std::erase_if(batch, [&](const JsonValue& one) {
+            line("Rescheduling " + with_group(one));
+            const auto reply = api_.put("/v1/allocation/" + text(one, "ID") + "/stop",
+                                        JsonValue::Object{}, parameters);
+            if (reply) since = std::min(since, integer(reply->json, "Index"));
+            if (!reply) note_error(one, reply.error().message);
+            return !reply;
+        });
+        for (std::uint64_t index = 0; !batch.empty();) {
+            const auto looked = look_for_successors(batch, since, index);
+            if (looked) continue;
+            for (const JsonValue& one : batch) note_error(one, looked.error().message);
+            return;
+        }
+    }
+
+    // Waits for a change, and takes those out of the batch whose fate is known.
+    Result<void> look_for_successors(JsonValue::Array& batch, std::int64_t since,
+                                     std::uint64_t& index) {
+        // Evaluations are read first: what they have placed is then among the allocations.
+        const auto evaluations = api_.get(path_ + "/evaluations", in_namespace_);
+        if (!evaluations) return tl::unexpected{evaluations.error()};
+        Parameters waiting = in_namespace_;
+        waiting.insert(waiting.end(), {{"index", std::to_string(index)}, {"wait", "1s"}});
+        const auto stubs = api_.get(path_ + "/allocations", waiting);
+        if (!stubs) return tl::unexpected{stubs.error()};
+        index = stubs->index;
+        bool is_scheduled = true;
+        for (const JsonValue& one : elements(evaluations->json)) {
+            if (integer(one, "CreateIndex") >= since && text(one, "Status") == "pending" &&
+                text(one, "TriggeredBy") != "alloc-failure")
+                is_scheduled = false;
+        }
+        std::erase_if(batch, [&](const JsonValue& old) {
+            const JsonValue* const next = successor_of(old, elements(stubs->json), is_system_);
+            if (next != nullptr) return has_settled(old, *next);
+            if (!is_scheduled) return false;
+            if (is_system_ && asks_again(old, elements(stubs->json))) return false;
+            note_error(old, why_unplaced(old, evaluations->json, since));
+            return true;
+        });
+        return {};
+    }
+
+    // A system job may get its replacement only from an evaluation after the old one has ended.
+    bool asks_again(const JsonValue& old, const JsonValue::Array& stubs) {
+        const JsonValue* const now = stub_with_id(stubs, text(old, "ID"));
+        if (now != nullptr && text(*now, "ClientStatus") == "running") return true;
+        if (!evaluated_.insert(text(old, "ID")).second) return false;
+        return api_
+            .put(path_ + "/evaluate", JsonValue::Object{{"JobID", text(old, "JobID")}},
+                 in_namespace_)
+            .has_value();
+    }
+
+    static std::string why_unplaced(const JsonValue& old, const JsonValue& evaluations,
+                                    std::int64_t since) {
+        for (const JsonValue& one : elements(evaluations)) {
+            const JsonValue& metrics = at(at(one, "FailedTGAllocs"), text(old, "TaskGroup"));
+            if (integer(one, "CreateIndex") < since || metrics.is_null()) continue;
+            std::string why =
+                "its replacement cannot be placed:\n" + placement_metrics(metrics, "        * ");
+            why.pop_back();
+            return why;
+        }
+        return "the scheduler has not replaced it; the job may have changed";
+    }
+
+    bool has_settled(const JsonValue& old, const JsonValue& next) {
+        if (announced_.insert(text(next, "ID")).second) {
+            line("Allocation " + name_of(old) + " replaced by " + name_of(next) + ", waiting for " +
+                 name_of(next) + " to start running");
+        }
+        const std::string status = text(next, "ClientStatus");
+        if (status == "pending") return false;
+        if (status == "running" || status == "complete") {
+            line("Allocation " + name_of(next) + " is \"" + status + "\"");
+        } else {
+            note_error(old, "its replacement " + name_of(next) + " is \"" + status + "\"");
+        }
+        return true;
+    }
+
+    bool goes_on(bool has_failed) {
+        if (has_failed && wishes_.fails_on_error) return false;
+        if (!flags_.on("yes") && (has_failed || wishes_.asks_between) && !asks(has_failed))
+            return false;
+        if (wishes_.wait == Duration{}) return true;
+        title("Waiting " + drover::duration_text(wishes_.wait) +
+              " before restarting the next batch");
+        std::this_thread::sleep_for(wishes_.wait);
+        return true;
+    }
+
+    bool asks(bool has_failed) {
+        while (true) {
+            clear_count();
+            std::cout << (has_failed ? "This batch had errors. Proceed with the next? [y/N"
+                                     : "Proceed with the next batch? [Y/n")
+                      << "/<wait duration>] " << std::flush;
+            std::string answer;
+            if (!std::getline(std::cin, answer)) return false;
+            if (answer.empty()) return !has_failed;
+            if (answer == "y" || answer == "Y" || answer == "yes") return true;
+            if (answer == "n" || answer == "N" || answer == "no") return false;
+            const auto wait = parse_duration(answer);
+            if (!wait || *wait < Duration{}) continue;
+            wishes_.wait = *wait;
+            wishes_.asks_between = false;
+            return true;
+        }
+    }
+
+    [[nodiscard]] int conclude() const {
+        title(done_ < total_    ? "Job restart canceled"
+              : errors_.empty() ? "Job restart finished"
+                                : "Job restart finished with errors");
+        clear_count();
+        if (errors_.empty() && done_ == total_)
+            std::cout << "\n"
+                      << painted(flags_, Colour::green, "Job restarted successfully!") << "\n";
+        for (const std::string& error : errors_) report_error(error);
+        return errors_.empty() ? 0 : 1;
+    }
+
+    const Flags& flags_;
+    ApiClient& api_;
+    const std::string path_;
+    const Parameters in_namespace_;
+    const bool is_system_, is_batch_;
+    const bool is_on_terminal_ = ::isatty(STDOUT_FILENO) != 0;
+    RestartWishes wishes_;
+    const TasksByGroup groups_;
+    std::size_t done_ = 0, total_ = 0;
+    std::vector<std::string> errors_;
+    std::set<std::string> announced_, evaluated_;
+};
+
+int job_restart(const Invocation& invocation) {
+    const Flags& flags = invocation.flags;
+    const auto wishes = read_restart_wishes(flags);
+    if (!wishes) return report_error(wishes.error().message);
+    const auto job = find_job(invocation, invocation.arguments()[0]);
+    if (!job) return 1;
+    auto groups = chosen_groups(flags, *job);
+    if (!groups) return report_error(groups.error().message);
+    if (flags.on("reschedule") && text(*job, "Type") == "sysbatch")
+        return report_error("Jobs of type \"sysbatch\" are not replaced; leave -reschedule out");
+    if (flags.on("no-shutdown-delay") && !flags.on("reschedule"))
+        std::cerr << "Warning: -no-shutdown-delay has no effect without -reschedule\n";
+    return JobRestart{invocation, *job, *wishes, std::move(*groups)}.run();
+}
+
+}  // namespace
+
+std::vector<Command> job_restart_commands() {
+    return {{.names = {"job restart"},
+             .usage = "[options] <job>",
+             .summary = "Restart or replace the allocations of a job, in batches",
+             .topic = "Change",
+             .help =
+                 "Tasks restart in place, with their files. With -reschedule each allocation is "
+                 "stopped instead, and the next batch begins when the replacements run. The job's "
+                 "update block does not apply. The command itself paces the batches: if it is "
+                 "interrupted, no further batch begins.\n\nWithout a terminal, give -yes or "
+                 "-on-error=fail.",
+             .flags = {{"batch-size", true,
+                        "allocations at once: a number or a percentage (default 1)"},
+                       {"batch-wait", true, "time between batches, or ask (default 0s)"},
+                       {"on-error", true, "after a batch with errors: ask (default) or fail"},
+                       {"group", true, "restart only this group; repeatable"},
+                       {"task", true, "restart only this task; repeatable"},
+                       {"all-tasks", false, "restart the tasks that have ended too"},
+                       {"reschedule", false, "replace the allocations"},
+                       no_shutdown_delay_flag,
+                       {"yes", false, "go on wherever the command would ask"},
+                       verbose_flag},
+             .arguments = {1, 1},
+             .run = job_restart}};
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,56 @@
+// See refusals.hpp.
+#include "agent/cli/refusals.hpp"
+
+#include <string_view>
+#include <utility>
+
+namespace drover::agent::cli {
+namespace {
+
+constexpr std::string_view of_enterprise = "it belongs to Nomad Enterprise";
+constexpr std::string_view no_volumes =
+    "Drover has neither CSI nor dynamic host volumes. Declare a host_volume in the client's "
+    "configuration";
+constexpr std::string_view completion_is_installed = "the package installs the completion for bash";
+
+constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
+    {"license", of_enterprise},
+    {"quota", of_enterprise},
+    {"recommendation", of_enterprise},
+    {"sentinel", of_enterprise},
+    {"operator utilization", of_enterprise},
+    {"operator snapshot agent", of_enterprise},
+    {"volume claim delete", no_volumes},
+    {"volume create", no_volumes},
+    {"volume delete", no_volumes},
+    {"volume deregister", no_volumes},
+    {"volume detach", no_volumes},
+    {"volume init", no_volumes},
+    {"volume register", no_volumes},
+    {"volume snapshot", no_volumes},
+    {"event sink", "Drover sends events to no sinks. `drover event` follows the event stream"},
+    {"operator raft migrate-backend", "Drover has one store for its log, so there is no other"},
+    {"operator keyring", "its successor is `drover operator gossip keyring`"},
+    {"keyring", "its successor is `drover operator gossip keyring`"},
+    {"setup",
+     "Drover does not configure Consul or Vault. Create a JWT auth method there that trusts the "
+     "agent's /.well-known/jwks.json"},
+    {"windows", "Drover runs on Linux only"},
+    {"-autocomplete-install", completion_is_installed},
+    {"-autocomplete-uninstall", completion_is_installed}};
+
+}  // namespace
+
+std::optional<std::string> refusal_of(const std::vector<std::string>& arguments) {
+    std::string words;
+    for (std::size_t i = 0; i < arguments.size() && i < 3; ++i) {
+        words += (i == 0 ? "" : " ") + arguments[i];
+        for (const auto& [name, reason] : refused_commands) {
+            if (name == words)
+                return "drover " + words + " is not offered: " + std::string{reason} + ".";
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace drover::agent::cli

@@ -1,0 +1,61 @@
+// See streams.hpp.
+#include "agent/cli/streams.hpp"
+
+#include "agent/cli/text.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+// Finds where an object ends, however the bytes were cut.
+class ObjectEnds {
+public:
+    bool ends_with(char c) {
+        if (is_escaped_) {
+            is_escaped_ = false;
+        } else if (is_in_text_) {
+            is_escaped_ = c == '\\';
+            is_in_text_ = c != '"';
+        } else {
+            is_in_text_ = c == '"';
+            if (c == '{') ++depth_;
+            if (c == '}') return --depth_ <= 0;
+        }
+        return false;
+    }
+
+private:
+    int depth_ = 0;
+    bool is_in_text_ = false, is_escaped_ = false;
+};
+
+}  // namespace
+
+Result<void> stream_objects(ApiClient& api, const std::string& path, const Parameters& parameters,
+                            const std::function<bool(const schema::JsonValue&)>& receiver) {
+    std::string pending;
+    ObjectEnds ends;
+    Result<void> read;
+    const auto streamed = api.stream(path, parameters, [&](std::string_view piece) {
+        for (const char c : piece) {
+            pending += c;
+            if (!ends.ends_with(c) && pending.size() <= schema::JsonLimits{}.bytes) continue;
+            const auto json = schema::parse_json(pending);
+            pending.clear();
+            if (!json) read = fail(Errc::corrupt, "the answer is no JSON: " + json.error().message);
+            if (!json || !receiver(*json)) return false;
+        }
+        return true;
+    });
+    // An agent whose answer has begun tells of an error in plain text.
+    const bool has_rest = pending.find_first_not_of(" \r\n") != std::string::npos;
+    if (read && has_rest && pending.find('{') == std::string::npos)
+        return fail(Errc::internal, pending.substr(0, 1000));
+    return read ? streamed : read;
+}
+
+std::string frame_data(const schema::JsonValue& frame) {
+    return schema::from_base64(text(frame, "Data")).value_or("");
+}
+
+}  // namespace drover::agent::cli
