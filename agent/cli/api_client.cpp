@@ -179,7 +179,14 @@ Result<Reply> ApiClient::send(const std::string& method, const std::string& path
     if (const auto* token = io::find_header(response->headers, "X-Nomad-NextToken")) {
         reply.next_token = *token;
     }
-    if (response->body.empty()) return reply;
+    if (response->body.empty()) {
+        // An answer without a body can tell of a problem only in a header: 299 - "text".
+        const auto* const warning = io::find_header(response->headers, "Warning");
+        if (warning != nullptr && warning->starts_with("299 - \"") && warning->size() > 8)
+            reply.json =
+                schema::JsonValue::Object{{"Warning", warning->substr(7, warning->size() - 8)}};
+        return reply;
+    }
     auto json = schema::parse_json(response->body);
     if (!json)
         return fail(Errc::corrupt,

@@ -94,8 +94,10 @@ Result<TasksByGroup> chosen_groups(const Flags& flags, const JsonValue& job) {
                                      (groups.empty() ? "" : "these groups of ") + in_job);
 }
 
-bool is_running(const JsonValue& allocation) {
-    return text(allocation, "ClientStatus") == "running" &&
+// An allocation whose tasks are between two starts is pending.
+bool is_alive(const JsonValue& allocation) {
+    const std::string status = text(allocation, "ClientStatus");
+    return (status == "running" || status == "pending") &&
            text(allocation, "DesiredStatus") == "run";
 }
 
@@ -148,7 +150,7 @@ public:
         if (!listed) return report_error("Error retrieving allocations: " + listed.error().message);
         JsonValue::Array all = elements(listed->json);
         std::erase_if(all, [&](const JsonValue& one) {
-            return !is_running(one) || !groups_.contains(text(one, "TaskGroup"));
+            return !is_alive(one) || !groups_.contains(text(one, "TaskGroup"));
         });
         if (all.empty()) {
             std::cout << "No allocations to restart\n";
@@ -203,8 +205,13 @@ private:
         // An earlier batch may have taken long.
         std::erase_if(batch, [&](const JsonValue& one) {
             const auto now = api_.get("/v1/allocation/" + text(one, "ID"), in_namespace_);
-            if (now ? is_running(now->json) : now.error().code != Errc::not_found) return false;
-            line("Skipping allocation " + name_of(one) + " because it no longer runs");
+            if (!now && now.error().code != Errc::not_found) return false;  // the restart tells
+            const bool has_ended = !now || !is_alive(now->json);
+            if (!has_ended &&
+                (flags_.on("reschedule") || text(now->json, "ClientStatus") == "running"))
+                return false;
+            line("Skipping allocation " + name_of(one) +
+                 (has_ended ? " because it no longer runs" : " because it is starting"));
             return true;
         });
         if (flags_.on("reschedule")) return replace(std::move(batch));

@@ -202,8 +202,9 @@ std::vector<Command> operator_snapshot_commands() {
         {.names = {"operator snapshot redact"},
          .usage = "<file>",
          .summary = "Remove the root keys from a snapshot file",
-         .help = "The file is overwritten, and its variables can never be decrypted again: keep a "
-                 "copy as the backup. Jobs and the secrets of ACL tokens stay in it.",
+         .help = "The file is overwritten. It can then be inspected, but not restored, and its "
+                 "variables cannot be decrypted: redact a copy. Jobs and the secrets of ACL tokens "
+                 "stay in it.",
          .arguments = {1, 1},
          .run = snapshot_redact,
          .uses_api = false},
