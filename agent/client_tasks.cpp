@@ -190,38 +190,50 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
 void ClientHost::start_task(client::StartTask&& asked) {
     const auto given_up = starting_.begin(asked.key);
     // Held once: an environment may be large.
-    work_.deliver([this, given_up,
-                   start = std::make_shared<const client::StartTask>(std::move(asked))] {
-        const client::StartTask& effect = *start;
-        drivers::Driver* const driver = drivers_.find(effect.task->driver());
-        if (driver == nullptr) {
-            return start_failed(effect.key,
-                                "this node has no driver \"" + effect.task->driver() + "\"", false);
-        }
-        if (attach_task(effect, *driver)) return;
-        if (!drivers_.is_offered(effect.task->driver())) {
-            return start_failed(
-                effect.key,
-                "the options of this node's client exclude the driver " + effect.task->driver(),
-                false);
-        }
-        if (config_.client.denies_user(effect.task->driver(), effect.task->user()))
-            return start_failed(effect.key, user_refusal(*effect.task), false);
-        auto prepared = setups_->prepare(effect, progress_of(effect.key, ""), given_up);
-        if (!prepared)
-            return start_failed(effect.key, prepared.error().reason, prepared.error().recoverable);
-        if (!TaskSetups::needs_filling(*effect.task))
-            return launch_task(effect, *prepared, *driver, given_up);
-        setups_->fill(start, std::move(*prepared), progress_of(effect.key, "Template"), given_up,
-                      [this, start, driver, given_up](auto outcome) {
-                          work_.deliver([=, this, filled = std::move(outcome)] {
-                              if (filled) return launch_task(*start, *filled, *driver, given_up);
-                              setups_->ended(start->key);
-                              start_failed(start->key, filled.error().reason,
-                                           filled.error().recoverable);
-                          });
-                      });
-    });
+    work_.deliver(
+        [this, given_up, start = std::make_shared<const client::StartTask>(std::move(asked))] {
+            const client::StartTask& effect = *start;
+            drivers::Driver* const driver = drivers_.find(effect.task->driver());
+            if (driver == nullptr) {
+                return start_failed(
+                    effect.key, "this node has no driver \"" + effect.task->driver() + "\"", false);
+            }
+            if (attach_task(effect, *driver)) return;
+            if (!drivers_.is_offered(effect.task->driver())) {
+                return start_failed(
+                    effect.key,
+                    "the options of this node's client exclude the driver " + effect.task->driver(),
+                    false);
+            }
+            if (config_.client.denies_user(effect.task->driver(), effect.task->user()))
+                return start_failed(effect.key, user_refusal(*effect.task), false);
+            // Tokens and the data of templates may take any time to come. A start that waits for
+            // them holds no thread, or stops and signals would queue behind it.
+            using Outcome = tl::expected<PreparedTask, SetupFailure>;
+            const auto launch = [this, start, driver, given_up](const Outcome& filled) {
+                if (filled) return launch_task(*start, *filled, *driver, given_up);
+                setups_->ended(start->key);
+                start_failed(start->key, filled.error().reason, filled.error().recoverable);
+            };
+            const auto fill = [this, start, given_up, launch](Outcome given) {
+                if (!given || !TaskSetups::needs_filling(*start->task)) return launch(given);
+                setups_->fill(
+                    start, std::move(*given), progress_of(start->key, "Template"), given_up,
+                    [this, launch](Outcome outcome) {
+                        work_.deliver([launch, filled = std::move(outcome)] { launch(filled); });
+                    });
+            };
+            auto prepared = setups_->prepare(effect, progress_of(effect.key, ""), given_up);
+            if (!prepared || !setups_->needs_tokens(effect)) return fill(std::move(prepared));
+            const auto ready = std::make_shared<PreparedTask>(std::move(*prepared));
+            setups_->log_in(effect, progress_of(effect.key, ""), given_up,
+                            [this, start, ready, fill](const std::optional<SetupFailure>& failure) {
+                                work_.deliver([this, start, ready, fill, failure] {
+                                    if (failure) return fill(tl::unexpected{*failure});
+                                    fill(setups_->give_tokens(*start, std::move(*ready)));
+                                });
+                            });
+        });
 }
 
 std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& key,

@@ -59,6 +59,8 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
     std::set<std::pair<HubClock::time_point, std::string>> agenda;
     std::vector<std::stop_source> cancelled;  // their callbacks must run without the lock
     std::set<Holder> changed;
+    std::set<Holder> refused;
+    HubClock::time_point refused_until;
     std::uint64_t flights{};
     bool is_stopping{};
 
@@ -155,17 +157,32 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
              done = std::move(done)] { fetch(after, token, done); };
     }
 
+    void refuse(const Holder& holder) {
+        if (refused.empty()) refused_until = HubClock::now() + limits.refusal_pause;
+        if (refused.insert(holder).second) woken.notify_one();
+    }
+
+    void recall_refused() {
+        if (refused.empty() || refused_until > HubClock::now()) return;
+        refused_until = HubClock::now() + limits.refusal_pause;
+        if (by_key.size() >= limits.lookups_max) return;
+        changed.insert(refused.begin(), refused.end());
+        refused.clear();
+    }
+
     void run() {
         std::unique_lock lock{mutex};
         while (!is_stopping || !cancelled.empty()) {
             std::vector<std::function<void()>> fetches;
             while (!agenda.empty() && agenda.begin()->first <= HubClock::now())
                 fetches.push_back(begin_fetch(agenda.extract(agenda.begin()).value().second));
+            recall_refused();
             if (fetches.empty() && cancelled.empty() && changed.empty()) {
-                if (agenda.empty()) {
+                auto next = refused.empty() ? HubClock::time_point::max() : refused_until;
+                if (!agenda.empty()) next = std::min(next, agenda.begin()->first);
+                if (next == HubClock::time_point::max()) {
                     woken.wait(lock);
                 } else {
-                    const HubClock::time_point next = agenda.begin()->first;
                     woken.wait_until(lock, next);
                 }
                 continue;
@@ -196,6 +213,7 @@ Known LookupHub::ask(const Holder& holder, Lookup lookup) {
                                 std::to_string(state.by_key.size()) +
                                 " things already; spread their tasks over more nodes";
         state.warnings.warn(why);
+        state.refuse(holder);
         return {nullptr, true, Error{Errc::overloaded, why}, true};
     }
     const auto [at, is_new] = state.by_key.try_emplace(lookup.key);
@@ -213,6 +231,7 @@ Known LookupHub::ask(const Holder& holder, Lookup lookup) {
 
 void LookupHub::keep_only(const Holder& holder, const std::set<std::string>& keys) {
     const std::lock_guard lock{state_->mutex};
+    if (keys.empty()) state_->refused.erase(holder);
     const auto held = state_->by_holder.find(holder);
     if (held == state_->by_holder.end()) return;
     std::erase_if(held->second, [&](const std::string& key) {
@@ -235,6 +254,7 @@ void LookupHub::stop() {
         state_->by_holder.clear();
         state_->agenda.clear();
         state_->changed.clear();
+        state_->refused.clear();
     }
     state_->woken.notify_one();
     if (thread_.joinable()) thread_.join();

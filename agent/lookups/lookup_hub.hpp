@@ -35,6 +35,8 @@ struct HubLimits {
     // Between the beginnings of two fetches of one key; and the same after an answer without news.
     Duration pause = std::chrono::milliseconds{50};
     Duration idle_pause = std::chrono::seconds{1};
+    // Holders that were refused at the limit are told this long afterwards, or once there is room.
+    Duration refusal_pause = std::chrono::seconds{5};
 };
 
 // Any thread may call it.

@@ -71,7 +71,6 @@ tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
             [&] { on_progress("Downloading Artifacts"); }, given_up);
     // After downloads, which may take longer than an identity lives; templates may use it.
     if (done) done = give_identities(start, prepared, on_progress, given_up);
-    if (done) done = give_tokens(start, prepared, on_progress, given_up);
     if (!done) return tl::unexpected{done.error()};
     return prepared;
 }
@@ -127,15 +126,22 @@ TaskSetups::Step TaskSetups::give_identities(const client::StartTask& start, Pre
     return {};
 }
 
-TaskSetups::Step TaskSetups::give_tokens(const client::StartTask& start, PreparedTask& prepared,
-                                         const std::function<void(std::string)>& on_progress,
-                                         const std::stop_token& given_up) {
-    if (rules_.external == nullptr) return {};
-    auto added = rules_.external->prepare(start, isolation_of(*start.task) == "chroot", on_progress,
-                                          given_up);
-    if (!added) return tl::unexpected{added.error()};
+bool TaskSetups::needs_tokens(const client::StartTask& start) const {
+    return rules_.external != nullptr && rules_.external->needs_tokens(start);
+}
+
+void TaskSetups::log_in(const client::StartTask& start,
+                        std::function<void(std::string)> on_progress,
+                        const std::stop_token& given_up, External::OnLoggedIn then) {
+    rules_.external->log_in(start, std::move(on_progress), given_up, std::move(then));
+}
+
+tl::expected<PreparedTask, SetupFailure> TaskSetups::give_tokens(const client::StartTask& start,
+                                                                 PreparedTask prepared) {
+    auto added = rules_.external->give_tokens(start, isolation_of(*start.task) == "chroot");
+    if (!added) return tl::unexpected{SetupFailure{added.error().message, true}};
     if (!added->empty()) add_variables(start, std::move(*added), prepared);
-    return {};
+    return prepared;
 }
 
 std::string_view TaskSetups::isolation_of(const schema::Task& task) const {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 
@@ -60,6 +61,14 @@ public:
     [[nodiscard]] tl::expected<PreparedTask, SetupFailure> prepare(
         const client::StartTask& start, const std::function<void(std::string)>& on_progress,
         const std::stop_token& given_up = {});
+    // The next step, for Consul and Vault, in two halves: log_in() holds no thread while they are
+    // away (see External::log_in), and give_tokens() writes files.
+    [[nodiscard]] bool needs_tokens(const client::StartTask& start) const;
+    void log_in(const client::StartTask& start, std::function<void(std::string)> on_progress,
+                const std::stop_token& given_up,
+                std::function<void(const std::optional<SetupFailure>&)> then);
+    [[nodiscard]] tl::expected<PreparedTask, SetupFailure> give_tokens(
+        const client::StartTask& start, PreparedTask prepared);
     // The last step, for secrets and templates. It returns at once, since their data may take any
     // time to come; `on_missing` is told which. `on_prepared` is called once, from another thread,
     // unless the agent stops before.
@@ -86,9 +95,6 @@ private:
     [[nodiscard]] Step give_identities(const client::StartTask& start, PreparedTask& prepared,
                                        const std::function<void(std::string)>& on_progress,
                                        const std::stop_token& given_up);
-    [[nodiscard]] Step give_tokens(const client::StartTask& start, PreparedTask& prepared,
-                                   const std::function<void(std::string)>& on_progress,
-                                   const std::stop_token& given_up);
     [[nodiscard]] TemplateSources sources_of(const client::TaskKey& key, const schema::Task& task,
                                              const TaskOrigin& origin);
     [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,

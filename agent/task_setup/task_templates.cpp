@@ -20,6 +20,11 @@ constexpr std::size_t missing_names_max = 3;
 
 bool is_answered(const lookups::Gap& gap) { return gap.known.is_answered; }
 
+// The source has said neither that it is gone nor that the task may not read it.
+bool is_outage(const lookups::Gap& gap) {
+    return gap.known.failure && gap.known.failure->code != Errc::permission_denied;
+}
+
 // Failures come first: they need a person.
 std::string missing_text(std::vector<lookups::Gap> gaps) {
     std::ranges::stable_sort(gaps, {}, [](const lookups::Gap& gap) {
@@ -82,7 +87,7 @@ TaskTemplates::~TaskTemplates() {
 }
 
 bool TaskTemplates::follows_anything() const {
-    return !std::ranges::all_of(parts_, &Part::is_retired);
+    return !secrets_ || !std::ranges::all_of(parts_, &Part::is_retired);
 }
 
 // A rendering that breaks off may not have come to lookups that the next whole one needs again.
@@ -157,8 +162,12 @@ TaskTemplates::Step TaskTemplates::find_secrets(Gaps& gaps) {
     auto values = read_secrets(task_.secrets, task_.view.sources, asking);
     if (!values) return tl::unexpected{SetupFailure{values.error().message, false}};
     if (!asking.gaps().empty()) {
+        const auto is_withdrawn = [](const auto& gap) {
+            return is_answered(gap) && !is_outage(gap);
+        };
+        if (std::ranges::any_of(asking.gaps(), is_withdrawn)) last_->secrets.reset();
         const bool is_bridged =
-            task_.keeps && last_->secrets && std::ranges::all_of(asking.gaps(), is_answered);
+            task_.keeps && last_->secrets && std::ranges::all_of(asking.gaps(), is_outage);
         Gaps& noted = is_bridged ? bridged_ : gaps;
         noted.insert(noted.end(), asking.gaps().begin(), asking.gaps().end());
         if (!is_bridged) return {};
@@ -171,6 +180,7 @@ TaskTemplates::Step TaskTemplates::find_secrets(Gaps& gaps) {
     secret_variables_ = variables_with_secrets(task_.view.environment, task_.origin, *secrets_);
     for (const auto& [name, value] : secret_variables_) task_.view.environment[name] = value;
     task_.view.has_secrets = !secret_variables_.empty();
+    task_.view.unknown_variables.clear();
     return {};
 }
 
@@ -210,10 +220,11 @@ TaskTemplates::Step TaskTemplates::fill_part(std::size_t index, Gaps& gaps) {
 }
 
 // The task may have edited the file. One that follows something is kept up to date, and so is one
-// of variables: they reach the driver's config, which no task may choose.
+// of variables: they reach the driver's config, which no task may choose. One with a token
+// would keep a token that has ended.
 TaskTemplates::Step TaskTemplates::place_first(Part& part, RenderedTemplate filled) {
-    const bool keeps =
-        task_.keeps && filled.files.empty() && !part.has_lookups && !part.block.envvars();
+    const bool keeps = task_.keeps && filled.files.empty() && !part.has_lookups &&
+                       !part.block.envvars() && !filled.has_token;
     if (auto there = keeps ? find_filled_in(part.block, task_.view) : fail(Errc::not_found, "")) {
         part.last = std::move(*there);
         return {};
@@ -248,18 +259,12 @@ TaskTemplates::Progress TaskTemplates::follow(const News& news) {
     const std::lock_guard lock{last_->mutex};
     if (has_ended_) return {};
     Progress progress;
-    if (!has_begun_) {
-        // Templates see the secrets in the environment, so they say the same only with them.
-        if (task_.origin.secrets_in_env.empty()) task_.secrets.clear();
-        Gaps gaps;
-        if (const Step found = find_secrets(gaps); !found) {
-            log(LogLevel::warn, "client.template",
-                task_.key.task + ": its templates stay as they are: " + found.error().reason);
-        }
-        if (!secrets_) return {};
+    const bool looks_for_secrets = !secrets_ && (!has_begun_ || news.contains(parts_.size()));
+    if (looks_for_secrets && find_secrets_again()) {
         has_begun_ = true;
         for (std::size_t i = 0; i < parts_.size(); ++i) find_again(i);
     }
+    if (!has_begun_) return {};
     for (std::size_t i = 0; i < parts_.size(); ++i) {
         Part& part = parts_[i];
         if (!part.is_retired && is_due(part, news.contains(i)) && fill_again(i))
@@ -267,6 +272,25 @@ TaskTemplates::Progress TaskTemplates::follow(const News& news) {
     }
     progress.again = next_look();
     return progress;
+}
+
+// Templates see the secrets in the environment, so they say the same only with them. Without them
+// the other templates are followed. Returns whether the templates have to be found again.
+bool TaskTemplates::find_secrets_again() {
+    if (task_.origin.secrets_in_env.empty()) {
+        secrets_.emplace();
+        return true;
+    }
+    Gaps gaps;
+    const Step found = find_secrets(gaps);
+    if (secrets_) return true;
+    if (has_begun_ || !std::ranges::all_of(gaps, is_answered)) return false;
+    log(LogLevel::warn, "client.template",
+        task_.key.task + ": templates that use its secrets stay as they are: " +
+            (found ? missing_text(gaps) : found.error().reason));
+    for (const auto& [variable, names] : task_.origin.secrets_in_env)
+        task_.view.unknown_variables.insert(variable);
+    return true;
 }
 
 // What the task was started with, or was told of last, is what stands there. Where the template

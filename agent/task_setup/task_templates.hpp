@@ -82,6 +82,7 @@ private:
     [[nodiscard]] Progress wait_for(const Gaps& gaps, const std::function<void(std::string)>& tell);
     [[nodiscard]] bool is_due(Part& part, bool has_news);
     [[nodiscard]] bool fill_again(std::size_t index);
+    [[nodiscard]] bool find_secrets_again();
     void find_again(std::size_t index);
     [[nodiscard]] std::optional<Clock::time_point> next_look() const;
 

@@ -49,6 +49,11 @@ Result<FileLook> look_of(const schema::Template& block) {
     return look;
 }
 
+bool is_token_variable(const std::string& name) {
+    return name == "VAULT_TOKEN" || name == "CONSUL_TOKEN" || name == "CONSUL_HTTP_TOKEN" ||
+           name.starts_with("NOMAD_TOKEN");
+}
+
 }  // namespace
 
 std::string trace_of(const std::string& path) {
@@ -72,10 +77,14 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
     if (!block.left_delim().empty()) options.left = block.left_delim();
     if (!block.right_delim().empty()) options.right = block.right_delim();
     go_template::Surroundings around;
-    around.variable = [&view](const std::string& name) -> std::optional<std::string> {
+    std::string unknown;
+    around.variable = [&](const std::string& name) -> std::optional<std::string> {
+        if (view.unknown_variables.contains(name)) unknown = name;
         const auto found = view.environment.find(name);
-        if (found != view.environment.end()) return found->second;
-        return view.of_node ? view.of_node(name) : std::nullopt;
+        if (found == view.environment.end())
+            return view.of_node ? view.of_node(name) : std::nullopt;
+        rendered.has_token = rendered.has_token || is_token_variable(name);
+        return found->second;
     };
     around.read_file = [&](const std::string& path) { return read_named(path, view, rendered); };
     around.find_addresses = [](const std::string& query) {
@@ -91,6 +100,8 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
     around.denied = {view.rules.denied.begin(), view.rules.denied.end()};
     const auto functions = go_template::task_functions(std::move(around), options.style);
     auto filled = go_template::render(*text, {}, functions, options);
+    if (!unknown.empty())
+        return fail(Errc::not_found, "the secret in the variable " + unknown + " cannot be read");
     if (!filled) return tl::unexpected{filled.error()};
     rendered.text = std::move(*filled);
     return rendered;

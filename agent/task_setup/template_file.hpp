@@ -28,13 +28,16 @@ struct TemplateView {
     bool is_root{};  // as for find_place()
     TemplateSources sources{};
     bool has_secrets{};  // in its environment
+    // Variables whose secrets cannot be read now. A template that asks for one is not filled in.
+    std::set<std::string> unknown_variables{};
 };
 
 struct RenderedTemplate {
     std::string text;
     // Those that it read, each with what tells that it has changed since.
     std::map<std::string, std::string> files;
-    WallTime at{};  // what `timestamp` gave; the file's time of change says it for later
+    WallTime at{};     // what `timestamp` gave; the file's time of change says it for later
+    bool has_token{};  // it has read one from the environment, and the next start may get another
 };
 
 // Where `asking` has gaps afterwards, neither the text nor an error means anything.

@@ -49,7 +49,7 @@ protected:
     std::deque<Call> calls_;
     std::atomic<std::size_t> told_{0};
     LookupHub hub_{[this](const std::set<Holder>& holders) { told_ += holders.size(); },
-                   {3, milliseconds{1}, milliseconds{1}}};
+                   {3, milliseconds{1}, milliseconds{1}, milliseconds{1}}};
 };
 
 TEST_F(Hub, equal_keys_share_one_fetch_and_hear_only_of_another_value) {
@@ -130,6 +130,14 @@ TEST_F(Hub, lookups_are_bounded_and_a_stop_cancels_them) {
     EXPECT_TRUE(call.cancelled.stop_requested());
     call.done(Fetched{JsonValue{"late"}, 1});
     EXPECT_EQ(told_, 0U);
+}
+
+TEST_F(Hub, a_holder_that_was_refused_is_told_when_there_is_room) {
+    for (const char* const key : {"a", "b", "c"}) (void)ask(1, key);
+    EXPECT_TRUE(ask(2, "d").failure);
+    hub_.keep_only({1, 0}, {"a"});
+    EXPECT_TRUE(eventually([&] { return told_ == 1; }));
+    EXPECT_FALSE(ask(2, "d").failure);
 }
 
 TEST(DataWait, it_is_short_unless_the_job_or_the_node_says_otherwise) {

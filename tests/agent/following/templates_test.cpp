@@ -261,6 +261,33 @@ TEST_F(Following, scaling_reaches_a_proxy_without_a_lost_request) {
     EXPECT_EQ(shop.lost(), 0U);
 }
 
+TEST_F(Following, a_deleted_secret_holds_up_only_templates_that_use_it_and_the_next_start) {
+    const std::string noop = "change_mode = \"noop\"";
+    set("gone", "1");
+    set("gone/g", "s");
+    run("gone",
+        "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/gone/g\"\n}\n"
+        "env {\n S = \"${secret.s.k}\"\n}\n" +
+            block(own("gone") + "{{ env `S` }}", noop) + block(own("gone"), noop, "local/b"));
+    expect_file("gone", "starts", "1s\n");
+    expect_event("gone", "Started");
+    agents_->node().kill();
+    EXPECT_EQ(agents_->send("DELETE", "/v1/var/nomad/jobs/gone/g").status, 204U);
+    set("gone", "2");
+    agents_->node().start();
+    expect_file("gone", "local/b", "2");
+    EXPECT_EQ(agents_->file(first("gone"), "local/a"), "1s");
+    set("gone/g", "t");
+    expect_file("gone", "local/a", "2t");
+
+    EXPECT_EQ(agents_->send("DELETE", "/v1/var/nomad/jobs/gone/g").status, 204U);
+    agents_->put("/v1/client/allocation/" + text(first("gone"), {"ID"}) + "/restart",
+                 Json::Object{});
+    expect_event("gone", "Missing");
+    set("gone/g", "u");
+    expect_file("gone", "starts", "1s\n2u\n");
+}
+
 TEST_F(Following, a_restarted_agent_disturbs_only_tasks_whose_templates_have_changed) {
     const std::string secret =
         "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/same\"\n}\n"
