@@ -5,7 +5,7 @@ BUILD = build/$(PRESET)
 SUDO = $(shell [ "$$(id -u)" = 0 ] || echo sudo)
 
 PACKAGES = g++ cmake ninja-build pkg-config ccache mold \
-	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev \
+	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
 	libspdlog-dev libmimalloc-dev libabsl-dev libldns-dev libnghttp2-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
 	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3

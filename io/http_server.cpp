@@ -2,6 +2,8 @@
 // other threads answer.
 #include "io/http_server.hpp"
 
+#include <sys/resource.h>
+
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/post.hpp>
@@ -37,6 +39,13 @@ Remote remote_of(Tcp::socket& socket) {
 }
 Remote remote_of(const Unix::socket& /*socket*/) { return {}; }
 
+// Connections must leave files to the rest of the process: a server that cannot open its log halts.
+std::size_t connections_affordable() {
+    rlimit files{};
+    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return SIZE_MAX;
+    return files.rlim_cur - files.rlim_cur / 4;
+}
+
 }  // namespace
 
 struct HttpServer::Impl::Listeners {
@@ -53,6 +62,7 @@ HttpServer::Impl::Impl(HttpServerOptions chosen, Handler given)
     for (unsigned i = 0; i < std::max(1U, options.threads); ++i) {
         loops.push_back(std::make_unique<HttpLoop>());
     }
+    options.connections_max = std::min(options.connections_max, connections_affordable());
     listeners = std::make_shared<Listeners>(loops.front()->context);
     body_bytes_max = options.body_bytes_max;
     for (const auto& [path, bytes] : options.body_bytes_of_path) {

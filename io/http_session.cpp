@@ -7,6 +7,7 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
+#include <ctime>
 
 #include "io/web_socket_state.hpp"
 
@@ -21,6 +22,10 @@ constexpr std::size_t linger_bytes_max = std::size_t{64} << 20;
 constexpr Duration linger_time = std::chrono::seconds{2};
 constexpr Duration half_closed_time = std::chrono::seconds{5};
 constexpr std::size_t early_bytes_max = 4096;  // taken at once
+// A smaller body gains next to nothing. A larger whole one would hold up the other connections of
+// its thread; long lists come as streams, which are compressed piece by piece.
+constexpr std::size_t compressed_bytes_min = 256;
+constexpr std::size_t compressed_bytes_max = std::size_t{4} << 20;
 constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
 
 bool has_body(unsigned status) { return status >= 200 && status != 204 && status != 304; }
@@ -30,6 +35,21 @@ std::string on_one_line(std::string_view text) {
     std::string line{text};
     std::replace_if(
         line.begin(), line.end(), [](char byte) { return byte == '\r' || byte == '\n'; }, ' ');
+    return line;
+}
+
+// Each thread prints it once a second.
+const std::string& date_header() {
+    thread_local std::time_t printed_at = 0;
+    thread_local std::string line;
+    const std::time_t now = std::time(nullptr);
+    if (now == printed_at) return line;
+    std::tm utc{};
+    ::gmtime_r(&now, &utc);
+    std::array<char, 64> text{};
+    line.assign(text.data(),
+                std::strftime(text.data(), text.size(), "Date: %a, %d %b %Y %T GMT\r\n", &utc));
+    printed_at = now;
     return line;
 }
 
@@ -176,6 +196,7 @@ void HttpSession::dispatch() {
     head_only_ = parser_->get().method() == http::verb::head;
     chunked_ = parser_->get().version() >= 11;
     HttpRequest request = take_request();
+    takes_gzip_ = accepts_gzip(request.headers);
     std::optional<HttpTarget> target = parse_http_target(request.target);
     if (!target) return reject(400, "malformed request target: " + request.target);
     request.path = std::move(target->path);
@@ -259,12 +280,25 @@ std::string HttpSession::head(unsigned status, const HttpFields& headers,
     for (const auto& [name, value] : headers) {
         text += on_one_line(name) + ": " + on_one_line(value) + "\r\n";
     }
+    if (find_header(headers, "Date") == nullptr) text += date_header();
     text += framing;
     text += keep_alive_ ? "Connection: keep-alive\r\n" : "Connection: close\r\n";
     return text + "\r\n";
 }
 
+bool HttpSession::compresses(const HttpFields& headers) const {
+    const std::string* const vary = takes_gzip_ ? find_header(headers, "Vary") : nullptr;
+    return vary != nullptr && *vary == "Accept-Encoding";
+}
+
 void HttpSession::answer(HttpResponse response) {
+    const std::size_t size = response.body.size();
+    if (size >= compressed_bytes_min && size <= compressed_bytes_max &&
+        compresses(response.headers)) {
+        if (!loop_.gzip) loop_.gzip.emplace();
+        response.body = loop_.gzip->finish(response.body);
+        response.headers.emplace_back("Content-Encoding", "gzip");
+    }
     const std::string framing =
         has_body(response.status)
             ? "Content-Length: " + std::to_string(response.body.size()) + "\r\n"
@@ -279,23 +313,34 @@ void HttpSession::answer(HttpResponse response) {
     finish(keep_alive_ ? After::next_request : After::close);
 }
 
-void HttpSession::begin_stream(unsigned status, const HttpFields& headers,
+void HttpSession::begin_stream(unsigned status, HttpFields headers,
                                std::weak_ptr<HttpBody::State> body) {
+    if (compresses(headers)) {
+        gzip_.emplace();
+        headers.emplace_back("Content-Encoding", "gzip");
+    }
     body_ = std::move(body);
     if (!chunked_) keep_alive_ = false;  // the end of the bytes is the end of the body
     write({head(status, headers, chunked_ ? "Transfer-Encoding: chunked\r\n" : ""), 0});
+    if (!head_only_) return;
+    // The answer to HEAD is complete, and the writer of an endless stream must learn that.
+    ++turn_;
+    release_exchange(true);
+    finish(keep_alive_ ? After::next_request : After::close);
+}
+
+void HttpSession::write_chunk(std::string chunk, std::size_t charge) {
+    write({chunked_ ? chunk_head(chunk.size()) + chunk + "\r\n" : std::move(chunk), charge});
 }
 
 void HttpSession::stream(std::string chunk) {
     const std::size_t charge = chunk.size();
-    if (!head_only_) {
-        return write({chunked_ ? chunk_head(charge) + chunk + "\r\n" : std::move(chunk), charge});
-    }
-    if (const auto body = body_.lock()) body->waiting -= charge;
+    write_chunk(gzip_ ? gzip_->add(chunk) : std::move(chunk), charge);
 }
 
 void HttpSession::end_stream() {
-    if (chunked_ && !head_only_) write({"0\r\n\r\n", 0});
+    if (gzip_) write_chunk(gzip_->finish(), 0);
+    if (chunked_) write({"0\r\n\r\n", 0});
     release_exchange(false);
     finish(keep_alive_ ? After::next_request : After::close);
 }
@@ -412,6 +457,7 @@ void HttpSession::release_exchange(bool tell) {
     }
     if (const auto body = body_.lock()) body->on_writable = nullptr;
     body_.reset();
+    gzip_.reset();
 }
 
 void HttpSession::close() {

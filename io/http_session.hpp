@@ -18,6 +18,7 @@
 #include <thread>
 #include <vector>
 
+#include "io/http_gzip.hpp"
 #include "io/http_server.hpp"
 #include "io/seats.hpp"
 #include "io/tls_socket.hpp"
@@ -38,6 +39,7 @@ struct HttpLoop {
     asio::executor_work_guard<asio::io_context::executor_type> guard;
     std::set<std::shared_ptr<HttpSession>> sessions;
     std::array<char, 4096> discarded{};  // what is read and forgotten, of all of them
+    std::optional<Gzip> gzip;            // for whole bodies; made for the first one
     bool stopping = false;
     std::thread thread;
 };
@@ -83,8 +85,7 @@ public:
 
     // The answer to the request of this turn.
     void answer(HttpResponse response);
-    void begin_stream(unsigned status, const HttpFields& headers,
-                      std::weak_ptr<HttpBody::State> body);
+    void begin_stream(unsigned status, HttpFields headers, std::weak_ptr<HttpBody::State> body);
     void stream(std::string chunk);
     void end_stream();
     // From now on the connection is no longer HTTP's.
@@ -116,6 +117,8 @@ private:
     void outlive_half_close();
     [[nodiscard]] std::string head(unsigned status, const HttpFields& headers,
                                    const std::string& framing) const;
+    [[nodiscard]] bool compresses(const HttpFields& headers) const;
+    void write_chunk(std::string chunk, std::size_t charge);
     void write(Piece piece);
     void write_next();
     void written(std::size_t size);
@@ -138,6 +141,8 @@ private:
     bool keep_alive_ = false;
     bool head_only_ = false;  // the method was HEAD
     bool chunked_ = false;    // HTTP/1.0 gets the bare bytes of a stream
+    bool takes_gzip_ = false;
+    std::optional<Gzip> gzip_;  // while a compressed body streams
     bool watching_ = false;
     bool closed_ = false;
     bool is_surplus_ = false;

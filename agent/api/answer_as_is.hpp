@@ -10,8 +10,6 @@ namespace drover::agent {
 
 inline void answer_as_is(const Exchange& exchange, unsigned status, std::string body,
                          io::HttpFields headers) {
-    for (const auto& [name, value] : exchange.backend().config().http_api_response_headers)
-        headers.emplace_back(name, value);
     exchange.responder().respond({status, std::move(headers), std::move(body)});
 }
 

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/api/answer_as_is.hpp"
+#include "agent/api/cross_origin.hpp"
 #include "agent/api/route_names.hpp"
 #include "agent/api/routes.hpp"
 
@@ -25,6 +27,10 @@ constexpr std::array routes{
     std::pair{std::string_view{"evaluation"}, Route{route_evaluation}},
     std::pair{std::string_view{"deployments"}, Route{route_deployments}},
     std::pair{std::string_view{"deployment"}, Route{route_deployment}},
+    std::pair{std::string_view{"volumes"}, Route{route_volumes}},
+    std::pair{std::string_view{"volume"}, Route{route_volume}},
+    std::pair{std::string_view{"plugins"}, Route{route_plugins}},
+    std::pair{std::string_view{"plugin"}, Route{route_plugin}},
     std::pair{std::string_view{"client"}, Route{route_client}},
     std::pair{std::string_view{"agent"}, Route{route_agent}},
     std::pair{std::string_view{"status"}, Route{route_status}},
@@ -49,6 +55,9 @@ struct InnerRoute {
     Route route;
 };
 constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introduction},
+                                  InnerRoute{"jobs", "statuses", route_job_statuses},
+                                  InnerRoute{"search", "fuzzy", route_fuzzy_search},
+                                  InnerRoute{"operator", "upgrade-check", route_upgrade_check},
                                   InnerRoute{"client", "identity", route_node_identity},
                                   InnerRoute{"operator", "keyring", route_root_keyring},
                                   InnerRoute{"operator", "autopilot", route_autopilot},
@@ -91,10 +100,15 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
                                                      std::move(request), std::move(responder));
     if (!exchange->admit()) return;
+    if (is_preflight(exchange->request())) return answer_as_is(*exchange, 204, {}, {});
     const std::string& path = exchange->request().path;
+    // The job's id is empty. A redirect would turn the write into one to the job "scale" or "plan".
+    if (path.starts_with("/v1/job//") && !exchange->is_get())
+        return exchange->fail(404, "job not found");
     if (const std::string meant = cleaned(path); meant != path) {
         return exchange->redirect(meant + exchange->request().target.substr(path.size()));
     }
+    if (route_absent(exchange)) return;
     const auto& segments = exchange->request().segments;
     if (!segments.empty() && segments[0] == ".well-known")
         return route_well_known(exchange, Rest{segments.begin() + 1, segments.end()});
@@ -113,7 +127,7 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
             return;
         }
     }
-    exchange->fail(404, "");
+    answer_as_is(*exchange, 404, {}, {{"Content-Type", "text/plain; charset=utf-8"}});
 }
 
 std::vector<std::string> route_names() {

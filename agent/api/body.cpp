@@ -28,4 +28,9 @@ std::int64_t integer_of(const JsonValue& body, std::string_view name) {
     return value != nullptr && value->integer() != nullptr ? *value->integer() : 0;
 }
 
+std::string string_of(const JsonValue& body, std::string_view name) {
+    const JsonValue* const value = member_of(body, name);
+    return value != nullptr && value->text() != nullptr ? *value->text() : std::string{};
+}
+
 }  // namespace drover::agent

@@ -105,9 +105,18 @@ private:
         exchange_->consult(std::move(question), [self = shared_from_this(), then = std::move(then)](
                                                     Exchange&, const schema::Response& response) {
             if (!response.has_failure()) return then(*self, response);
-            self->refuse(
-                {static_cast<Errc>(response.failure().code()), response.failure().message()});
+            const auto code = static_cast<Errc>(response.failure().code());
+            if (code == Errc::not_found) return self->refuse_unknown_allocation();
+            self->refuse({code, response.failure().message()});
         });
+    }
+
+    // Nomad's clients expect these words as the reason for which an open web socket is closed.
+    void refuse_unknown_allocation() {
+        const Error error{Errc::not_found, "Unknown allocation \"" + allocation_.text() + "\""};
+        exchange_->responder().conclude(status_of(error.code).http);
+        if (!web_socket_) open();
+        refuse(error);
     }
 
     void find() {

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
+#include "agent/api/cross_origin.hpp"
+#include "agent/api/number_in.hpp"
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
 
@@ -14,8 +15,9 @@ constexpr Duration wait_default = std::chrono::minutes{5};
 constexpr Duration wait_max = std::chrono::minutes{5};
 constexpr std::size_t denied_bytes_max = 1024;
 
-unsigned status_of(Errc code) {
-    switch (code) {
+unsigned status_of(const schema::Failure& failure) {
+    if (failure.message().starts_with("No path to region")) return 500;
+    switch (static_cast<Errc>(failure.code())) {
         case Errc::invalid_argument:
             return 400;
         case Errc::not_found:
@@ -34,16 +36,41 @@ unsigned status_of(Errc code) {
 // Assigning an empty string would keep the room.
 void drop(std::string& text) { std::string{}.swap(text); }
 
-std::string error_text(const schema::Failure& failure) {
+std::string error_text(const schema::Failure& failure, const io::HttpRequest& request) {
     if (failure.code() == static_cast<std::uint32_t>(Errc::no_leader)) return "No cluster leader";
-    return failure.message();
+    if (failure.message() != "alloc not found") return failure.message();
+    // Nomad has three texts for this, and its clients match them.
+    const auto& segments = request.segments;
+    if (segments.size() >= 4 && segments[1] == "client")
+        return "Unknown allocation \"" + (segments[2] == "fs" ? segments.back() : segments[3]) +
+               '"';
+    return request.path.ends_with("/stop") ? "allocation not found" : failure.message();
+}
+
+bool starts_with_any(std::string_view path, std::initializer_list<std::string_view> prefixes) {
+    return std::ranges::any_of(prefixes, [&](auto prefix) { return path.starts_with(prefix); });
+}
+
+// Nomad's clients send these with PUT or POST, and take the answer for that of a read.
+bool is_answered_as_read(std::string_view path) {
+    return starts_with_any(path, {"/v1/search", "/v1/jobs/statuses"}) ||
+           path.ends_with("/revert") || path.ends_with("/purge");
+}
+
+// The compressed size of an answer with a secret would help to guess it (BREACH). Events must reach
+// their readers as plain lines.
+bool may_be_compressed(std::string_view path) {
+    return !starts_with_any(
+        path, {"/v1/acl/", "/v1/var/", "/v1/agent/keyring", "/v1/client/identity", "/v1/event/"});
 }
 
 // The only routes that may succeed without the servers' judgement of their caller.
 bool is_public(const io::HttpRequest& request) {
-    constexpr std::array<std::string_view, 4> paths{"/v1/agent/health", "/v1/regions",
-                                                    "/v1/status/leader", "/v1/status/peers"};
+    constexpr std::array<std::string_view, 5> paths{"/v1/agent/health", "/v1/regions",
+                                                    "/v1/status/leader", "/v1/status/peers",
+                                                    "/v1/operator/license"};
     std::string_view path = request.path;
+    if (path.starts_with("/ui/") || is_preflight(request)) return true;
     if (path.ends_with('/')) path.remove_suffix(1);
     return std::ranges::find(paths, path) != paths.end();
 }
@@ -63,7 +90,11 @@ Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers
       request_{std::move(request)},
       token_{token_of(request_)},
       gate_{std::move(responder), !backend.config().protection.acl.enabled || is_public(request_),
-            record_for(backend, request_, token_)} {}
+            record_for(backend, request_, token_)} {
+    gate_.common_headers_ = cross_origin_headers(request_);
+    for (const auto& [name, value] : backend.config().http_api_response_headers)
+        gate_.common_headers_.emplace_back(name, value);
+}
 
 bool Exchange::admit() const {
     if (!gate_.record_ || gate_.record_->begin()) return true;
@@ -111,10 +142,7 @@ std::optional<bool> Exchange::truth(std::string_view name, bool absent) {
 std::optional<std::int64_t> Exchange::integer(std::string_view name, std::int64_t absent) {
     const std::string* const found = parameter(name);
     if (found == nullptr || found->empty()) return absent;
-    std::int64_t value = 0;
-    const char* const end = found->data() + found->size();
-    const auto [stop, error] = std::from_chars(found->data(), end, value);
-    if (error == std::errc{} && stop == end) return value;
+    if (const auto value = number_in<std::int64_t>(*found)) return value;
     fail(500, "Failed to parse value of \"" + std::string{name} + "\" (" + *found +
                   ") as a int: invalid syntax");
     return std::nullopt;
@@ -138,7 +166,6 @@ std::optional<schema::JsonValue> Exchange::body() {
 
 void Exchange::send(unsigned status, std::string body, io::HttpFields headers) const {
     if (status == 200) warn_of_idle_parameters(headers);
-    add_own_headers(headers);
     gate_.respond({status, std::move(headers), std::move(body)});
 }
 
@@ -150,19 +177,15 @@ void Exchange::warn_of_idle_parameters(io::HttpFields& headers) const {
     }
 }
 
-void Exchange::add_own_headers(io::HttpFields& headers) const {
-    for (const auto& [name, value] : backend_.config().http_api_response_headers)
-        headers.emplace_back(name, value);
-}
-
 // The first entry of a log changes no table: what has that index has never changed, and clients
 // know that as 0. Nomad says 1 for the tables of access control.
 std::string Exchange::index_text(const schema::Response& response) const {
     if (response.index() > 1) return std::to_string(response.index());
-    // A watcher of variables or services that is told 0 asks again at once, without waiting.
-    const std::string& path = request_.path;
-    const bool is_watched = path.starts_with("/v1/var") || path.starts_with("/v1/service");
-    return is_watched || path.starts_with("/v1/acl/") ? "1" : "0";
+    // A watcher that is told 0 asks again at once, so 1 is said wherever clients allow it.
+    const bool says_one = starts_with_any(
+        request_.path, {"/v1/acl/", "/v1/var", "/v1/service", "/v1/volume", "/v1/plugin",
+                        "/v1/namespace", "/v1/node/pool", "/v1/jobs/statuses", "/v1/operator/"});
+    return says_one ? "1" : "0";
 }
 
 void Exchange::send_failure(unsigned status, const std::string& text,
@@ -178,7 +201,7 @@ void Exchange::send_failure(unsigned status, const std::string& text,
 }
 
 void Exchange::fail(unsigned status, const std::string& text) const {
-    send_failure(status, text, {});
+    send_failure(status, status == 404 && text.empty() ? "resource not found" : text, {});
 }
 
 // Whoever looks for something that is not there yet can wait for it from this index on.
@@ -189,16 +212,16 @@ void Exchange::fail(const schema::Response& response) const {
         headers = json_headers(&response, {});
         headers.erase(headers.begin());  // its Content-Type
     }
-    send_failure(status_of(static_cast<Errc>(failure.code())), error_text(failure),
-                 std::move(headers));
+    send_failure(status_of(failure), error_text(failure, request_), std::move(headers));
 }
 
 io::HttpFields Exchange::json_headers(const schema::Response* response,
                                       const std::string& next_token) const {
     io::HttpFields headers{{"Content-Type", "application/json"}};
+    if (may_be_compressed(request_.path)) headers.emplace_back("Vary", "Accept-Encoding");
     if (response == nullptr) return headers;
     headers.emplace_back("X-Nomad-Index", index_text(*response));
-    if (!is_get()) return headers;
+    if (!is_get() && !is_answered_as_read(request_.path)) return headers;
     headers.emplace_back("X-Nomad-KnownLeader", response->known_leader() ? "true" : "false");
     headers.emplace_back("X-Nomad-LastContact",
                          std::to_string(response->last_contact_ns() / 1'000'000));
@@ -223,7 +246,6 @@ void Exchange::answer(const KnownAnswer& known, const schema::Response& response
 io::HttpBody Exchange::begin_answer(const schema::Response& response) const {
     io::HttpFields headers = json_headers(&response, "");
     warn_of_idle_parameters(headers);
-    add_own_headers(headers);
     return gate_.stream(200, std::move(headers));
 }
 
@@ -245,14 +267,12 @@ void Exchange::answer_empty(const schema::Response* response) const {
 bool Exchange::fill_query(schema::Request& request) {
     schema::Query& query = *request.mutable_query();
     if (const auto* index = parameter("index"); index != nullptr && !index->empty()) {
-        std::uint64_t value = 0;
-        const char* const end = index->data() + index->size();
-        const auto [stop, error] = std::from_chars(index->data(), end, value);
-        if (error != std::errc{} || stop != end) {
+        const auto value = number_in<std::uint64_t>(*index);
+        if (!value) {
             fail(400, "Invalid index");
             return false;
         }
-        query.set_min_index(value);
+        query.set_min_index(*value);
     }
     Duration wait = wait_default;
     if (const auto* told = parameter("wait"); told != nullptr && !told->empty()) {
@@ -277,9 +297,14 @@ bool Exchange::fill_query(schema::Request& request) {
         request.consistency() != schema::STALE) {
         request.set_consistency(schema::CONSISTENT);
     }
-    const auto per_page = integer("per_page", 0);
+    const std::string page = text("per_page");
+    const auto per_page = page.empty() ? 0 : number_in<std::int64_t>(page);
+    if (!per_page) {
+        fail(400, "Expect a number for `per_page` query string parameter");
+        return false;
+    }
     const auto reverse = truth("reverse");
-    if (!per_page || !reverse) return false;
+    if (!reverse) return false;
     query.set_per_page(
         static_cast<std::int32_t>(std::clamp<std::int64_t>(*per_page, 0, INT32_MAX)));
     query.set_reverse(*reverse);

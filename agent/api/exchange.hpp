@@ -68,6 +68,7 @@ public:
 
     // ---- answers; exactly one. With access control a success needs a question first (gate.hpp).
 
+    // A 404 without a text says "resource not found".
     void fail(unsigned status, const std::string& text) const;
     void fail(const schema::Response& response) const;  // which has a failure
     // To another path of this agent; the method and the body are to stay.
@@ -119,7 +120,6 @@ private:
     [[nodiscard]] io::HttpFields json_headers(const schema::Response* response,
                                               const std::string& next_token) const;
     void send_failure(unsigned status, const std::string& text, io::HttpFields headers) const;
-    void add_own_headers(io::HttpFields& headers) const;
     void warn_of_idle_parameters(io::HttpFields& headers) const;
 
     Backend& backend_;

@@ -12,8 +12,14 @@ void route_force_leave(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_remove_peer()->set_name(node);
     if (!*prune) request->mutable_remove_peer()->set_departure(schema::LEFT);
-    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer_empty(&response);
+    exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
+        if (!response.has_failure()) return one.answer_empty(&response);
+        if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found))
+            return one.fail(response);
+        // Nomad's clients expect a success for a name that no server has.
+        schema::JsonValue json = schema::JsonValue::Object{};
+        json.set("Warning", response.failure().message());
+        one.answer(json);
     });
 }
 

@@ -23,6 +23,13 @@ bool Gate::lets_pass(unsigned status) const {
     return false;
 }
 
+// A route's own header of the same name wins.
+void Gate::add_common_headers(io::HttpFields& headers) const {
+    for (const auto& header : common_headers_) {
+        if (io::find_header(headers, header.first) == nullptr) headers.push_back(header);
+    }
+}
+
 void Gate::respond(io::HttpResponse response) const {
     if (!lets_pass(response.status)) return;
     const std::string* const lack =
@@ -32,12 +39,14 @@ void Gate::respond(io::HttpResponse response) const {
     } else {
         conclude(response.status, response.body + ": " + *lack);
     }
+    add_common_headers(response.headers);
     responder_.respond(std::move(response));
 }
 
 // After a refusal the responder's body and web socket lead nowhere.
 io::HttpBody Gate::stream(unsigned status, io::HttpFields headers) const {
     if (lets_pass(status)) conclude(status);
+    add_common_headers(headers);
     return responder_.stream(status, std::move(headers));
 }
 

@@ -37,7 +37,10 @@ private:
     // False where it has answered the request with a refusal.
     [[nodiscard]] bool lets_pass(unsigned status) const;
 
+    void add_common_headers(io::HttpFields& headers) const;
+
     io::HttpResponder responder_;
+    io::HttpFields common_headers_;  // of every answer; set before any route runs
     std::atomic<bool> is_open_;
     std::unique_ptr<AuditRecord> record_;
 };

@@ -1,9 +1,13 @@
-// Versions of a job: going back to one, and saying that one is stable.
+// Versions of a job: comparing them, going back to one, and saying that one is stable.
+#include <algorithm>
 #include <utility>
 
 #include "agent/api/body.hpp"
+#include "agent/api/number_in.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/shapes.hpp"
+#include "engine/schema/diff.hpp"
+#include "engine/schema/json.hpp"
 
 namespace drover::agent {
 namespace {
@@ -87,7 +91,63 @@ void set_stability(const ExchangePtr& exchange, const std::string& id) {
     });
 }
 
+// The version that all are compared with; without one, each is compared with the one before it.
+struct DiffBase {
+    std::string tag;  // it wins over the number
+    std::optional<std::uint64_t> version;
+
+    [[nodiscard]] bool is_named() const { return !tag.empty() || version; }
+    [[nodiscard]] bool is(const schema::Job& job) const {
+        return tag.empty() ? job.version() == version : job.version_tag().name() == tag;
+    }
+    [[nodiscard]] std::string described() const {
+        return tag.empty() ? "version " + std::to_string(version.value_or(0))
+                           : "tag \"" + tag + "\"";
+    }
+};
+
+void answer_versions(Exchange& exchange, bool diffs, const DiffBase& base,
+                     const schema::Response& response) {
+    std::vector<const schema::Job*> versions;
+    for (const auto& job : response.jobs().jobs()) versions.push_back(&job);
+    if (versions.empty()) return exchange.fail(404, "job versions not found");
+    std::ranges::sort(versions, std::greater<>{}, &schema::Job::version);
+    const auto named =
+        std::ranges::find_if(versions, [&](const auto* job) { return base.is(*job); });
+    if (diffs && base.is_named() && named == versions.end())
+        return exchange.fail(500, base.described() + " not found");
+    JsonValue::Array list, differences;
+    for (std::size_t i = 0; i < versions.size(); ++i) {
+        list.push_back(schema::to_json_value(*versions[i]));
+        if (!diffs || (!base.is_named() && i + 1 == versions.size())) continue;
+        const schema::Job* const before = base.is_named() ? *named : versions[i + 1];
+        differences.push_back(schema::to_json_value(schema::diff_jobs(before, versions[i])));
+    }
+    JsonValue json = JsonValue::Object{
+        {"Versions", std::move(list)},
+        {"Diffs", differences.empty() ? JsonValue{} : JsonValue{std::move(differences)}}};
+    add_query_meta(json, response);
+    exchange.answer(json, &response);
+}
+
 }  // namespace
+
+void route_job_versions(const ExchangePtr& exchange, const std::string& id) {
+    const auto diffs = exchange->truth("diffs");
+    if (!diffs) return;
+    const std::string version = exchange->text("diff_version");
+    const DiffBase base{exchange->text("diff_tag"), number_in<std::uint64_t>(version)};
+    if (!version.empty() && !base.version) {
+        return exchange->fail(500, "Failed to parse value of \"diff_version\" (" + version +
+                                       ") as a uint64: invalid syntax");
+    }
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job_versions(id);
+    exchange->query(std::move(request),
+                    [diffs = *diffs, base](Exchange& one, const schema::Response& response) {
+                        answer_versions(one, diffs, base, response);
+                    });
+}
 
 void route_job_version(const ExchangePtr& exchange, const std::string& id,
                        const std::string& what) {

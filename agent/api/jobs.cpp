@@ -221,6 +221,8 @@ void deregister_job(const ExchangePtr& exchange, const std::string& id) {
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue json = job_written(response);
         json.remove("Warnings");
+        json.set("VolumeEvalID", "");
+        json.set("VolumeEvalIndex", 0);
         one.answer(json, &response);
     });
 }
@@ -350,34 +352,6 @@ void job_deployment(const ExchangePtr& exchange, const std::string& id) {
     });
 }
 
-void job_versions(const ExchangePtr& exchange, const std::string& id) {
-    const auto diffs = exchange->truth("diffs");
-    if (!diffs) return;
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_versions(id);
-    exchange->query(
-        std::move(request), [diffs = *diffs](Exchange& one, const schema::Response& response) {
-            if (response.jobs().jobs_size() == 0) return one.fail(404, "job versions not found");
-            std::vector<const schema::Job*> versions;
-            for (const auto& job : response.jobs().jobs()) versions.push_back(&job);
-            std::sort(versions.begin(), versions.end(),
-                      [](const auto* a, const auto* b) { return a->version() > b->version(); });
-            JsonValue::Array list, differences;
-            for (std::size_t i = 0; i < versions.size(); ++i) {
-                list.push_back(schema::to_json_value(*versions[i]));
-                if (diffs && i + 1 < versions.size()) {
-                    differences.push_back(
-                        schema::to_json_value(schema::diff_jobs(versions[i + 1], versions[i])));
-                }
-            }
-            JsonValue json = JsonValue::Object{
-                {"Versions", std::move(list)},
-                {"Diffs", diffs ? JsonValue{std::move(differences)} : JsonValue{}}};
-            add_query_meta(json, response);
-            one.answer(json, &response);
-        });
-}
-
 void job_submission(const ExchangePtr& exchange, const std::string& id) {
     const std::string told = exchange->text("version");
     std::uint64_t version = 0;
@@ -399,14 +373,16 @@ void job_summary(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job_summary(id);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.job_summary()), &response);
+        one.answer(whole_summary(response.job_summary()), &response);
     });
 }
 
 }  // namespace
 
 void route_job(const ExchangePtr& exchange, const Rest& rest) {
-    if (rest.empty()) return exchange->fail(400, "Missing job ID");
+    if (rest.empty())
+        return exchange->is_get() ? exchange->fail(404, "job not found")
+                                  : exchange->fail(400, "Missing job ID");
     if (route_job_launch(exchange, rest)) return;
     const std::string what = rest.size() > 1 ? rest.back() : std::string{};
     const std::string id = joined(rest, rest.size() - 1);
@@ -425,7 +401,8 @@ void route_job(const ExchangePtr& exchange, const Rest& rest) {
     }
     if (what == "deployment")
         return get ? job_deployment(exchange, id) : exchange->invalid_method();
-    if (what == "versions") return get ? job_versions(exchange, id) : exchange->invalid_method();
+    if (what == "versions")
+        return get ? route_job_versions(exchange, id) : exchange->invalid_method();
     if (what == "submission")
         return get ? job_submission(exchange, id) : exchange->invalid_method();
     if (what == "summary") return get ? job_summary(exchange, id) : exchange->invalid_method();

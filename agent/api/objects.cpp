@@ -1,6 +1,7 @@
 // Nodes, allocations and deployments.
 #include <string_view>
 
+#include "agent/api/body.hpp"
 #include "agent/api/list_answer.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/shapes.hpp"
@@ -268,6 +269,9 @@ void change_deployment(const ExchangePtr& exchange, const std::string& what,
     if (what != "fail") {
         body = exchange->body();
         if (!body) return;
+        const std::string named = string_of(*body, "DeploymentID");
+        if (!named.empty() && raw_id(named) != raw)
+            return exchange->fail(400, "Deployment ID does not match");
     }
     auto request = exchange->envelope();
     schema::UpdateDeploymentRequest& update = *request->mutable_update_deployment();

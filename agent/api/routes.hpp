@@ -36,6 +36,23 @@ void route_system(const ExchangePtr& exchange, const Rest& rest);       // /v1/s
 void route_events(const ExchangePtr& exchange, const Rest& rest);       // /v1/event/stream
 void route_autopilot(const ExchangePtr& exchange, const Rest& rest);    // /v1/operator/autopilot/…
 
+// ---- overviews
+
+void route_job_statuses(const ExchangePtr& exchange, const Rest& rest);  // /v1/jobs/statuses
+void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest);  // /v1/search/fuzzy
+
+// ---- what Drover has none of
+
+void route_volumes(const ExchangePtr& exchange, const Rest& rest);  // /v1/volumes…
+void route_volume(const ExchangePtr& exchange, const Rest& rest);   // /v1/volume/…
+void route_plugins(const ExchangePtr& exchange, const Rest& rest);  // /v1/plugins
+void route_plugin(const ExchangePtr& exchange, const Rest& rest);   // /v1/plugin/…
+// /v1/operator/upgrade-check/…
+void route_upgrade_check(const ExchangePtr& exchange, const Rest& rest);
+// /, /ui and the routes of Nomad Enterprise, which are the same for all callers; false: none of
+// these
+[[nodiscard]] bool route_absent(const ExchangePtr& exchange);
+
 // ---- services
 
 void route_services(const ExchangePtr& exchange, const Rest& rest);  // /v1/services
@@ -59,6 +76,7 @@ void route_gossip_keyring(const ExchangePtr& exchange, const Rest& rest);  // /v
 
 // ---- parts of /v1/job/:id
 
+void route_job_versions(const ExchangePtr& exchange, const std::string& id);  // …/versions
 // …/revert, …/stable
 void route_job_version(const ExchangePtr& exchange, const std::string& id, const std::string& what);
 void route_job_scale(const ExchangePtr& exchange, const std::string& id);  // …/scale

@@ -1,4 +1,5 @@
 // /v1/operator/scheduler/configuration: what operators decide about scheduling.
+#include "agent/api/number_in.hpp"
 #include "agent/api/routes.hpp"
 #include "engine/schema/json.hpp"
 
@@ -26,9 +27,9 @@ void read_configuration(const ExchangePtr& exchange) {
 void write_configuration(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
-    const auto index = exchange->integer("cas", 0);
-    if (!index) return;
-    if (*index < 0) return exchange->fail(400, "cas is negative; give the ModifyIndex read");
+    const std::string cas = exchange->text("cas");
+    const auto index = number_in<std::uint64_t>(cas.empty() ? "0" : cas);
+    if (!index) return exchange->fail(400, "Error parsing cas value: give the ModifyIndex read");
     auto request = exchange->envelope();
     auto& set = *request->mutable_set_scheduler_configuration();
     if (auto read = schema::from_json_value(*body, *set.mutable_configuration()); !read) {
@@ -36,7 +37,7 @@ void write_configuration(const ExchangePtr& exchange) {
             400, "the scheduler's configuration cannot be read: " + read.error().message);
     }
     set.set_enforce_index(exchange->parameter("cas") != nullptr);
-    set.set_modify_index(static_cast<std::uint64_t>(*index));
+    set.set_modify_index(*index);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(JsonValue::Object{{"Updated", response.scheduler_configuration_set().updated()},
                                      {"Index", response.index()}},

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <set>
 
+#include "agent/api/body.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/shapes.hpp"
 
@@ -66,6 +67,11 @@ constexpr std::array kinds{
     Kind{
         "namespaces", false, [](schema::Query& query) { query.mutable_list_namespaces(); },
         [](const schema::Response& response) { return names(response.namespaces().namespaces()); }},
+    Kind{"scaling_policy", true,
+         [](schema::Query& query) { query.mutable_list_scaling_policies(); },
+         [](const schema::Response& response) {
+             return uuids(response.scaling_policies().policies());
+         }},
     Kind{"vars", false, [](schema::Query& query) { query.mutable_list_variables(); },
          [](const schema::Response& response) {
              std::vector<std::string> paths;
@@ -73,6 +79,9 @@ constexpr std::array kinds{
              return paths;
          }},
 };
+
+// Drover has no object of these kinds.
+constexpr std::array empty_kinds{"plugins", "volumes", "host_volumes"};
 
 bool may_begin_uuid(const std::string& prefix) {
     return std::all_of(prefix.begin(), prefix.end(),
@@ -146,12 +155,19 @@ private:
               const schema::Response& response) {
         JsonValue::Array shown;
         for (std::size_t i = 0; i < ids.size() && i < matches_max; ++i) shown.emplace_back(ids[i]);
-        matches_.set(kind.name, std::move(shown));
+        matches_.set(kind.name, shown.empty() ? JsonValue{} : JsonValue{std::move(shown)});
         truncations_.set(kind.name, ids.size() > matches_max);
-        last_ = response;
+        last_.set_index(std::max(last_.index(), response.index()));
+        last_.set_known_leader(response.known_leader());
+        last_.set_last_contact_ns(response.last_contact_ns());
     }
     void finish() {
         if (refusal_.has_failure() && matches_.object()->empty()) return exchange_->fail(refusal_);
+        for (const char* name : empty_kinds) {
+            if (wanted_ != "all" && wanted_ != name) continue;
+            matches_.set(name, JsonValue{});
+            truncations_.set(name, false);
+        }
         JsonValue json = JsonValue::Object{{"Matches", matches_}, {"Truncations", truncations_}};
         add_query_meta(json, last_);
         exchange_->answer(json, &last_);
@@ -165,11 +181,6 @@ private:
     schema::Response last_, refusal_;
 };
 
-std::string text_of(const JsonValue& body, std::string_view name) {
-    const JsonValue* const found = body.find(name);
-    return found != nullptr && found->text() != nullptr ? *found->text() : std::string{};
-}
-
 }  // namespace
 
 void route_search(const ExchangePtr& exchange, const Rest& rest) {
@@ -177,18 +188,19 @@ void route_search(const ExchangePtr& exchange, const Rest& rest) {
     if (!exchange->is_write()) return exchange->invalid_method();
     const auto body = exchange->body();
     if (!body) return;
-    std::string wanted = text_of(*body, "Context");
+    std::string wanted = string_of(*body, "Context");
     if (wanted.empty()) wanted = "all";
     std::set<std::string> known{"all"};
     for (const auto& kind : kinds) known.insert(kind.name);
+    known.insert(empty_kinds.begin(), empty_kinds.end());
     if (!known.contains(wanted)) {
-        return exchange->fail(400,
-                              "Context \"" + wanted +
-                                  "\": must be all, allocs, deployment, evals, jobs, namespaces, "
-                                  "node_pools, nodes or vars");
+        return exchange->fail(
+            400, "Context \"" + wanted +
+                     "\": must be all, allocs, deployment, evals, host_volumes, jobs, "
+                     "namespaces, node_pools, nodes, plugins, scaling_policy, vars or volumes");
     }
     const auto search =
-        std::make_shared<Search>(exchange, text_of(*body, "Prefix"), std::move(wanted));
+        std::make_shared<Search>(exchange, string_of(*body, "Prefix"), std::move(wanted));
     // A prefix that no id can have is answered without a further question.
     exchange->require("known", [search](Exchange&) { search->next(); });
 }

@@ -57,25 +57,23 @@ JsonValue group_counts(const schema::TaskGroupSummary& group) {
                              {"Unknown", group.unknown()}};
 }
 
-JsonValue summary_json(const schema::JobSummary& summary) {
+}  // namespace
+
+JsonValue whole_summary(const schema::JobSummary& summary) {
     JsonValue::Object groups;
     for (const auto& group : summary.summary())
         groups.emplace_back(group.group(), group_counts(group));
     std::ranges::stable_sort(groups, {}, &JsonValue::Member::first);
     const auto& children = summary.children();
-    return JsonValue::Object{
-        {"JobID", summary.job_id()},
-        {"Namespace", summary.namespace_()},
-        {"Summary", std::move(groups)},
-        {"Children", !summary.has_children() ? JsonValue{}
-                                             : JsonValue::Object{{"Pending", children.pending()},
-                                                                 {"Running", children.running()},
-                                                                 {"Dead", children.dead()}}},
-        {"CreateIndex", summary.create_index()},
-        {"ModifyIndex", summary.modify_index()}};
+    return JsonValue::Object{{"JobID", summary.job_id()},
+                             {"Namespace", summary.namespace_()},
+                             {"Summary", std::move(groups)},
+                             {"Children", JsonValue::Object{{"Pending", children.pending()},
+                                                            {"Running", children.running()},
+                                                            {"Dead", children.dead()}}},
+                             {"CreateIndex", summary.create_index()},
+                             {"ModifyIndex", summary.modify_index()}};
 }
-
-}  // namespace
 
 JsonValue job_stub(const schema::Job& job, const schema::JobSummary* summary, bool meta) {
     JsonValue::Object stub;
@@ -98,7 +96,7 @@ JsonValue job_stub(const schema::Job& job, const schema::JobSummary* summary, bo
     add("Stop", job.stop());
     add("Status", job.status());
     add("StatusDescription", job.status_description());
-    add("JobSummary", summary == nullptr ? JsonValue{} : summary_json(*summary));
+    add("JobSummary", summary == nullptr ? JsonValue{} : whole_summary(*summary));
     add("CreateIndex", job.create_index());
     add("ModifyIndex", job.modify_index());
     add("JobModifyIndex", job.job_modify_index());
@@ -132,7 +130,8 @@ JsonValue allocation_stub(const schema::Allocation& allocation, const schema::Jo
     add_members(stub, allocation,
                 {"DesiredStatus", "DesiredDescription", "DesiredTransition", "ClientStatus",
                  "ClientDescription"});
-    if (task_states) add_members(stub, allocation, {"TaskStates"});
+    stub.emplace_back("TaskStates",
+                      task_states ? schema::to_json_member(allocation, "TaskStates") : JsonValue{});
     add_members(stub, allocation,
                 {"DeploymentStatus", "FollowupEvalID", "NextAllocation", "RescheduleTracker",
                  "PreemptedAllocations", "PreemptedByAllocation", "CreateIndex", "ModifyIndex",
@@ -143,6 +142,8 @@ JsonValue allocation_stub(const schema::Allocation& allocation, const schema::Jo
 JsonValue whole_allocation(const schema::Allocation& allocation, const schema::Job* job) {
     JsonValue whole = schema::to_json_value(allocation);
     if (job != nullptr && !allocation.has_job()) whole.set("Job", schema::to_json_value(*job));
+    // Clients read its members without looking; on the host's network they are empty.
+    whole.set("NetworkStatus", schema::to_json_value(allocation.network_status()));
     std::int64_t cpu = 0, cores = 0, memory = 0;
     JsonValue::Object tasks;
     for (const auto& task : allocation.allocated_resources().tasks()) {
@@ -192,6 +193,8 @@ JsonValue whole_node(const schema::Node& node) {
     JsonValue whole = schema::to_json_value(node);
     const auto& resources = node.node_resources();
     whole.set("Drain", node.has_drain_strategy());
+    whole.set("CSIControllerPlugins", JsonValue::Object{});
+    whole.set("CSINodePlugins", JsonValue::Object{});
     whole.set("Resources",
               legacy_resources(resources.cpu().cpu_shares(), 0, resources.memory().memory_mb(),
                                resources.disk().disk_mb(), networks_of(resources.networks())));

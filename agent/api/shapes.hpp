@@ -35,6 +35,8 @@ private:
 // Whole objects, with legacy fields and what only the API adds.
 [[nodiscard]] schema::JsonValue whole_allocation(const schema::Allocation& allocation,
                                                  const schema::Job* job);
+// Every job has counts of children, as in Nomad.
+[[nodiscard]] schema::JsonValue whole_summary(const schema::JobSummary& summary);
 [[nodiscard]] schema::JsonValue whole_node(const schema::Node& node);
 [[nodiscard]] schema::JsonValue whole_evaluation(const schema::Evaluation& evaluation);
 

@@ -26,7 +26,7 @@ Lack for_check(const Case& asked, const schema::AccessCheck& check) {
     if (need == "known") return asked.known_caller();
     for (const auto& [word, scope] :
          {std::pair{"agent", Scope::agent}, std::pair{"node", Scope::node},
-          std::pair{"operator", Scope::operator_}}) {
+          std::pair{"operator", Scope::operator_}, std::pair{"plugin", Scope::plugin}}) {
         if (need == std::string{word} + ":read") return asked.reading(scope);
         if (need == std::string{word} + ":write") return asked.writing(scope);
     }
@@ -67,6 +67,16 @@ Lack for_pool_nodes(const Case& asked, const std::string& pool) {
     return lack.empty() ? asked.reading(Scope::node) : lack;
 }
 
+// A search of several contexts leaves out what the caller may not see.
+Lack for_search(const Case& asked, const schema::FuzzySearch& search) {
+    constexpr std::array of_jobs{"jobs", "allocs", "evals", "deployment"};
+    const std::string only = search.contexts_size() == 1 ? search.contexts(0) : "";
+    if (only == "nodes") return asked.reading(Scope::node);
+    if (std::ranges::count(of_jobs, only) != 0)
+        return asked.for_list(NamespaceCapability::read_job);
+    return asked.known_caller();
+}
+
 std::optional<Lack> for_reading_jobs(const Case& asked) {
     using enum NamespaceCapability;
     const Query& query = asked.request.query();
@@ -85,7 +95,10 @@ std::optional<Lack> for_reading_jobs(const Case& asked) {
         case Query::kListAllocations:
         case Query::kListEvaluations:
         case Query::kListDeployments:
+        case Query::kJobStatuses:
             return asked.for_list(read_job);
+        case Query::kFuzzySearch:
+            return for_search(asked, query.fuzzy_search());
         case Query::kAllocation:
             return asked.of_allocation(query.allocation(), read_job);
         case Query::kEvaluation:

@@ -74,6 +74,8 @@ std::span<const Read> acl_reads();
 std::span<const Read> variable_reads();  // and root keys
 std::span<const Read> service_reads();
 std::span<const Read> event_reads();
+std::span<const Read> search_reads();
+std::span<const Read> status_reads();  // of jobs, for overviews
 
 // ---- what many of them do
 

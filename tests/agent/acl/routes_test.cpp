@@ -102,7 +102,7 @@ TEST(AclRoutes, wrong_requests_get_nomads_statuses_and_texts) {
         {"GET", "token", "", "405 Invalid method"},
         {"GET", "token/onetime", "", "405 Invalid method"},
         {"DELETE", "token/self", "", "405 Invalid method"},
-        {"GET", "nothing", "", "404 "},
+        {"GET", "nothing", "", "404 resource not found"},
         {"GET", "policy/", "", "400 Missing Policy Name"},
         {"GET", "policy/none", "", "404 ACL policy not found"},
         {"PUT", "policy/a", "", "400 Request body is empty"},

@@ -34,7 +34,9 @@ TEST(JobStub, shows_each_member_as_the_codec_does) {
     job.add_meta()->set_key("k");
     schema::JobSummary summary;
     summary.set_job_id("a");
-    EXPECT_EQ(schema::print_json(*job_stub(job, &summary, true).find("JobSummary")),
+    const schema::JsonValue childless = job_stub(job, &summary, true);
+    summary.mutable_children();  // it is shown with zeros, never as null
+    EXPECT_EQ(schema::print_json(*childless.find("JobSummary")),
               schema::print_json(schema::to_json_value(summary)));
     for (const char* group : {"z", "b"}) {
         auto& counts = *summary.add_summary();

@@ -56,6 +56,11 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         {"DELETE", "/v1/evaluations", R"({"Filter":"JobID == \"web\""})"},
         {"PUT", "/v1/search", R"({"Prefix":"w","Context":"jobs"})"},
         {"PUT", "/v1/search", R"({"Prefix":"w","Context":"all"})", Open::to_known},
+        {"PUT", "/v1/search/fuzzy", R"({"Text":"we","Context":"jobs"})"},
+        {"PUT", "/v1/search/fuzzy", R"({"Text":"we","Context":"all"})", Open::to_known},
+        {"POST", "/v1/jobs/statuses", R"({"Jobs":[{"ID":"web"}]})"},
+        {"PUT", "/v1/volume/csi/data/create", "{}"},
+        {"PUT", "/v1/volume/host/create", "{}"},
         {"PUT", "/v1/var/some/path", R"({"Items":{"a":"b"}})"},
         {"PUT", "/v1/acl/policy/p", R"({"Name":"p","Rules":"node { policy = \"read\" }"})"},
         {"PUT", "/v1/acl/token", R"({"Type":"management"})"},
@@ -81,6 +86,8 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/jobs", "/v1/job/web", "/v1/job/web/allocations", "/v1/job/web/evaluations",
         "/v1/job/web/deployments", "/v1/job/web/deployment", "/v1/job/web/versions",
         "/v1/job/web/submission?version=0", "/v1/job/web/summary", "/v1/job/web/scale",
+        "/v1/jobs/statuses", "/v1/volume/csi/data", "/v1/plugin/csi/disks",
+        "/v1/operator/upgrade-check/vault-workload-identity",
         "/v1/services", "/v1/service/web", "/v1/job/web/services",
         "/v1/allocation/" + alloc + "/services",
         "/v1/job/web/actions", "/v1/nodes", node, node + "/allocations", "/v1/node/pool/default",
@@ -116,11 +123,12 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/acl/binding-rule/" + unknown_id, "/v1/service/web/" + unknown_id});
     add("GET", Open::to_known, {
         "/v1/namespaces", "/v1/node/pools", "/v1/vars", "/v1/acl/policies", "/v1/acl/policy/self",
+        "/v1/volumes?type=csi", "/v1/plugins?type=csi", "/v1/jobs/statuses?namespace=*",
         "/v1/acl/roles", "/v1/acl/token/self", "/v1/jobs?namespace=*",
         "/v1/services?namespace=*"});
     add("GET", Open::to_all, {
         "/v1/status/leader", "/v1/status/peers", "/v1/regions", "/v1/agent/health",
-        "/v1/acl/auth-methods", "/.well-known/jwks.json"});
+        "/ui/", "/v1/acl/auth-methods", "/.well-known/jwks.json"});
     // clang-format on
     return routes;
 }

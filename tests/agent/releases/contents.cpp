@@ -26,11 +26,19 @@ void remove_periodic_launches(Json& value) {
     }
 }
 
+// Release 0.2.0 shows the counts of a job without children as null, and later ones as zeros.
+bool are_no_children(const Json& then, const Json& now) {
+    return then.is_null() && schema::print_json(now) == R"({"Pending":0,"Running":0,"Dead":0})";
+}
+
 std::string first_difference(const Json& then, const Json& now) {
     if (const auto* members = then.object()) {
         for (const auto& [name, value] : *members) {
             const Json* const found = now.object() == nullptr ? nullptr : now.find(name);
             if (found == nullptr) return name + " is gone";
+            if (name == "Children" &&
+                (are_no_children(value, *found) || are_no_children(*found, value)))
+                continue;
             if (const auto inside = first_difference(value, *found); !inside.empty()) {
                 return name + ": " + inside;
             }

@@ -1,0 +1,20 @@
+// The number in a parameter.
+#pragma once
+
+#include <charconv>
+#include <optional>
+#include <string>
+
+namespace drover::agent {
+
+// None unless the whole text is a decimal number that fits.
+template <class Number>
+[[nodiscard]] std::optional<Number> number_in(const std::string& text) {
+    Number value{};
+    const char* const end = text.data() + text.size();
+    const auto [stop, error] = std::from_chars(text.data(), end, value);
+    if (error != std::errc{} || stop != end) return std::nullopt;
+    return value;
+}
+
+}  // namespace drover::agent

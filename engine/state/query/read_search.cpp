@@ -1,0 +1,221 @@
+// The search for a part of a name, in several tables at once.
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "engine/state/names.hpp"
+#include "engine/state/query/listing.hpp"
+#include "engine/state/query/read.hpp"
+
+namespace drover::state {
+namespace {
+
+using Scope = std::initializer_list<std::string_view>;
+
+constexpr std::int32_t ids_found_max = 20;
+
+std::string in_lower_case(std::string_view text) {
+    std::string lower{text};
+    for (char& c : lower) {
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    return lower;
+}
+
+// The matches of one search, by context.
+class Findings {
+public:
+    explicit Findings(const Asked& question)
+        : asked{question},
+          wish_{question.query.fuzzy_search()},
+          text_{in_lower_case(wish_.text())} {}
+
+    [[nodiscard]] bool is_in_namespace(std::string_view namespace_) const {
+        return asked.namespace_ == "*" || namespace_ == asked.namespace_;
+    }
+
+    // A row that the caller may not see is not counted either: the truncation would tell of it.
+    template <class Rows, class Wanted, class Look>
+    void look_through(const char* context, const Rows& rows, Wanted wanted, Look look) {
+        bool& is_truncated = contexts_[context].is_truncated;
+        std::int32_t looked_at = 0;
+        for (const auto& row : rows) {
+            if (!wanted(*row) || !asked.sight.sees(*row)) continue;
+            if (looked_at++ >= wish_.limit_query()) return void(is_truncated = true);
+            look(*row);
+        }
+    }
+
+    void offer(const char* context, std::string_view name, Scope scope) {
+        const std::size_t place = in_lower_case(name).find(text_);
+        if (place == std::string::npos) return;
+        Context& found = contexts_[context];
+        if (std::ssize(found.matches) >= wish_.limit_results())
+            return void(found.is_truncated = true);
+        found.matches.push_back({place, std::string{name}, {scope.begin(), scope.end()}});
+    }
+
+    // For rows without a name: the text is the beginning of an id.
+    template <class Tree, class NamespaceOf>
+    void find_ids(const char* context, const Tree& tree, NamespaceOf namespace_of) {
+        Context& found = contexts_[context];
+        Query page;
+        page.set_prefix(text_);
+        page.set_per_page(ids_found_max);
+        const std::string next = list_by_id(
+            tree, page,
+            [&](const auto& row) {
+                return is_in_namespace(namespace_of(*row)) && asked.sight.sees(*row);
+            },
+            [&](const auto& row) { found.matches.push_back({0, to_uuid(row->id()).text(), {}}); });
+        found.is_truncated = !next.empty();
+    }
+
+    // The best match has the text earliest in the shortest name.
+    void tell() {
+        auto& out = *asked.response.mutable_fuzzy_matches();
+        for (auto& [name, found] : contexts_) {
+            std::ranges::stable_sort(found.matches, {}, [](const Match& match) {
+                return std::tuple{match.place, match.name.size(), std::string_view{match.name}};
+            });
+            auto& context = *out.add_contexts();
+            context.set_name(name);
+            context.set_is_truncated(found.is_truncated);
+            for (const Match& match : found.matches) {
+                auto& told = *context.add_matches();
+                told.set_id(match.name);
+                for (const std::string& part : match.scope) told.add_scope(part);
+            }
+        }
+    }
+
+    const Asked& asked;
+
+private:
+    struct Match {
+        std::size_t place;
+        std::string name;
+        std::vector<std::string> scope;
+    };
+    struct Context {
+        std::vector<Match> matches;
+        bool is_truncated = false;
+    };
+
+    const schema::FuzzySearch& wish_;
+    const std::string text_;
+    std::map<std::string, Context> contexts_;
+};
+
+// The key of a driver's configuration that says what runs.
+struct Program {
+    std::string_view driver, key;
+    const char* context;
+};
+constexpr std::array programs{
+    Program{"docker", "image", "images"}, Program{"podman", "image", "images"},
+    Program{"exec", "command", "commands"}, Program{"raw_exec", "command", "commands"},
+    Program{"java", "class", "classes"}};
+
+void look_into_task(Findings& findings, const schema::Task& task, Scope scope) {
+    for (const auto& service : task.services()) findings.offer("services", service.name(), scope);
+    const auto program = std::ranges::find(programs, task.driver(), &Program::driver);
+    if (program == programs.end()) return;
+    for (const auto& pair : task.config()) {
+        if (pair.key() == program->key)
+            findings.offer(program->context, pair.value().text(), scope);
+    }
+}
+
+void look_into_job(Findings& findings, const schema::Job& job) {
+    const std::string& space = job.namespace_();
+    findings.offer("jobs", job.name(), {space, job.id()});
+    for (const auto& group : job.task_groups()) {
+        findings.offer("groups", group.name(), {space, job.id()});
+        for (const auto& service : group.services())
+            findings.offer("services", service.name(), {space, job.id(), group.name()});
+        for (const auto& task : group.tasks()) {
+            findings.offer("tasks", task.name(), {space, job.id(), group.name()});
+            look_into_task(findings, task, {space, job.id(), group.name(), task.name()});
+        }
+    }
+}
+
+void search_context(Findings& findings, const std::string& context) {
+    const StateView& view = findings.asked.view;
+    const auto any = [](const auto&) { return true; };
+    const auto own_namespace = [](const auto& row) -> std::string_view { return row.namespace_(); };
+    const auto here = [&](const auto& row) { return findings.is_in_namespace(row.namespace_()); };
+    if (context == "jobs") {
+        // The right to list jobs is not enough for their groups and commands.
+        const auto is_readable = [&](const schema::Job& job) {
+            return here(job) && findings.asked.sight.sees_inside(job.namespace_());
+        };
+        findings.look_through("jobs", view.jobs(), is_readable,
+                              [&](const schema::Job& job) { look_into_job(findings, job); });
+    } else if (context == "allocs") {
+        findings.look_through(
+            "allocs", view.allocations(), [&](const AllocationRow& row) { return here(row.body); },
+            [&](const AllocationRow& row) {
+                findings.offer("allocs", row.body.name(), {row.body.namespace_(), row.id.text()});
+            });
+    } else if (context == "nodes") {
+        findings.look_through("nodes", view.nodes(), any, [&](const schema::Node& node) {
+            findings.offer("nodes", node.name(), {to_uuid(node.id()).text()});
+        });
+    } else if (context == "node_pools") {
+        findings.look_through(
+            "node_pools", all_node_pools(view.tables()), any,
+            [&](const auto& pool) { findings.offer("node_pools", pool.name(), {pool.name()}); });
+    } else if (context == "namespaces") {
+        findings.look_through(
+            "namespaces", all_namespaces(view.tables()), any,
+            [&](const auto& space) { findings.offer("namespaces", space.name(), {}); });
+    } else if (context == "vars") {
+        findings.look_through(
+            "vars", view.tables().of<Variables>().all(), here, [&](const schema::Variable& row) {
+                findings.offer("vars", row.path(), {row.namespace_(), row.path()});
+            });
+    } else if (context == "evals") {
+        findings.find_ids("evals", view.tables().of<Evaluations>(), own_namespace);
+    } else if (context == "deployment") {
+        findings.find_ids("deployment", view.tables().of<Deployments>(), own_namespace);
+    } else if (context == "scaling_policy") {
+        findings.find_ids("scaling_policy", view.scaling_policies(), namespace_of_target);
+    }
+}
+
+void search_names(const Asked& asked) {
+    const auto& named = asked.query.fuzzy_search().contexts();
+    Findings findings{asked};
+    for (const std::string& context : std::set<std::string>{named.begin(), named.end()})
+        search_context(findings, context);
+    findings.tell();
+}
+
+constexpr std::array searched_tables{Table::jobs,        Table::allocations, Table::nodes,
+                                     Table::node_pools,  Table::namespaces,  Table::variables,
+                                     Table::evaluations, Table::deployments};
+
+constexpr std::array reads{
+    Read{Query::kFuzzySearch, search_names,
+         [](const StateView& view, const Question&) -> IndexSource {
+             std::uint64_t index = 0;
+             for (const Table table : searched_tables)
+                 index = std::max(index, view.table_index(table));
+             return {index};
+         },
+         [](const Question&) {
+             std::vector<WatchKey> keys;
+             for (const Table table : searched_tables) keys.push_back(watch_any(table));
+             return keys;
+         }},
+};
+
+}  // namespace
+
+std::span<const Read> search_reads() { return reads; }
+
+}  // namespace drover::state

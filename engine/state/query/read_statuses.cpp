@@ -1,0 +1,134 @@
+// Jobs with their allocations and latest deployment, the job that changed last first.
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <set>
+#include <tuple>
+
+#include "engine/state/query/read.hpp"
+
+namespace drover::state {
+namespace {
+
+// Where a job stands in the list: its modify index, namespace and id.
+using Rank = std::tuple<std::uint64_t, std::string_view, std::string_view>;
+
+Rank rank_of(const JobPtr& job) { return {job->modify_index(), job->namespace_(), job->id()}; }
+
+// A token is a modify index, which Nomad's web interface computes with. It is
+// "index.namespace.id" only where a page ends among jobs that one entry changed.
+std::string token_between(const JobPtr& last, const JobPtr& next) {
+    const std::string index = std::to_string(next->modify_index());
+    if (last->modify_index() != next->modify_index()) return index;
+    return index + '.' + next->namespace_() + '.' + next->id();
+}
+
+std::optional<Rank> rank_in(std::string_view token, bool oldest_first) {
+    std::uint64_t index = 0;
+    const auto [stop, error] = std::from_chars(token.data(), token.data() + token.size(), index);
+    if (error != std::errc{}) return std::nullopt;
+    token.remove_prefix(static_cast<std::size_t>(stop - token.data()));
+    if (token.empty()) return Rank{index, oldest_first ? "" : "\xff", ""};
+    const std::size_t dot = token.find('.', 1);
+    if (token.front() != '.' || dot == std::string_view::npos) return std::nullopt;
+    return Rank{index, token.substr(1, dot - 1), token.substr(dot + 1)};
+}
+
+std::vector<JobPtr> jobs_asked_for(const Asked& asked) {
+    const schema::JobStatusQuery& wish = asked.query.job_statuses();
+    std::vector<JobPtr> jobs;
+    const auto offer = [&](const JobPtr& job) {
+        if (!job || (asked.namespace_ != "*" && job->namespace_() != asked.namespace_)) return;
+        if (!wish.include_children() && !job->parent_id().empty()) return;
+        if (job->id().starts_with(asked.query.prefix()) && asked.passes(job) &&
+            asked.sight.sees_inside(job->namespace_()))
+            jobs.push_back(job);
+    };
+    std::set<JobKey> named;
+    for (const auto& name : wish.jobs()) named.insert({name.namespace_(), name.id()});
+    for (const JobKey& key : named) offer(asked.view.job(key));
+    if (!named.empty()) return jobs;
+    for (const JobPtr& job : asked.view.jobs()) offer(job);
+    return jobs;
+}
+
+void show_briefly(const AllocationRow& row, schema::Allocation& out) {
+    out.set_id(row.id.raw());
+    out.set_node_id(row.node_id.raw());
+    out.set_task_group(std::string{row.body.task_group()});
+    out.set_client_status(std::string{row.body.client_status()});
+    out.set_job_version(row.job->version());
+    out.set_followup_eval_id(std::string{row.body.followup_eval_id()});
+    if (row.body.has_deployment_status())
+        *out.mutable_deployment_status() = row.body.deployment_status();
+    for (const schema::TaskState& task : row.body.task_states()) {
+        if (!task.paused().empty()) out.add_task_states()->set_paused(task.paused());
+    }
+}
+
+void show_status(const StateView& view, const schema::Job& job, schema::JobStatus& out) {
+    Query as_in_lists;
+    as_in_lists.mutable_job_stubs();
+    schema::Job& stub = *out.mutable_job();
+    copy_job(job, as_in_lists, stub);
+    for (const auto& group : job.task_groups()) stub.add_task_groups()->set_count(group.count());
+    for (const auto& pair : job.meta()) {
+        if (pair.key() == "pack.name") *stub.add_meta() = pair;
+    }
+    const JobKey key{job.namespace_(), job.id()};
+    if (job.has_periodic() || job.has_parameterized_job()) {
+        const std::string prefix = job.id() + '/';
+        for (const JobPtr& child : view.jobs_from({key.namespace_, prefix})) {
+            if (child->namespace_() != key.namespace_ || !child->id().starts_with(prefix)) break;
+            if (child->parent_id() == job.id()) out.add_child_statuses(child->status());
+        }
+    }
+    // A launched child keeps the block that makes its parent parameterised.
+    if (job.dispatched()) stub.clear_parameterized_job();
+    for (const AllocationPtr& row : view.allocations_of(key))
+        show_briefly(*row, *out.add_allocations());
+    if (const DeploymentPtr deployment = view.latest_deployment(key))
+        *out.mutable_latest_deployment() = *deployment;
+}
+
+void list_statuses(const Asked& asked) {
+    const bool oldest_first = asked.query.reverse();
+    const auto precedes = [oldest_first](const Rank& a, const Rank& b) {
+        return oldest_first ? a < b : b < a;
+    };
+    const auto first = rank_in(asked.query.next_token(), oldest_first);
+    if (!first && !asked.query.next_token().empty()) {
+        return refuse(asked.response, Errc::invalid_argument,
+                      "next_token is not of this list: give its X-Nomad-NextToken");
+    }
+    std::vector<JobPtr> jobs = jobs_asked_for(asked);
+    if (first)
+        std::erase_if(jobs, [&](const JobPtr& job) { return precedes(rank_of(job), *first); });
+    std::ranges::sort(jobs, precedes, rank_of);
+    const auto page = static_cast<std::size_t>(std::max(asked.query.per_page(), 0));
+    if (page != 0 && page < jobs.size()) {
+        asked.response.set_next_token(token_between(jobs[page - 1], jobs[page]));
+        jobs.resize(page);
+    }
+    auto& out = *asked.response.mutable_job_statuses();
+    for (const JobPtr& job : jobs) show_status(asked.view, *job, *out.add_statuses());
+}
+
+constexpr std::array reads{
+    Read{Query::kJobStatuses, list_statuses,
+         [](const StateView& view, const Question&) -> IndexSource {
+             return {std::max({view.table_index(Table::jobs), view.table_index(Table::allocations),
+                               view.table_index(Table::deployments)})};
+         },
+         [](const Question&) -> std::vector<WatchKey> {
+             return {watch_any(Table::jobs), watch_any(Table::allocations),
+                     watch_any(Table::deployments)};
+         },
+         rows_of<schema::Job>},
+};
+
+}  // namespace
+
+std::span<const Read> status_reads() { return reads; }
+
+}  // namespace drover::state
