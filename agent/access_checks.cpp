@@ -66,6 +66,13 @@ Grant grant_for(const CommandWish& wish, Credential who) {
     return grant;
 }
 
+Grant grant_for(const Inspection& inspection) {
+    Grant grant{{inspection.token}, {}, {}};
+    if (inspection.kind == Inspection::Kind::monitor)
+        grant.needs.emplace_back(need_for(inspection));
+    return grant;
+}
+
 struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
     explicit Impl(Servers ways) : servers{std::move(ways)} {}
 
@@ -90,6 +97,21 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
                                   return on_refusal(tl::unexpected{refusal_in(*response)});
                               then(*response);
                           });
+    }
+
+    // Logs and profiles help to mend a cluster: without a leader a server judges by its own state.
+    void check_inspection(const Inspection& inspection, const OnVerdict& then) {
+        const auto check = check_of({inspection.token}, need_for(inspection), "");
+        const auto allow = [then, grant = grant_for(inspection)](const schema::Response&) {
+            then(grant);
+        };
+        const auto on_refusal = [this, check, allow, then](const Result<Grant>& refusal) {
+            if (refusal.error().code != Errc::no_leader) return then(refusal);
+            auto stale = std::make_shared<schema::Request>(*check);
+            stale->set_consistency(schema::STALE);
+            ask(std::move(stale), then, allow);
+        };
+        ask(check, on_refusal, allow);
     }
 
     void go_on(NodeRequest request, const schema::Response& response, bool runs_here,
@@ -203,6 +225,7 @@ void AccessChecks::close() {
 
 void AccessChecks::check(const NodeRequest& request, bool runs_here, OnVerdict then) {
     if (!is_enabled_) return then(Grant{});
+    if (request.inspection) return impl_->check_inspection(*request.inspection, then);
     if (!request.file && !request.wish && !request.command)
         return then(fail(Errc::invalid_argument, "the stream's opening names no allocation"));
     const Credential& who = request.who;
@@ -222,10 +245,9 @@ AccessChecks::Watch AccessChecks::watch(const Grant& grant,
     const std::lock_guard lock{impl_->mutex};
     const std::uint64_t first = impl_->next_id;
     if (impl_->watched.empty() && impl_->turn != nullptr) impl_->turn->soon();
-    for (const std::string& need : grant.needs) {
-        impl_->watched[impl_->next_id++] = {check_of(grant.who, need, grant.allocation.raw()),
-                                            on_lost};
-    }
+    const std::string allocation = grant.allocation == Uuid{} ? "" : grant.allocation.raw();
+    for (const std::string& need : grant.needs)
+        impl_->watched[impl_->next_id++] = {check_of(grant.who, need, allocation), on_lost};
     return Watch{nullptr,
                  [impl = impl_, first, end = impl_->next_id](void*) { impl->forget(first, end); }};
 }

@@ -18,11 +18,12 @@ namespace drover::agent {
 // The rights that a stream rests on.
 struct Grant {
     Credential who;
-    Uuid allocation;
+    Uuid allocation;                 // zero where the stream is about an agent
     std::vector<std::string> needs;  // none: the stream is short, and is not watched
 };
 [[nodiscard]] Grant grant_for(const FileRequest& request, Credential who);
 [[nodiscard]] Grant grant_for(const CommandWish& wish, Credential who);
+[[nodiscard]] Grant grant_for(const Inspection& inspection);
 
 // Any thread may use it. Without access control it allows everything at once.
 class AccessChecks {

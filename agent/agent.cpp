@@ -81,6 +81,7 @@ Agent::Impl::~Impl() {
     watch.reset();
     join_limit.reset();
     dns_server.reset();
+    if (own_inspector) own_inspector->stop();
     http.clear();
     measuring.stop();
     serf_work.stop();
@@ -114,7 +115,7 @@ Result<void> Agent::Impl::start() {
     for (const Part part :
          {&Impl::prepare_directories, &Impl::choose_addresses, &Impl::load_secrets,
           &Impl::describe_server, &Impl::start_transport, &Impl::start_server, &Impl::start_client,
-          &Impl::start_http, &Impl::start_dns, &Impl::limit_joining}) {
+          &Impl::start_inspector, &Impl::start_http, &Impl::start_dns, &Impl::limit_joining}) {
         if (auto done = (this->*part)(); !done) return done;
     }
     watch_interfaces();

@@ -19,6 +19,7 @@
 #include "agent/file_readings.hpp"
 #include "agent/gossip_keeper.hpp"
 #include "agent/gossip_keyring.hpp"
+#include "agent/inspection/inspector.hpp"
 #include "agent/join.hpp"
 #include "agent/node_lines.hpp"
 #include "agent/node_proofs.hpp"
@@ -39,7 +40,7 @@ namespace drover::agent {
 constexpr std::uint32_t protocol_version = 1;
 constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // that wait for their turn
 
-struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
+struct Agent::Impl : Backend, TaskKeeper, GossipKeeper, Inspectable {
     Impl(Config told, OnHalt halt) : config_{std::move(told)}, on_halt{std::move(halt)} {}
     ~Impl() override;
 
@@ -56,6 +57,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     [[nodiscard]] Result<void> start_join();
     [[nodiscard]] Result<void> join_somebody(const Addressing& where);
     [[nodiscard]] Result<void> start_client();
+    [[nodiscard]] Result<void> start_inspector();
     [[nodiscard]] Result<void> start_http();
     [[nodiscard]] Result<void> start_dns();
     [[nodiscard]] Result<void> limit_joining();
@@ -128,6 +130,8 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper {
     std::unique_ptr<ServerLink> link;
     std::unique_ptr<Join> join;
     std::unique_ptr<ClientHost> client;
+    struct Inspecting;
+    std::unique_ptr<Inspector> own_inspector;
     std::unique_ptr<Api> api;
     std::vector<std::unique_ptr<io::HttpServer>> http;
     std::unique_ptr<dns::DnsServer> dns_server;

@@ -58,6 +58,7 @@ NodeService::Local Agent::Impl::local_services() {
         return ask(std::move(request), std::move(on_response));
     };
     here.abandon = [this](Asked asked) { abandon(asked); };
+    here.inspector = &inspector;
     here.checks_access = config_.protection.acl.enabled;
     return here;
 }

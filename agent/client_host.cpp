@@ -101,6 +101,8 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     auto node = describe_node(config_, http_address, questions);
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
+    if (auto loaded = meta_.load(config_); !loaded) return loaded;
+    meta_.fill(*node_);
     node_id_ = state::to_uuid(node_->id());
     node_name_ = node_->name();
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
@@ -129,6 +131,7 @@ Result<void> ClientHost::restore() {
     std::vector<std::pair<std::string, std::string>> durable;
     auto read = store_->for_each("", "", [&](std::string_view key, std::string_view value) {
         durable.emplace_back(key, value);
+        meter_.stored(key, true);
         return true;
     });
     if (!read) return read;
@@ -216,6 +219,27 @@ void ClientHost::moved(const std::string& http_address) {
     engine_->deliver(client::NodeChanged{node_});
 }
 
+Result<void> ClientHost::change_meta(const std::string& changes) {
+    if (auto changed = meta_.change(changes); !changed) return changed;
+    const std::lock_guard lock{node_mutex_};
+    auto node = std::make_shared<schema::Node>(*node_);
+    meta_.fill(*node);
+    if (node->SerializeAsString() == node_->SerializeAsString()) return {};
+    node_ = std::move(node);
+    engine_->deliver(client::NodeChanged{node_});
+    return {};
+}
+
+std::vector<std::pair<std::string, std::string>> ClientHost::stored_records() const {
+    std::vector<std::pair<std::string, std::string>> records;
+    const auto read = store_->for_each("", "", [&](std::string_view key, std::string_view value) {
+        records.emplace_back(key, value);
+        return true;
+    });
+    if (!read) log(LogLevel::warn, "client", read.error().message);
+    return records;
+}
+
 std::shared_ptr<const schema::Node> ClientHost::complete_node_within(Duration patience) const {
     (void)all_known_.wait_for(patience);
     return node();
@@ -267,6 +291,7 @@ void ClientHost::send_request(const client::SendRequest& effect) {
              const std::lock_guard lock{door->mutex};
              if (!door->open) return;
              if (response) {
+                 meter_.answered(*response);
                  engine_->deliver(client::ResponseReceived{ticket, std::move(response)});
              } else {
                  engine_->deliver(client::RequestFailed{ticket, std::move(reason)});
@@ -277,6 +302,7 @@ void ClientHost::send_request(const client::SendRequest& effect) {
 void ClientHost::write_state(const client::WriteState& effect) {
     io::KvBatch batch;
     for (const auto& [key, value] : effect.changes) {
+        meter_.stored(key, value != nullptr);
         if (value) {
             batch.put(key, *value);
         } else {

@@ -18,6 +18,8 @@
 #include "agent/data_arrivals.hpp"
 #include "agent/disk_watch.hpp"
 #include "agent/driver_threads.hpp"
+#include "agent/inspection/node_meta.hpp"
+#include "agent/metrics/node_meter.hpp"
 #include "agent/network/networks.hpp"
 #include "agent/starting_tasks.hpp"
 #include "agent/task_commands.hpp"
@@ -72,6 +74,12 @@ public:
     // The same, once it tells all: a new node starts with what is learnt quickly.
     [[nodiscard]] std::shared_ptr<const schema::Node> complete_node_within(Duration patience) const;
     [[nodiscard]] bool registered() const { return registered_; }
+    [[nodiscard]] const metrics::NodeMeter& meter() const { return meter_; }
+    // What the engine has stored, for client::records::read(). It waits for the disk, as the next.
+    [[nodiscard]] std::vector<std::pair<std::string, std::string>> stored_records() const;
+    // As NodeMeta::change(); the node is then registered anew.
+    [[nodiscard]] Result<void> change_meta(const std::string& changes);
+    [[nodiscard]] const NodeMeta& meta() const { return meta_; }
     [[nodiscard]] NodeIdentity& identity() const { return *identity_; }
     // Where the allocation's files are; empty where this node does not hold it.
     [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
@@ -141,6 +149,8 @@ private:
     std::string node_name_;
     mutable std::mutex node_mutex_;
     std::shared_ptr<schema::Node> node_;
+    NodeMeta meta_;
+    metrics::NodeMeter meter_;
     std::unique_ptr<io::RocksStore> store_;
     drivers::DriverRegistry drivers_;
     std::unique_ptr<External> external_;

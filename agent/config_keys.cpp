@@ -7,6 +7,7 @@
 #include "agent/driver_keys.hpp"
 #include "agent/external/clusters.hpp"
 #include "agent/file_rules_keys.hpp"
+#include "agent/metrics/telemetry.hpp"
 #include "drivers/driver_kind.hpp"
 
 namespace drover::agent {
@@ -266,12 +267,13 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     }
     if (auto autopilot = root.block("autopilot"))
         read_autopilot(*autopilot, config.server.autopilot, idle);
+    read_telemetry(root, config, idle);
     read_plugins(root, config.client, idle);
     external::read_clusters(root, config, idle);
     root.accept({"plugin_dir", "log_include_location", "log_file", "log_rotate_duration",
                  "log_rotate_bytes", "log_rotate_max_files", "enable_syslog", "syslog_facility",
                  "disable_update_check", "disable_anonymous_signature", "eventlog", "rpc",
-                 "reporting", "sentinel", "ui", "telemetry"},
+                 "reporting", "sentinel", "ui"},
                 idle);
     root.finish();
 }

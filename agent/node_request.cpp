@@ -64,6 +64,18 @@ std::optional<TaskWish> read_hours(const Uuid& allocation, const wire::NodeReque
     }
 }
 
+std::optional<Inspection> read_inspection(const wire::NodeRequest& opening) {
+    const wire::Inspect& told = opening.inspect();
+    if (!opening.has_inspect() || !wire::Inspect::Kind_IsValid(told.kind())) return std::nullopt;
+    return Inspection{static_cast<Inspection::Kind>(told.kind()),
+                      Uuid::from_raw(opening.node_id()),
+                      told.server(),
+                      told.subject(),
+                      told.other_form(),
+                      told.seconds(),
+                      opening.caller().token()};
+}
+
 }  // namespace
 
 Credential node_credential(const Config& config, const Uuid& node) {
@@ -142,6 +154,18 @@ std::string opening_for(const Uuid& node, const CommandWish& wish) {
     return opening.SerializeAsString() + caller_bytes({wish.token});
 }
 
+std::string opening_for(const Inspection& inspection) {
+    wire::NodeRequest opening;
+    if (inspection.node) opening.set_node_id(inspection.node->raw());
+    wire::Inspect& told = *opening.mutable_inspect();
+    told.set_kind(static_cast<wire::Inspect::Kind>(inspection.kind));
+    told.set_server(inspection.server);
+    told.set_subject(inspection.subject);
+    told.set_other_form(inspection.other_form);
+    told.set_seconds(inspection.seconds);
+    return opening.SerializeAsString() + caller_bytes({inspection.token});
+}
+
 std::optional<NodeRequest> read_opening(const std::string& bytes) {
     schema::LogStreamOpening output;
     wire::NodeRequest other;
@@ -151,7 +175,8 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
                    .node_id = other.caller().node_id(),
                    .data_proof = other.caller().data_proof()};
     const auto allocation = Uuid::from_raw(output.allocation_id());
-    if (!allocation) return request;
+    request.inspection = read_inspection(other);
+    if (!allocation || request.inspection) return request;
     if (other.has_restart_tasks()) {
         const auto& told = other.restart_tasks();
         request.wish =

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "agent/backend.hpp"
+#include "agent/inspection/inspection.hpp"
 #include "agent/running_command.hpp"
 #include "agent/task_wishes.hpp"
 
@@ -26,6 +27,7 @@ struct Credential {
 [[nodiscard]] std::string opening_for(const Uuid& node, const FileRequest& request);
 [[nodiscard]] std::string opening_for(const Uuid& node, const TaskWish& wish);
 [[nodiscard]] std::string opening_for(const Uuid& node, const CommandWish& wish);
+[[nodiscard]] std::string opening_for(const Inspection& inspection);
 
 struct NodeRequest {
     std::optional<Uuid> node;  // none: it was malformed
@@ -33,6 +35,7 @@ struct NodeRequest {
     std::optional<TaskWish> wish;        // instead
     std::optional<CommandWish> command;  // instead
     Credential who{};
+    std::optional<Inspection> inspection{};  // instead; it may name a server, and no node
 };
 // None where the bytes cannot be decoded.
 [[nodiscard]] std::optional<NodeRequest> read_opening(const std::string& bytes);

@@ -8,6 +8,7 @@
 
 #include "agent/access_checks.hpp"
 #include "agent/file_readings.hpp"
+#include "agent/inspection/inspector.hpp"
 #include "agent/node_request.hpp"
 #include "agent/pieces.hpp"
 #include "agent/remote_command.hpp"
@@ -43,7 +44,9 @@ struct NodeService::Impl {
     void serve_file(FileRequest request, const Grant& grant, const io::Stream& stream);
     void fulfil_here(const TaskWish& wish, const io::Stream& stream);
     void serve_allowed(const NodeRequest& request, const Grant& grant, const io::Stream& stream);
-    void pass_on(io::Transport& transport, const Uuid& node, const std::string& opening,
+    void serve_inspection(io::Transport& transport, Inspection inspection, const Grant& grant,
+                          const io::Stream& stream);
+    void pass_on(io::Transport& transport, const io::Target& next, const std::string& opening,
                  const Grant& grant, const io::Stream& stream);
 
     Rounds& rounds;
@@ -223,7 +226,21 @@ void NodeService::Impl::serve_allowed(const NodeRequest& request, const Grant& g
     }
 }
 
-void NodeService::Impl::pass_on(io::Transport& transport, const Uuid& node,
+void NodeService::Impl::serve_inspection(io::Transport& transport, Inspection inspection,
+                                         const Grant& grant, const io::Stream& stream) {
+    Inspector* const inspector = here.inspector->load();
+    if (inspector == nullptr)
+        return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
+    const auto way = inspector->find_way(inspection);
+    if (!way) return refuse(stream, way.error().code, way.error().message);
+    if (*way && !passes_on) return refuse(stream, Errc::not_found, "this agent is not a server");
+    if (*way) return pass_on(transport, **way, opening_for(inspection), grant, stream);
+    serve_here(stream, [&](FileReceiver receiver) {
+        return inspector->inspect(std::move(inspection), std::move(receiver));
+    });
+}
+
+void NodeService::Impl::pass_on(io::Transport& transport, const io::Target& next,
                                 const std::string& opening, const Grant& grant,
                                 const io::Stream& stream) {
     const auto joined = std::make_shared<Joined>();
@@ -237,7 +254,7 @@ void NodeService::Impl::pass_on(io::Transport& transport, const Uuid& node,
     const std::lock_guard lock{joined->mutex};
     joined->near = stream;
     joined->far = transport.open_stream(
-        io::Node{node.text()}, opening,
+        next, opening,
         {locked([](Joined& both, std::string& bytes) { both.back.forward(std::move(bytes)); }),
          locked([](Joined& both, const End& error) { both.far_ended(error); }),
          locked([](Joined& both) { both.forth.forward({}); })});
@@ -271,16 +288,18 @@ void NodeService::serve(io::Transport& transport, const std::string& bytes, io::
     if (!request)
         return refuse(stream, Errc::invalid_argument, "the stream's opening cannot be decoded");
     const bool is_here = request->node && request->node->text() == impl_->local_node;
-    if (!request->node || (!is_here && !impl_->passes_on))
+    if (!request->inspection && (!request->node || (!is_here && !impl_->passes_on)))
         return refuse(stream, Errc::not_found, "this agent does not know the node");
-    impl_->access.check(*request, is_here,
-                        [impl = impl_.get(), &transport, bytes, wanted = *request, is_here,
-                         opened = std::move(stream)](const Result<Grant>& grant) {
-                            if (!grant)
-                                return refuse(opened, grant.error().code, grant.error().message);
-                            if (is_here) return impl->serve_allowed(wanted, *grant, opened);
-                            impl->pass_on(transport, *wanted.node, bytes, *grant, opened);
-                        });
+    impl_->access.check(
+        *request, is_here,
+        [impl = impl_.get(), &transport, bytes, wanted = *request, is_here,
+         opened = std::move(stream)](const Result<Grant>& grant) {
+            if (!grant) return refuse(opened, grant.error().code, grant.error().message);
+            if (wanted.inspection)
+                return impl->serve_inspection(transport, *wanted.inspection, *grant, opened);
+            if (is_here) return impl->serve_allowed(wanted, *grant, opened);
+            impl->pass_on(transport, io::Node{wanted.node->text()}, bytes, *grant, opened);
+        });
 }
 
 }  // namespace drover::agent

@@ -1,7 +1,8 @@
 // Answers other agents that read files of allocations, or want something of their tasks, here or
-// through this server on their node.
+// through this server on their node. Inspections of an agent (inspection/) travel the same way.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
@@ -15,6 +16,7 @@
 namespace drover::agent {
 
 class AccessChecks;
+class Inspector;
 
 // The other end of ask_remotely (file_readings.hpp).
 class NodeService {
@@ -29,6 +31,7 @@ public:
         std::function<Backend::Asked(server::RequestPtr, Backend::OnResponse)> ask;
         std::function<void(Backend::Asked)> abandon;
         bool checks_access{};
+        const std::atomic<Inspector*>* inspector{};  // it holds null while the agent starts
     };
 
     // `local_node` is this agent's node, if it is one. Streams for other nodes are passed on to

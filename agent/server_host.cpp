@@ -7,6 +7,7 @@
 
 #include "agent/identity_file.hpp"
 #include "agent/log.hpp"
+#include "agent/metrics/telemetry.hpp"
 #include "agent/offline/peers_recovery.hpp"
 #include "agent/offline/read_disk.hpp"
 #include "agent/secrets/root_key.hpp"
@@ -114,6 +115,7 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
                        std::unique_ptr<io::RocksStore> store, io::SnapshotFiles snapshots)
     : config_{config},
       on_halt_{std::move(on_halt)},
+      meter_{{telemetry_of(config).in_memory_collection_interval}},
       store_{std::move(store)},
       snapshots_{std::move(snapshots)},
       self_{std::move(self)},
@@ -257,11 +259,13 @@ std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_r
         on_response(failure(*request, Errc::no_leader, "No cluster leader"));
         return 0;
     }
+    const Instant now = io::now();
+    metrics::Series* const timer = meter_.received(*request, now);
     std::uint64_t ticket = 0;
     {
         const std::lock_guard lock{mutex_};
         ticket = next_ticket_++;
-        asked_.emplace(ticket, std::move(on_response));
+        asked_.emplace(ticket, Asked{std::move(on_response), timer, now});
     }
     const std::size_t bytes = request->ByteSizeLong();
     if (!engine_->offer(server::RequestReceived{server::Ticket{ticket}, request}, bytes, wake)) {
@@ -303,20 +307,27 @@ void ServerHost::abandon_in_engine(std::uint64_t asked) {
 }
 
 void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
-    OnResponse on_response;
+    Asked waiting;
     {
         const std::lock_guard lock{mutex_};
         const auto asked = asked_.find(ticket.value());
         if (asked == asked_.end()) return;
-        on_response = std::move(asked->second);
+        waiting = std::move(asked->second);
         asked_.erase(asked);
     }
-    on_response(std::move(response));
+    if (waiting.timer != nullptr) waiting.timer->add_since(waiting.at, io::now());
+    waiting.on_response(std::move(response));
+}
+
+void ServerHost::show_state(std::function<void(state::StateView)> then) {
+    if (!running_) return;
+    engine_->visit([then = std::move(then)](server::Server& engine) { then(engine.view()); });
 }
 
 void ServerHost::request(const io::Peer& from, std::string bytes, const io::Responder& responder) {
     auto request = std::make_shared<schema::Request>();
     if (!request->ParseFromString(bytes)) {
+        meter_.malformed_requests.add(io::now());
         responder.respond(failure(*request, Errc::invalid_argument, "the request cannot be decoded")
                               ->SerializeAsString());
         return;
@@ -369,6 +380,7 @@ void ServerHost::perform(server::Server& engine, std::vector<server::Effect>& ef
     const auto leader = engine.raft().leader();
     const bool had_none = leader_.exchange(leader ? leader->value() : 0) == 0;
     if (had_none && leader) learn([](membership::AddressBook&, Instant) {});
+    meter_.stepped(engine.raft());
     for (auto& effect : effects) carry_out(effect);
     note_membership(engine);
 }
@@ -412,12 +424,12 @@ void ServerHost::halted(const std::string& reason) {
     stopped.mutable_failure()->set_message(
         "this server had to stop before it knew what became of the request; ask another one");
     const auto response = std::make_shared<const schema::Response>(std::move(stopped));
-    std::map<std::uint64_t, OnResponse> asked;
+    std::map<std::uint64_t, Asked> asked;
     {
         const std::lock_guard lock{mutex_};
         asked.swap(asked_);
     }
-    for (auto& [ticket, on_response] : asked) on_response(response);
+    for (auto& [ticket, waiting] : asked) waiting.on_response(response);
     on_halt_(reason);
 }
 
@@ -433,13 +445,18 @@ void ServerHost::write_log(const raft::WriteLog& write) {
             return;
         }
     }
+    const Instant began = io::now();
+    meter_.appended(write, began);
+    metrics::Series* const timer =
+        meter_.leads() ? &meter_.leaders_writes : &meter_.followers_writes;
     const auto submitted =
         store_->submit(storage::encode(write), io::Durability::synced,
-                       [this, id, last = storage::last_of(write)](Result<void> done) {
+                       [this, id, timer, began, last = storage::last_of(write)](Result<void> done) {
                            if (!done) {
                                engine_->deliver(server::WriteFailed{id, done.error().message});
                                return;
                            }
+                           if (last) timer->add_since(began, io::now());
                            note_durable(last);
                            engine_->deliver(server::WriteCompleted{id}, 0, io::Wake::later);
                            engine_->step_or_wake();
@@ -481,14 +498,22 @@ void ServerHost::answer(server::AnswerQuery effect) {
 }
 
 void ServerHost::compute(server::ComputePlan effect) {
-    SchedulingWorker& worker = *schedulers_.at(effect.worker);
+    // An operator may have raised their number since the start.
+    while (schedulers_.size() <= effect.worker)
+        schedulers_.push_back(std::make_unique<SchedulingWorker>());
+    SchedulingWorker& worker = *schedulers_[effect.worker];
     worker.thread.deliver([this, &planner = worker.planner, effect = std::move(effect)] {
-        engine_->deliver(server::PlanComputed{effect.work, planner.compute(effect)});
+        const Instant began = io::now();
+        meter_.began_plan(effect.worker);
+        auto output = planner.compute(effect);
+        meter_.ended_plan(effect.worker, effect.evaluation->type(), began);
+        engine_->deliver(server::PlanComputed{effect.work, std::move(output)});
     });
 }
 
 void ServerHost::save_snapshot(server::SaveSnapshot effect) {
     snapshotting_.deliver([this, effect = std::move(effect)] {
+        const Instant began = io::now();
         auto bytes = std::make_shared<const std::string>(server::snapshot_file(effect));
         Result<void> done = snapshots_.room_for(bytes->size());
         if (done) {
@@ -497,6 +522,7 @@ void ServerHost::save_snapshot(server::SaveSnapshot effect) {
             if (!saved) done = tl::unexpected{saved.error()};
         }
         if (done) {
+            meter_.snapshots.add_since(began, io::now());
             engine_->deliver(server::SnapshotSaved{effect.work, std::move(bytes)});
         } else {
             engine_->deliver(server::SnapshotFailed{effect.work, done.error().message});

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agent/config.hpp"
+#include "agent/metrics/server_meter.hpp"
 #include "agent/secrets/reception.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/membership/address_book.hpp"
@@ -105,6 +106,11 @@ public:
     [[nodiscard]] std::uint64_t leader() const { return leader_; }
     // How often its log was synced since it was opened.
     [[nodiscard]] std::uint64_t log_syncs() const { return store_->syncs(); }
+    [[nodiscard]] std::optional<io::Address> destination(std::uint64_t raft_id) const;
+    [[nodiscard]] metrics::ServerMeter& meter() { return meter_; }
+    // Calls `then` on the engine's thread with what is applied; never where the engine does not
+    // run.
+    void show_state(std::function<void(state::StateView)> then);
     // Told from any thread: true as soon as the configuration in force names this server, false
     // when it has left or was taken for dead, and asks to be taken in again. None: nobody is told
     // any more, also not by a call that was under way.
@@ -145,12 +151,12 @@ private:
     [[nodiscard]] schema::NodeWritten places_for_nodes() const;
     // What a node agent is answered, with where the servers are now.
     [[nodiscard]] std::string encode_for_asker(const schema::Response& response) const;
-    [[nodiscard]] std::optional<io::Address> destination(std::uint64_t raft_id) const;
     [[nodiscard]] server::ServerInfoPtr self() const;
     void respond(server::Ticket ticket, server::ResponsePtr response);
 
     Config config_;
     OnHalt on_halt_;
+    metrics::ServerMeter meter_;
     std::unique_ptr<io::RocksStore> store_;
     io::SnapshotFiles snapshots_;
     io::MarkFile mark_;  // of the storage thread, as the next one
@@ -167,7 +173,12 @@ private:
     Instant asked_others_;
     std::map<std::string, int> nodes_;  // agents without a server, and how often each is connected
     std::vector<std::string> told_nodes_;
-    std::map<std::uint64_t, OnResponse> asked_;
+    struct Asked {
+        OnResponse on_response;
+        metrics::Series* timer{};
+        Instant at;
+    };
+    std::map<std::uint64_t, Asked> asked_;
     std::uint64_t next_ticket_{1};
     std::mutex member_mutex_;     // guards the two below
     std::optional<bool> member_;  // none: neither of the two yet

@@ -56,6 +56,21 @@ std::string ServerLink::current() const {
     return choice_.next();
 }
 
+std::set<std::string> ServerLink::servers() const {
+    const std::lock_guard lock{mutex_};
+    return kept_;
+}
+
+void ServerLink::turn_to(const std::vector<std::string>& servers) {
+    schema::Response told;
+    for (const std::string& address : servers)
+        told.mutable_node_written()->add_servers()->set_address(address);
+    const std::lock_guard lock{mutex_};
+    for (const std::string& address : servers) choice_.answered(address);
+    learn(told);
+    tidy();
+}
+
 ServerLink::Asked ServerLink::ask(server::RequestPtr request, Duration timeout, Reply reply) {
     Asked asked = 0;
     {

@@ -71,6 +71,7 @@ void ServerHost::follow_book() {
 
 void ServerHost::peer_event(const io::PeerEvent& event) {
     std::visit(Match{[&](const io::PeerConnected& one) {
+                         if (!one.dialled) meter_.accepted_connections.add(io::now());
                          const auto id = server_of(one.peer, one.address);
                          if (!id) return node_connected(one.peer.node);
                          learn([&](membership::AddressBook& book, Instant now) {

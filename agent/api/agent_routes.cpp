@@ -4,127 +4,18 @@
 #include "agent/api/members.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/shapes.hpp"
-#include "agent/release.hpp"
 #include "engine/schema/json.hpp"
-#include "io/address.hpp"
 
 namespace drover::agent {
 namespace {
 
 using schema::JsonValue;
 
-const Member* own_member(const AgentFacts& facts) {
-    const auto found = std::find_if(facts.members.begin(), facts.members.end(),
-                                    [&](const Member& one) { return one.id == facts.server_id; });
-    return found == facts.members.end() ? nullptr : &*found;
-}
-
-// No agent keeps a token or a policy, so the times for which Nomad's do are zero.
-JsonValue acl_json(const acl::Config& settings) {
-    return JsonValue::Object{{"Enabled", settings.enabled},
-                             {"TokenTTL", 0},
-                             {"PolicyTTL", 0},
-                             {"RoleTTL", 0},
-                             {"ReplicationToken", ""},
-                             {"TokenMinExpirationTTL", settings.token_lifetime.shortest.count()},
-                             {"TokenMaxExpirationTTL", settings.token_lifetime.longest.count()}};
-}
-
-JsonValue tls_json(const TlsBlock& tls) {
-    return JsonValue::Object{{"EnableHTTP", tls.http},
-                             {"EnableRPC", tls.rpc},
-                             {"VerifyServerHostname", tls.verify_server_hostname},
-                             {"VerifyHTTPSClient", tls.verify_https_client},
-                             {"RPCUpgradeMode", tls.rpc_upgrade_mode},
-                             {"CAFile", tls.ca_file},
-                             {"CertFile", tls.cert_file},
-                             {"KeyFile", tls.key_file},
-                             {"TLSCipherSuites", tls.cipher_suites},
-                             {"TLSMinVersion", tls.min_version},
-                             {"TLSPreferServerCipherSuites", tls.prefer_server_cipher_suites}};
-}
-
-// Each field is named here, so that no secret of the configuration is shown by accident.
-JsonValue config_json(const Config& config) {
-    const auto ports = [](const Ports& told) {
-        return JsonValue::Object{
-            {"HTTP", int{told.http}}, {"RPC", int{told.rpc}}, {"Serf", int{told.serf}}};
-    };
-    JsonValue::Array files;
-    for (const auto& file : config.files) files.emplace_back(file);
-    return JsonValue::Object{
-        {"Region", config.region},
-        {"Datacenter", config.datacenter},
-        {"NodeName", config.name},
-        {"DataDir", config.data_dir},
-        {"LogLevel", config.log_level},
-        {"BindAddr", config.bind_addr.empty() ? "0.0.0.0" : config.bind_addr},
-        {"EnableDebug", config.enable_debug},
-        {"DevMode", config.dev_mode},
-        {"Ports", ports(config.ports)},
-        {"Files", files.empty() ? JsonValue{} : JsonValue{std::move(files)}},
-        {"Server",
-         JsonValue::Object{
-             {"Enabled", config.server.enabled},
-             {"BootstrapExpect", static_cast<std::int64_t>(config.server.bootstrap_expect)},
-             {"RaftProtocol", static_cast<std::int64_t>(config.server.raft_protocol)}}},
-        {"Client", JsonValue::Object{{"Enabled", config.client.enabled},
-                                     {"NodeClass", config.client.node_class},
-                                     {"NodePool", config.client.node_pool},
-                                     {"AllocDir", config.alloc_dir()},
-                                     {"StateDir", config.client_dir()}}},
-        {"ACL", acl_json(config.protection.acl)},
-        {"TLSConfig", tls_json(config.protection.tls)},
-        {"Audit", JsonValue::Object{{"Enabled", config.protection.audit.enabled}}},
-        {"Vault", JsonValue::Object{{"Enabled", JsonValue{}}, {"Token", ""}}},
-        {"Consul", JsonValue::Object{}},
-        {"Version", JsonValue::Object{{"Version", std::string{claimed_version}},
-                                      {"VersionPrerelease", ""},
-                                      {"VersionMetadata", ""},
-                                      {"Revision", ""},
-                                      {"Drover", std::string{release}}}}};
-}
-
-void agent_self(Exchange& exchange) {
-    const Backend& backend = exchange.backend();
-    const AgentFacts facts = backend.facts();
-    JsonValue stats = JsonValue::Object{};
-    if (!facts.server_id.empty()) {
-        const auto leader = std::find_if(facts.members.begin(), facts.members.end(),
-                                         [](const Member& one) { return one.leader; });
-        const bool leads = leader != facts.members.end() && leader->id == facts.server_id;
-        stats.set(
-            "nomad",
-            JsonValue::Object{
-                {"server", "true"},
-                {"leader", leads ? "true" : "false"},
-                {"leader_addr", leader == facts.members.end()
-                                    ? std::string{}
-                                    : io::join_address(leader->address, leader->rpc_port)},
-                {"bootstrap", backend.config().server.bootstrap_expect == 1 ? "true" : "false"},
-                {"known_regions", "1"}});
-        stats.set("raft", JsonValue::Object{{"log_syncs", std::to_string(facts.log_syncs)}});
-        stats.set("serf", JsonValue::Object{{"members", std::to_string(facts.members.size())}});
-    }
-    if (!facts.node_id.empty()) {
-        stats.set("client",
-                  JsonValue::Object{{"node_id", facts.node_id},
-                                    {"registered", facts.client_healthy ? "true" : "false"}});
-    }
-    const Member* const self = own_member(facts);
-    exchange.answer(
-        JsonValue::Object{{"config", config_json(backend.config())},
-                          {"member", self == nullptr ? JsonValue::Object{} : member_json(*self)},
-                          {"stats", std::move(stats)}});
-}
-
 void answer_members(Exchange& exchange, const std::vector<Member>& members) {
     JsonValue::Array list;
     for (const auto& member : members) list.push_back(member_json(member));
-    const AgentFacts facts = exchange.backend().facts();
-    const Member* const self = own_member(facts);
     const Config& config = exchange.backend().config();
-    exchange.answer(JsonValue::Object{{"ServerName", self == nullptr ? config.name : self->name},
+    exchange.answer(JsonValue::Object{{"ServerName", config.name},
                                       {"ServerRegion", config.region},
                                       {"ServerDC", config.datacenter},
                                       {"Members", std::move(list)}});
@@ -161,7 +52,8 @@ void agent_health(const ExchangePtr& exchange) {
     const AgentFacts facts = exchange->backend().facts();
     const Config& config = exchange->backend().config();
     bool wants_server = true, wants_client = true;
-    if (exchange->parameter("type") != nullptr) {
+    const bool is_chosen = exchange->parameter("type") != nullptr;
+    if (is_chosen) {
         wants_server = wants_client = false;
         for (const auto& [name, value] : exchange->request().query) {
             if (name == "type" && value == "server") wants_server = true;
@@ -173,13 +65,15 @@ void agent_health(const ExchangePtr& exchange) {
     };
     JsonValue json = JsonValue::Object{};
     bool healthy = true;
-    if (wants_client && config.client.enabled) {
-        json.set("client",
-                 health(facts.client_healthy, "the node is not registered with a server"));
+    if (wants_client && (config.client.enabled || is_chosen)) {
+        json.set("client", health(facts.client_healthy,
+                                  config.client.enabled ? "the node is not registered with a server"
+                                                        : "client not enabled"));
         healthy = healthy && facts.client_healthy;
     }
-    if (wants_server && config.server.enabled) {
-        json.set("server", health(facts.server_healthy, "No cluster leader"));
+    if (wants_server && (config.server.enabled || is_chosen)) {
+        json.set("server", health(facts.server_healthy,
+                                  config.server.enabled ? "no leader" : "server not enabled"));
         healthy = healthy && facts.server_healthy;
     }
     if (healthy) return exchange->answer(json);
@@ -193,7 +87,6 @@ void route_agent(const ExchangePtr& exchange, const Rest& rest) {
     if (rest[0] == "force-leave") return route_force_leave(exchange);
     if (rest[0] == "join") return route_join(exchange);
     if (!exchange->is_get()) return exchange->invalid_method();
-    if (rest[0] == "self") return exchange->require_even_without_leader("agent:read", agent_self);
     if (rest[0] == "members")
         return exchange->require_even_without_leader("node:read", agent_members);
     if (rest[0] == "health") return agent_health(exchange);

@@ -7,6 +7,7 @@
 
 #include "agent/api/answer_as_is.hpp"
 #include "agent/api/cross_origin.hpp"
+#include "agent/api/inspection_routes.hpp"
 #include "agent/api/route_names.hpp"
 #include "agent/api/routes.hpp"
 
@@ -33,6 +34,7 @@ constexpr std::array routes{
     std::pair{std::string_view{"plugin"}, Route{route_plugin}},
     std::pair{std::string_view{"client"}, Route{route_client}},
     std::pair{std::string_view{"agent"}, Route{route_agent}},
+    std::pair{std::string_view{"metrics"}, Route{route_metrics}},
     std::pair{std::string_view{"status"}, Route{route_status}},
     std::pair{std::string_view{"operator"}, Route{route_operator}},
     std::pair{std::string_view{"namespaces"}, Route{route_namespaces}},
@@ -59,6 +61,13 @@ constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introducti
                                   InnerRoute{"search", "fuzzy", route_fuzzy_search},
                                   InnerRoute{"operator", "upgrade-check", route_upgrade_check},
                                   InnerRoute{"client", "identity", route_node_identity},
+                                  InnerRoute{"client", "metadata", route_node_meta},
+                                  InnerRoute{"agent", "self", route_self},
+                                  InnerRoute{"agent", "servers", route_servers},
+                                  InnerRoute{"agent", "schedulers", route_schedulers},
+                                  InnerRoute{"agent", "host", route_host},
+                                  InnerRoute{"agent", "monitor", route_monitor},
+                                  InnerRoute{"agent", "pprof", route_profile},
                                   InnerRoute{"operator", "keyring", route_root_keyring},
                                   InnerRoute{"operator", "autopilot", route_autopilot},
                                   InnerRoute{"agent", "keyring", route_gossip_keyring}};
@@ -112,6 +121,8 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto& segments = exchange->request().segments;
     if (!segments.empty() && segments[0] == ".well-known")
         return route_well_known(exchange, Rest{segments.begin() + 1, segments.end()});
+    if (path.starts_with("/debug/pprof/") && impl_->backend.config().enable_debug)
+        return route_profile(exchange, Rest{segments.begin() + 2, segments.end()});
     if (segments.size() >= 3 && segments[0] == "v1") {
         for (const auto& [outer, name, route] : inner_routes) {
             if (segments[1] == outer && segments[2] == name)

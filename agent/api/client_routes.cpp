@@ -1,6 +1,7 @@
 // What a node tells about itself: the use of the machine and of its allocations.
 #include "agent/api/command_routes.hpp"
 #include "agent/api/file_answer.hpp"
+#include "agent/api/inspection_routes.hpp"
 #include "agent/api/needs.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/task_routes.hpp"
@@ -26,8 +27,10 @@ void ask_node(const ExchangePtr& exchange, Kind kind) {
     const auto node = Uuid::from_text(named.empty() ? own : named);
     if (!node) return exchange->fail(404, "Unknown node \"" + named + "\"");
     const TaskWish wish{{}, kind};
-    exchange->require(need_for(wish),
-                      [exchange, id = *node, wish](Exchange&) { answer(exchange, id, wish); });
+    exchange->require(need_for(wish), [exchange, id = *node, wish](Exchange&) {
+        unless_node_is_unknown(exchange, id, "Unknown node " + id.text(),
+                               [exchange, id, wish] { answer(exchange, id, wish); });
+    });
 }
 
 void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind kind) {

@@ -1,0 +1,35 @@
+// See node_meter.hpp.
+#include "agent/metrics/node_meter.hpp"
+
+#include "engine/client/records.hpp"
+#include "engine/schema/request.pb.h"
+#include "io/clock.hpp"
+
+namespace drover::agent::metrics {
+
+NodeMeter::NodeMeter() { facts_.last_heartbeat = io::now(); }
+
+void NodeMeter::answered(const schema::Response& response) {
+    const schema::NodeWritten& told = response.node_written();
+    if (told.heartbeat_ttl_ns() == 0) return;
+    const std::lock_guard lock{mutex_};
+    facts_.last_heartbeat = io::now();
+    facts_.heartbeat_ttl = Duration{told.heartbeat_ttl_ns()};
+    if (!told.status().empty()) facts_.status = told.status();
+}
+
+void NodeMeter::stored(std::string_view key, bool is_there) {
+    static const std::size_t own_key_size = client::records::allocation_key(Uuid{}).size();
+    if (key.size() != own_key_size || !client::records::allocation_of(key)) return;
+    const std::lock_guard lock{mutex_};
+    if (is_there) allocations_.emplace(key);
+    if (!is_there) allocations_.erase(std::string{key});
+    facts_.allocations = allocations_.size();
+}
+
+NodeMeter::Facts NodeMeter::facts() const {
+    const std::lock_guard lock{mutex_};
+    return facts_;
+}
+
+}  // namespace drover::agent::metrics
