@@ -25,12 +25,14 @@ void set_servers(const ExchangePtr& exchange) {
     }
     if (addresses.size() > told_servers_max)
         return exchange->fail(400, "address: at most 64 are taken, and one of them is enough");
-    exchange->require_even_without_leader("agent:write", [exchange, addresses](Exchange& one) {
-        inspector_of(one).set_servers(addresses, [exchange](const Result<void>& done) {
-            if (done) return exchange->answer_empty();
-            exchange->fail(done.error().code == Errc::overloaded ? 429 : 400, done.error().message);
-        });
+    inspector_of(*exchange).set_servers(addresses, [exchange](const Result<void>& done) {
+        if (done) return exchange->answer_empty();
+        exchange->fail(done.error().code == Errc::overloaded ? 429 : 400, done.error().message);
     });
+}
+
+const char* need_of_method(const Exchange& exchange) {
+    return exchange.is_write() ? "agent:write" : "agent:read";
 }
 
 void answer_workers(Exchange& exchange) {
@@ -94,9 +96,9 @@ void set_worker_config(Exchange& exchange) {
 void route_servers(const ExchangePtr& exchange, const Rest& rest) {
     if (!rest.empty()) return exchange->fail(404, "");
     if (!exchange->is_get() && !exchange->is_write()) return exchange->invalid_method();
-    if (!exchange->backend().config().client.enabled) return exchange->fail(501, "Invalid method");
-    if (exchange->is_write()) return set_servers(exchange);
-    exchange->require_even_without_leader("agent:read", [](Exchange& one) {
+    exchange->require_even_without_leader(need_of_method(*exchange), [](Exchange& one) {
+        if (!one.backend().config().client.enabled) return one.fail(501, "Invalid method");
+        if (one.is_write()) return set_servers(one.shared_from_this());
         one.answer(list_of_words(inspector_of(one).servers()));
     });
 }
@@ -104,13 +106,13 @@ void route_servers(const ExchangePtr& exchange, const Rest& rest) {
 void route_schedulers(const ExchangePtr& exchange, const Rest& rest) {
     const bool of_config = rest == Rest{"config"};
     if (!of_config && !rest.empty()) return exchange->fail(404, "");
-    if (!exchange->backend().config().server.enabled)
-        return exchange->fail(400, "Server only endpoint");
-    if (of_config && exchange->is_write())
-        return exchange->require_even_without_leader("agent:write", set_worker_config);
-    if (!exchange->is_get()) return exchange->invalid_method();
-    exchange->require_even_without_leader("agent:read",
-                                          of_config ? answer_worker_config : answer_workers);
+    if (!exchange->is_get() && !(of_config && exchange->is_write()))
+        return exchange->invalid_method();
+    exchange->require_even_without_leader(need_of_method(*exchange), [of_config](Exchange& one) {
+        if (!one.backend().config().server.enabled) return one.fail(400, "Server only endpoint");
+        if (one.is_write()) return set_worker_config(one);
+        of_config ? answer_worker_config(one) : answer_workers(one);
+    });
 }
 
 }  // namespace drover::agent

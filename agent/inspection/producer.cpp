@@ -85,10 +85,10 @@ Result<Producer> log_monitor(const std::string& level, bool as_json) {
 Result<Producer> log_file_content(const Config& config) {
     std::string path = config.log_outputs.file;
     if (path.empty()) return fail(Errc::invalid_argument, "No nomad log file defined");
-    if (path.ends_with('/')) path += "nomad.log";
+    std::error_code error;
+    if (std::filesystem::is_directory(path, error)) path += "/nomad.log";
     // It stays open, so a rotation in the meantime changes nothing.
     const auto file = std::make_shared<std::ifstream>(path, std::ios::binary);
-    std::error_code error;
     const std::uintmax_t size = std::filesystem::file_size(path, error);
     if (error || !*file) return fail(Errc::internal, "log_file " + path + " cannot be read");
     return Producer{[file, left = size]() mutable -> Result<Produced> {

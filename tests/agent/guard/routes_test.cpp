@@ -14,7 +14,8 @@ enum class Open : std::uint8_t {
     to_nobody,  // of the callers of the walk
     to_known,   // every valid token gets its own part
     to_all,
-    by_body,  // the body must hold a credential, and the walk has none
+    with_names,  // to all, and it names jobs, as Nomad's metrics do
+    by_body,     // the body must hold a credential, and the walk has none
 };
 
 struct WalkedRoute {
@@ -121,6 +122,14 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/operator/keyring/key/" + unknown_id, "/v1/var/some/path", token, "/v1/acl/policy/p",
         "/v1/acl/role/" + unknown_id, "/v1/acl/auth-method/m",
         "/v1/acl/binding-rule/" + unknown_id, "/v1/service/web/" + unknown_id});
+    // A monitor at a level that exists would never end.
+    add("GET", Open::to_nobody, {
+        "/v1/agent/host", "/v1/agent/monitor?log_level=none", "/v1/agent/pprof/cmdline",
+        "/v1/agent/monitor/export?on_disk=true", "/v1/agent/servers", "/v1/agent/schedulers",
+        "/v1/agent/schedulers/config", "/v1/client/metadata" + of_node});
+    add("PUT", Open::to_nobody, {"/v1/agent/servers", "/v1/agent/schedulers/config"});
+    add("GET", Open::with_names, {"/v1/metrics"});
+    routes.push_back({"POST", "/v1/client/metadata" + of_node, R"({"Meta":{"a":"b"}})"});
     add("GET", Open::to_known, {
         "/v1/namespaces", "/v1/node/pools", "/v1/vars", "/v1/acl/policies", "/v1/acl/policy/self",
         "/v1/volumes?type=csi", "/v1/plugins?type=csi", "/v1/jobs/statuses?namespace=*",
@@ -169,6 +178,8 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
                  caller.name + " token: " + response.body.substr(0, 200));
     if (route.open == Open::by_body) {
         EXPECT_GE(response.status, 400U);
+    } else if (route.open == Open::with_names) {
+        EXPECT_EQ(response.status, 200U);
     } else if (route.open == Open::to_all || (route.open == Open::to_known && caller.is_known)) {
         EXPECT_EQ(response.status, 200U);
         EXPECT_EQ(response.body.find("\"web\""), std::string::npos);

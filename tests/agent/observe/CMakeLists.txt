@@ -1,0 +1,1 @@
+drover_test(agent_observe_test drover_agent agent_cluster)

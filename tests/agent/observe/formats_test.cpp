@@ -1,0 +1,80 @@
+// Series, filters and the three formats, without an agent.
+#include "agent/metrics/formats.hpp"
+
+#include <gtest/gtest.h>
+
+#include "agent/metrics/telemetry.hpp"
+
+namespace drover::agent::metrics {
+namespace {
+
+constexpr Duration ten_seconds = std::chrono::seconds{10};
+constexpr Intervals tens{ten_seconds};
+
+Report report_of(const Series& series, Instant now) {
+    Report report;
+    series.report(now, ten_seconds, report);
+    return report;
+}
+
+TEST(Series, shows_the_last_finished_interval_and_keeps_its_total) {
+    Series timer{"t", Series::Kind::timer, tens};
+    timer.add(tens.start_of(4), 1);
+    timer.add(tens.start_of(4), 3);
+    timer.add(tens.start_of(5), 8);
+    const Report report = report_of(timer, tens.start_of(5) + Duration{1});
+    EXPECT_EQ(json_text(report, WallTime{1'000'000'000}, ten_seconds, false),
+              R"({"Counters":[],"Gauges":[],"Points":[],"Samples":[{"Count":2,"Max":3,"Mean":2,)"
+              R"("Min":1,"Rate":0.4,"Stddev":1.4142135623730951,"Sum":4,"Labels":{},)"
+              R"("Name":"nomad.t"}],"Timestamp":"1970-01-01 00:00:01 +0000 UTC"})");
+    EXPECT_EQ(report.recorded.at(0).recent, std::vector{8.0});
+    const Recorded later = report_of(timer, tens.start_of(7)).recorded.at(0);
+    EXPECT_EQ(later.interval.count, 0U);
+    EXPECT_EQ(later.total.sum, 12);
+}
+
+TEST(Formats, the_name_of_a_job_stays_text) {
+    const Report report{{{"a.b", 1.5, std::make_shared<const Labels>(Labels{{"job", "x\"\n:|y"}})}},
+                        {}};
+    EXPECT_EQ(prometheus_text(report),
+              "# HELP nomad_a_b nomad_a_b\n# TYPE nomad_a_b gauge\n"
+              "nomad_a_b{job=\"x\\\"\\n:|y\"} 1.5\n");
+    EXPECT_EQ(StatsdLines(false, {}).datagrams(report).at(0), "nomad.a.b.x\"___y:1.5|g\n");
+    EXPECT_EQ(StatsdLines(true, {"env:a"}).datagrams(report).at(0),
+              "nomad.a.b:1.5|g|#env:a,job:x\"___y\n");
+}
+
+TEST(Formats, statsd_gets_each_value_once_and_the_rate_of_those_that_were_kept) {
+    const Instant now = tens.start_of(1);
+    StatsdLines lines{false, {}};
+    Series timer{"t", Series::Kind::timer, tens};
+    timer.add(now, 7);
+    EXPECT_EQ(lines.datagrams(report_of(timer, now)).at(0), "nomad.t:7|ms\n");
+    EXPECT_TRUE(lines.datagrams(report_of(timer, now)).empty());
+    for (std::size_t i = 0; i < 2 * Series::recent_max; ++i) timer.add(now, 2);
+    const auto datagrams = lines.datagrams(report_of(timer, now));
+    EXPECT_TRUE(datagrams.at(1).starts_with("nomad.t:2|ms|@0.5\n"));
+    for (const std::string& one : datagrams) EXPECT_LE(one.size(), StatsdLines::datagram_bytes);
+}
+
+TEST(Telemetry, the_longest_prefix_decides_and_mistakes_are_named) {
+    Config config;
+    ASSERT_TRUE(merge_text(config, "a.hcl", R"(telemetry {
+        prefix_filter    = ["+nomad.raft.apply", "-nomad.raft", "-nomad.x", "+nomad.x"]
+        statsite_address = "a:1"
+    })"));
+    const Telemetry told = telemetry_of(config);
+    EXPECT_TRUE(told.allows("nomad.raft.apply") && told.allows("nomad.client"));
+    EXPECT_FALSE(told.allows("nomad.raft.peers") || told.allows("nomad.x"));
+    EXPECT_NE(config.warnings.at(0).find("telemetry.statsite_address"), std::string::npos);
+    for (const std::string wrong : {R"(prefix_filter = ["nomad"])", R"(statsd_address = "host")",
+                                    R"(collection_interval = "0s")"}) {
+        const auto merged = merge_text(config, "b.hcl", "telemetry { " + wrong + " }");
+        ASSERT_FALSE(merged) << wrong;
+        EXPECT_NE(merged.error().message.find("telemetry." + wrong.substr(0, 8)),
+                  std::string::npos);
+    }
+}
+
+}  // namespace
+}  // namespace drover::agent::metrics
