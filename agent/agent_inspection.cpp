@@ -81,12 +81,21 @@ std::string hosts_of(const Endpoint& endpoint) {
     return hosts;
 }
 
+// Empty where the system chooses the port.
+std::function<std::size_t()> counter_of_connections(const std::vector<std::string>& addresses) {
+    if (addresses.empty() || addresses.front().ends_with(":0")) return {};
+    return [addresses] { return own_connections_at(addresses); };
+}
+
 }  // namespace
 
 struct Agent::Impl::Inspecting : Inspector {
     explicit Inspecting(Impl& whole)
         : agent{whole},
-          exporter{whole.config_, whole.rounds, {whole.server.get(), whole.client.get(), {}}} {}
+          exporter{whole.config_,
+                   whole.rounds,
+                   {whole.server.get(), whole.client.get(),
+                    counter_of_connections(whole.addressing().http.listen)}} {}
 
     // ---- inspections
 

@@ -1,6 +1,10 @@
 // See own_process.hpp.
 #include "agent/inspection/own_process.hpp"
 
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
@@ -17,6 +21,23 @@ namespace {
 std::string thread_line(const std::filesystem::path& thread, const char* file) {
     const std::string text = drivers::read_file((thread / file).string(), 4096).value_or("");
     return text.substr(0, text.find('\n'));
+}
+
+// ":port" or "unix://path"; empty for a listener, and for what is no socket.
+std::string local_end_of(int descriptor) {
+    sockaddr_storage address{};
+    auto* const plain = reinterpret_cast<sockaddr*>(&address);
+    socklen_t size = sizeof address;
+    if (::getpeername(descriptor, plain, &size) != 0) return {};
+    address = {};
+    size = sizeof address;
+    if (::getsockname(descriptor, plain, &size) != 0) return {};
+    if (address.ss_family == AF_UNIX)
+        return "unix://" + std::string{reinterpret_cast<sockaddr_un*>(&address)->sun_path};
+    if (address.ss_family == AF_INET6)
+        return ":" + std::to_string(ntohs(reinterpret_cast<sockaddr_in6*>(&address)->sin6_port));
+    if (address.ss_family != AF_INET) return {};
+    return ":" + std::to_string(ntohs(reinterpret_cast<sockaddr_in*>(&address)->sin_port));
 }
 
 }  // namespace
@@ -69,6 +90,18 @@ std::map<std::string, std::int64_t> own_mappings() {
         }
     }
     return mappings;
+}
+
+std::size_t own_connections_at(const std::vector<std::string>& addresses) {
+    std::size_t count = 0;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry{"/proc/self/fd", error}, end; entry != end;
+         entry.increment(error)) {
+        const std::string local = local_end_of(std::stoi(entry->path().filename().string()));
+        const auto is_there = [&local](const std::string& one) { return one.ends_with(local); };
+        if (!local.empty() && std::ranges::any_of(addresses, is_there)) ++count;
+    }
+    return count;
 }
 
 bool names_secret(std::string_view name) {

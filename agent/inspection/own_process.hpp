@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace drover::agent {
 
@@ -24,6 +25,9 @@ struct OwnThread {
 
 // Resident bytes by what is mapped: a file, "[stack]" or "[anonymous]".
 [[nodiscard]] std::map<std::string, std::int64_t> own_mappings();
+
+// The open connections that were accepted at these addresses: "host:port" or "unix://path".
+[[nodiscard]] std::size_t own_connections_at(const std::vector<std::string>& addresses);
 
 // Arguments with a zero byte between them. The values of flags that hold secrets are taken out.
 [[nodiscard]] std::string own_command_line();
