@@ -43,6 +43,7 @@ const std::map<std::string, std::string> marks_of_keys{
     {"client.intro_token", "own introduction"},
     {"consul.token", "other systems token"},
     {"server.encrypt", "gossip key"},
+    {"telemetry.circonus_api_token", "other systems token"},
     {"vault.token", "other systems token"}};
 // The replicated state holds these as they are, and so do a snapshot and a server's data_dir.
 const Names in_the_state{"management token", "client token",  "one-time token",
