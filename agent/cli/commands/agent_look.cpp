@@ -174,7 +174,8 @@ std::vector<Command> agent_look_commands() {
             {.names = {"monitor"},
              .usage = "[options]",
              .summary = "Follow the log of an agent",
-             .help = "The level may be finer than the one that the agent logs at.",
+             .help = "The level may be finer than the one that the agent logs at. `monitor export` "
+                     "prints what it has logged before.",
              .flags = {{"log-level", true, "trace, debug, info (default), warn or error"},
                        {"log-include-location", false, "ask for the source location of each line"},
                        log_of_node_flag,

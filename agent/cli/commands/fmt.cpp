@@ -32,7 +32,7 @@ Result<void> replace_content(const std::string& path, const std::string& content
     const std::string real = fs::canonical(path, error).string();
     struct stat before{};
     if (::stat(real.c_str(), &before) != 0 || ::access(real.c_str(), W_OK) != 0) return failed();
-    std::string part = real + ".XXXXXX";
+    std::string part = real + "." + std::string(6, 'X');
     const int file = ::mkstemp(part.data());
     if (file < 0) return failed();
     std::ofstream out{part, std::ios::binary};
