@@ -12,6 +12,7 @@
 #include "agent/log.hpp"
 #include "agent/node.hpp"
 #include "agent/release.hpp"
+#include "agent/server_folder.hpp"
 #include "agent/shutdown_drain.hpp"
 #include "agent/tls_settings.hpp"
 #include "drivers/posix.hpp"
@@ -47,8 +48,9 @@ std::string told(const Addressing& addresses) {
 
 }  // namespace
 
-Result<std::unique_ptr<Agent>> Agent::start(Config config, OnHalt on_halt) {
+Result<std::unique_ptr<Agent>> Agent::start(Config config, OnHalt on_halt, LoadConfig load_config) {
     auto impl = std::make_unique<Impl>(std::move(config), std::move(on_halt));
+    impl->load_config = std::move(load_config);
     if (auto started = impl->start(); !started) return tl::unexpected{started.error()};
     return std::unique_ptr<Agent>{new Agent{std::move(impl)}};
 }
@@ -56,7 +58,7 @@ Result<std::unique_ptr<Agent>> Agent::start(Config config, OnHalt on_halt) {
 Agent::Agent(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Agent::~Agent() = default;
 
-const Config& Agent::config() const { return impl_->config_; }
+const Config& Agent::config() const { return impl_->config(); }
 std::string Agent::http_address() const { return impl_->http_address(); }
 Addressing Agent::addressing() const { return impl_->addressing(); }
 std::shared_ptr<const schema::Node> Agent::node() const {
@@ -71,11 +73,7 @@ void Agent::leave(Duration patience) {
     if (impl_->server) impl_->server->leave(patience);
 }
 
-void Agent::reload(const TlsBlock& wanted) {
-    if (impl_->certificate) impl_->certificate->reload();
-    for (const auto& key : changed_keys(config().protection.tls, wanted))
-        log(LogLevel::warn, "agent", key + " has changed; restart the agent to apply it");
-}
+void Agent::reload() { (void)impl_->reload(); }
 
 Agent::Impl::~Impl() {
     watch.reset();
@@ -140,6 +138,7 @@ Result<void> Agent::Impl::prepare_directories() {
         if (!directory) return tl::unexpected{directory.error()};
         config_.data_dir = dev_directory = *directory;
     }
+    if (auto linked = link_server_folder(config_); !linked) return linked;
     if (auto made = prepare_data_dir(config_); !made)
         return fail(Errc::internal, "data_dir " + config_.data_dir +
                                         ": cannot be created: " + made.error().message);

@@ -22,8 +22,13 @@ public:
     // Called once, from any thread, when the agent cannot go on; the caller then destroys it.
     using OnHalt = std::function<void(std::string reason)>;
 
-    // Up and listening when it returns; elections and registration follow.
-    [[nodiscard]] static Result<std::unique_ptr<Agent>> start(Config config, OnHalt on_halt);
+    // Reads the files and flags again, from any thread.
+    using LoadConfig = std::function<Result<Config>()>;
+
+    // Up and listening when it returns; elections and registration follow. Without `load_config` a
+    // reload reads the certificates alone.
+    [[nodiscard]] static Result<std::unique_ptr<Agent>> start(Config config, OnHalt on_halt,
+                                                              LoadConfig load_config = {});
     // Tasks keep running; everything else stops. Dev mode takes its tasks and directory along.
     ~Agent();
     Agent(const Agent&) = delete;
@@ -34,10 +39,9 @@ public:
     // drains first, which has a deadline of its own.
     void leave(Duration patience);
 
-    // Reads the certificate, its key and the CA again, for connections from now on, and logs the
-    // outcome. `wanted` is the tls block as the files have it now: what differs is named in the
-    // log.
-    void reload(const TlsBlock& wanted);
+    // Reads the certificate, its key and the CA again, and applies the keys of the log and
+    // http_api_response_headers. The log names the outcome, and every other key that has changed.
+    void reload();
 
     [[nodiscard]] const Config& config() const;
     // Where others reach its HTTP API.

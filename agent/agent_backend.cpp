@@ -169,6 +169,7 @@ AgentFacts Agent::Impl::facts() const {
         own.set_status("alive");
     }
     facts.members = members_of(list, config_);
+    add_remote_servers(facts.members);
     return facts;
 }
 

@@ -1,11 +1,28 @@
 // The listeners of the HTTP API.
+#include <algorithm>
 #include <utility>
 
 #include "agent/agent_impl.hpp"
 #include "agent/api/restoration.hpp"
+#include "agent/log.hpp"
 #include "agent/tls_settings.hpp"
 
 namespace drover::agent {
+namespace {
+
+// Without the query and the ids below /v1/acl, where a caller may have put a token.
+void log_request(const io::HttpRequest& request) {
+    constexpr std::size_t path_size_max = 200;
+    const auto& parts = request.segments;
+    const std::string path =
+        parts.size() > 3 && parts[1] == "acl" ? "/v1/acl/" + parts[2] + "/..." : request.path;
+    std::string text =
+        "request: method=" + request.method + " path=" + path.substr(0, path_size_max);
+    std::ranges::replace_if(text, [](unsigned char c) { return c < 0x20 || c > 0x7e; }, '?');
+    log(LogLevel::debug, "http", text);
+}
+
+}  // namespace
 
 Result<void> Agent::Impl::start_http() {
     api = std::make_unique<Api>(*this);
@@ -20,6 +37,7 @@ Result<void> Agent::Impl::start_http() {
         options.body_bytes_of_path["/v1/operator/snapshot"] = snapshot_bytes_max;
         auto started = io::HttpServer::start(
             std::move(options), [this](io::HttpRequest request, io::HttpResponder responder) {
+                if (is_logged(LogLevel::debug)) log_request(request);
                 api->handle(std::move(request), std::move(responder));
             });
         if (!started) return tl::unexpected{started.error()};

@@ -11,6 +11,7 @@
 
 #include "agent/addressing.hpp"
 #include "agent/agent.hpp"
+#include "agent/agent_orders.hpp"
 #include "agent/api/api.hpp"
 #include "agent/backend.hpp"
 #include "agent/client_host.hpp"
@@ -24,6 +25,7 @@
 #include "agent/node_lines.hpp"
 #include "agent/node_proofs.hpp"
 #include "agent/node_service.hpp"
+#include "agent/other_regions.hpp"
 #include "agent/own_certificate.hpp"
 #include "agent/peer_rights.hpp"
 #include "agent/rounds.hpp"
@@ -40,7 +42,7 @@ namespace drover::agent {
 constexpr std::uint32_t protocol_version = 1;
 constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // that wait for their turn
 
-struct Agent::Impl : Backend, TaskKeeper, GossipKeeper, Inspectable {
+struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable {
     Impl(Config told, OnHalt halt) : config_{std::move(told)}, on_halt{std::move(halt)} {}
     ~Impl() override;
 
@@ -64,6 +66,8 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper, Inspectable {
     void watch_interfaces();
 
     [[nodiscard]] std::string outsiders(const std::vector<Contact::Meeting>& meetings) const;
+    void add_remote_servers(std::vector<Member>& members) const;
+    void answer_regions_calls();
     [[nodiscard]] io::Handshake stranger();
     // TLS, the gossip key and the limits of a transport that listens on such a port or dials one.
     [[nodiscard]] io::TransportOptions options_for(AgentPort port) const;
@@ -84,7 +88,9 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper, Inspectable {
 
     Asked ask(server::RequestPtr request, OnResponse on_response) override;
     void abandon(Asked asked) override;
-    [[nodiscard]] const Config& config() const override { return config_; }
+    [[nodiscard]] const Config& config() const override { return *current_config; }
+    [[nodiscard]] Result<void> reload() override;
+    bool forget_remote_server(const std::string& name) override;
     [[nodiscard]] std::string http_address() const;
     [[nodiscard]] AgentFacts facts() const override;
     [[nodiscard]] Uuid mint() override;
@@ -102,7 +108,12 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper, Inspectable {
                                         CommandReceiver receiver) override;
     [[nodiscard]] io::Target way_to(const Uuid& node) const;
 
-    Config config_;
+    Config config_;  // as at the start
+    LoadConfig load_config;
+    std::mutex reload_mutex;
+    // One for each reload after which the files differed: a request may still read an earlier one.
+    std::vector<std::unique_ptr<const Config>> reloaded_configs;
+    std::atomic<const Config*> current_config{&config_};
     OnHalt on_halt;
     std::string dev_directory;  // ours alone; removed at the end
     Uuid node_id;
@@ -128,6 +139,7 @@ struct Agent::Impl : Backend, TaskKeeper, GossipKeeper, Inspectable {
     std::unique_ptr<io::Transport> transport;
     std::unique_ptr<NodeProofs> node_proofs;  // of a server with TLS and access control
     std::unique_ptr<ServerLink> link;
+    std::shared_ptr<OtherRegions> other_regions;  // null without `join`
     std::unique_ptr<Join> join;
     std::unique_ptr<ClientHost> client;
     struct Inspecting;

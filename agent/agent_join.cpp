@@ -1,10 +1,12 @@
-// Servers of other clusters: an operator has this server join them, or its configuration names
-// them.
+// Servers of other clusters and regions: an operator has this server join them, or its
+// configuration names them.
 #include <algorithm>
+#include <set>
 #include <thread>
 #include <utility>
 
 #include "agent/agent_impl.hpp"
+#include "agent/api/members.hpp"
 #include "agent/log.hpp"
 #include "agent/release.hpp"
 #include "engine/schema/server.pb.h"
@@ -26,8 +28,8 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
     if (!join) {
         return fail(
             Errc::invalid_argument,
-            "this agent runs with -dev, and a dev agent cannot join other servers: start it "
-            "with -server and a data_dir");
+            "this dev agent does not listen on its serf port, so it cannot join other servers: set "
+            "ports.serf to a free port");
     }
     std::vector<std::string> addresses;
     for (const auto& text : told) {
@@ -67,7 +69,8 @@ std::string Agent::Impl::outsiders(const std::vector<Contact::Meeting>& meetings
             const auto is_it = [&](const server::ServerInfoPtr& one) {
                 return id && one->raft_id() == membership::raft_id_of(*id);
             };
-            if (meeting.failure.empty() && std::ranges::none_of(members, is_it))
+            if (meeting.failure.empty() && meeting.region == config_.region &&
+                std::ranges::none_of(members, is_it))
                 add(named, meeting.address);
         }
         if (named.empty()) return {};
@@ -76,6 +79,43 @@ std::string Agent::Impl::outsiders(const std::vector<Contact::Meeting>& meetings
     return "a server answers at " + named +
            " and is not a member of this cluster yet. One that belongs to another cluster cannot "
            "change: stop it, delete the folder server in its data_dir and start it again";
+}
+
+void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
+    if (!other_regions) return;
+    for (const auto& [card, is_alive] : other_regions->servers()) {
+        schema::ServerInfo info;
+        info.set_id(card.id.raw());
+        info.set_name(card.name);
+        info.set_region(card.region);
+        info.set_address(card.peer_address);
+        info.set_serf_address(card.join_address);
+        info.set_raft_protocol(card.raft_protocol);
+        info.set_release(card.release);
+        Member& member = members.emplace_back(member_of(info));
+        member.status = is_alive ? "alive" : "failed";
+        member.bootstrap_expect = card.bootstrap_expect;
+    }
+}
+
+void Agent::Impl::answer_regions_calls() {
+    server->reception().on_call(regions_call,
+                                [regions = other_regions](const server::RequestPtr&, auto reply) {
+                                    std::set<std::string> names;
+                                    for (const auto& [card, is_alive] : regions->servers()) {
+                                        if (is_alive) names.insert(card.region);
+                                    }
+                                    std::string lines;
+                                    for (const std::string& name : names) lines += name + "\n";
+                                    reply(std::move(lines));
+                                });
+}
+
+bool Agent::Impl::forget_remote_server(const std::string& name) {
+    const auto is_meant = [&](const auto& one) { return one.card.name == name; };
+    if (!other_regions || std::ranges::none_of(other_regions->servers(), is_meant)) return false;
+    join->forget(name);
+    return true;
 }
 
 // Two clusters that know of each other stay two, and their operator may have meant one: a server

@@ -173,7 +173,12 @@ Result<void> Agent::Impl::start_server() {
     const bool is_alone = where.start_join.empty() && where.retry_join.empty();
     if (config_.server.bootstrap_expect == 1 && is_alone) {
         if (auto started = server->start({self()}, *transport); !started) return started;
-        return config_.dev_mode ? Result<void>{} : start_join();
+        const auto joinable = start_join();
+        if (joinable || !config_.dev_mode) return joinable;
+        // Several dev agents may share a machine, and only one of them has the port.
+        log(LogLevel::info, "server.join",
+            "this dev agent cannot join other regions: " + joinable.error().message);
+        return {};
     }
     if (auto started = start_join(); !started) return started;
     return join_somebody(where);
@@ -213,12 +218,20 @@ Result<void> Agent::Impl::start_join() {
         server->said(known.raft_id, known.peer_address, known.told_at_ns);
     };
     handlers.on_greeting = [this](const membership::Card& from) { greeted(from); };
+    handlers.is_of_region = [this](const io::Peer& peer) {
+        return rights.check(peer, PeerAct::join).has_value();
+    };
+    const auto regions =
+        std::make_shared<OtherRegions>(config_.server_dir() + "/other-regions", handshake.self);
     io::TransportOptions options = options_for(AgentPort::serf);
     options.listen = where.serf.listen.front();
-    auto started = Join::start(std::move(options), gossip_keyring, std::move(handshake),
-                               config_.server_dir() + "/join-promise", std::move(handlers));
+    auto started =
+        Join::start(std::move(options), gossip_keyring, std::move(handshake),
+                    config_.server_dir() + "/join-promise", regions, std::move(handlers));
     if (!started) return tl::unexpected{started.error()};
     join = std::move(*started);
+    other_regions = regions;
+    answer_regions_calls();
     server->on_membership(
         [this](bool member) { member ? join->became_member() : join->lost_membership(); });
     return {};

@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "agent/config_block.hpp"
+#include "agent/config_changes.hpp"
 #include "agent/config_keys.hpp"
 #include "agent/external/clusters.hpp"
+#include "agent/log.hpp"
 #include "agent/node_network.hpp"
 #include "drivers/driver_kind.hpp"
 #include "drivers/topology.hpp"
@@ -23,6 +25,11 @@ constexpr std::size_t file_size_max = 4 << 20;
 // Dev mode is a server and a client in one agent, whatever a file says that others use as well.
 void keep_dev_mode(Config& config) {
     if (!config.dev_mode) return;
+    // Programs that write such files put 0 for what they leave out.
+    if (config.server.bootstrap_expect == 0) config.server.bootstrap_expect = 1;
+    if (!std::exchange(config.server.data_dir, {}).empty())
+        config.warnings.emplace_back(
+            "server.data_dir has no effect in dev mode, which keeps nothing");
     for (const auto& [block, enabled] : {std::pair{"server", &config.server.enabled},
                                          std::pair{"client", &config.client.enabled}}) {
         if (std::exchange(*enabled, true)) continue;
@@ -32,10 +39,25 @@ void keep_dev_mode(Config& config) {
     }
 }
 
-void warn_of_idle(Config& config, const std::vector<std::string>& idle) {
+// The keys inside a block, with commas between them; empty where `path` is no block.
+std::string keys_below(const std::string& path, const WrittenKeys& written) {
+    const std::string prefix = path + ".";
+    std::string names;
+    for (auto one = written.lower_bound(prefix);
+         one != written.end() && one->first.starts_with(prefix); ++one)
+        names += (names.empty() ? "" : ", ") + one->first.substr(prefix.size());
+    return names;
+}
+
+void warn_of_idle(Config& config, const std::vector<std::string>& idle,
+                  const WrittenKeys& written) {
     for (const auto& key : idle) {
-        config.warnings.push_back("configuration key " + key +
-                                  " is accepted but has no effect in this release");
+        std::string text =
+            "configuration key " + key + " is accepted but has no effect in this release";
+        if (is_enterprise_key(key)) text += "; it belongs to Nomad Enterprise";
+        if (const std::string inner = keys_below(key, written); !inner.empty())
+            text += "; it holds " + inner;
+        config.warnings.push_back(std::move(text));
     }
 }
 
@@ -48,7 +70,9 @@ Result<void> merge_values(Config& config, const ConfigSource& source, const hcl:
         std::vector<std::string> idle;
         read_configuration(root, config, idle);
         keep_dev_mode(config);
-        warn_of_idle(config, idle);
+        const WrittenKeys written = keys_of(*object);
+        warn_of_idle(config, idle, written);
+        add_keys(config.written, written);
     } catch (const ConfigError& error) {
         return fail(Errc::invalid_argument, error.message);
     }
@@ -64,6 +88,32 @@ Result<void> merge_file(Config& config, const std::string& path) {
     return merge_text(config, path, *readable);
 }
 
+// Emacs puts a link ".#NAME" beside a file that it edits.
+bool is_configuration_file(const fs::directory_entry& entry) {
+    std::error_code error;
+    const std::string name = entry.path().filename().string();
+    return (name.ends_with(".hcl") || name.ends_with(".json")) && !name.starts_with(".#") &&
+           !entry.is_directory(error);
+}
+
+Result<void> check_server(const ServerBlock& server) {
+    const auto refuse = [](const std::string& message) {
+        return fail(Errc::invalid_argument, "server." + message);
+    };
+    if (server.raft_protocol != 2 && server.raft_protocol != 3) {
+        return refuse("raft_protocol " + std::to_string(server.raft_protocol) +
+                      ": 2 and 3 are supported");
+    }
+    if (!server.data_dir.empty() && server.data_dir.front() != '/')
+        return refuse("data_dir \"" + server.data_dir + "\": must be an absolute path");
+    if (server.job_default_priority > server.job_max_priority) {
+        return refuse("job_default_priority " + std::to_string(server.job_default_priority) +
+                      ": must not be above job_max_priority, which is " +
+                      std::to_string(server.job_max_priority));
+    }
+    return {};
+}
+
 }  // namespace
 
 Config dev_config() {
@@ -75,6 +125,7 @@ Config dev_config() {
     config.server.enabled = true;
     config.server.bootstrap_expect = 1;
     config.client.enabled = true;
+    config.client.gc_disk_usage_threshold = config.client.gc_inode_usage_threshold = 99;
     config.client.drivers["raw_exec"]["enabled"] = true;
     return config;
 }
@@ -99,10 +150,12 @@ Result<void> merge_path(Config& config, const std::string& path) {
     if (!fs::is_directory(path, error)) return merge_file(config, path);
     std::vector<std::string> files;
     for (const auto& entry : fs::directory_iterator{path, error}) {
-        const std::string ending = entry.path().extension().string();
-        if (ending == ".hcl" || ending == ".json") files.push_back(entry.path().string());
+        if (is_configuration_file(entry)) files.push_back(entry.path().string());
     }
     if (error) return fail(Errc::invalid_argument, path + ": cannot be listed: " + error.message());
+    if (files.empty())
+        config.warnings.push_back("No configuration loaded from " + path +
+                                  ": it holds no file that ends in .hcl or .json");
     std::sort(files.begin(), files.end());
     for (const auto& file : files) {
         if (auto merged = merge_file(config, file); !merged) return merged;
@@ -128,11 +181,9 @@ Result<void> check(const Config& config) {
         return refuse("region \"" + config.region + "\": must be a name without *");
     }
     if (auto kept = check_protection(config.protection); !kept) return kept;
+    if (auto fine = check_log(config); !fine) return fine;
     const ServerBlock& server = config.server;
-    if (server.raft_protocol != 2 && server.raft_protocol != 3) {
-        return refuse("server.raft_protocol " + std::to_string(server.raft_protocol) +
-                      ": 2 and 3 are supported");
-    }
+    if (auto fine = check_server(server); !fine) return fine;
     if (config.client.enabled && !server.enabled && config.client.servers.empty() &&
         config.client.join.all().empty()) {
         return refuse(

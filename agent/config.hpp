@@ -62,6 +62,7 @@ struct SearchBlock {
 
 struct ServerBlock {
     bool enabled{};
+    std::string data_dir;  // Config::server_dir() is a link to it; empty: that is a folder
     std::uint32_t bootstrap_expect{};
     std::uint32_t raft_protocol{3};
     std::uint32_t raft_multiplier{1};
@@ -128,6 +129,9 @@ struct ClientBlock {
     bool disable_remote_exec{};
     std::int32_t node_max_allocs{};  // 0: no limit
     bool default_ineligible{};       // when it first registers
+    bool no_host_uuid{true};         // false: a new node takes the machine's id for its own
+    bool service_discovery{true};    // false: it runs no services of the provider "nomad"
+    std::int64_t network_speed{};    // Mbit/s; 0: detected
     std::optional<ShutdownDrain> drain_on_shutdown;
     std::int64_t cpu_total_compute{}, memory_total_mb{};  // 0: detected
     std::int64_t disk_total_mb{}, disk_free_mb{};         // 0: detected
@@ -169,7 +173,16 @@ struct LogOutputs {
     std::int64_t rotate_bytes{}, rotate_max_files{};  // 0: no limit
     bool syslog{};
     std::string syslog_facility{"LOCAL0"};
+    bool include_location{};
 };
+
+// What the files say of a key, without the value, which may be a secret.
+struct WrittenKey {
+    std::size_t digest{};
+    bool is_list{};
+    friend bool operator==(const WrittenKey&, const WrittenKey&) = default;
+};
+using WrittenKeys = std::map<std::string, WrittenKey>;  // by path: "server.heartbeat_grace"
 
 // The `telemetry` block; agent/metrics/telemetry.hpp.
 struct Telemetry;
@@ -197,6 +210,7 @@ struct Config {
     ServerBlock server;
     ClientBlock client;
     std::vector<std::string> files;  // that were read
+    WrittenKeys written;
     std::vector<std::string>
         warnings;  // accepted keys without effect, and what else is worth a word
 

@@ -1,6 +1,9 @@
 #include "agent/config_keys.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
+#include <cmath>
 #include <utility>
 
 #include "agent/dns/dns_keys.hpp"
@@ -14,6 +17,52 @@ namespace drover::agent {
 namespace {
 
 constexpr std::int64_t large = 1'000'000'000;
+
+// Programs that write configurations put "" for what they leave out, and Nomad takes it so.
+void read_unless_empty(ConfigBlock& block, std::string_view key, std::string& target) {
+    std::string told = target;
+    block.read(key, told);
+    if (!told.empty()) target = std::move(told);
+}
+
+// "1M" and "1MB" are a million bytes, and "1MiB" is 2^20.
+std::optional<std::int64_t> size_in_bytes(std::string text) {
+    std::erase(text, ' ');
+    for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    if (text.ends_with('b')) text.pop_back();
+    const bool is_binary = text.ends_with('i');
+    if (is_binary) text.pop_back();
+    const std::size_t unit = text.empty() ? text.npos : std::string_view{"kmg"}.find(text.back());
+    if (unit != text.npos) text.pop_back();
+    const auto number = hcl::Number::parse(text);
+    if (!number || (is_binary && unit == text.npos)) return std::nullopt;
+    const double power = unit == text.npos ? 0 : static_cast<double>(unit + 1);
+    const double bytes = number->as_double() * std::pow(is_binary ? 1024.0 : 1000.0, power);
+    if (bytes < 0 || bytes > std::pow(1024.0, 4)) return std::nullopt;
+    return static_cast<std::int64_t>(bytes);
+}
+
+void read_log(ConfigBlock& root, Config& config) {
+    read_unless_empty(root, "log_level", config.log_level);
+    root.read("log_json", config.log_json);
+    LogOutputs& outputs = config.log_outputs;
+    root.read("log_include_location", outputs.include_location);
+    root.read("log_file", outputs.file);
+    root.read("log_rotate_duration", outputs.rotate_duration);
+    root.read_number("log_rotate_bytes", outputs.rotate_bytes, 0, INT64_MAX);
+    root.read_number("log_rotate_max_files", outputs.rotate_max_files, 0, large);
+    root.read("enable_syslog", outputs.syslog);
+    read_unless_empty(root, "syslog_facility", outputs.syslog_facility);
+}
+
+// Drover never calls home, so only `false` asks for something that does not happen.
+void read_update_check(ConfigBlock& root, std::vector<std::string>& idle) {
+    for (const char* key : {"disable_update_check", "disable_anonymous_signature"}) {
+        bool disabled = true;
+        root.read(key, disabled);
+        if (!disabled) idle.push_back(std::string{key} + " = false");
+    }
+}
 
 void read_ports(ConfigBlock& block, Ports& ports) {
     block.read_number("http", ports.http, 0, 65535);
@@ -82,8 +131,37 @@ void read_autopilot(ConfigBlock& block, control::AutopilotConfig& autopilot,
     block.finish();
 }
 
+void read_job_keys(ConfigBlock& block, ServerBlock& server) {
+    constexpr std::int64_t priority_max = 32766;  // the next one is that of the servers' own work
+    block.read_number("job_max_count", server.job_max_count, 0, large);
+    block.read_number("job_tracked_versions", server.job_tracked_versions, 1, large);
+    block.read_number("job_default_priority", server.job_default_priority, 50, priority_max);
+    block.read_number("job_max_priority", server.job_max_priority, 100, priority_max);
+    std::string size;
+    block.read("job_max_source_size", size);
+    if (size.empty()) return;
+    const auto bytes = size_in_bytes(size);
+    if (!bytes)
+        block.refuse("job_max_source_size", "\"" + size + "\" is no size; write it like 1MB");
+    server.job_max_source_size = *bytes;
+}
+
+void read_search(ConfigBlock& block, SearchBlock& search) {
+    block.read("fuzzy_enabled", search.fuzzy_enabled);
+    // As in Nomad, 0 leaves a limit as it is.
+    for (const auto& [key, limit] : {std::pair{"limit_query", &search.limit_query},
+                                     std::pair{"limit_results", &search.limit_results},
+                                     std::pair{"min_term_length", &search.min_term_length}}) {
+        std::int32_t told = *limit;
+        block.read_number(key, told, 0, large);
+        if (told != 0) *limit = told;
+    }
+    block.finish();
+}
+
 void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::string>& idle) {
     block.read("enabled", server.enabled);
+    block.read("data_dir", server.data_dir);
     block.read_number("bootstrap_expect", server.bootstrap_expect, 0, 9);
     block.read_number("raft_protocol", server.raft_protocol, 2, 3);
     block.read_number("raft_multiplier", server.raft_multiplier, 0, 10);
@@ -100,8 +178,10 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
     block.read("batch_eval_gc_threshold", server.batch_eval_gc_threshold);
     block.read("deployment_gc_threshold", server.deployment_gc_threshold);
     block.read("node_gc_threshold", server.node_gc_threshold);
-    block.read_number("job_max_count", server.job_max_count, 0, large);
-    block.read_number("job_tracked_versions", server.job_tracked_versions, 1, large);
+    read_job_keys(block, server);
+    block.read("enable_event_broker", server.enable_event_broker);
+    block.read_number("event_buffer_size", server.event_buffer_size, 0, large);
+    if (auto search = block.block("search")) read_search(*search, server.search);
     block.read("min_heartbeat_ttl", server.min_heartbeat_ttl);
     block.read("failover_heartbeat_ttl", server.failover_heartbeat_ttl);
     block.read("max_heartbeats_per_second", server.max_heartbeats_per_second);
@@ -116,7 +196,6 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
         tracker->finish();
     }
     block.accept({"authoritative_region",
-                  "data_dir",
                   "protocol_version",
                   "raft_snapshot_interval",
                   "raft_boltdb",
@@ -130,13 +209,7 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
                   "redundancy_zone",
                   "upgrade_version",
                   "plan_apply_pipeline",
-                  "enable_event_broker",
-                  "event_buffer_size",
-                  "search",
                   "deploy_query_rate_limit",
-                  "job_default_priority",
-                  "job_max_priority",
-                  "job_max_source_size",
                   "start_timeout",
                   "license_path",
                   "license_env",
@@ -188,7 +261,13 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     block.read("alloc_dir", client.alloc_dir);
     block.read("servers", client.servers);
     block.read("node_class", client.node_class);
-    block.read("node_pool", client.node_pool);
+    read_unless_empty(block, "node_pool", client.node_pool);
+    block.read_number("node_max_allocs", client.node_max_allocs, 0, large);
+    block.read("default_ineligible", client.default_ineligible);
+    block.read("no_host_uuid", client.no_host_uuid);
+    block.read("nomad_service_discovery", client.service_discovery);
+    block.accept({"default_ineligible", "nomad_service_discovery"}, idle);  // no server heeds them
+    block.read_number("network_speed", client.network_speed, 0, large);
     block.read("meta", client.meta);
     read_client_options(block, client, idle);
     block.read("network_interface", client.network_interface);
@@ -222,27 +301,24 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     read_networks(block, client.network);
     read_join(block, client.join);
     read_file_rules(block, client, idle);
-    block.accept(
-        {"alloc_mounts_dir", "host_volumes_dir", "host_volume_plugin_dir", "common_plugin_dir",
-         "network_speed", "cpu_disable_dmidecode", "client_min_port", "client_max_port",
-         "gc_volumes_on_node_gc", "no_host_uuid", "nomad_service_discovery", "users",
-         "node_max_allocs", "fingerprint", "default_ineligible", "log_file"},
-        idle);
+    block.accept({"alloc_mounts_dir", "host_volumes_dir", "host_volume_plugin_dir",
+                  "common_plugin_dir", "cpu_disable_dmidecode", "client_min_port",
+                  "client_max_port", "gc_volumes_on_node_gc", "users", "fingerprint", "log_file"},
+                 idle);
     block.finish();
 }
 
 }  // namespace
 
 void read_configuration(ConfigBlock& root, Config& config, std::vector<std::string>& idle) {
-    root.read("region", config.region);
-    root.read("datacenter", config.datacenter);
-    root.read("name", config.name);
-    root.read("data_dir", config.data_dir);
-    root.read("log_level", config.log_level);
-    root.read("log_json", config.log_json);
-    root.read("bind_addr", config.bind_addr);
+    read_unless_empty(root, "region", config.region);
+    read_unless_empty(root, "datacenter", config.datacenter);
+    read_unless_empty(root, "name", config.name);
+    read_unless_empty(root, "data_dir", config.data_dir);
+    read_log(root, config);
+    read_update_check(root, idle);
+    read_unless_empty(root, "bind_addr", config.bind_addr);
     root.read("enable_debug", config.enable_debug);
-    root.accept({"enable_debug"}, idle);  // it is shown, and that is all
     root.read("leave_on_interrupt", config.leave_on_interrupt);
     root.read("leave_on_terminate", config.leave_on_terminate);
     root.read("http_api_response_headers", config.http_api_response_headers);
@@ -270,12 +346,23 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     read_telemetry(root, config, idle);
     read_plugins(root, config.client, idle);
     external::read_clusters(root, config, idle);
-    root.accept({"plugin_dir", "log_include_location", "log_file", "log_rotate_duration",
-                 "log_rotate_bytes", "log_rotate_max_files", "enable_syslog", "syslog_facility",
-                 "disable_update_check", "disable_anonymous_signature", "eventlog", "rpc",
-                 "reporting", "sentinel", "ui"},
-                idle);
+    root.accept({"plugin_dir", "eventlog", "rpc", "reporting", "sentinel", "ui"}, idle);
     root.finish();
+}
+
+bool is_enterprise_key(std::string_view path) {
+    constexpr std::array paths{"reporting",
+                               "sentinel",
+                               "server.license_path",
+                               "server.license_env",
+                               "server.non_voting_server",
+                               "server.redundancy_zone",
+                               "server.upgrade_version",
+                               "server.non_production",
+                               "autopilot.enable_redundancy_zones",
+                               "autopilot.disable_upgrade_migration",
+                               "autopilot.enable_custom_upgrades"};
+    return std::ranges::find(paths, path) != paths.end();
 }
 
 std::vector<KnownKey> known_keys() {

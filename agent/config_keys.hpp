@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "agent/config.hpp"
@@ -15,5 +16,7 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
 // Each key that read_configuration asks for, in the order in which it does. The manual is held to
 // it.
 [[nodiscard]] std::vector<KnownKey> known_keys();
+// Whether a key without effect is one that only Nomad Enterprise has.
+[[nodiscard]] bool is_enterprise_key(std::string_view path);
 
 }  // namespace drover::agent

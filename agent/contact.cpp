@@ -26,7 +26,7 @@ Contact::~Contact() { transport_.reset(); }
 void Contact::on_peer(const io::PeerEvent& event) {
     const std::lock_guard lock{mutex_};
     if (const auto* met = std::get_if<io::PeerConnected>(&event)) {
-        answers_.emplace(met->address, met->peer.node);
+        answers_.emplace(met->address, met->peer);
         over_ = true;
     }
     if (const auto* failed = std::get_if<io::DialFailed>(&event)) {
@@ -70,8 +70,10 @@ std::vector<Contact::Meeting> Contact::meet_each() {
         });
         for (const auto& [address, failures] : failures_) {
             const auto answer = answers_.find(address);
-            meetings.push_back(answer != answers_.end() ? Meeting{address, answer->second, {}}
-                                                        : Meeting{address, {}, failures.reason});
+            meetings.push_back(
+                answer != answers_.end()
+                    ? Meeting{address, answer->second.node, {}, answer->second.region}
+                    : Meeting{address, {}, failures.reason});
         }
     }
     transport_.reset();  // as in wait()

@@ -35,8 +35,9 @@ public:
 
     struct Meeting {
         std::string address;
-        std::string node;     // who answered there; a server tells its id
-        std::string failure;  // why nobody did; empty: somebody did
+        std::string node;      // who answered there; a server tells its id
+        std::string failure;   // why nobody did; empty: somebody did
+        std::string region{};  // of the server that answered
     };
     // Called once, instead of wait(): dials each address once and returns all results.
     [[nodiscard]] std::vector<Meeting> meet_each();
@@ -53,8 +54,8 @@ private:
     };
     std::mutex mutex_;
     std::condition_variable news_;
-    std::map<std::string, Failures> failures_;    // by address
-    std::map<std::string, std::string> answers_;  // by address: who it was
+    std::map<std::string, Failures> failures_;      // by address
+    std::map<std::string, io::Handshake> answers_;  // by address: who it was
     bool over_{};  // a server answered, or the caller stopped waiting
     std::unique_ptr<io::Transport> transport_;
 };

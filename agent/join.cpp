@@ -22,17 +22,32 @@ constexpr std::size_t join_message_bytes_max = std::size_t{4} << 20;
 constexpr Duration keyring_patience = std::chrono::seconds{5};
 constexpr std::string_view join_purpose = "join";
 
+struct ForgetServer {
+    std::string name;
+};
+using JoinInput = std::variant<membership::Input, ForgetServer>;
+
 // The handshake takes one input at a time; the engine thread hands over batches.
 struct Handshaking {
     membership::Membership membership;
+    membership::Federation federation;
 
-    void step(Instant now, WallTime, std::vector<membership::Input> inputs,
+    void step(Instant now, WallTime, std::vector<JoinInput> inputs,
               std::vector<membership::Effect>& effects) {
-        for (const auto& input : inputs) membership.step(now, input, effects);
-        if (inputs.empty()) membership.step(now, membership::TimePassed{}, effects);
+        if (inputs.empty()) inputs.emplace_back(membership::TimePassed{});
+        for (const JoinInput& one : inputs) {
+            if (const auto* input = std::get_if<membership::Input>(&one)) {
+                membership.step(now, *input, effects);
+                federation.step(now, *input, membership.known(), effects);
+            } else {
+                federation.forget(std::get<ForgetServer>(one).name, effects);
+            }
+        }
     }
     [[nodiscard]] std::optional<Instant> next_deadline() const {
-        return membership.next_deadline();
+        const auto own = membership.next_deadline();
+        const auto other = federation.next_deadline();
+        return own && (!other || *own < *other) ? own : other;
     }
 };
 
@@ -46,7 +61,7 @@ Result<membership::SavedPromise> load_promise(const std::string& file) {
 }  // namespace
 
 struct Join::Impl {
-    using Engine = io::EngineThread<Handshaking, membership::Input, membership::Effect>;
+    using Engine = io::EngineThread<Handshaking, JoinInput, membership::Effect>;
 
     void carry_out(membership::Effect& effect) {
         std::visit(
@@ -81,13 +96,22 @@ struct Join::Impl {
         }
     }
 
-    void receive(const std::string& bytes) {
+    [[nodiscard]] bool is_of_region(const io::Peer& peer) const {
+        return !handlers.is_of_region || handlers.is_of_region(peer);
+    }
+
+    void receive(const io::Peer& from, const std::string& bytes) {
         const auto plain = keyring ? keyring->unseal(bytes, join_purpose) : std::optional{bytes};
         if (!plain)
             return refusals.warn("a message was dropped: no gossip key of this server decrypts it");
         auto message = membership::decode(*plain);
         if (!message) return refusals.warn(message.error().message);
         const auto* const hello = std::get_if<membership::Hello>(&*message);
+        if (!is_of_region(from) && (hello == nullptr || hello->from.region == region)) {
+            return refusals.warn(
+                "a message was dropped: it speaks for this region, and its sender's certificate is "
+                "of another");
+        }
         if (hello != nullptr && handlers.on_greeting) handlers.on_greeting(hello->from);
         (void)engine->offer(membership::MessageReceived{std::move(*message)}, bytes.size());
     }
@@ -102,7 +126,7 @@ struct Join::Impl {
         }
     }
 
-    std::string promise_file;
+    std::string promise_file, region;
     JoinHandlers handlers;
     std::shared_ptr<GossipKeyring> keyring;
     SeldomLog refusals{"server.join"};
@@ -110,10 +134,9 @@ struct Join::Impl {
     std::unique_ptr<io::Transport> transport;
 };
 
-Result<std::unique_ptr<Join>> Join::start(io::TransportOptions options,
-                                          std::shared_ptr<GossipKeyring> keyring,
-                                          membership::Config config,
-                                          const std::string& promise_file, JoinHandlers handlers) {
+Result<std::unique_ptr<Join>> Join::start(
+    io::TransportOptions options, std::shared_ptr<GossipKeyring> keyring, membership::Config config,
+    const std::string& promise_file, std::shared_ptr<OtherRegions> regions, JoinHandlers handlers) {
     auto saved = load_promise(promise_file);
     if (!saved) return tl::unexpected{saved.error()};
     const auto seed = io::entropy_seed();
@@ -126,21 +149,30 @@ Result<std::unique_ptr<Join>> Join::start(io::TransportOptions options,
     const membership::Card& self = config.self;
     options.self = {io::Lane::general, "",           self.region, self.id.text(),
                     self.join_address, self.release, 1,           1};
+    impl->region = self.region;
+    std::vector<membership::Card> remembered;
+    for (auto& one : regions->servers()) remembered.push_back(std::move(one.card));
+    membership::Federation federation{self, remembered, io::now()};
     options.frames.message_bytes_max = options.frames.assembly_bytes_max = join_message_bytes_max;
     impl->engine = std::make_unique<Impl::Engine>(
         Handshaking{
-            membership::Membership{std::move(config), std::move(*saved), io::now(), Prng{*seed}}},
-        [raw = impl.get()](Handshaking&, std::vector<membership::Effect>& effects) {
+            membership::Membership{std::move(config), std::move(*saved), io::now(), Prng{*seed}},
+            std::move(federation)},
+        [raw = impl.get(), regions = std::move(regions)](Handshaking& state,
+                                                         std::vector<membership::Effect>& effects) {
+            regions->update(state.federation.servers());
             for (auto& effect : effects) raw->carry_out(effect);
         });
     io::TransportHandlers transport_handlers;
-    transport_handlers.on_message = [raw = impl.get()](const io::Handshake&, io::Lane,
+    transport_handlers.on_message = [raw = impl.get()](const io::Peer& from, io::Lane,
                                                        const std::string& bytes) {
-        raw->receive(bytes);
+        raw->receive(from, bytes);
     };
     if (keyring) {
-        transport_handlers.on_request = [keyring](const io::Handshake&, const std::string& bytes,
-                                                  const io::Responder& responder) {
+        transport_handlers.on_request = [keyring, raw = impl.get()](
+                                            const io::Peer& from, const std::string& bytes,
+                                            const io::Responder& responder) {
+            if (!raw->is_of_region(from)) return;
             if (auto answer = answer_keyring_request(*keyring, bytes))
                 responder.respond(std::move(*answer));
         };
@@ -170,6 +202,8 @@ void Join::ask(const std::string& address, std::string bytes, io::RequestCallbac
     impl_->transport->request(io::Address{address}, std::move(bytes), keyring_patience,
                               std::move(callback));
 }
+
+void Join::forget(std::string name) { impl_->engine->deliver(ForgetServer{std::move(name)}); }
 
 void Join::became_member() { impl_->engine->deliver(membership::BecameMember{}); }
 void Join::lost_membership() { impl_->engine->deliver(membership::LostMembership{}); }

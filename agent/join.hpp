@@ -1,5 +1,6 @@
 // Runs the join handshake (engine/membership) for real, on the serf port. Once this server is a
-// member of its cluster it answers newcomers, and hears of servers that have moved.
+// member of its cluster it answers newcomers, and hears of servers that have moved. It also
+// greets the servers of other regions.
 #pragma once
 
 #include <functional>
@@ -8,6 +9,7 @@
 #include <vector>
 
 #include "agent/gossip_keyring.hpp"
+#include "agent/other_regions.hpp"
 #include "engine/base/result.hpp"
 #include "engine/membership/membership.hpp"
 #include "io/transport.hpp"
@@ -25,6 +27,9 @@ struct JoinHandlers {
     std::function<void(membership::Card card)> on_card = {};
     // Another server has greeted this one, as it does again and again. May be empty.
     std::function<void(const membership::Card& card)> on_greeting = {};
+    // False for a peer whose certificate is of another region: it may only greet as a server of
+    // one. May be empty.
+    std::function<bool(const io::Peer& peer)> is_of_region = {};
 };
 
 class Join {
@@ -35,6 +40,7 @@ public:
                                                              std::shared_ptr<GossipKeyring> keyring,
                                                              membership::Config config,
                                                              const std::string& promise_file,
+                                                             std::shared_ptr<OtherRegions> regions,
                                                              JoinHandlers handlers);
     ~Join();
     Join(const Join&) = delete;
@@ -44,6 +50,8 @@ public:
     void greet(std::vector<std::string> addresses);
     // A request to the keyring of the server at this serf address.
     void ask(const std::string& address, std::string bytes, io::RequestCallback callback);
+    // The server of another region with this name is no longer listed.
+    void forget(std::string name);
     void became_member();
     // The server has left its cluster, or was taken for dead, and may come back: it asks for that
     // until became_member().

@@ -1,8 +1,10 @@
-// The agent's own log: one line an event, to standard output, with time, level and the part of the
-// agent that speaks. The engine's Report effects end here.
+// The agent's own log: one line an event, with time, level and the part of the agent that speaks.
+// It goes to standard output, and where that is configured to a file and to syslog; log_watch.hpp
+// subscribes to it. The engine's Report effects end here.
 #pragma once
 
 #include <cstdint>
+#include <source_location>
 #include <string>
 #include <string_view>
 
@@ -11,13 +13,22 @@
 
 namespace drover::agent {
 
+struct Config;
+
 enum class LogLevel : std::uint8_t { trace, debug, info, warn, error, off };
 
 [[nodiscard]] LogLevel level_of(Severity severity);
 [[nodiscard]] Result<LogLevel> parse_log_level(std::string_view name);
-// Once, before the first line; lines before it go out at level info.
+// Lines before the first call go out at level info.
 void configure_log(LogLevel level, bool json);
+// Whether the keys of the log have valid values. It opens nothing.
+[[nodiscard]] Result<void> check_log(const Config& config);
+// Level, form, file and syslog; at any time. After an error everything stays as it was.
+[[nodiscard]] Result<void> configure_log(const Config& config);
 
-void log(LogLevel level, std::string_view part, const std::string& text);
+// For a caller whose line is costly to make.
+[[nodiscard]] bool is_logged(LogLevel level);
+void log(LogLevel level, std::string_view part, const std::string& text,
+         const std::source_location& where = std::source_location::current());
 
 }  // namespace drover::agent

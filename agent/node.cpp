@@ -1,8 +1,11 @@
 #include "agent/node.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
+#include <fstream>
 #include <map>
+#include <optional>
 
 #include "agent/identity_file.hpp"
 #include "agent/log.hpp"
@@ -51,6 +54,7 @@ drivers::FingerprintOptions options_of(const Config& config) {
     options.memory_total_mib = config.client.memory_total_mb;
     options.disk_total_mib = config.client.disk_total_mb;
     options.disk_free_mib = config.client.disk_free_mb;
+    options.network_speed_mbits = config.client.network_speed;
     options.reserved_cpu_mhz = config.client.reserved_cpu;
     options.reserved_cores = config.client.reserved_cores;
     options.reservable_cores = config.client.reservable_cores;
@@ -132,14 +136,43 @@ void fill_volumes(schema::Node& node, const Config& config) {
     }
 }
 
+// The board's id, which only root may read, or else that of the installation.
+std::optional<Uuid> host_uuid() {
+    constexpr std::size_t digits = 32;
+    for (const char* file : {"/sys/class/dmi/id/product_uuid", "/etc/machine-id"}) {
+        std::string text;
+        std::ifstream{file} >> text;
+        if (text.size() == digits) {
+            for (const std::size_t at : {8U, 13U, 18U, 23U}) text.insert(at, 1, '-');
+        }
+        for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        if (const auto id = Uuid::from_text(text); id && *id != Uuid{}) return *id;
+    }
+    return std::nullopt;
+}
+
+// A node that has an id keeps it.
+Result<void> take_host_uuid(const fs::path& file) {
+    std::error_code error;
+    if (fs::exists(file, error)) return {};
+    if (const auto id = host_uuid()) return io::write_file_durably(file, id->text() + "\n");
+    log(LogLevel::warn, "client",
+        "client.no_host_uuid = false has no effect: this machine has no id, so the node gets a "
+        "random one");
+    return {};
+}
+
 }  // namespace
 
 Result<Uuid> load_node_identity(const Config& config) {
     if (auto made = io::make_directories(config.client_dir()); !made)
         return fail(Errc::internal,
                     config.client_dir() + ": cannot be created: " + made.error().message);
-    return load_identity(fs::path{config.client_dir()} / "client-id",
-                         "restore it, or remove it to register a new node");
+    const fs::path file = fs::path{config.client_dir()} / "client-id";
+    if (!config.client.no_host_uuid) {
+        if (auto taken = take_host_uuid(file); !taken) return tl::unexpected{taken.error()};
+    }
+    return load_identity(file, "restore it, or remove it to register a new node");
 }
 
 void renew_network(schema::Node& node, const Config& config, const std::string& http_address) {
@@ -177,7 +210,8 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     node->set_http_addr(http_address);
     node->set_tls_enabled(config.protection.tls.http);
     node->set_status("initializing");
-    node->set_scheduling_eligibility("eligible");
+    node->set_scheduling_eligibility(config.client.default_ineligible ? "ineligible" : "eligible");
+    node->set_node_max_allocs(config.client.node_max_allocs);
     fill_cpu(*node, facts);
     fill_resources(*node, config, facts);
     fill_host_networks(*node, config.client.network, facts.network);
@@ -192,7 +226,8 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     facts.attributes[advertise_attribute] = http_address;
     facts.attributes["nomad.version"] = std::string{claimed_version};
     facts.attributes["drover.version"] = std::string{release};
-    facts.attributes["nomad.service_discovery"] = "true";
+    facts.attributes["nomad.service_discovery"] =
+        config.client.service_discovery ? "true" : "false";
     facts.attributes["plugins.secrets.nomad.version"] = "1.0.0";
     facts.attributes["plugins.secrets.vault.version"] = "1.0.0";
     for (const auto& [key, value] : facts.attributes) {

@@ -102,25 +102,6 @@ io::TlsRules rules_of(const TlsBlock& tls) {
     return rules;
 }
 
-std::vector<std::string> changed_keys(const TlsBlock& before, const TlsBlock& after) {
-    std::vector<std::string> keys;
-    const auto compare = [&](const char* key, auto member) {
-        if (before.*member != after.*member) keys.push_back(std::string{"tls."} + key);
-    };
-    compare("http", &TlsBlock::http);
-    compare("rpc", &TlsBlock::rpc);
-    compare("ca_file", &TlsBlock::ca_file);
-    compare("cert_file", &TlsBlock::cert_file);
-    compare("key_file", &TlsBlock::key_file);
-    compare("verify_https_client", &TlsBlock::verify_https_client);
-    compare("verify_server_hostname", &TlsBlock::verify_server_hostname);
-    compare("rpc_upgrade_mode", &TlsBlock::rpc_upgrade_mode);
-    compare("tls_cipher_suites", &TlsBlock::cipher_suites);
-    compare("tls_min_version", &TlsBlock::min_version);
-    compare("tls_prefer_server_cipher_suites", &TlsBlock::prefer_server_cipher_suites);
-    return keys;
-}
-
 Duration timeout_of(Duration limit) {
     constexpr Duration year = std::chrono::days{365};
     return limit == Duration::zero() ? year : std::min(limit, year);

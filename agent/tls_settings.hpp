@@ -13,8 +13,6 @@ namespace drover::agent {
 
 [[nodiscard]] Result<void> check_tls(const TlsBlock& tls);
 [[nodiscard]] io::TlsRules rules_of(const TlsBlock& tls);
-// The keys, such as "tls.rpc", whose values differ.
-[[nodiscard]] std::vector<std::string> changed_keys(const TlsBlock& before, const TlsBlock& after);
 // A time of the limits block, in which 0 means no limit, as a timer takes it.
 [[nodiscard]] Duration timeout_of(Duration limit);
 

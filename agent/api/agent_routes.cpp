@@ -1,4 +1,4 @@
-// The agent itself, the Raft group behind it, and the regions.
+// The agent itself, and the Raft group behind it.
 #include <algorithm>
 
 #include "agent/api/members.hpp"
@@ -228,12 +228,6 @@ void route_operator(const ExchangePtr& exchange, const Rest& rest) {
         return exchange->is_write() ? transfer_leadership(exchange) : exchange->invalid_method();
     }
     exchange->fail(404, "");
-}
-
-void route_regions(const ExchangePtr& exchange, const Rest& rest) {
-    if (!rest.empty()) return exchange->fail(404, "");
-    if (!exchange->is_get()) return exchange->invalid_method();
-    exchange->answer(JsonValue::Array{exchange->backend().config().region});
 }
 
 }  // namespace drover::agent

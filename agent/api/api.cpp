@@ -68,6 +68,7 @@ constexpr std::array inner_routes{InnerRoute{"acl", "identity", route_introducti
                                   InnerRoute{"agent", "host", route_host},
                                   InnerRoute{"agent", "monitor", route_monitor},
                                   InnerRoute{"agent", "pprof", route_profile},
+                                  InnerRoute{"agent", "reload", route_reload},
                                   InnerRoute{"operator", "keyring", route_root_keyring},
                                   InnerRoute{"operator", "autopilot", route_autopilot},
                                   InnerRoute{"agent", "keyring", route_gossip_keyring}};

@@ -98,6 +98,7 @@ void route_scheduler(const ExchangePtr& exchange, const Rest& rest);  // …/sch
 
 void route_force_leave(const ExchangePtr& exchange);  // …/force-leave
 void route_join(const ExchangePtr& exchange);         // …/join
+void route_reload(const ExchangePtr& exchange, const Rest& rest);  // …/reload
 
 // ---- parts of /v1/client
 

@@ -11,6 +11,7 @@ std::vector<Command> in_table_order() {
         {.names = {"version"}, .summary = "Show the release", .run = version, .uses_api = false}};
     for (auto* const of_noun : {agent_commands,
                                 alloc_commands,
+                                config_commands,
                                 deployment_commands,
                                 eval_commands,
                                 job_status_commands,
@@ -98,6 +99,7 @@ const std::vector<Noun>& nouns() {
         {"operator", "Back up, upgrade and repair the servers"},
         {"monitor", "Follow the log of an agent", {}, true},
         {"event", "Follow the events of the cluster", {}, true},
+        {"config", "Check the configuration of an agent", {}, true},
         {"fmt", "Format job files and configuration", {}, true},
         {"agent-info", "Show the state of an agent", {}, true},
         {"check", "Check the health of an agent", {}, true},

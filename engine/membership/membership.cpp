@@ -128,6 +128,12 @@ void Membership::on(const AddressFailed& input) {
 
 void Membership::receive(const Hello& hello) {
     if (hello.from.id == config_.self.id) return;  // one of the addresses is our own
+    if (hello.from.region != config_.self.region) {
+        // What it knows of this region must not lead this server into a cluster.
+        compare_settings(hello.from);
+        if (hello.answer_wanted) greet(hello.from.join_address, false);
+        return;
+    }
     const Card* const known = known_.find(hello.from.id);
     const Card before = known == nullptr ? hello.from : *known;
     remember(hello.from, Source::itself);

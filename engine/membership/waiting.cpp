@@ -38,10 +38,12 @@ void Membership::complain(std::string text) {
 void Membership::compare_settings(const Card& card) {
     const Card& self = config_.self;
     if (card.region != self.region) {
-        return complain(title(card) + " is of region \"" + card.region +
-                        "\", and this server of \"" + self.region +
-                        "\": they cannot form one cluster. Set the same `region`, or remove the "
-                        "address from retry_join");
+        const std::string text = title(card) + " is of region \"" + card.region +
+                                 "\", and this server of \"" + self.region +
+                                 "\": the regions list each other, and each has its own cluster";
+        if (complained_.size() < config_.known_servers_max && complained_.insert(text).second)
+            report(Severity::info, text);
+        return;
     }
     if (card.bootstrap_expect == 0 || self.bootstrap_expect == 0) return;
     if (card.bootstrap_expect == self.bootstrap_expect) return;

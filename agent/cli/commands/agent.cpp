@@ -8,9 +8,11 @@
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
+#include <sstream>
 #include <thread>
 
 #include "agent/agent.hpp"
+#include "agent/cli/agent_key_flags.hpp"
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/first_steps.hpp"
@@ -69,7 +71,12 @@ Result<void> apply_join_flags(Config& config, const Flags& flags) {
     JoinBlock& join = config.server.enabled ? config.server.join : config.client.join;
     take_list(flags, "join", join.start);
     take_list(flags, "retry-join", join.retry);
-    take_list(flags, "servers", config.client.servers);
+    for (const std::string& told : flags.values("servers")) {
+        std::istringstream addresses{told};
+        for (std::string one; std::getline(addresses, one, ',');) {
+            if (!one.empty()) config.client.servers.push_back(one);
+        }
+    }
     if (auto taken = take_duration(flags, "retry-interval", join.retry_interval); !taken)
         return taken;
     return take_number(flags, "retry-max", join.retry_max);
@@ -104,6 +111,8 @@ Result<void> apply_flags(Config& config, const Flags& flags) {
     take_text(flags, "client-intro-token", config.protection.identity.introduction_token);
     config.protection.acl.enabled = flags.on("acl-enabled", config.protection.acl.enabled);
     config.log_json = flags.on("log-json", config.log_json);
+    config.log_outputs.include_location =
+        flags.on("log-include-location", config.log_outputs.include_location);
     config.server.enabled = flags.on("server", config.server.enabled);
     config.client.enabled = flags.on("client", config.client.enabled);
     if (auto taken = apply_join_flags(config, flags); !taken) return taken;
@@ -124,6 +133,8 @@ Result<Config> load(const Flags& flags) {
     for (const auto& path : flags.values("config")) {
         if (auto merged = merge_path(config, path); !merged) return tl::unexpected{merged.error()};
     }
+    if (auto applied = apply_key_flags(config, flags); !applied)
+        return tl::unexpected{applied.error()};
     if (auto applied = apply_flags(config, flags); !applied) return tl::unexpected{applied.error()};
     if (auto checked = check(config); !checked) return tl::unexpected{checked.error()};
     return config;
@@ -197,34 +208,21 @@ void leave(Agent& agent, const sigset_t& signals, pthread_t waiting) {
     leaving.join();
 }
 
-// The certificates are read again even where the configuration has an error now.
-void reload_agent(Agent& agent, const Flags& flags) {
-    log(LogLevel::info, "agent",
-        "SIGHUP: certificates are reloaded; other settings need a restart");
-    const auto config = load(flags);
-    if (!config) {
-        log(LogLevel::error, "agent",
-            "the agent would not start with its configuration as it is now: " +
-                config.error().message);
-    }
-    agent.reload(config ? config->protection.tls : agent.config().protection.tls);
-}
-
 int agent_command(const Invocation& invocation) {
     const ServiceManager manager;
     auto config = load(invocation.flags);
     if (!config) return report_error("==> " + config.error().message);
-    const auto level = parse_log_level(config->log_level);
-    if (!level) return report_error("==> " + level.error().message);
-    configure_log(*level, config->log_json);
+    if (const auto logs = configure_log(*config); !logs)
+        return report_error("==> " + logs.error().message);
     for (const auto& warning : config->warnings) log(LogLevel::warn, "agent", warning);
 
     const sigset_t signals = block_signals();
     const pthread_t waiting = pthread_self();
     std::atomic<bool> halted{false};
-    auto agent = Agent::start(std::move(*config), [&](const std::string&) {
+    const auto halt = [&](const std::string&) {
         if (!halted.exchange(true)) pthread_kill(waiting, SIGUSR2);
-    });
+    };
+    auto agent = Agent::start(std::move(*config), halt, [&] { return load(invocation.flags); });
     if (!agent) return report_error("==> Error starting agent: " + agent.error().message);
     print_banner(**agent);
     manager.ready("HTTP at " + (*agent)->http_address());
@@ -233,7 +231,7 @@ int agent_command(const Invocation& invocation) {
         sigwait(&signals, &received);
         if (received == SIGHUP) {
             manager.reloading();
-            reload_agent(**agent, invocation.flags);
+            (*agent)->reload();
             manager.ready("HTTP at " + (*agent)->http_address());
             continue;
         }
@@ -253,50 +251,53 @@ int agent_command(const Invocation& invocation) {
 }  // namespace
 
 std::vector<Command> agent_commands() {
-    return {
+    std::vector<Command> commands{
         {.names = {"agent"},
          .usage = "[options]",
          .summary = "Run an agent: a server, a client, or both",
          .help =
              "The agent runs until it gets SIGINT or SIGTERM. Tasks go on without it, except in "
-             "dev mode. SIGHUP makes it read its TLS certificates again.",
-         .flags = {{"dev", false,
-                    "a server and a client in one, which keep nothing: to try things"},
-                   {"config", true, "configuration file or folder (HCL or JSON); repeatable"},
-                   {"data-dir", true, "folder for the agent's state; needed unless -dev is given"},
-                   {"bind", true, "address to listen on (default: all)"},
-                   {"dns-port", true, "answer DNS queries for services at this port"},
-                   {"region", true, "region of the agent (default global)"},
-                   {"dc", true, "datacenter of the agent (default dc1)"},
-                   {"node", true, "name of the agent (default: the machine's)"},
-                   {"log-level", true, "TRACE, DEBUG, INFO, WARN, ERROR or OFF (default INFO)"},
-                   {"log-json", false, "write log lines as JSON"},
-                   {"server", false, "run a server"},
-                   {"client", false, "run a client"},
-                   {"bootstrap-expect", true, "servers to wait for before the first election"},
-                   {"raft-protocol", true, "2 or 3 (default 3)"},
-                   {"join", true, "serf address of a server, which must answer; repeatable"},
-                   {"retry-join", true, "serf address to try until it answers; repeatable"},
-                   {"retry-interval", true, "time between two tries (default 1s, of a client 15s)"},
-                   {"retry-max", true, "tries before the agent gives up (default 0: no limit)"},
-                   {"encrypt", true,
-                    "gossip key, in base64; it encrypts what servers send to the serf port"},
-                   {"acl-enabled", false, "turn access control on"},
-                   {"client-intro-token", true, "token with which a new node introduces itself"},
-                   {"servers", true, "RPC address of a server, for clients; repeatable"},
-                   {"node-class", true, "class of the node"},
-                   {"node-pool", true, "pool of the node (default \"default\")"},
-                   {"meta", true, "key=value of the node; repeatable"},
-                   {"network-interface", true,
-                    "interface whose address the node uses (default: of the default route)"},
-                   {"preferred-address-family", true,
-                    "ipv4 or ipv6, for the node's address (default: IPv4 where there is one)"},
-                   {"alloc-dir", true, "folder for allocations (default: alloc in -data-dir)"},
-                   {"state-dir", true,
-                    "folder for the client's state (default: client in -data-dir)"}},
+             "dev mode. SIGHUP makes it read its TLS certificates and the settings of its log "
+             "again.",
+         .flags =
+             {{"dev", false, "a server and a client in one, which keep nothing: to try things"},
+              {"config", true, "configuration file or folder (HCL or JSON); repeatable"},
+              {"data-dir", true, "folder for the agent's state; needed unless -dev is given"},
+              {"bind", true, "address to listen on (default: all)"},
+              {"dns-port", true, "answer DNS queries for services at this port"},
+              {"region", true, "region of the agent (default global)"},
+              {"dc", true, "datacenter of the agent (default dc1)"},
+              {"node", true, "name of the agent (default: the machine's)"},
+              {"log-level", true, "TRACE, DEBUG, INFO, WARN, ERROR or OFF (default INFO)"},
+              {"log-json", false, "write log lines as JSON"},
+              {"log-include-location", false, "name the source file and line in log lines"},
+              {"server", false, "run a server"},
+              {"client", false, "run a client"},
+              {"bootstrap-expect", true, "servers to wait for before the first election"},
+              {"raft-protocol", true, "2 or 3 (default 3)"},
+              {"join", true, "serf address of a server, which must answer; repeatable"},
+              {"retry-join", true, "serf address to try until it answers; repeatable"},
+              {"retry-interval", true, "time between two tries (default 1s, of a client 15s)"},
+              {"retry-max", true, "tries before the agent gives up (default 0: no limit)"},
+              {"encrypt", true,
+               "gossip key, in base64; it encrypts what servers send to the serf port"},
+              {"acl-enabled", false, "turn access control on"},
+              {"client-intro-token", true, "token with which a new node introduces itself"},
+              {"servers", true, "RPC addresses of servers, with commas between them; repeatable"},
+              {"node-class", true, "class of the node"},
+              {"node-pool", true, "pool of the node (default \"default\")"},
+              {"meta", true, "key=value of the node; repeatable"},
+              {"network-interface", true,
+               "interface whose address the node uses (default: of the default route)"},
+              {"preferred-address-family", true,
+               "ipv4 or ipv6, for the node's address (default: IPv4 where there is one)"},
+              {"alloc-dir", true, "folder for allocations (default: alloc in -data-dir)"},
+              {"state-dir", true, "folder for the client's state (default: client in -data-dir)"}},
          .run = agent_command,
          .uses_api = false},
     };
+    for (const FlagSpec& flag : key_flags()) commands.front().flags.push_back(flag);
+    return commands;
 }
 
 }  // namespace drover::agent::cli

@@ -10,6 +10,7 @@ namespace drover::agent::cli {
 
 [[nodiscard]] std::vector<Command> agent_commands();
 [[nodiscard]] std::vector<Command> alloc_commands();
+[[nodiscard]] std::vector<Command> config_commands();
 [[nodiscard]] std::vector<Command> deployment_commands();
 [[nodiscard]] std::vector<Command> eval_commands();
 [[nodiscard]] std::vector<Command> job_run_commands();

@@ -46,7 +46,7 @@ TEST(AgentConfig, what_has_no_effect_is_named_and_what_cannot_be_understood_refu
         if (!merged) return merged.error().message;
         return config.warnings.empty() ? std::string{} : config.warnings.front();
     };
-    EXPECT_NE(read("enable_debug = true").find("key enable_debug is accepted but"),
+    EXPECT_NE(read("plugin_dir = \"/p\"").find("key plugin_dir is accepted but"),
               std::string::npos);
     const std::string raw_exec = R"(client { options = { "driver.raw_exec.enable" = )";
     EXPECT_EQ(read(raw_exec + "\"1\" } }"), "");

@@ -68,6 +68,7 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         {"PUT", "/v1/acl/role", R"({"Name":"r","Policies":[{"Name":"p"}]})"},
         {"PUT", "/v1/acl/binding-rule", R"({"AuthMethod":"m","BindType":"management"})"},
         {"PUT", "/v1/acl/auth-method", R"({"Name":"m","Type":"JWT"})"},
+        {"PUT", "/v1/agent/reload"},
         {"PUT", "/v1/agent/keyring/install", key},
         {"PUT", "/v1/agent/keyring/use", key},
         {"PUT", "/v1/agent/keyring/remove", key},

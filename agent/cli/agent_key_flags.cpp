@@ -1,0 +1,112 @@
+// See agent_key_flags.hpp.
+#include "agent/cli/agent_key_flags.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "engine/schema/json_value.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+using schema::JsonValue;
+
+// -consul-ca-file is ca_file in the block consul.
+constexpr std::array block_flags{
+    FlagSpec{"consul-address", true, "address of Consul's agent (default 127.0.0.1:8500)"},
+    FlagSpec{"consul-token", true, "token for Consul"},
+    FlagSpec{"consul-auth", true, "user:password for Consul"},
+    FlagSpec{"consul-ssl", false, "speak HTTPS to Consul"},
+    FlagSpec{"consul-verify-ssl", false, "check Consul's certificate (default true)"},
+    FlagSpec{"consul-ca-file", true, "CA of Consul's certificate"},
+    FlagSpec{"consul-cert-file", true, "certificate to show to Consul"},
+    FlagSpec{"consul-key-file", true, "key of that certificate"},
+    FlagSpec{"vault-enabled", false, "give tasks tokens and secrets of Vault"},
+    FlagSpec{"vault-address", true, "address of Vault"},
+    FlagSpec{"vault-namespace", true, "namespace in Vault"},
+    FlagSpec{"vault-create-from-role", true, "role for tasks that name none"},
+    FlagSpec{"vault-ca-file", true, "CA of Vault's certificate"},
+    FlagSpec{"vault-ca-path", true, "folder of such CAs"},
+    FlagSpec{"vault-cert-file", true, "certificate to show to Vault"},
+    FlagSpec{"vault-key-file", true, "key of that certificate"},
+    FlagSpec{"vault-tls-skip-verify", false, "do not check Vault's certificate"},
+    FlagSpec{"vault-tls-server-name", true, "name that Vault's certificate must have"}};
+
+constexpr FlagSpec network_speed_flag{"network-speed", true,
+                                      "speed of the node's network in Mbit/s (default: detected)"};
+
+constexpr std::array refused_flags{
+    FlagSpec{"dev-connect", false, "is refused: this release has no service mesh"},
+    FlagSpec{"dev-consul", false, "is refused: write -dev with -consul-address"},
+    FlagSpec{"dev-vault", false, "is refused: write -dev with -vault-enabled and -vault-address"}};
+
+constexpr std::array idle_switches{"rejoin",
+                                   "eventlog",
+                                   "consul-auto-advertise",
+                                   "consul-checks-use-advertise",
+                                   "consul-client-auto-join",
+                                   "consul-server-auto-join",
+                                   "vault-allow-unauthenticated"};
+constexpr std::array idle_options{"plugin-dir",
+                                  "alloc-mounts-dir",
+                                  "host-volumes-dir",
+                                  "host-volume-plugin-dir",
+                                  "eventlog-level",
+                                  "acl-replication-token",
+                                  "consul-client-service-name",
+                                  "consul-client-http-check-name",
+                                  "consul-client-failures-before-critical",
+                                  "consul-client-failures-before-warning",
+                                  "consul-server-service-name",
+                                  "consul-server-http-check-name",
+                                  "consul-server-serf-check-name",
+                                  "consul-server-rpc-check-name",
+                                  "consul-server-failures-before-critical",
+                                  "consul-server-failures-before-warning",
+                                  "vault-token"};
+
+JsonValue::Object keys_of_block(const Flags& flags, const std::string& block) {
+    JsonValue::Object keys;
+    for (const FlagSpec& flag : block_flags) {
+        const std::string* const told = flags.value(flag.name);
+        if (told == nullptr || !flag.name.starts_with(block)) continue;
+        std::string key{flag.name.substr(block.size() + 1)};
+        std::ranges::replace(key, '-', '_');
+        keys.emplace_back(std::move(key),
+                          flag.takes_value ? JsonValue{*told} : JsonValue{flags.on(flag.name)});
+    }
+    return keys;
+}
+
+}  // namespace
+
+std::vector<FlagSpec> key_flags() {
+    std::vector<FlagSpec> flags{network_speed_flag};
+    flags.insert(flags.end(), block_flags.begin(), block_flags.end());
+    flags.insert(flags.end(), refused_flags.begin(), refused_flags.end());
+    for (const char* name : idle_switches) flags.push_back({name, false, ""});
+    for (const char* name : idle_options) flags.push_back({name, true, ""});
+    return flags;
+}
+
+Result<void> apply_key_flags(Config& config, const Flags& flags) {
+    for (const FlagSpec& flag : refused_flags) {
+        if (!flags.on(flag.name)) continue;
+        return fail(Errc::unsupported,
+                    std::string{"-"}.append(flag.name).append(" ").append(flag.help));
+    }
+    JsonValue::Object file;
+    for (const char* block : {"consul", "vault"}) {
+        if (auto keys = keys_of_block(flags, block); !keys.empty())
+            file.emplace_back(block, std::move(keys));
+    }
+    if (const std::string* const speed = flags.value(network_speed_flag.name))
+        file.emplace_back("client", JsonValue::Object{{"network_speed", *speed}});
+    if (file.empty()) return {};
+    auto merged = merge_text(config, "the flags", schema::print_json(JsonValue{std::move(file)}));
+    if (merged) config.files.pop_back();
+    return merged;
+}
+
+}  // namespace drover::agent::cli

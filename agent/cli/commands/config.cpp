@@ -1,0 +1,39 @@
+// `drover config validate`: an agent's configuration is read and checked, and nothing is started.
+#include <iostream>
+#include <limits>
+
+#include "agent/cli/command.hpp"
+#include "agent/cli/commands/tables.hpp"
+#include "agent/config.hpp"
+
+namespace drover::agent::cli {
+namespace {
+
+int config_validate(const Invocation& invocation) {
+    Config config;
+    Result<void> valid;
+    for (const std::string& path : invocation.arguments()) {
+        if (valid) valid = merge_path(config, path);
+    }
+    if (valid) valid = check(config);
+    for (const std::string& warning : config.warnings) std::cerr << "Warning: " << warning << "\n";
+    if (!valid) return report_error(valid.error().message + "\nConfiguration is invalid");
+    std::cout << "Configuration is valid!\n";
+    return 0;
+}
+
+}  // namespace
+
+std::vector<Command> config_commands() {
+    return {{.names = {"config validate"},
+             .usage = "<path> [<path>...]",
+             .summary = "Check the configuration of an agent",
+             .help = "The files and folders are merged as the agent merges them, and together "
+                     "they must be a whole configuration. Addresses, ports and certificates are "
+                     "checked only when the agent starts.",
+             .arguments = {1, std::numeric_limits<std::size_t>::max()},
+             .run = config_validate,
+             .uses_api = false}};
+}
+
+}  // namespace drover::agent::cli
