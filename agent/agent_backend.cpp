@@ -249,7 +249,7 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
     const bool taken = offer([this, wish, of_node, receiver = std::move(receiver)] {
         FileChunk told;
         told.bytes = schema::print_json(
-            of_node ? use_of_host()
+            of_node ? use_of_host(config().alloc_dir())
                     : use_of_allocation(wish.allocation, wish.task,
                                         client->main_processes(wish.allocation)));
         (void)receiver.on_chunk(told);

@@ -73,19 +73,11 @@ std::vector<DiskUse> disks() {
     each_line(proc("self/mounts"), [&](std::string_view line) {
         const auto words = words_of(line);
         if (words.size() < 2 || !words[0].starts_with("/dev/")) return;
-        DiskUse disk;
-        disk.device = words[0];
-        disk.mountpoint = words[1];
-        struct statvfs info{};
-        if (!seen.insert(disk.device).second || ::statvfs(disk.mountpoint.c_str(), &info) != 0)
-            return;
-        const std::uint64_t taken = info.f_blocks - info.f_bfree;
-        disk.size = info.f_blocks * info.f_frsize;
-        disk.used = taken * info.f_frsize;
-        disk.available = info.f_bavail * info.f_frsize;
-        disk.used_percent = share(0, taken, taken + info.f_bavail);
-        disk.inodes_percent = share(0, info.f_files - info.f_ffree, info.f_files);
-        found.push_back(std::move(disk));
+        if (!seen.emplace(words[0]).second) return;
+        auto disk = measure_disk(std::string{words[1]});
+        if (!disk) return;
+        disk->device = words[0];
+        found.push_back(std::move(*disk));
     });
     return found;
 }
@@ -183,6 +175,20 @@ std::vector<CoreTicks> parse_core_ticks(std::string_view text) {
                          number_of(words[4]) + number_of(words[5])});
     });
     return cores;
+}
+
+std::optional<DiskUse> measure_disk(const std::string& path) {
+    struct statvfs info{};
+    if (::statvfs(path.c_str(), &info) != 0) return std::nullopt;
+    DiskUse disk;
+    disk.mountpoint = path;
+    const std::uint64_t taken = info.f_blocks - info.f_bfree;
+    disk.size = info.f_blocks * info.f_frsize;
+    disk.used = taken * info.f_frsize;
+    disk.available = info.f_bavail * info.f_frsize;
+    disk.used_percent = share(0, taken, taken + info.f_bavail);
+    disk.inodes_percent = share(0, info.f_files - info.f_ffree, info.f_files);
+    return disk;
 }
 
 HostUse measure_host(Duration moment) {

@@ -48,6 +48,8 @@ struct TaskUse {
     std::optional<GroupUse> group;                 // where it has a control group
 };
 
+// The file system that holds `path`, without the name of its device.
+[[nodiscard]] std::optional<DiskUse> measure_disk(const std::string& path);
 [[nodiscard]] HostUse measure_host(Duration moment);
 // By task; a task without a process is not there. A task has the processes that name it in their
 // environment, its main process, and the descendants of both: servers such as nginx overwrite

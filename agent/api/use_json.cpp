@@ -20,7 +20,17 @@ std::int64_t now_ns() {
         .count();
 }
 
-JsonValue host_json(const drivers::HostUse& use) {
+JsonValue disk_json(const drivers::DiskUse& disk) {
+    return JsonValue::Object{{"Device", disk.device},
+                             {"Mountpoint", disk.mountpoint},
+                             {"Size", disk.size},
+                             {"Used", disk.used},
+                             {"Available", disk.available},
+                             {"UsedPercent", disk.used_percent},
+                             {"InodesUsedPercent", disk.inodes_percent}};
+}
+
+JsonValue host_json(const drivers::HostUse& use, const drivers::DiskUse& of_allocations) {
     JsonValue::Array cores, disks;
     for (const auto& core : use.cores) {
         cores.push_back(JsonValue::Object{{"CPU", core.name},
@@ -29,21 +39,14 @@ JsonValue host_json(const drivers::HostUse& use) {
                                           {"Idle", core.idle},
                                           {"TotalPercent", core.user + core.system}});
     }
-    for (const auto& disk : use.disks) {
-        disks.push_back(JsonValue::Object{{"Device", disk.device},
-                                          {"Mountpoint", disk.mountpoint},
-                                          {"Size", disk.size},
-                                          {"Used", disk.used},
-                                          {"Available", disk.available},
-                                          {"UsedPercent", disk.used_percent},
-                                          {"InodesUsedPercent", disk.inodes_percent}});
-    }
+    for (const auto& disk : use.disks) disks.push_back(disk_json(disk));
     return JsonValue::Object{{"Memory", JsonValue::Object{{"Total", use.memory.total},
                                                           {"Available", use.memory.available},
                                                           {"Used", use.memory.used},
                                                           {"Free", use.memory.free}}},
                              {"CPU", std::move(cores)},
                              {"DiskStats", std::move(disks)},
+                             {"AllocDirStats", disk_json(of_allocations)},
                              {"DeviceStats", JsonValue::Array{}},
                              {"Uptime", use.uptime_seconds},
                              {"Timestamp", now_ns()},
@@ -111,7 +114,10 @@ JsonValue allocation_json(const std::map<std::string, drivers::TaskUse>& uses) {
 
 }  // namespace
 
-JsonValue use_of_host() { return host_json(drivers::measure_host(moment)); }
+JsonValue use_of_host(const std::string& alloc_dir) {
+    return host_json(drivers::measure_host(moment),
+                     drivers::measure_disk(alloc_dir).value_or(drivers::DiskUse{}));
+}
 
 JsonValue use_of_allocation(const Uuid& allocation, const std::string& task,
                             const drivers::MainProcesses& main) {

@@ -10,7 +10,7 @@
 
 namespace drover::agent {
 
-[[nodiscard]] schema::JsonValue use_of_host();
+[[nodiscard]] schema::JsonValue use_of_host(const std::string& alloc_dir);
 // Of all its tasks, or of one.
 [[nodiscard]] schema::JsonValue use_of_allocation(const Uuid& allocation, const std::string& task,
                                                   const drivers::MainProcesses& main);

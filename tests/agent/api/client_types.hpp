@@ -291,6 +291,7 @@ HostVolumeInfo
   Path string ReadOnly bool
 HostStats
   Memory HostMemoryStats! CPU []HostCPUStats! DiskStats []HostDiskStats! DeviceStats []any
+  AllocDirStats HostDiskStats!
   Uptime uint64! CPUTicksConsumed float64!
 HostMemoryStats
   Total uint64! Available uint64! Used uint64! Free uint64!

@@ -270,6 +270,7 @@ protected:
             {"/v1/agent/keyring/list", {"gossip key", "next gossip key"}}};
         std::vector<std::string> targets = targets_of_get_routes(*cluster);
         std::erase(targets, "/v1/operator/snapshot");
+        std::erase(targets, "/v1/event/stream?topic=Job");
         for (const char* path : {"main/secrets/nomad_token", "../../client/secret-id"})
             targets.push_back("/v1/client/fs/cat/" + cluster->allocation + "?path=" + path);
         targets.insert(
@@ -293,6 +294,24 @@ protected:
                     list + "?filter=" + io::percent_encode(R"(SecretID matches "-")"), "");
             EXPECT_TRUE(items(json_of(found)).empty()) << found.body;
         }
+    }
+
+    // The stream is read from the start, up to a job that is registered now.
+    void search_events() {
+        put("/v1/jobs", R"({"Job":{"ID":"the-last-event","TaskGroups":[{"Name":"g","Count":0,
+            "Tasks":[{"Name":"t","Driver":"raw_exec","Config":{"command":"true"}}]}]}})");
+        io::HttpClientOptions options;
+        options.address = cluster->node().url();
+        options.headers.emplace_back("X-Nomad-Token", cluster->management.secret);
+        std::string events;
+        (void)io::HttpClient::create(options).value()->stream(
+            "GET", "/v1/event/stream?index=1&namespace=*", "", [&](std::string_view piece) {
+                events += piece;
+                return events.find("the-last-event") == std::string::npos;
+            });
+        for (const char* topic : {"ACLToken", "ACLAuthMethod", "Node", "Allocation"})
+            EXPECT_NE(events.find(R"("Topic":")" + std::string{topic} + '"'), std::string::npos);
+        EXPECT_EQ(marks_in(events), Names{});
     }
 
     void search_requests_at_the_rpc_port() {
@@ -483,6 +502,7 @@ TEST_F(Leaks, no_output_holds_a_secret_unless_it_is_for_its_owner) {
         ASSERT_TRUE(marks_in(settings).contains(name)) << key;
     search_plans_and_diffs();
     search_reads();
+    search_events();
     search_requests_at_the_rpc_port();
     search_errors();
     search_commands();

@@ -129,6 +129,11 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/agent/monitor/export?on_disk=true", "/v1/agent/servers", "/v1/agent/schedulers",
         "/v1/agent/schedulers/config", "/v1/client/metadata" + of_node});
     add("PUT", Open::to_nobody, {"/v1/agent/servers", "/v1/agent/schedulers/config"});
+    add("GET", Open::to_nobody, {
+        "/v1/event/stream?topic=Job", "/v1/operator/autopilot/configuration",
+        "/v1/operator/autopilot/health"});
+    add("PUT", Open::to_nobody, {
+        "/v1/operator/autopilot/configuration", node + "/purge", node + "/evaluate"});
     add("GET", Open::with_names, {"/v1/metrics"});
     routes.push_back({"POST", "/v1/client/metadata" + of_node, R"({"Meta":{"a":"b"}})"});
     add("GET", Open::to_known, {
