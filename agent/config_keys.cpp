@@ -266,7 +266,6 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     block.read("default_ineligible", client.default_ineligible);
     block.read("no_host_uuid", client.no_host_uuid);
     block.read("nomad_service_discovery", client.service_discovery);
-    block.accept({"default_ineligible", "nomad_service_discovery"}, idle);  // no server heeds them
     block.read_number("network_speed", client.network_speed, 0, large);
     block.read("meta", client.meta);
     read_client_options(block, client, idle);

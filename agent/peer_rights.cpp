@@ -43,6 +43,16 @@ bool certificate_names(const io::Certificate& certificate, const std::string& wa
     return is_wanted(certificate.name) || std::ranges::any_of(certificate.dns_names, is_wanted);
 }
 
+bool is_server_of_a_region(const io::Certificate& certificate) {
+    const auto names_server = [](const std::string& name) {
+        return name.starts_with("server.") && name.ends_with(".nomad") &&
+               name.size() > std::string_view{"server..nomad"}.size() &&
+               name.find('*') == std::string::npos;
+    };
+    return names_server(certificate.name) ||
+           std::ranges::any_of(certificate.dns_names, names_server);
+}
+
 }  // namespace
 
 PeerRights::PeerRights(const std::string& region, bool checks_names)
@@ -63,6 +73,9 @@ Result<void> PeerRights::check(const io::Peer& peer, PeerAct act) const {
 }
 
 Result<void> PeerRights::admit(const io::Peer& peer, AgentPort port, bool dialled) const {
+    // A server of another region may greet. Anything else on that port needs PeerAct::join.
+    if (port == AgentPort::serf && peer.certificate && is_server_of_a_region(*peer.certificate))
+        return {};
     if (dialled) return check(peer, PeerAct::answer_dial);  // only servers listen
     if (port == AgentPort::serf) return check(peer, PeerAct::join);
     // A server takes whoever tells an address for another server (server_peers.cpp).

@@ -52,7 +52,9 @@ void introduce(schema::Node& node, const Context& context) {
     node.set_create_index(context.index());
     if (node.status().empty()) node.set_status("initializing");
     node.set_status_updated_at(context.wall_ns / ns_per_second);
-    node.set_scheduling_eligibility(node.has_drain_strategy() ? "ineligible" : "eligible");
+    const bool is_ineligible =
+        node.has_drain_strategy() || node.scheduling_eligibility() == "ineligible";
+    node.set_scheduling_eligibility(is_ineligible ? "ineligible" : "eligible");
     node.clear_events();
     append_event(node, cluster_event("Node registered", context.wall_ns), context.index());
 }

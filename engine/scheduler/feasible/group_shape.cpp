@@ -218,6 +218,19 @@ std::string volume_objection(const GroupShape& shape, const schema::Node& node) 
     return {};
 }
 
+// client.nomad_service_discovery = false.
+bool lacks_discovery(const schema::TaskGroup& group, const schema::Node& node) {
+    const auto has_own_services = [](const auto& owner) {
+        return std::ranges::any_of(owner.services(),
+                                   [](const auto& one) { return one.provider() == "nomad"; });
+    };
+    if (!has_own_services(group) && std::ranges::none_of(group.tasks(), has_own_services))
+        return false;
+    return std::ranges::any_of(node.attributes(), [](const auto& one) {
+        return one.key() == "nomad.service_discovery" && one.value() == "false";
+    });
+}
+
 std::string task_objection(const GroupShape& shape, const schema::Node& node) {
     for (const auto& driver : shape.drivers) {
         if (!has_driver(node, driver)) return "missing drivers";
@@ -229,6 +242,7 @@ std::string task_objection(const GroupShape& shape, const schema::Node& node) {
             }
         }
     }
+    if (lacks_discovery(*shape.group, node)) return "${attr.nomad.service_discovery} = true";
     return shape.asks_cores() && !shape.cores_are_given ? missing_cores : "";
 }
 

@@ -270,7 +270,7 @@ TEST(Regions, join_by_retry_join_with_the_certificates_of_one_authority) {
     Rig rig;
     const auto in_region = [&](const std::string& region) {
         return "region = \"" + region + "\"\n" +
-               tls_block(rig.authority.issue("server." + region + ".nomad"), "rpc = true\n");
+               tls_block(rig.authority.issue("server." + region + ".nomad"), strict_rpc);
     };
     Machine& east = rig.add_server(in_region("east"));
     Machine& west =
@@ -351,9 +351,18 @@ TEST(DevAgent, starts_with_the_file_of_nomads_client_suite_and_registers_as_its_
     })) << content_of(dev.log());
     const std::string id = listed(dev, "/v1/nodes", nullptr, "ID").at(0);
     const std::string node = send(dev, "GET", "/v1/node/" + id).body;
-    for (const char* part :
-         {R"("NodeMaxAllocs":3)", R"("nomad.service_discovery":"false")", R"("MBits":77)"})
+    for (const char* part : {R"("SchedulingEligibility":"ineligible")", R"("NodeMaxAllocs":3)",
+                             R"("nomad.service_discovery":"false")", R"("MBits":77)"})
         EXPECT_TRUE(says(node, part));
+
+    std::string output;
+    ASSERT_EQ(dev.command({"node", "eligibility", "-enable", id}, output), 0) << output;
+    const std::string job = (folder.path() / "web.hcl").string();
+    std::ofstream{job} << "job \"web\" {\ngroup \"web\" {\nservice {\nname = \"web\"\n"
+                          "provider = \"nomad\"\n}\ntask \"web\" {\ndriver = \"raw_exec\"\n"
+                          "config {\ncommand = \"/bin/true\"\n}\n}\n}\n}\n";
+    EXPECT_EQ(dev.command({"job", "plan", job}, output), 1);
+    EXPECT_TRUE(says(output, "nomad.service_discovery"));
     EXPECT_EQ(dev.stop(), 0);
 }
 
