@@ -88,6 +88,7 @@ void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
         info.set_id(card.id.raw());
         info.set_name(card.name);
         info.set_region(card.region);
+        info.set_datacenter(card.datacenter);
         info.set_address(card.peer_address);
         info.set_serf_address(card.join_address);
         info.set_raft_protocol(card.raft_protocol);

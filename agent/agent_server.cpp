@@ -187,18 +187,20 @@ Result<void> Agent::Impl::start_server() {
 membership::Card Agent::Impl::card() const {
     const auto info = self();
     const std::uint32_t level = config_.server.supported_feature_level;
-    return {*Uuid::from_raw(info->id()),
-            info->raft_id(),
-            info->name(),
-            info->region(),
-            info->serf_address(),
-            info->address(),
-            config_.server.bootstrap_expect,
-            info->raft_protocol(),
-            info->release(),
-            server->has_state() || server->running(),
-            state::oldest_level,
-            level != 0 ? level : state::newest_level};
+    membership::Card card{*Uuid::from_raw(info->id()),
+                          info->raft_id(),
+                          info->name(),
+                          info->region(),
+                          info->serf_address(),
+                          info->address(),
+                          config_.server.bootstrap_expect,
+                          info->raft_protocol(),
+                          info->release(),
+                          server->has_state() || server->running(),
+                          state::oldest_level,
+                          level != 0 ? level : state::newest_level};
+    card.datacenter = info->datacenter();
+    return card;
 }
 
 Result<void> Agent::Impl::start_join() {

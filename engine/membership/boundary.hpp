@@ -36,6 +36,7 @@ struct Card {
     // 0: a release before 0.3.0, which does not say so.
     std::int64_t told_at_ns{};
     bool outside{};  // has state, and is no member any more: it asks to be taken in again
+    std::string datacenter{};
 
     [[nodiscard]] bool is_member() const { return has_state && !outside; }
     friend bool operator==(const Card&, const Card&) = default;

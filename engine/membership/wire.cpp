@@ -25,6 +25,7 @@ void fill(schema::ServerCard& out, const Card& card) {
     out.set_level_max(card.level_max);
     out.set_told_at_ns(card.told_at_ns);
     out.set_outside(card.outside);
+    out.set_datacenter(card.datacenter);
 }
 
 // That it is decided stands in its coordinator's card: whoever only gathers promises has no state.
@@ -65,7 +66,8 @@ Result<Card> read(const schema::ServerCard& in) {
                 in.level_min(),
                 in.level_max(),
                 in.told_at_ns(),
-                in.outside()};
+                in.outside(),
+                in.datacenter()};
 }
 
 Result<std::vector<Card>> read_cards(

@@ -99,9 +99,6 @@ Result<Draft> draft_register_node(const DraftContext& context) {
     if (!stored) {
         // Only a heartbeat makes a node ready.
         node.set_status("initializing");
-        // Servers of earlier levels make every new node eligible, and all must apply it alike.
-        if (state::effective_level(context.view.feature_level()) < state::catalog_level)
-            node.set_scheduling_eligibility("eligible");
         return Draft{sealed(std::move(entry))};
     }
     if (!stored->secret_id().empty() && stored->secret_id() != node.secret_id()) {

@@ -52,8 +52,10 @@ void introduce(schema::Node& node, const Context& context) {
     node.set_create_index(context.index());
     if (node.status().empty()) node.set_status("initializing");
     node.set_status_updated_at(context.wall_ns / ns_per_second);
-    const bool is_ineligible =
-        node.has_drain_strategy() || node.scheduling_eligibility() == "ineligible";
+    // Servers of earlier levels make every new node eligible, and all must apply an entry alike.
+    const bool asks_to_wait = context.tables().feature_level >= catalog_level &&
+                              node.scheduling_eligibility() == "ineligible";
+    const bool is_ineligible = node.has_drain_strategy() || asks_to_wait;
     node.set_scheduling_eligibility(is_ineligible ? "ineligible" : "eligible");
     node.clear_events();
     append_event(node, cluster_event("Node registered", context.wall_ns), context.index());

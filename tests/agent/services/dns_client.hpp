@@ -82,7 +82,7 @@ public:
         const SocketAddress server{*io::Ip::parse("127.0.0.1"), port};
         const timeval patience{30, 0};
         ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-        (void)::connect(socket_.get(), server.raw(), server.size);
+        [[maybe_unused]] const int outcome = ::connect(socket_.get(), server.raw(), server.size);
     }
 
     void send(std::string bytes) const {

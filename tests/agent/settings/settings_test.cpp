@@ -233,7 +233,7 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     Rig rig;
     Machine& first = rig.add_server("region = \"a\"", 2);
     Machine& second = rig.add_server("region = \"a\"", 2);
-    Machine& other = rig.add_server("region = \"b\"");
+    Machine& other = rig.add_server("region = \"b\"\ndatacenter = \"far\"");
     Machine& node = rig.add_node("region = \"b\"", other.rpc());
     for (Machine* machine : {&first, &second, &other, &node}) ASSERT_TRUE(Rig::start(*machine));
     const auto peers_of = [](const Machine& one) { return listed(one, "/v1/status/peers"); };
@@ -251,6 +251,7 @@ TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters
     };
     for (const Machine* server : {&first, &second, &other})
         EXPECT_TRUE(eventually([&] { return members_of(*server) == all; })) << server->name();
+    EXPECT_TRUE(says(send(first, "GET", "/v1/agent/members").body, R"("dc":"far")"));
     EXPECT_EQ(peers_of(first), (Names{first.rpc(), second.rpc()}));
     EXPECT_EQ(peers_of(other), Names{other.rpc()});
     EXPECT_TRUE(says(send(first, "GET", "/v1/jobs?region=b").body, "No path to region"));
