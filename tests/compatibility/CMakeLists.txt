@@ -1,0 +1,2 @@
+add_test(NAME compatibility_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compatibility_test $<TARGET_FILE:drover>)
+set_tests_properties(compatibility_test PROPERTIES LABELS quick)

@@ -1,0 +1,150 @@
+"""Asks the built program what it does with an endpoint, a command, a key or a metric."""
+import http.client
+import json
+import os
+import re
+import socket
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+UNKNOWN_ID = "00000000-0000-4000-8000-000000000000"
+PATIENCE = 60  # seconds
+
+
+def free_ports(count):
+    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
+    ports = [one.getsockname()[1] for one in sockets]
+    for one in sockets:
+        one.close()
+    return ports
+
+
+def wait_for(look):
+    """The first true result, or the last false one."""
+    end = time.monotonic() + PATIENCE
+    while not (found := look()) and time.monotonic() < end:
+        time.sleep(0.1)
+    return found
+
+
+class Program:
+    def __init__(self, path, folder):
+        self.path, self.folder = path, Path(folder)
+        self.environment = {"PATH": os.environ["PATH"], "TMPDIR": str(folder)}
+
+    def run(self, *words):
+        """The exit code and all output."""
+        done = subprocess.run([self.path, *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
+                              stderr=subprocess.STDOUT, env=self.environment, cwd=self.folder, timeout=PATIENCE)
+        return done.returncode, done.stdout
+
+    def commands(self, words=()):
+        """The names of all commands, as the help lists them."""
+        text = self.run(*words, "-help")[1]
+        if " <command> [options]" not in text.partition("\n")[0]:
+            return [" ".join(words)]
+        if words:
+            return [" ".join((*words, name)) for name in re.findall(r"^  (\S+(?: \S+)*)(?:  |$)", text, re.M)]
+        listed, _, others = text.partition("Commands:")[2].partition("Also:")
+        nouns = re.findall(r"^  (\S+)", listed, re.M) + re.findall(r"[\w-]+", others.partition("`")[0])
+        return [name for noun in nouns for name in self.commands((noun,))]
+
+    def validate(self, keys):
+        """Checks a configuration with these keys. Returns the error, if any, and the keys that are warned about."""
+        tree = {"data_dir": str(self.folder / "data"), "client": {"enabled": True, "servers": ["127.0.0.1"]}}
+        for name, value in keys.items():
+            *blocks, last = (part.strip('"') for part in re.findall(r'"[^"]*"|[^.]+', name))
+            place = tree
+            for block in blocks:
+                place = place.setdefault(block, {})
+            place[last] = value
+        file = self.folder / "keys.json"
+        file.write_text(json.dumps(tree))
+        code, text = self.run("config", "validate", str(file))
+        error = "\n".join(line for line in text.splitlines() if not line.startswith("Warning"))
+        warned = re.findall(r'configuration key (\S+)(?: "(\w+)")?', text)  # the second is a block's label
+        return error if code else "", [".".join(filter(None, parts)) for parts in warned]
+
+
+def is_within(key, names):
+    return any(key == name or key.startswith(name + ".") for name in names)
+
+
+class Agent:
+    """A dev agent with access control, and with jobs that run, end and fail."""
+
+    def __init__(self, program):
+        self.port, rpc, serf = free_ports(3)
+        self.token = None
+        file = program.folder / "agent.json"
+        file.write_text(json.dumps({
+            "ports": {"http": self.port, "rpc": rpc, "serf": serf},
+            "acl": {"enabled": True},
+            "server": {"oidc_issuer": "http://127.0.0.1"},
+            "client": {"options": {"driver.allowlist": "mock_driver,raw_exec"}},
+            "telemetry": {"collection_interval": "200ms", "prometheus_metrics": True, "disable_hostname": True,
+                          "publish_allocation_metrics": True, "publish_node_metrics": True}}))
+        self.log = tempfile.TemporaryFile("w+")
+        self.process = subprocess.Popen([program.path, "agent", "-dev", f"-config={file}"], env=program.environment,
+                                        stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log)
+
+    def close(self):
+        self.process.terminate()
+        try:
+            self.process.wait(PATIENCE)
+        finally:
+            self.process.kill()
+            self.log.close()
+
+    def ask(self, method, path, body=None, reads_all=False):
+        """The status and the body. That of a success is read only on request, because it may never end."""
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)
+        try:
+            connection.request(method, path, body and json.dumps(body),
+                               {"X-Nomad-Token": self.token} if self.token else {})
+            response = connection.getresponse()
+            has_end = reads_all or response.status != 200
+            return response.status, response.read().decode(errors="replace") if has_end else ""
+        finally:
+            connection.close()
+
+    def json(self, path, body=None, method=None):
+        try:
+            status, text = self.ask(method or ("PUT" if body else "GET"), path, body, reads_all=True)
+        except ConnectionError:
+            if self.process.poll() is None:
+                return None
+            self.log.seek(0)
+            raise AssertionError("the agent has ended:\n" + self.log.read()) from None
+        return json.loads(text) if status == 200 else None
+
+    def work(self):
+        self.token = wait_for(lambda: self.json("/v1/acl/bootstrap", method="PUT"))["SecretID"]
+        wait_for(lambda: [node for node in self.json("/v1/nodes") if node["Status"] == "ready"])
+        for name, kind, config in (("web", "service", {"command": "/bin/sleep", "args": ["600"]}),
+                                   ("done", "batch", {}), ("fails", "batch", {"exit_code": 1}),
+                                   ("all", "system", {"run_for": "1h"})):
+            driver = "raw_exec" if "command" in config else "mock_driver"
+            group = {"Name": "main", "Tasks": [{"Name": "main", "Driver": driver, "Config": config}],
+                     "RestartPolicy": {"Attempts": 1, "Delay": 1, "Interval": 60 * 10**9, "Mode": "fail"}}
+            assert self.json("/v1/jobs", {"Job": {"ID": name, "Type": kind, "TaskGroups": [group]}}), name
+        wanted = {("web", "running"), ("done", "complete"), ("fails", "failed"), ("all", "running")}
+        assert wait_for(lambda: wanted <= {(one["JobID"], one["ClientStatus"]) for one in self.json("/v1/allocations")})
+        allocation = self.json("/v1/job/web/allocations")[0]
+        self.names = {"job": "web", "alloc": allocation["ID"], "node": allocation["NodeID"], "profile": "cmdline",
+                      "eval": allocation["EvalID"], "deployment": self.json("/v1/job/web/deployment")["ID"]}
+
+    def try_endpoint(self, method, path, query):
+        """Reads name what exists. Writes name what does not, so that no row changes what another one finds."""
+        names = self.names if method == "GET" else {}
+        path = re.sub(r":(\w+)", lambda found: names.get(found[1], UNKNOWN_ID), path)
+        return self.ask(method, path + query, None if method == "GET" else {"ID": UNKNOWN_ID})
+
+    def metrics(self):
+        told = self.json("/v1/metrics")
+        names = {one["Name"] for kind in ("Gauges", "Counters", "Samples") for one in told[kind] or []}
+        # Prometheus keeps what JSON shows for one interval only.
+        text = self.ask("GET", "/v1/metrics?format=prometheus", reads_all=True)[1]
+        return {re.sub(r"[.-]", "_", name) for name in names} | set(re.findall(r"^# TYPE (\S+)", text, re.M))
