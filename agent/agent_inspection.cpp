@@ -147,7 +147,7 @@ struct Agent::Impl::Inspecting : Inspector {
 
     Result<Producer> producer_for(const Inspection& asked) {
         using Kind = Inspection::Kind;
-        const Config& config = agent.config_;
+        const Config& config = agent.config();
         if (seats.use_count() > inspections_max) {
             return fail(Errc::overloaded,
                         "this agent serves 128 monitors and profiles already; end some of them");

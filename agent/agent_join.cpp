@@ -78,7 +78,8 @@ std::string Agent::Impl::outsiders(const std::vector<Contact::Meeting>& meetings
     }
     return "a server answers at " + named +
            " and is not a member of this cluster yet. One that belongs to another cluster cannot "
-           "change: stop it, delete the folder server in its data_dir and start it again";
+           "change: stop it, delete the folder server in its data_dir (or the files in its "
+           "server.data_dir) and start it again";
 }
 
 void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
@@ -100,16 +101,17 @@ void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
 }
 
 void Agent::Impl::answer_regions_calls() {
-    server->reception().on_call(regions_call,
-                                [regions = other_regions](const server::RequestPtr&, auto reply) {
-                                    std::set<std::string> names;
-                                    for (const auto& [card, is_alive] : regions->servers()) {
-                                        if (is_alive) names.insert(card.region);
-                                    }
-                                    std::string lines;
-                                    for (const std::string& name : names) lines += name + "\n";
-                                    reply(std::move(lines));
-                                });
+    server->reception().on_call(
+        regions_call, [regions = other_regions](const server::RequestPtr& asked, auto reply) {
+            const bool wants_all = asked->host_call().payload() == all_regions;
+            std::set<std::string> names;
+            for (const auto& [card, is_alive] : regions->servers()) {
+                if (is_alive || wants_all) names.insert(card.region);
+            }
+            std::string lines;
+            for (const std::string& name : names) lines += name + "\n";
+            reply(std::move(lines));
+        });
 }
 
 bool Agent::Impl::forget_remote_server(const std::string& name) {
@@ -134,7 +136,8 @@ void Agent::Impl::greeted(const membership::Card& from) {
     log(LogLevel::warn, "server.join",
         from.name + " (" + from.join_address +
             ") belongs to another cluster, or was removed from this one, and does not join it. To "
-            "let it join, stop it, delete the folder server in its data_dir and start it again");
+            "let it join, stop it, delete the folder server in its data_dir (or the files in its "
+            "server.data_dir) and start it again");
 }
 
 }  // namespace drover::agent

@@ -22,5 +22,6 @@ public:
 
 // A public HostCall. It is answered by the regions that have a live server, one a line.
 constexpr const char* regions_call = "status.regions";
+constexpr const char* all_regions = "all";  // as its payload: also those without a live server
 
 }  // namespace drover::agent

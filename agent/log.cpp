@@ -78,6 +78,7 @@ int priority_of(LogLevel level) {
     return priorities.at(static_cast<std::size_t>(level));
 }
 
+// Null for a device or a pipe, such as /dev/stdout.
 Result<std::unique_ptr<AuditFile>> open_log_file(const LogOutputs& wanted) {
     std::error_code error;
     std::filesystem::path path = std::filesystem::absolute(wanted.file, error);
@@ -86,7 +87,11 @@ Result<std::unique_ptr<AuditFile>> open_log_file(const LogOutputs& wanted) {
     rotation.rotate_duration = wanted.rotate_duration;
     rotation.rotate_bytes = static_cast<std::uint64_t>(wanted.rotate_bytes);
     rotation.rotate_max_files = static_cast<std::uint32_t>(wanted.rotate_max_files);
-    auto file = std::make_unique<AuditFile>(path, log_file_mode, rotation);
+    const auto found = std::filesystem::status(path, error);
+    if (std::filesystem::is_other(found)) return nullptr;
+    // An operator may have closed the file further.
+    const mode_t mode = error ? log_file_mode : static_cast<mode_t>(found.permissions()) & 0777U;
+    auto file = std::make_unique<AuditFile>(path, mode, rotation);
     if (const auto opened = file->open(); !opened)
         return fail(Errc::invalid_argument, "log_file: " + opened.error().message);
     return file;
@@ -164,6 +169,7 @@ Result<void> configure_log(const Config& config) {
         if (!file) return tl::unexpected{file.error()};
         next.file = std::move(*file);
     }
+    const bool lacks_file = !wanted.file.empty() && !next.file;
     if (wanted.syslog) {
         next.facility = *parse_facility(wanted.syslog_facility);
         ::openlog("drover", LOG_PID, *next.facility);
@@ -174,6 +180,10 @@ Result<void> configure_log(const Config& config) {
     }
     with_location = wanted.include_location;
     configure_log(*parse_log_level(config.log_level), config.log_json);
+    if (lacks_file) {
+        log(LogLevel::warn, "agent",
+            "log_file \"" + wanted.file + "\" has no effect: it is not a regular file");
+    }
     if (wanted.syslog && ::access(syslog_socket, W_OK) != 0) {
         log(LogLevel::warn, "agent",
             std::string{"enable_syslog: lines are lost until a syslog daemon listens at "} +

@@ -95,21 +95,7 @@ std::string cleaned(std::string_view path) {
     return text;
 }
 
-}  // namespace
-
-struct Api::Impl {
-    explicit Impl(Backend& servers) : backend{servers} {}
-    Backend& backend;
-    std::shared_ptr<KnownAnswers> known_answers = std::make_shared<KnownAnswers>();
-};
-
-Api::Api(Backend& backend) : impl_{std::make_unique<Impl>(backend)} {}
-Api::~Api() = default;
-
-void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
-    const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
-                                                     std::move(request), std::move(responder));
-    if (!exchange->admit()) return;
+void dispatch(const ExchangePtr& exchange) {
     if (is_preflight(exchange->request())) return answer_as_is(*exchange, 204, {}, {});
     const std::string& path = exchange->request().path;
     // The job's id is empty. A redirect would turn the write into one to the job "scale" or "plan".
@@ -122,7 +108,7 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto& segments = exchange->request().segments;
     if (!segments.empty() && segments[0] == ".well-known")
         return route_well_known(exchange, Rest{segments.begin() + 1, segments.end()});
-    if (path.starts_with("/debug/pprof/") && impl_->backend.config().enable_debug)
+    if (path.starts_with("/debug/pprof/") && exchange->backend().config().enable_debug)
         return route_profile(exchange, Rest{segments.begin() + 2, segments.end()});
     if (segments.size() >= 3 && segments[0] == "v1") {
         for (const auto& [outer, name, route] : inner_routes) {
@@ -140,6 +126,23 @@ void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
         }
     }
     answer_as_is(*exchange, 404, {}, {{"Content-Type", "text/plain; charset=utf-8"}});
+}
+
+}  // namespace
+
+struct Api::Impl {
+    explicit Impl(Backend& servers) : backend{servers} {}
+    Backend& backend;
+    std::shared_ptr<KnownAnswers> known_answers = std::make_shared<KnownAnswers>();
+};
+
+Api::Api(Backend& backend) : impl_{std::make_unique<Impl>(backend)} {}
+Api::~Api() = default;
+
+void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
+    const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
+                                                     std::move(request), std::move(responder));
+    if (exchange->admit()) unless_meant_for_global(exchange, dispatch);
 }
 
 std::vector<std::string> route_names() {

@@ -48,8 +48,12 @@ Result<void> read_setting(const std::string& key, const JsonValue& value,
         if (count == nullptr || !std::in_range<std::uint32_t>(*count)) return wrong("a count");
         if (is_quorum) into.set_min_quorum(static_cast<std::uint32_t>(*count));
         if (!is_quorum) into.set_max_trailing_logs(static_cast<std::uint64_t>(*count));
-    } else if (value == JsonValue{true}) {
-        return fail(Errc::invalid_argument, key + " is not offered; write false");
+    } else if (is_named(key, "EnableRedundancyZones") || is_named(key, "EnableCustomUpgrades") ||
+               is_named(key, "DisableUpgradeMigration")) {
+        if (value == JsonValue{true}) return wrong("false: only Nomad Enterprise has it");
+    } else if (!is_named(key, "CreateIndex") && !is_named(key, "ModifyIndex")) {
+        return fail(Errc::invalid_argument,
+                    key + " is no setting of the autopilot; a GET of this path shows them all");
     }
     return {};
 }

@@ -91,9 +91,11 @@ Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers
       token_{token_of(request_)},
       gate_{std::move(responder), !backend.config().protection.acl.enabled || is_public(request_),
             record_for(backend, request_, token_)} {
-    gate_.common_headers_ = cross_origin_headers(request_);
+    // The first header of a name wins, so an operator can narrow the origins.
     for (const auto& [name, value] : backend.config().http_api_response_headers)
         gate_.common_headers_.emplace_back(name, value);
+    for (auto& header : cross_origin_headers(request_))
+        gate_.common_headers_.push_back(std::move(header));
 }
 
 bool Exchange::admit() const {

@@ -37,6 +37,9 @@ void fail_inspection(const Exchange& exchange, const Inspection& asked, const Er
         return exchange.fail(is_of_log(asked) ? 400 : 500, error.message);
     if (asked.node && error.message.find(" is not connected") != std::string::npos)
         return exchange.fail(404, "No path to node");
+    // Release 0.2.0 takes every request of another agent for one about an allocation.
+    if (error.message == "this node does not hold the allocation")
+        return exchange.fail(501, "that agent runs an earlier release; upgrade it to use this");
     const std::map<Errc, unsigned> statuses{{Errc::invalid_argument, 400},
                                             {Errc::permission_denied, 403},
                                             {Errc::not_found, 404},
@@ -153,6 +156,9 @@ void inspect_agent(const ExchangePtr& exchange, Inspection asked, InspectionForm
                                        ? "Can only forward to either client node or server"
                                        : "Cannot target node and server simultaneously");
     }
+    const std::string region = exchange->envelope()->region();
+    if (region != exchange->backend().config().region)
+        return refuse_other_region(*exchange, region);
     asked.token = exchange->token();
     asked.node = Uuid::from_text(node);
     const std::string unknown = "Unknown node " + (is_of_meta ? node : "\"" + node + "\"");

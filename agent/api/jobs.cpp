@@ -132,7 +132,9 @@ void parse_job(const ExchangePtr& exchange) {
 
 void validate(const Exchange& exchange, schema::Job job) {
     jobspec::canonicalise(job);
-    const jobspec::Validation validation = jobspec::review(job, host_rules());
+    jobspec::ValidationLimits limits = host_rules();
+    limits.priority_max = exchange.backend().config().server.job_max_priority;
+    const jobspec::Validation validation = jobspec::review(job, limits);
     JsonValue::Array errors;
     for (const auto& error : validation.errors) errors.emplace_back(error);
     exchange.answer(JsonValue::Object{

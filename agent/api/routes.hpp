@@ -29,6 +29,10 @@ void route_snapshot(const ExchangePtr& exchange);                       // /v1/o
 void route_operator(const ExchangePtr& exchange, const Rest& rest);     // /v1/operator/…
 void route_namespaces(const ExchangePtr& exchange, const Rest& rest);   // /v1/namespaces
 void route_namespace(const ExchangePtr& exchange, const Rest& rest);    // /v1/namespace/…
+// Clients name the region "global" by default, so it stands for this agent's own. Where a region of
+// that name has joined, the request is refused instead of going on to `then`.
+void unless_meant_for_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&));
+void refuse_other_region(const Exchange& exchange, const std::string& region);
 void route_regions(const ExchangePtr& exchange, const Rest& rest);      // /v1/regions
 void route_search(const ExchangePtr& exchange, const Rest& rest);       // /v1/search
 void route_scaling(const ExchangePtr& exchange, const Rest& rest);      // /v1/scaling/…

@@ -22,7 +22,7 @@ constexpr std::string_view redacted = "<redacted>";
 
 bool names_secret(const std::string& name, const JsonValue& value) {
     for (const char* const whole : {"Env", "Environment", "Config", "Items", "EmbeddedTmpl", "Args",
-                                    "Header", "GetterHeaders", "GetterOptions"}) {
+                                    "Header", "Body", "GetterHeaders", "GetterOptions"}) {
         if (name == whole) return true;
     }
     if (name == "Payload") return value.text() != nullptr;  // that of an event is an object
@@ -36,10 +36,19 @@ bool names_secret(const std::string& name, const JsonValue& value) {
     return lower.ends_with("auth") || (lower.ends_with("key") && name != "Key");
 }
 
+// An artifact's source and a check's path carry keys and tokens there.
+void redact_query(JsonValue& json) {
+    const std::size_t at = json.text() == nullptr ? std::string::npos : json.text()->find('?');
+    if (at != std::string::npos) json = json.text()->substr(0, at + 1) + std::string{redacted};
+}
+
 void redact(JsonValue& json, bool is_secret) {
     if (is_secret && json.text() != nullptr && !json.text()->empty()) json = std::string{redacted};
     if (auto* const members = json.object()) {
-        for (auto& [name, value] : *members) redact(value, is_secret || names_secret(name, value));
+        for (auto& [name, value] : *members) {
+            redact(value, is_secret || names_secret(name, value));
+            if (name == "GetterSource" || name == "Path") redact_query(value);
+        }
     }
     if (auto* const values = json.array()) {
         for (JsonValue& value : *values) redact(value, is_secret);
@@ -82,6 +91,11 @@ std::string without_secrets(std::string words, const std::vector<std::string>& k
     for (std::size_t at = words.find("://"); at != none; at = words.find("://", at + 1)) {
         const std::size_t end = words.find_first_of("@/\" \n", at + 3);
         if (end != none && words[end] == '@') words.replace(at + 3, end - at - 3, redacted);
+        // Events of tasks quote the addresses that they could not fetch.
+        constexpr const char* ends_address = "\"\\ \n";
+        const std::size_t last = std::min(words.find_first_of(ends_address, at), words.size());
+        const std::size_t query = std::string_view{words}.substr(0, last).find('?', at);
+        if (query != none) words.replace(query + 1, last - query - 1, redacted);
     }
     return words;
 }

@@ -100,7 +100,7 @@ int print_log(const Invocation& invocation, const std::string& path, Parameters 
 int monitor_log(const Invocation& invocation) {
     return print_log(invocation, "/v1/agent/monitor",
                      {{"log_json", invocation.flags.on("json") ? "true" : "false"}},
-                     {"server-id", "log-level", "log-include-location"});
+                     {"server-id", "log-level"});
 }
 
 int export_log(const Invocation& invocation) {
@@ -177,7 +177,7 @@ std::vector<Command> agent_look_commands() {
              .help = "The level may be finer than the one that the agent logs at. `monitor export` "
                      "prints what it has logged before.",
              .flags = {{"log-level", true, "trace, debug, info (default), warn or error"},
-                       {"log-include-location", false, "ask for the source location of each line"},
+                       {"log-include-location", false, ""},
                        log_of_node_flag,
                        log_of_server_flag,
                        {"json", false, "print the lines as JSON"}},
@@ -186,9 +186,9 @@ std::vector<Command> agent_look_commands() {
              .usage = "[options]",
              .summary = "Print what an agent has logged",
              .flags = {{"on-disk", false, "read the agent's log_file"},
-                       {"service-name", true, "read the journal of this systemd unit"},
-                       {"logs-since", true, "how far to go back in the journal (default 72h)"},
-                       {"follow", false, "go on with new lines of the journal"},
+                       {"service-name", true, "refused: use journalctl on the agent's machine"},
+                       {"logs-since", true, ""},
+                       {"follow", false, "refused: use `monitor`"},
                        log_of_node_flag,
                        log_of_server_flag},
              .run = export_log},

@@ -236,8 +236,11 @@ int job_plan(const Invocation& invocation) {
 // Teams keep their own examples as variables below this path, in the item "template".
 constexpr std::string_view templates_path = "nomad/job-templates/";
 
-int list_templates(ApiClient& api) {
-    const auto reply = api.list("/v1/vars", {{"prefix", std::string{templates_path}}});
+// Only templates need an agent, so other uses of `job init` work whatever the environment says.
+int list_templates(const Flags& flags) {
+    auto api = ApiClient::create(flags);
+    if (!api) return report_error("Error initializing client: " + api.error().message);
+    const auto reply = api->list("/v1/vars", {{"prefix", std::string{templates_path}}});
     if (!reply) return report_error("Error retrieving job templates: " + reply.error().message);
     if (elements(reply->json).empty())
         return report_error("No variables in " + std::string{templates_path});
@@ -256,8 +259,9 @@ Result<std::string> example_of(const Invocation& invocation) {
     const std::string* const name = invocation.flags.value("template");
     if (name == nullptr)
         return std::string{invocation.flags.on("short") ? short_example_job : example_job};
-    const auto reply =
-        invocation.api->get("/v1/var/" + std::string{templates_path} + segment(*name));
+    auto api = ApiClient::create(invocation.flags);
+    if (!api) return fail(api.error().code, "Error initializing client: " + api.error().message);
+    const auto reply = api->get("/v1/var/" + std::string{templates_path} + segment(*name));
     const std::string source = reply ? text(at(reply->json, "Items"), "template") : "";
     if (!source.empty()) return source;
     return fail(Errc::not_found,
@@ -266,7 +270,7 @@ Result<std::string> example_of(const Invocation& invocation) {
 }
 
 int job_init(const Invocation& invocation) {
-    if (invocation.flags.on("list-templates")) return list_templates(*invocation.api);
+    if (invocation.flags.on("list-templates")) return list_templates(invocation.flags);
     const auto example = example_of(invocation);
     if (!example) return report_error(example.error().message);
     const std::string name =
@@ -281,6 +285,16 @@ int job_init(const Invocation& invocation) {
     std::cout << "Example job file written to " << name << "\nRun it with `drover job run " << name
               << "`\n";
     return 0;
+}
+
+std::vector<FlagSpec> init_flags() {
+    std::vector<FlagSpec> flags{
+        {"short", false, "leave the comments out"},
+        {"template", true, "write the variable nomad/job-templates/<value> instead"},
+        {"list-templates", false, "list those variables"},
+        {"connect", false, "refused: Drover has no Consul service mesh"}};
+    flags.insert(flags.end(), client_flags().begin(), client_flags().end());
+    return flags;
 }
 
 std::vector<FlagSpec> with_variables(std::vector<FlagSpec> flags) {
@@ -307,12 +321,10 @@ std::vector<Command> job_run_commands() {
          .topic = "Write and run",
          .help = "The file is example.nomad.hcl unless another name is given. An existing file is "
                  "never overwritten.",
-         .flags = {{"short", false, "leave the comments out"},
-                   {"template", true, "write the variable nomad/job-templates/<value> instead"},
-                   {"list-templates", false, "list those variables"},
-                   {"connect", false, "refused: Drover has no Consul service mesh"}},
+         .flags = init_flags(),
          .arguments = {0, 1},
-         .run = job_init},
+         .run = job_init,
+         .uses_api = false},
         {.names = {"job validate", "validate"},
          .usage = "[options] <path>",
          .summary = "Check whether a job file is valid",

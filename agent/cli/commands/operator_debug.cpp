@@ -47,6 +47,7 @@ std::string folder_name(std::string name) {
 
 Result<void> choose_servers(const Invocation& invocation, CapturePlan& plan) {
     const auto members = invocation.api->get("/v1/agent/members");
+    const std::string region = members ? text(members->json, "ServerRegion") : "";
     for (const std::string& wanted :
          split_at_commas({invocation.flags.value_or("server-id", "all")})) {
         const std::size_t before = plan.servers.size();
@@ -54,6 +55,7 @@ Result<void> choose_servers(const Invocation& invocation, CapturePlan& plan) {
         if (!members || wanted == "leader") continue;  // members.json will say why
         for (const JsonValue& one : list(members->json, "Members")) {
             const std::string name = text(one, "Name");
+            if (!region.empty() && text(at(one, "Tags"), "region") != region) continue;
             if (wanted == "all" || name.starts_with(wanted) ||
                 text(at(one, "Tags"), "id") == wanted)
                 plan.servers.push_back({"server/" + folder_name(name), {{"server_id", name}}});
@@ -99,8 +101,7 @@ Result<CapturePlan> plan_capture(const Invocation& invocation) {
     const auto interval = flags.duration("interval", std::min<Duration>(30s, *duration));
     const auto profile_duration = flags.duration("pprof-duration", 1s);
     const auto profile_interval = flags.duration("pprof-interval", 30s);
-    const auto lookback = flags.duration("log-lookback", {});
-    for (const auto* const one : {&interval, &profile_duration, &profile_interval, &lookback}) {
+    for (const auto* const one : {&interval, &profile_duration, &profile_interval}) {
         if (!*one) return tl::unexpected{one->error()};
     }
     if (*interval > *duration || *interval == Duration{})
@@ -230,13 +231,9 @@ private:
     }
 
     void export_log(const Watched& agent) {
-        const std::string* const lookback = flags_.value("log-lookback");
-        if (lookback == nullptr && !flags_.on("log-file-export")) return;
+        if (!flags_.on("log-file-export")) return;
         Parameters parameters = agent.parameters;
-        if (lookback == nullptr) parameters.emplace_back("on_disk", "true");
-        if (lookback != nullptr)
-            parameters.insert(parameters.end(),
-                              {{"service_name", "drover"}, {"logs_since", *lookback}});
+        parameters.emplace_back("on_disk", "true");
         const std::string name = agent.folder + "/monitor_export.log";
         if (const auto done = save_log(api_, name, "/v1/agent/monitor/export", parameters); !done)
             note(name, done.error());
@@ -256,8 +253,6 @@ private:
     void follow_log(const Watched& agent) {
         Parameters parameters = agent.parameters;
         parameters.emplace_back("log_level", flags_.value_or("log-level", "TRACE"));
-        parameters.emplace_back("log_include_location",
-                                flags_.on("log-include-location", true) ? "true" : "false");
         const std::string name = agent.folder + "/monitor.log";
         keep_open(name, [&](ApiClient& api) {
             return save_log(api, name, "/v1/agent/monitor", parameters);
@@ -357,9 +352,9 @@ std::vector<FlagSpec> debug_flags() {
         {"duration", true, "how long to collect (default 5m)"},
         {"interval", true, "time between two copies of the cluster's state (default 30s)"},
         {"log-level", true, "level of the logs (default TRACE)"},
-        {"log-include-location", false, "ask for the source location of log lines (default true)"},
+        {"log-include-location", false, ""},
         {"log-file-export", false, "include each agent's log_file"},
-        {"log-lookback", true, "include this much of each agent's journal instead"},
+        {"log-lookback", true, ""},
         {"server-id", true,
          "servers to watch, separated by commas: names, leader or all (default)"},
         {"node-id", true, "nodes to watch, separated by commas: ids or all (default)"},

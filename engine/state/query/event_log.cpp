@@ -61,6 +61,23 @@ void each_changed_topic(const Changes& changes, Visit visit) {
     });
 }
 
+std::size_t weight_of(const google::protobuf::MessageLite& row) { return row.ByteSizeLong(); }
+// Its parts are shared with other rows, and its job is never sent with it.
+std::size_t weight_of(const AllocationRow& /*row*/) { return 512; }
+
+// Lets go of the rows that no event tells of, and returns the size of the others.
+std::size_t keep_topics_only(Changes& changes) {
+    std::size_t bytes = 0;
+    for_each_kind([&]<class Kind>(Kind) {
+        if constexpr (std::ranges::count(event_topics, Kind::table, &EventTopic::table) != 0) {
+            for (const auto& row : changes.of<Kind>()) bytes += weight_of(*row);
+        } else {
+            changes.of<Kind>() = {};
+        }
+    });
+    return bytes;
+}
+
 IndexSource index_of_events(const StateView& view, const Question& question) {
     std::uint64_t index = 1;
     for (const Table table : tables_of(question.query.events())) {
@@ -112,6 +129,7 @@ void EventLog::note(std::uint64_t index, const schema::Entry& entry, Changes cha
     bool has_events = false;
     each_changed_topic(changes, [&](Table /*table*/) { has_events = true; });
     if (!has_events) return;
+    bytes = std::max(bytes, keep_topics_only(changes));
     kept_.push_back(std::make_shared<const Happening>(
         Happening{index, event_type_of(entry), std::move(changes), bytes}));
     bytes_ += bytes;

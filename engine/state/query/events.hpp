@@ -52,7 +52,7 @@ struct Happening {
     std::uint64_t index{};
     std::string_view type;  // of its events, where their topic has no types of its own
     Changes changes;
-    std::size_t bytes{};  // of the entry
+    std::size_t bytes{};  // of the entry or of its rows, whichever is more
 };
 using HappeningPtr = std::shared_ptr<const Happening>;
 

@@ -55,6 +55,7 @@ TEST(OperatorOverHttp, the_autopilot_is_set_with_a_check_and_a_purged_node_comes
     EXPECT_EQ(agent.send("PUT", path + cas, schema::print_json(settings)).body, "false");
     EXPECT_EQ(text_at(agent.get(path), "LastContactThreshold"), "1s");
     EXPECT_EQ(agent.send("PUT", path, R"({"MinQuorum":-1})").status, 400U);
+    EXPECT_EQ(agent.send("PUT", path, R"({"MinQuorom":3})").status, 400U);
     EXPECT_EQ(*agent.get("/v1/operator/autopilot/health").find("Healthy"), JsonValue{true});
 
     const std::string node = "/v1/node/" + text_at(agent.get("/v1/nodes").array()->at(0), "ID");

@@ -140,6 +140,12 @@ TEST(DebugBundle, loses_secrets_by_name_by_place_and_by_value) {
                   R"("Payload":"<redacted>"}})"));
     EXPECT_EQ(without_secrets("hush https://u:p@host/a@b", {"hush"}),
               "<redacted> https://<redacted>@host/a@b");
+    EXPECT_EQ(without_secrets("no s3::https://host/a?key=b here? yes", {}),
+              "no s3::https://host/a?<redacted> here? yes");
+    EXPECT_EQ(without_secrets(*schema::parse_json(
+                  R"({"GetterSource":"git@host:a?sshkey=b","Path":"/up?token=c","Body":"d"})")),
+              *schema::parse_json(R"({"GetterSource":"git@host:a?<redacted>",)"
+                                  R"("Path":"/up?<redacted>","Body":"<redacted>"})"));
 }
 
 // A job of three allocations, each with two tasks, and the command line for its agent.

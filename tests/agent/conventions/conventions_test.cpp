@@ -196,6 +196,12 @@ TEST_F(Conventions, browsers_may_cross_origins_only_where_nomad_lets_them) {
     EXPECT_EQ(header(response, "X-Frame-Options"), "DENY");
 }
 
+TEST_F(Conventions, an_operator_narrows_the_origins) {
+    start("http_api_response_headers {\nAccess-Control-Allow-Origin = \"https://ours\"\n}");
+    const auto response = send("GET", "/v1/vars", "", {{"Origin", "http://a"}});
+    EXPECT_EQ(header(response, "Access-Control-Allow-Origin"), "https://ours");
+}
+
 TEST_F(Conventions, answers_are_compressed_unless_they_are_small_or_secret) {
     start();
     for (int i = 0; i < 210; ++i) put_job("job-" + std::to_string(i));

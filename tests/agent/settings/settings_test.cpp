@@ -229,6 +229,23 @@ bool lists_regions(const Machine& machine, const Names& regions) {
     return eventually([&] { return listed(machine, "/v1/regions") == regions; });
 }
 
+TEST(Regions, global_means_the_own_region_until_a_region_of_that_name_has_joined) {
+    Rig rig;
+    Machine& west = rig.add_server("region = \"west\"");
+    Machine& node = rig.add_node("region = \"west\"", west.rpc());
+    Machine& global = rig.add_server("");
+    for (Machine* machine : {&west, &node, &global}) ASSERT_TRUE(Rig::start(*machine));
+    const std::string jobs = "/v1/jobs?region=global";
+    ASSERT_TRUE(eventually([&] { return send(node, "GET", jobs).status == 200; }));
+    (void)send(west, "PUT", "/v1/agent/join?address=" + serf_of(global));
+    ASSERT_TRUE(lists_regions(node, {"global", "west"}));
+    for (const Machine* machine : {&west, &node}) {
+        EXPECT_TRUE(says(send(*machine, "GET", jobs).body, "No path to region"));
+        EXPECT_TRUE(says(send(*machine, "GET", "/v1/client/metadata?region=east").body,
+                         "No path to region"));
+    }
+}
+
 TEST(Regions, that_joined_list_each_other_everywhere_and_keep_their_own_clusters) {
     Rig rig;
     Machine& first = rig.add_server("region = \"a\"", 2);
@@ -332,6 +349,31 @@ TEST(ServerFolder, holds_the_state_and_is_refused_while_that_is_elsewhere) {
     fs::rename(rig.root() + "/fast", rig.root() + "/faster");
     ASSERT_TRUE(Rig::start(server));
     EXPECT_EQ(content_of(server.directory() / "data/server/node-id"), id);
+
+    server.kill();
+    fs::rename(rig.root() + "/faster", rig.root() + "/unmounted");
+    EXPECT_FALSE(Rig::start(server));
+    EXPECT_TRUE(has_logged(server, "which is missing"));
+}
+
+TEST(ServerFolder, leaves_state_in_the_default_folder_in_use_and_refuses_the_folder_of_nomad) {
+    Rig rig;
+    const std::string nomads = rig.root() + "/nomad";
+    fs::create_directories(nomads + "/raft");
+    for (const char* name : {"/node-id", "/raft/raft.db"}) std::ofstream{nomads + name} << "x";
+    const std::string key = "server { data_dir = \"" + nomads + "\" }\n";
+    Machine& server = rig.add_server(key);
+    EXPECT_FALSE(Rig::start(server));
+    EXPECT_TRUE(has_logged(server, "it holds other files"));
+
+    Rig::protect(server, "");
+    ASSERT_TRUE(Rig::start(server));
+    const std::string id = content_of(server.directory() / "data/server/node-id");
+    Rig::protect(server, key);
+    ASSERT_TRUE(Rig::start(server));
+    EXPECT_TRUE(has_logged(server, "server.data_dir has no effect while"));
+    EXPECT_EQ(content_of(server.directory() / "data/server/node-id"), id);
+    EXPECT_FALSE(fs::exists(nomads + "/raft/store"));
 }
 
 TEST(DevAgent, starts_with_the_file_of_nomads_client_suite_and_registers_as_its_keys_say) {

@@ -63,6 +63,23 @@ TEST(Events, a_slow_reader_is_refused_only_where_it_would_miss_one_of_its_own) {
     EXPECT_EQ(nodes.events().events(0).node().secret_id(), "");
 }
 
+TEST(Events, small_entries_that_rewrite_a_large_row_count_with_its_size) {
+    Cluster cluster{{1}};
+    const std::size_t leader = cluster.elect();
+    schema::Job large = service_job("a", 0);
+    auto& note = *large.add_meta();
+    note.set_key("note");
+    note.set_value(std::string(100'000, 'x'));
+    const std::uint64_t start = cluster.call(leader, register_job(large)).index();
+    for (int i = 0; i < 120; ++i) {
+        schema::Request change;
+        change.mutable_set_job_stability()->set_job_id("a");
+        change.mutable_set_job_stability()->set_stable(i % 2 == 0);
+        ASSERT_EQ(failure_of(cluster.call(leader, change)), std::nullopt);
+    }
+    EXPECT_EQ(failure_of(cluster.call(leader, events_of("Job", "*", start))), Errc::conflict);
+}
+
 TEST(Purge, what_ran_on_a_purged_node_is_replaced) {
     Cluster cluster{{1}};
     const std::size_t leader = cluster.elect();
