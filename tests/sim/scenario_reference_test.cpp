@@ -106,6 +106,7 @@ void expect_same(const std::string& what, const Words& page, const Words& reader
 std::vector<std::string> companions_at(const std::string& place) {
     if (place.empty()) return {"format: sim/1, name: x"};
     if (place == "load.job") return {"id: x", "id: x, type: batch", "id: x, copies: 2"};
+    if (place == "load.job.service") return {"check: 1s"};
     if (place == "load.client") return {"kind: cas-register"};
     if (place == "phases") return {"name: chaos", "name: liveness"};
     if (place == "swarm") return {"families: loss"};

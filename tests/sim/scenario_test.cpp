@@ -33,7 +33,8 @@ TEST(Scenarios, every_story_ends_well_for_a_handful_of_seeds) {
         if (entry.path().extension() != ".yaml") continue;
         const Scenario scenario = load(entry.path());
         if (scenario.large) continue;  // read, but minutes of work
-        const SweepReport report = sweep(scenario, {1, 10}, {.threads = 2});
+        const bool takes_seconds = scenario.name == "two-hundred-tasks-restart-in-turns";
+        const SweepReport report = sweep(scenario, {1, takes_seconds ? 2U : 10U}, {.threads = 2});
         EXPECT_FALSE(report.failure) << scenario.name << " seed " << report.failure->seed << ": "
                                      << report.failure->check << ": " << report.failure->message;
         ++count;

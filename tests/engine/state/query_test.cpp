@@ -362,7 +362,8 @@ TEST(Watch, EveryQueryThatIsAnsweredHereCanBeWaitedFor) {
     const auto* kinds = schema::Query::descriptor()->FindOneofByName("kind");
     const auto ours = [](const std::string& kind) {
         return kind != "raft_configuration" && kind != "raft_state" && kind != "leader" &&
-               kind != "upgrade_status" && kind != "snapshot" && kind != "members";
+               kind != "upgrade_status" && kind != "snapshot" && kind != "members" &&
+               kind != "autopilot_configuration" && kind != "gauges";
     };
     for (int i = 0; i < kinds->field_count(); ++i) {
         const auto* field = kinds->field(i);
