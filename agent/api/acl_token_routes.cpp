@@ -31,11 +31,12 @@ std::optional<std::string> secret_in_body(const ExchangePtr& exchange, const std
     return std::nullopt;
 }
 
-// Since 1.10.1 clients tell by this token that a cluster has no access control.
+// Since 1.10.1 clients tell by this token that a cluster has no access control. Older web
+// interfaces take it for a real token, and hide every button unless it may do everything.
 JsonValue token_of_an_open_cluster() {
     schema::AclToken token;
     token.set_name("ACLs disabled token");
-    token.set_type("client");
+    token.set_type("management");
     JsonValue json = token_json(token);
     json.set("AccessorID", "acls-disabled");
     json.set("Hash", {});

@@ -126,7 +126,7 @@ JsonValue evaluation_stub(const schema::Evaluation& evaluation) {
           "Status", "StatusDescription", "WaitUntil", "NextEval", "PreviousEval", "BlockedEval",
           "CreateIndex", "ModifyIndex", "CreateTime", "ModifyTime"}) {
         const JsonValue* const value = whole.find(member);
-        stub.emplace_back(member, value == nullptr ? JsonValue{} : *value);
+        if (value != nullptr) stub.emplace_back(member, *value);
     }
     return stub;
 }

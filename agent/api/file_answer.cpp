@@ -31,7 +31,9 @@ unsigned status_of(Errc code) {
 
 std::string frame(const FileChunk& chunk) {
     JsonValue json = JsonValue::Object{};
-    if (chunk.offset != 0) json.set("Offset", chunk.offset);
+    // A client that polls asks for this offset next, so it is the one after the data.
+    const std::int64_t end = chunk.offset + std::ssize(chunk.bytes);
+    if (end != 0) json.set("Offset", end);
     if (!chunk.bytes.empty()) json.set("Data", schema::base64(chunk.bytes));
     json.set("File", chunk.file);
     if (!chunk.event.empty()) json.set("FileEvent", chunk.event);

@@ -95,7 +95,8 @@ void read_part(const ExchangePtr& exchange, FileRequest wanted) {
     const auto limit = exchange->integer("limit", -1);
     if (!offset || !limit) return;
     wanted.offset = *offset;
-    if (!exchange->text("limit").empty()) wanted.limit = *limit;
+    // `nomad alloc fs -tail -n` asks for the rest of a file with the limit -1.
+    if (*limit >= 0) wanted.limit = *limit;
     read_file(exchange, wanted, FileForm::text);
 }
 

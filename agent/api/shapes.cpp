@@ -92,7 +92,7 @@ JsonValue job_stub(const schema::Job& job, const schema::JobSummary* summary, bo
     add("Type", job.type());
     add("Priority", job.priority());
     add("Periodic", job.has_periodic());
-    add("ParameterizedJob", job.has_parameterized_job());
+    add("ParameterizedJob", job.has_parameterized_job() && !job.dispatched());
     add("Stop", job.stop());
     add("Status", job.status());
     add("StatusDescription", job.status_description());
@@ -146,7 +146,9 @@ JsonValue whole_allocation(const schema::Allocation& allocation, const schema::J
     whole.set("NetworkStatus", schema::to_json_value(allocation.network_status()));
     std::int64_t cpu = 0, cores = 0, memory = 0;
     JsonValue::Object tasks;
+    google::protobuf::RepeatedPtrField<schema::NetworkResource> networks;
     for (const auto& task : allocation.allocated_resources().tasks()) {
+        networks.MergeFrom(task.networks());
         cpu += task.cpu().cpu_shares();
         cores += task.cpu().reserved_cores_size();
         memory += task.memory().memory_mb();
@@ -156,8 +158,9 @@ JsonValue whole_allocation(const schema::Allocation& allocation, const schema::J
                              task.memory().memory_mb(), 0, networks_of(task.networks())));
     }
     const auto& shared = allocation.allocated_resources().shared();
-    whole.set("Resources", legacy_resources(cpu, cores, memory, shared.disk_mb(),
-                                            networks_of(shared.networks())));
+    networks.MergeFrom(shared.networks());
+    whole.set("Resources",
+              legacy_resources(cpu, cores, memory, shared.disk_mb(), networks_of(networks)));
     whole.set("SharedResources",
               legacy_resources(0, 0, 0, shared.disk_mb(), networks_of(shared.networks())));
     whole.set("TaskResources", std::move(tasks));
@@ -207,7 +210,10 @@ JsonValue whole_node(const schema::Node& node) {
 }
 
 JsonValue whole_evaluation(const schema::Evaluation& evaluation) {
-    return schema::to_json_value(evaluation);
+    JsonValue whole = schema::to_json_value(evaluation);
+    // Nomad's web interface takes an empty id for that of a node, and its list of nodes then fails.
+    if (evaluation.node_id().empty()) whole.remove("NodeID");
+    return whole;
 }
 
 JsonValue job_written(const schema::Response& response) {

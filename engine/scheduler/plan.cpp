@@ -194,6 +194,12 @@ void Run::finish(Reconciliation& result) {
     auto& evaluation = *output_.mutable_evaluation();
     if (result.current && is_active(*result.current)) {
         evaluation.set_deployment_id(result.current->id());
+    } else if (job_ && evaluation_.triggered_by() == "job-register") {
+        // levant waits for this id also where the job was unchanged and is deployed already.
+        const auto done = view_.latest_deployment(state::key_of(*job_));
+        if (done && done->status() == "successful" && done->job_version() == job_->version() &&
+            done->job_create_index() == job_->create_index())
+            evaluation.set_deployment_id(done->id());
     }
     for (auto& follow_up : result.follow_ups) {
         follow_up.set_previous_eval(evaluation_.id());

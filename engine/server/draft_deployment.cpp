@@ -15,6 +15,22 @@ bool is_over(const schema::Deployment& deployment) {
     return status == "failed" || status == "successful" || status == "cancelled";
 }
 
+// Programs compare the whole text, as python-nomad's tests do.
+const char* too_late_for(schema::UpdateDeploymentRequest::Action action) {
+    switch (action) {
+        case schema::UpdateDeploymentRequest::FAIL:
+            return "can't fail terminal deployment";
+        case schema::UpdateDeploymentRequest::PAUSE:
+            return "can't pause terminal deployment";
+        case schema::UpdateDeploymentRequest::RESUME:
+            return "can't resume terminal deployment";
+        case schema::UpdateDeploymentRequest::PROMOTE:
+            return "can't promote terminal deployment";
+        default:
+            return "can't set health of allocations for a terminal deployment";
+    }
+}
+
 bool any_auto_revert(const schema::Deployment& deployment) {
     return std::any_of(deployment.task_groups().begin(), deployment.task_groups().end(),
                        [](const auto& group) { return group.auto_revert(); });
@@ -83,11 +99,7 @@ Result<Draft> draft_update_deployment(const DraftContext& context) {
     const Uuid id = state::to_uuid(request.deployment_id());
     const state::DeploymentPtr deployment = context.view.deployment(id);
     if (!deployment) return fail(Errc::not_found, "deployment not found: " + id.text());
-    if (is_over(*deployment)) {
-        return fail(Errc::invalid_argument, "deployment " + id.text() + " has terminal status \"" +
-                                                deployment->status() +
-                                                "\": it can no longer be changed");
-    }
+    if (is_over(*deployment)) return fail(Errc::invalid_argument, too_late_for(request.action()));
     auto entry = entry_for(context);
     auto& body = *entry->mutable_change_deployment();
     body.set_deployment_id(deployment->id());

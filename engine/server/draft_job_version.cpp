@@ -24,6 +24,10 @@ std::shared_ptr<schema::Entry> next_version(const DraftContext& context, schema:
     auto& body = *entry->mutable_register_job();
     body.set_enforce_index(true);
     body.set_job_modify_index(context.view.job(state::key_of(job))->job_modify_index());
+    // The new version keeps the job file of the one that it is made of.
+    const auto source =
+        context.view.find<state::JobSubmissions>({state::key_of(job), job.version()});
+    if (source) *body.mutable_submission() = *source;
     job.set_stable(false);
     job.clear_version_tag();
     job.set_submit_time(context.mint.wall.value());
@@ -58,6 +62,7 @@ Result<Draft> draft_revert_job(const DraftContext& context) {
     auto admitted = admit_job(context.view, context.request, *target, context.job_max_count,
                               context.job_bounds);
     if (!admitted) return tl::unexpected{admitted.error()};
+    admitted->job.set_version(target->version());
     return Draft{sealed(next_version(context, std::move(admitted->job), "job-register")),
                  std::move(admitted->warnings)};
 }

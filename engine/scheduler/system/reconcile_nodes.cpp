@@ -44,6 +44,7 @@ private:
     std::map<std::string, std::string, std::less<>> required_;  // name -> group
     std::set<Slot> held_;
     std::map<Slot, state::AllocationPtr> ended_;  // the newest of each
+    std::map<Slot, state::AllocationPtr> leaving_;  // asked to go, and stopped by this run
 };
 
 NodeReconciliation NodeRun::run() {
@@ -101,6 +102,7 @@ void NodeRun::look_at(const state::AllocationPtr& row) {
         // Asked to go by an operator or by the drain of its node: to a node that is still in use a
         // system job comes back.
         if (inputs_.to_completion) held_.insert(slot);
+        leaving_[slot] = row;
         return stop(row, tainted_node, gone ? "lost" : "");
     }
     if (is_expired(*row, inputs_.now)) return stop(row, lost_node, "lost");
@@ -162,7 +164,11 @@ void NodeRun::place_missing(const Uuid& node) {
             ignore(*ended->second);
             continue;
         }
-        result_.place.push_back({node, group, name, known ? ended->second : nullptr});
+        state::AllocationPtr previous = known ? ended->second : nullptr;
+        // `nomad job restart -reschedule` waits until the stopped one names its successor.
+        if (const auto left = leaving_.find({node, name}); left != leaving_.end())
+            previous = left->second;
+        result_.place.push_back({node, group, name, std::move(previous)});
         auto& desired = result_.desired[group];
         desired.set_place(desired.place() + 1);
     }

@@ -22,6 +22,7 @@ void copy_job(const schema::Job& job, const schema::Query& query, schema::Job& i
     // Lists show only whether a job has these.
     if (job.has_periodic()) into.mutable_periodic();
     if (job.has_parameterized_job()) into.mutable_parameterized_job();
+    into.set_dispatched(job.dispatched());
     if (query.job_stubs().meta()) *into.mutable_meta() = job.meta();
     into.set_stop(job.stop());
     into.set_parent_id(job.parent_id());

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/state/apply.hpp"
 #include "engine/state/query/job_list.hpp"
 #include "engine/state/query/read.hpp"
 
@@ -31,7 +32,21 @@ void list_versions(const Asked& asked) {
 
 JobSubmissions::Pointer submission_of(const StateView& view, const Question& question) {
     const auto& asked = question.query.job_submission();
-    return view.find<JobSubmissions>({question.job(asked.job_id()), asked.version()});
+    const JobKey key = question.job(asked.job_id());
+    if (auto own = view.find<JobSubmissions>({key, asked.version()})) return own;
+    // Stopping a job makes a version without a job file: that of the version before still holds.
+    const JobPtr stopped = view.job_version(key, asked.version());
+    if (!stopped || !stopped->stop() || asked.version() == 0) return nullptr;
+    const JobPtr before = view.job_version(key, asked.version() - 1);
+    const auto source = view.find<JobSubmissions>({key, asked.version() - 1});
+    if (!before || !source) return nullptr;
+    schema::Job expected = *before;
+    expected.set_stop(true);
+    if (!same_specification(expected, *stopped)) return nullptr;
+    auto row = std::make_shared<schema::JobSubmission>(*source);
+    row->set_version(stopped->version());
+    row->set_job_modify_index(stopped->job_modify_index());
+    return row;
 }
 
 constexpr std::array reads{

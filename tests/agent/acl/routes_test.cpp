@@ -75,6 +75,7 @@ TEST(AclRoutes, say_so_where_access_control_is_off) {
     for (const std::string path : {"bootstrap", "token", "token/onetime", "role"})
         EXPECT_EQ(agent.send("PUT", "/v1/acl/" + path, "{}").line(), "400 ACL support disabled");
     EXPECT_EQ(agent.must("GET", "/v1/acl/token/self").text("AccessorID"), "acls-disabled");
+    EXPECT_EQ(agent.must("GET", "/v1/acl/token/self").text("Type"), "management");
 }
 
 TEST(AclRoutes, empty_lists_have_index_one) {

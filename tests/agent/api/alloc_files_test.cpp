@@ -76,11 +76,12 @@ TEST_F(AllocFilesOverHttp, contents_come_whole_in_parts_or_framed) {
     EXPECT_EQ(ask("cat", file).body, "0123456789");
     EXPECT_EQ(ask("readat", file + "&offset=3&limit=4").body, "3456");
     EXPECT_EQ(ask("readat", file + "&offset=3").body, "3456789");
+    EXPECT_EQ(ask("readat", file + "&offset=3&limit=-1").body, "3456789");
     EXPECT_EQ(ask("stream", file + "&follow=false&origin=end&offset=2&plain=true").body, "89");
     const auto frame = schema::parse_json(ask("stream", file + "&follow=false&offset=8").body);
     ASSERT_TRUE(frame);
     EXPECT_EQ(text_at(*frame, "Data"), "ODk=");
-    EXPECT_EQ(*frame->find("Offset")->integer(), 8);
+    EXPECT_EQ(*frame->find("Offset")->integer(), 10);
 }
 
 // A browser that is sent to the agent must not run what a task has written.

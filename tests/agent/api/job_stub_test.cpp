@@ -53,5 +53,24 @@ TEST(JobStub, shows_each_member_as_the_codec_does) {
     EXPECT_FALSE(*stub.find("ParameterizedJob")->boolean());
 }
 
+TEST(JobStub, a_dispatched_child_is_not_parameterized) {
+    schema::Job job;
+    job.mutable_parameterized_job();
+    EXPECT_TRUE(*job_stub(job, nullptr, false).find("ParameterizedJob")->boolean());
+    job.set_dispatched(true);
+    EXPECT_FALSE(*job_stub(job, nullptr, false).find("ParameterizedJob")->boolean());
+}
+
+TEST(WholeAllocation, its_resources_hold_the_networks_of_tasks_and_group) {
+    schema::Allocation allocation;
+    auto& given = *allocation.mutable_allocated_resources();
+    given.add_tasks()->add_networks()->add_dynamic_ports()->set_label("of_task");
+    given.mutable_shared()->add_networks()->add_dynamic_ports()->set_label("of_group");
+    const schema::JsonValue whole = whole_allocation(allocation, nullptr);
+    const std::string networks = schema::print_json(*whole.find("Resources")->find("Networks"));
+    EXPECT_NE(networks.find("of_task"), std::string::npos);
+    EXPECT_NE(networks.find("of_group"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace drover::agent

@@ -88,7 +88,9 @@ TEST_F(JobVersions, canaries_wait_for_promotion_and_a_failed_deployment_goes_bac
     EXPECT_FALSE(text_at(promoted, "EvalID").empty());
     EXPECT_TRUE(promoted.find("RevertedJobVersion")->is_null());
     deployment(1, "successful");
-    refused("/v1/deployment/promote/" + second, promote, 400, "terminal status");
+    refused("/v1/deployment/promote/" + second, promote, 400, "can't promote terminal deployment");
+    EXPECT_EQ(agent_.send("PUT", "/v1/deployment/fail/" + second).body,
+              "can't fail terminal deployment");
 
     put("/v1/jobs", job_text("c", 1), "JobRegisterResponse");
     const std::string third = deployment(2, "running");
@@ -230,6 +232,18 @@ TEST_F(JobVersions, scaling_policies_are_those_of_the_jobs) {
     EXPECT_EQ(agent_.send("GET", "/v1/scaling/policy/" + id).status, 404U);
 }
 
+TEST_F(JobVersions, the_evaluation_of_an_unchanged_job_names_its_deployment_and_no_node) {
+    put("/v1/jobs", job_text("a", 0), "JobRegisterResponse");
+    const std::string first = deployment(0, "successful");
+    const auto again = put("/v1/jobs", job_text("a", 0), "JobRegisterResponse");
+    const std::string target = "/v1/evaluation/" + text_at(again, "EvalID");
+    ASSERT_TRUE(agent_.await(
+        target, [](const JsonValue& one) { return text_at(one, "Status") == "complete"; }));
+    const JsonValue evaluation = agent_.get(target);
+    EXPECT_EQ(text_at(evaluation, "DeploymentID"), first);
+    EXPECT_EQ(evaluation.find("NodeID"), nullptr);
+}
+
 TEST_F(JobVersions, each_keeps_the_text_that_it_was_written_as) {
     const auto registration = [](const std::string& revision, const std::string& source) {
         auto body = schema::parse_json(job_text(revision, 0));
@@ -246,6 +260,16 @@ TEST_F(JobVersions, each_keeps_the_text_that_it_was_written_as) {
     EXPECT_EQ(text_at(*first.find("VariableFlags"), "count"), "2");
     EXPECT_EQ(text_at(agent_.get("/v1/job/web/submission?version=1"), "Source"),
               "job \"web\" { # the second");
+    deployment(1, "successful");
+    put("/v1/job/web/scale", R"({"Count":3,"Target":{"Group":"g"}})", "JobRegisterResponse");
+    put("/v1/job/web/revert", R"({"JobID":"web","JobVersion":0})", "JobRegisterResponse");
+    EXPECT_EQ(agent_.send("DELETE", "/v1/job/web").status, 200U);
+    const auto source = [&](const std::string& number) {
+        return text_at(agent_.get("/v1/job/web/submission?version=" + number), "Source");
+    };
+    EXPECT_EQ(source("2"), "job \"web\" { # the second") << "scaled";
+    EXPECT_EQ(source("3"), "job \"web\" { # the first") << "reverted";
+    EXPECT_EQ(source("4"), "job \"web\" { # the first") << "stopped";
     EXPECT_EQ(agent_.send("GET", "/v1/job/web/submission?version=x").status, 400U);
     EXPECT_EQ(agent_.send("DELETE", "/v1/job/web?purge=true").status, 200U);
     EXPECT_EQ(agent_.send("GET", "/v1/job/web/submission?version=1").status, 404U);

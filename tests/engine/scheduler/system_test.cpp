@@ -274,6 +274,20 @@ TEST(System, an_allocation_that_is_asked_to_migrate_leaves_a_node_that_drains) {
     EXPECT_EQ(live_on(harness, 2), 1U);
 }
 
+TEST(System, an_allocation_that_an_operator_stops_names_its_successor) {
+    Harness harness;
+    harness.add_nodes(1);
+    harness.run(system_job());
+    for (int round = 0; round < 2; ++round) {
+        const auto stopped = harness.live("agent").at(0);
+        harness.transition(stopped, [](schema::DesiredTransition& to) { to.set_migrate(true); });
+        harness.evaluate("agent", "system");
+        const auto rows = harness.live("agent");
+        ASSERT_EQ(rows.size(), 1U);
+        EXPECT_EQ(rows[0]->body.previous_allocation(), stopped->id.raw());
+    }
+}
+
 TEST(Sysbatch, what_has_ended_on_a_node_is_not_run_again_there) {
     Harness harness;
     harness.add_nodes(2);

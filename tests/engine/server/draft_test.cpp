@@ -350,7 +350,7 @@ TEST(DraftDeployment, each_wish_says_what_became_of_it) {
         EXPECT_EQ(change.status().description(), row.description);
         EXPECT_EQ(change.has_evaluation(), row.evaluated) << row.status;
     }
-    EXPECT_NE(rollout.refusal(rollout.request(Wish::PAUSE)).find("terminal status"),
+    EXPECT_NE(rollout.refusal(rollout.request(Wish::PAUSE)).find("can't pause terminal deployment"),
               std::string::npos);
 }
 
