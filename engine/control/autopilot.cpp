@@ -12,6 +12,9 @@ constexpr Duration usual_interval = std::chrono::seconds{1};
 constexpr Duration brisk_interval = std::chrono::milliseconds{100};
 // Who was silent for longer is no part of a majority that anything may rest on.
 constexpr Duration reach = std::chrono::seconds{3};
+// A cluster of two voters needs both. A second server that stops right after it joined would leave
+// the first one unable to remove it.
+constexpr Duration trial_of_the_second = std::chrono::seconds{2};
 
 }  // namespace
 
@@ -53,7 +56,8 @@ std::optional<Instant> Autopilot::healthy_since(std::uint64_t raft_id) const {
 bool Autopilot::may_vote(Instant now, const SeenServer& server) const {
     const auto& since = seen_.at(server.raft_id).healthy_since;
     if (server.voter || !since) return false;
-    return !server.came_back || now - *since >= config_.server_stabilization_time;
+    if (now - *since >= config_.server_stabilization_time) return true;
+    return !server.came_back && (seen_.size() > 2 || now - *since >= trial_of_the_second);
 }
 
 bool Autopilot::majority_in_reach(const std::vector<SeenServer>& servers) const {

@@ -119,6 +119,20 @@ TEST(Autopilot, a_newcomer_votes_as_soon_as_it_has_caught_up) {
     EXPECT_EQ(watch.wait(150ms).promote, Ids{4});
 }
 
+TEST(Autopilot, the_second_of_two_servers_votes_once_it_has_stayed_for_a_moment) {
+    Watch stays{{voter(1), learner(2)}};
+    EXPECT_EQ(stays.wait(1900ms), MemberChanges{});
+    EXPECT_EQ(stays.wait(500ms).promote, Ids{2});
+
+    Watch stops{{voter(1), learner(2)}};
+    EXPECT_EQ(stops.wait(1s), MemberChanges{});
+    stops.silent = {2};
+    EXPECT_EQ(stops.wait(30s), MemberChanges{});
+
+    Watch three{{voter(1), learner(2), learner(3)}};
+    EXPECT_EQ(three.wait(150ms).promote, (Ids{2, 3}));
+}
+
 TEST(Autopilot, who_comes_back_votes_once_it_was_healthy_for_long_enough) {
     Watch watch{{voter(1), voter(2), returned(3)}};
     EXPECT_EQ(watch.wait(9s), MemberChanges{});
