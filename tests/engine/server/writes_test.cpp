@@ -315,5 +315,16 @@ TEST(Writes, the_first_failed_disk_write_stops_the_server_for_good) {
     EXPECT_EQ(cluster.server(leader).next_deadline(), std::nullopt);
 }
 
+TEST(NodeStatus, is_dated_with_the_next_whole_second) {
+    Cluster cluster{{1}};
+    const std::size_t leader = cluster.elect();
+    ASSERT_EQ(failure_of(cluster.call(leader, register_node(1))), std::nullopt);
+    ASSERT_EQ(failure_of(cluster.call(leader, node_status(1, "ready"))), std::nullopt);
+    const auto node = cluster.server(leader).view().node(node_id(1));
+    const std::int64_t registered = node->events(0).timestamp() / 1'000'000'000;
+    EXPECT_GT(node->status_updated_at(), registered);
+    EXPECT_LE(node->status_updated_at(), registered + 2);
+}
+
 }  // namespace
 }  // namespace drover::server
