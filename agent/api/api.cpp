@@ -102,7 +102,11 @@ void dispatch(const ExchangePtr& exchange) {
     if (path.starts_with("/v1/job//") && !exchange->is_get())
         return exchange->fail(404, "job not found");
     if (const std::string meant = cleaned(path); meant != path) {
-        return exchange->redirect(meant + exchange->request().target.substr(path.size()));
+        const std::string target = meant + exchange->request().target.substr(path.size());
+        // An exec without an allocation: old clients follow no redirect here, and match this one.
+        if (path == "/v1/client/allocation//exec")
+            return answer_as_is(*exchange, 301, "Moved Permanently", {{"Location", target}});
+        return exchange->redirect(target);
     }
     if (route_absent(exchange)) return;
     const auto& segments = exchange->request().segments;

@@ -136,8 +136,10 @@ Result<Draft> draft_delete_node_pool(const DraftContext& context) {
 Result<Draft> draft_upsert_namespace(const DraftContext& context) {
     const schema::Namespace& wanted = context.request.upsert_namespace();
     if (!is_name(wanted.name(), "-")) {
-        return fail(Errc::invalid_argument, "invalid namespace name " + quoted(wanted.name()) +
-                                                ": write 1 to 128 letters, digits and -");
+        // Nomad's clients look for these words, up to the full stop.
+        return fail(Errc::invalid_argument, "Invalid namespace: invalid name " +
+                                                quoted(wanted.name()) +
+                                                ". Write 1 to 128 letters, digits and -");
     }
     if (auto checked = check_description(wanted.description()); !checked) {
         return tl::unexpected{checked.error()};

@@ -154,6 +154,10 @@ TEST_F(Conventions, statuses_and_texts_are_those_that_clients_match) {
                           {"GET", "/v1/client/fs/ls/" + unknown_id, "", 404, unknown_allocation},
                           {"GET", "/v1/allocation/" + unknown_id, "", 404, "alloc not found"},
                           {"PUT", "/v1/job//scale", "{}", 404, "job not found"},
+                          {"GET", "/v1/client/allocation//exec", "", 301, "Moved Permanently"},
+                          {"PUT", "/v1/namespace", R"({"Name":"a b"})", 400,
+                           "Invalid namespace: invalid name \"a b\". Write 1 to 128 letters, "
+                           "digits and -"},
                           {"POST", "/v1/jobs/statuses", "{}", 400, "no jobs in request"},
                           {"GET", "/v1/jobs?per_page=x", "", 400,
                            "Expect a number for `per_page` query string parameter"},
