@@ -13,6 +13,12 @@ namespace drover::io {
 // Whether the Accept-Encoding of a request names gzip, with a weight above 0.
 [[nodiscard]] bool accepts_gzip(const HttpFields& request_headers);
 
+// A smaller body gains next to nothing. A larger whole one would hold up the other work of its
+// thread; long lists come as streams, which are compressed piece by piece.
+[[nodiscard]] constexpr bool is_worth_gzip(std::size_t bytes) {
+    return bytes >= 256 && bytes <= std::size_t{4} << 20;
+}
+
 // One body after the other; it holds some 256 KiB. One thread at a time may use it.
 class Gzip {
 public:

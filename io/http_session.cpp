@@ -22,10 +22,6 @@ constexpr std::size_t linger_bytes_max = std::size_t{64} << 20;
 constexpr Duration linger_time = std::chrono::seconds{2};
 constexpr Duration half_closed_time = std::chrono::seconds{5};
 constexpr std::size_t early_bytes_max = 4096;  // taken at once
-// A smaller body gains next to nothing. A larger whole one would hold up the other connections of
-// its thread; long lists come as streams, which are compressed piece by piece.
-constexpr std::size_t compressed_bytes_min = 256;
-constexpr std::size_t compressed_bytes_max = std::size_t{4} << 20;
 constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
 
 bool has_body(unsigned status) { return status >= 200 && status != 204 && status != 304; }
@@ -288,13 +284,12 @@ std::string HttpSession::head(unsigned status, const HttpFields& headers,
 
 bool HttpSession::compresses(const HttpFields& headers) const {
     const std::string* const vary = takes_gzip_ ? find_header(headers, "Vary") : nullptr;
-    return vary != nullptr && *vary == "Accept-Encoding";
+    return vary != nullptr && *vary == "Accept-Encoding" &&
+           find_header(headers, "Content-Encoding") == nullptr;
 }
 
 void HttpSession::answer(HttpResponse response) {
-    const std::size_t size = response.body.size();
-    if (size >= compressed_bytes_min && size <= compressed_bytes_max &&
-        compresses(response.headers)) {
+    if (is_worth_gzip(response.body.size()) && compresses(response.headers)) {
         if (!loop_.gzip) loop_.gzip.emplace();
         response.body = loop_.gzip->finish(response.body);
         response.headers.emplace_back("Content-Encoding", "gzip");

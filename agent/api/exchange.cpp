@@ -7,6 +7,7 @@
 #include "agent/api/number_in.hpp"
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
+#include "io/http_gzip.hpp"
 
 namespace drover::agent {
 namespace {
@@ -242,7 +243,22 @@ void Exchange::answer(const schema::JsonValue& json, const schema::Response* res
 }
 
 void Exchange::answer(const KnownAnswer& known, const schema::Response& response) const {
-    send(200, known.body, json_headers(&response, known.next_token));
+    io::HttpFields headers = json_headers(&response, known.next_token);
+    if (known.is_gzip) headers.emplace_back("Content-Encoding", "gzip");
+    send(200, known.body, std::move(headers));
+}
+
+// Kept so, a list is compressed once for all its watchers, and takes a tenth of the room.
+KnownAnswer Exchange::prepared(const schema::JsonValue& json,
+                               const schema::Response& response) const {
+    KnownAnswer known{response.index(), response.next_token(),
+                      schema::print_json(json, wants_pretty())};
+    known.is_gzip = io::is_worth_gzip(known.body.size()) && may_be_compressed(request_.path) &&
+                    io::accepts_gzip(request_.headers);
+    if (!known.is_gzip) return known;
+    thread_local io::Gzip gzip;
+    known.body = gzip.finish(known.body);
+    return known;
 }
 
 io::HttpBody Exchange::begin_answer(const schema::Response& response) const {

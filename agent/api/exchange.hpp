@@ -76,7 +76,9 @@ public:
     void invalid_method() const { fail(405, "Invalid method"); }
     // Headers that tell the state of the answer come from `response`, where there is one.
     void answer(const schema::JsonValue& json, const schema::Response* response = nullptr) const;
-    // With a body that is printed already.
+    // The body as this request wants it: printed, and compressed where that is allowed.
+    [[nodiscard]] KnownAnswer prepared(const schema::JsonValue& json,
+                                       const schema::Response& response) const;
     void answer(const KnownAnswer& known, const schema::Response& response) const;
     // Begins an answer whose body follows in pieces.
     [[nodiscard]] io::HttpBody begin_answer(const schema::Response& response) const;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "io/http_gzip.hpp"
+
 namespace drover::agent {
 
 std::string KnownAnswers::name_of(const io::HttpRequest& request) {
@@ -19,6 +21,7 @@ std::string KnownAnswers::name_of(const io::HttpRequest& request) {
         const std::string* const token = io::find_header(request.headers, header);
         add(token == nullptr ? "" : *token);
     }
+    add(io::accepts_gzip(request.headers) ? "gzip" : "");
     return name;
 }
 

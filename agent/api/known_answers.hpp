@@ -18,6 +18,7 @@ struct KnownAnswer {
     std::uint64_t index{};
     std::string next_token;
     std::string body;
+    bool is_gzip{};
 };
 using KnownAnswerPtr = std::shared_ptr<const KnownAnswer>;
 

@@ -42,16 +42,7 @@ private:
         if (response.unchanged() && known_ && !response.filtered())
             return exchange_->answer(*known_, response);
         const bool goes_on = request_->query().turn_size() != 0 && !response.next_token().empty();
-        if (!goes_on) {
-            auto answer = std::make_shared<const KnownAnswer>(
-                KnownAnswer{response.index(), response.next_token(),
-                            schema::print_json(items_(response), pretty_)});
-            exchange_->answer(*answer, response);
-            // What a caller may see changes without the list's index.
-            if (state::is_list(request_->query()) && !response.filtered())
-                exchange_->known_answers().keep(name_, std::move(answer));
-            return;
-        }
+        if (!goes_on) return answer_whole(response);
         {
             const std::lock_guard lock{mutex_};
             body_ = exchange_->begin_answer(response);
@@ -63,6 +54,19 @@ private:
             if (const auto self = weak.lock()) self->end();
         });
         go_on(response);
+    }
+
+    void answer_whole(const schema::Response& response) {
+        // What a caller may see changes without the list's index.
+        const bool is_kept = state::is_list(request_->query()) && !response.filtered();
+        // One change wakes all watchers of a list, and the first of them prints it for the others.
+        KnownAnswerPtr answer = is_kept ? exchange_->known_answers().find(name_) : nullptr;
+        if (!answer || answer == known_ || answer->index != response.index()) {
+            answer = std::make_shared<const KnownAnswer>(
+                exchange_->prepared(items_(response), response));
+            if (is_kept) exchange_->known_answers().keep(name_, answer);
+        }
+        exchange_->answer(*answer, response);
     }
 
     void go_on(const schema::Response& response) {

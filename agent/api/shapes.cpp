@@ -121,21 +121,31 @@ JsonValue allocation_stub(const schema::Allocation& allocation, const schema::Jo
                           bool resources, bool task_states) {
     JsonValue::Object stub;
     stub.reserve(28);
-    add_members(stub, allocation,
-                {"ID", "EvalID", "Name", "Namespace", "NodeID", "NodeName", "JobID"});
+    stub.emplace_back("ID", id_text(allocation.id()));
+    stub.emplace_back("EvalID", id_text(allocation.eval_id()));
+    stub.emplace_back("Name", allocation.name());
+    stub.emplace_back("Namespace", allocation.namespace_());
+    stub.emplace_back("NodeID", id_text(allocation.node_id()));
+    stub.emplace_back("NodeName", allocation.node_name());
+    stub.emplace_back("JobID", allocation.job_id());
     stub.emplace_back("JobType", job == nullptr ? std::string{} : job->type());
     stub.emplace_back("JobVersion", job == nullptr ? allocation.job_version() : job->version());
     stub.emplace_back("TaskGroup", allocation.task_group());
     if (resources) add_members(stub, allocation, {"AllocatedResources"});
-    add_members(stub, allocation,
-                {"DesiredStatus", "DesiredDescription", "DesiredTransition", "ClientStatus",
-                 "ClientDescription"});
+    stub.emplace_back("DesiredStatus", allocation.desired_status());
+    stub.emplace_back("DesiredDescription", allocation.desired_description());
+    add_members(stub, allocation, {"DesiredTransition"});
+    stub.emplace_back("ClientStatus", allocation.client_status());
+    stub.emplace_back("ClientDescription", allocation.client_description());
     stub.emplace_back("TaskStates",
                       task_states ? schema::to_json_member(allocation, "TaskStates") : JsonValue{});
     add_members(stub, allocation,
                 {"DeploymentStatus", "FollowupEvalID", "NextAllocation", "RescheduleTracker",
-                 "PreemptedAllocations", "PreemptedByAllocation", "CreateIndex", "ModifyIndex",
-                 "CreateTime", "ModifyTime"});
+                 "PreemptedAllocations", "PreemptedByAllocation"});
+    stub.emplace_back("CreateIndex", allocation.create_index());
+    stub.emplace_back("ModifyIndex", allocation.modify_index());
+    stub.emplace_back("CreateTime", allocation.create_time());
+    stub.emplace_back("ModifyTime", allocation.modify_time());
     return stub;
 }
 

@@ -41,18 +41,25 @@ JsonValue free_form(const Value& value) {
     return JsonValue{std::move(items)};
 }
 
+// A message looks its reflection up anew at each call, which costs more than reading a field.
+struct Reflected {
+    explicit Reflected(const pb::Message& one) : message{one}, reflection{*one.GetReflection()} {}
+    const pb::Message& message;
+    const pb::Reflection& reflection;
+};
+
 class Writer {
 public:
     explicit Writer(const JsonStyle& style) : style_{style} {}
 
-    JsonValue message(const pb::Message& message, const pb::FieldDescriptor* without = nullptr) {
-        if (message.GetDescriptor() == Value::descriptor()) {
-            return free_form(static_cast<const Value&>(message));
-        }
-        if (message.GetDescriptor() == ObjectValue::descriptor()) {
-            return free_form(static_cast<const ObjectValue&>(message));
-        }
-        const auto& fields = plan_of(*message.GetDescriptor()).fields;
+    JsonValue message(const pb::Message& whole, const pb::FieldDescriptor* without = nullptr) {
+        static const pb::Descriptor* const value_type = Value::descriptor();
+        static const pb::Descriptor* const object_type = ObjectValue::descriptor();
+        const pb::Descriptor* const type = whole.GetDescriptor();
+        if (type == value_type) return free_form(static_cast<const Value&>(whole));
+        if (type == object_type) return free_form(static_cast<const ObjectValue&>(whole));
+        const Reflected message{whole};
+        const auto& fields = plan_of(*type).fields;
         JsonValue::Object members;
         members.reserve(fields.size());
         for (const FieldPlan& plan : fields) {
@@ -63,49 +70,50 @@ public:
         return JsonValue{std::move(members)};
     }
 
-    JsonValue member(const pb::Message& message, std::string_view name) {
-        const FieldPlan* const plan = plan_of(*message.GetDescriptor()).find(name);
+    JsonValue member(const pb::Message& whole, std::string_view name) {
+        const Reflected message{whole};
+        const FieldPlan* const plan = plan_of(*whole.GetDescriptor()).find(name);
         if (plan == nullptr || plan->hidden) return {};
         if (plan->omit_empty && is_empty(message, *plan)) return {};
         return field(message, *plan);
     }
 
 private:
-    static bool is_empty(const pb::Message& message, const FieldPlan& plan) {
-        const pb::Reflection* reflection = message.GetReflection();
-        if (plan.field->is_repeated()) return reflection->FieldSize(message, plan.field) == 0;
-        return !reflection->HasField(message, plan.field);
+    static bool is_empty(const Reflected& from, const FieldPlan& plan) {
+        const auto& [message, reflection] = from;
+        if (plan.field->is_repeated()) return reflection.FieldSize(message, plan.field) == 0;
+        return !reflection.HasField(message, plan.field);
     }
 
-    JsonValue field(const pb::Message& message, const FieldPlan& plan) {
-        const pb::Reflection* reflection = message.GetReflection();
+    JsonValue field(const Reflected& from, const FieldPlan& plan) {
+        const auto& [message, reflection] = from;
         if (plan.field->is_repeated())
-            return plan.secret && style_.redact ? JsonValue{} : list(message, plan);
+            return plan.secret && style_.redact ? JsonValue{} : list(from, plan);
         if (plan.field->has_presence() && !plan.as_value &&
-            !reflection->HasField(message, plan.field)) {
+            !reflection.HasField(message, plan.field)) {
             return {};
         }
         if (plan.secret && style_.redact) return JsonValue{""};
-        return scalar(message, plan, -1);
+        return scalar(from, plan, -1);
     }
 
-    JsonValue list(const pb::Message& message, const FieldPlan& plan) {
-        int size = message.GetReflection()->FieldSize(message, plan.field);
-        if (plan.map_key != nullptr) return map(message, plan, size);
+    JsonValue list(const Reflected& from, const FieldPlan& plan) {
+        int size = from.reflection.FieldSize(from.message, plan.field);
+        if (plan.map_key != nullptr) return map(from, plan, size);
         if (size == 0 && !plan.empty_list) return {};
         JsonValue::Array items;
         items.reserve(static_cast<std::size_t>(size));
-        for (int at = 0; at < size; ++at) items.push_back(scalar(message, plan, at));
+        for (int at = 0; at < size; ++at) items.push_back(scalar(from, plan, at));
         return JsonValue{std::move(items)};
     }
 
-    JsonValue map(const pb::Message& message, const FieldPlan& plan, int size) {
+    JsonValue map(const Reflected& from, const FieldPlan& plan, int size) {
         if (size == 0 && !plan.empty_list) return {};
         JsonValue::Object members;
         members.reserve(static_cast<std::size_t>(size));
         for (int at = 0; at < size; ++at) {
             const pb::Message& row =
-                message.GetReflection()->GetRepeatedMessage(message, plan.field, at);
+                from.reflection.GetRepeatedMessage(from.message, plan.field, at);
             std::string scratch;
             const std::string& key =
                 row.GetReflection()->GetStringReference(row, plan.map_key, &scratch);
@@ -121,14 +129,15 @@ private:
             return message(row, plan.key_shown ? nullptr : plan.map_key);
         }
         for (const FieldPlan& below : plan_of(*row.GetDescriptor()).fields) {
-            if (below.field == plan.map_value) return field(row, below);
+            if (below.field == plan.map_value) return field(Reflected{row}, below);
         }
         return {};
     }
 
     // A single value: the field's own (at < 0), or one of a list.
-    JsonValue scalar(const pb::Message& message, const FieldPlan& plan, int at) {
-        const pb::Reflection* r = message.GetReflection();
+    JsonValue scalar(const Reflected& from, const FieldPlan& plan, int at) {
+        const pb::Message& message = from.message;
+        const pb::Reflection* r = &from.reflection;
         const pb::FieldDescriptor* f = plan.field;
         using Type = pb::FieldDescriptor;
         switch (f->cpp_type()) {
@@ -158,15 +167,17 @@ private:
             case Type::CPPTYPE_ENUM:
                 return JsonValue{
                     (at < 0 ? r->GetEnum(message, f) : r->GetRepeatedEnum(message, f, at))->name()};
-            case Type::CPPTYPE_STRING: return text(message, plan, at);
+            case Type::CPPTYPE_STRING:
+                return text(from, plan, at);
             case Type::CPPTYPE_MESSAGE: break;
         }
         return this->message(at < 0 ? r->GetMessage(message, f)
                                     : r->GetRepeatedMessage(message, f, at));
     }
 
-    static JsonValue text(const pb::Message& message, const FieldPlan& plan, int at) {
-        const pb::Reflection* r = message.GetReflection();
+    static JsonValue text(const Reflected& from, const FieldPlan& plan, int at) {
+        const pb::Message& message = from.message;
+        const pb::Reflection* r = &from.reflection;
         std::string scratch;
         const std::string& value =
             at < 0 ? r->GetStringReference(message, plan.field, &scratch)
