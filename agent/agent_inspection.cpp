@@ -24,6 +24,7 @@ using schema::JsonValue;
 
 constexpr long inspections_max = 128;
 constexpr Duration result_poll = std::chrono::milliseconds{2};
+constexpr Duration eligibility_timeout = std::chrono::seconds{5};
 constexpr const char* needs_debug =
     "Permission denied: this needs enable_debug = true on the agent, or access control";
 
@@ -95,7 +96,27 @@ struct Agent::Impl::Inspecting : Inspector {
           exporter{whole.config_,
                    whole.rounds,
                    {whole.server.get(), whole.client.get(),
-                    counter_of_connections(whole.addressing().http.listen)}} {}
+                    counter_of_connections(whole.addressing().http.listen),
+                    whole.certificate ? whole.certificate->credentials() : nullptr,
+                    [this] { return ask_eligibility(); }}} {}
+
+    std::future<std::string> ask_eligibility() {
+        const auto node = agent.client->node();
+        const auto request = std::make_shared<schema::Request>();
+        request->mutable_authentication()->set_node_id(node->id());
+        request->mutable_authentication()->set_node_secret(node->secret_id());
+        request->set_request_id(agent.mint().raw());
+        request->set_region(agent.config_.region);
+        request->set_consistency(schema::STALE);
+        request->set_timeout_ns(eligibility_timeout.count());
+        request->mutable_query()->set_node(node->id());
+        const auto promise = std::make_shared<std::promise<std::string>>();
+        auto told = promise->get_future();
+        (void)agent.ask(request, [promise](const server::ResponsePtr& response) {
+            promise->set_value(response->node().scheduling_eligibility());
+        });
+        return told;
+    }
 
     // ---- inspections
 

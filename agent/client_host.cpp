@@ -30,8 +30,13 @@ ClientHost::ClientHost(Config config, AskServer ask, DataArrivals::Open open_dat
     : config_{std::move(config)},
       ask_{std::move(ask)},
       networks_{config_.client.network, config_.client_dir() + "/networks"},
-      arrivals_{config_.alloc_dir(), std::move(open_data),
-                [this](client::Input news) { engine_->deliver(std::move(news)); }} {
+      arrivals_{config_.alloc_dir(), std::move(open_data), [this](client::Input news) {
+                    if (const auto* const done = std::get_if<client::DataFetched>(&news))
+                        meter_.fetching(done->allocation, false);
+                    if (const auto* const failed = std::get_if<client::DataFetchFailed>(&news))
+                        meter_.fetching(failed->allocation, false);
+                    engine_->deliver(std::move(news));
+                }} {
     drivers_ = drivers::DriverRegistry::with_builtin(config_.client.drivers);
     for (const auto& name : drivers_.names()) {
         if (!config_.client.offers_driver(name)) drivers_.withhold(name);
@@ -266,8 +271,14 @@ void ClientHost::perform(client::Client& engine, std::vector<client::Effect>& ef
 void ClientHost::carry_out(client::Effect& effect) {
     std::visit(Match{[&](client::SendRequest& one) { send_request(one); },
                      [&](client::WriteState& one) { write_state(one); },
-                     [&](client::FetchData& one) { arrivals_.begin(one); },
-                     [&](client::AbandonData& one) { arrivals_.abandon(one.allocation); },
+                     [&](client::FetchData& one) {
+                         meter_.fetching(one.allocation, true);
+                         arrivals_.begin(one);
+                     },
+                     [&](client::AbandonData& one) {
+                         arrivals_.abandon(one.allocation);
+                         meter_.fetching(one.allocation, false);
+                     },
                      [&](client::PrepareGround& one) { prepare_ground(one); },
                      [&](client::EndNetwork& one) { end_network(one); },
                      [&](client::DestroyGround& one) { destroy_ground(one); },

@@ -362,6 +362,9 @@ void ServerHost::message(std::uint64_t from_raft_id, const std::string& address,
             "a peer's message was dropped: " + message.error().message);
         return;
     }
+    if (const auto* const asked = std::get_if<server::PlanRequest>(&*message))
+        meter_.plan_requested(asked->worker, asked->evaluation);
+    if (std::holds_alternative<server::PlanResponse>(*message)) meter_.plan_arrived(io::now());
     // A full queue drops the message: the protocol expects loss.
     // The last part of a snapshot makes a long step, which the transport's thread cannot spare.
     const bool part = std::holds_alternative<server::SnapshotPart>(*message);
@@ -377,10 +380,10 @@ void ServerHost::drained() {
 // ---- effects
 
 void ServerHost::perform(server::Server& engine, std::vector<server::Effect>& effects) {
+    meter_.stepped(engine);
     const auto leader = engine.raft().leader();
     const bool had_none = leader_.exchange(leader ? leader->value() : 0) == 0;
     if (had_none && leader) learn([](membership::AddressBook&, Instant) {});
-    meter_.stepped(engine.raft());
     for (auto& effect : effects) carry_out(effect);
     note_membership(engine);
 }
@@ -445,18 +448,15 @@ void ServerHost::write_log(const raft::WriteLog& write) {
             return;
         }
     }
-    const Instant began = io::now();
-    meter_.appended(write, began);
-    metrics::Series* const timer =
-        meter_.leads() ? &meter_.leaders_writes : &meter_.followers_writes;
+    const auto timed = meter_.appended(write, io::now());
     const auto submitted =
         store_->submit(storage::encode(write), io::Durability::synced,
-                       [this, id, timer, began, last = storage::last_of(write)](Result<void> done) {
+                       [this, id, timed, last = storage::last_of(write)](Result<void> done) {
                            if (!done) {
                                engine_->deliver(server::WriteFailed{id, done.error().message});
                                return;
                            }
-                           if (last) timer->add_since(began, io::now());
+                           if (last) meter_.written(timed, io::now());
                            note_durable(last);
                            engine_->deliver(server::WriteCompleted{id}, 0, io::Wake::later);
                            engine_->step_or_wake();
@@ -476,8 +476,11 @@ void ServerHost::note_durable(const std::optional<raft::EntryId>& last) {
 
 void ServerHost::compact(raft::Index through) {
     // Lost in a crash, it is asked for again after the next snapshot.
-    const auto submitted = store_->submit(storage::encode_compaction(through),
-                                          io::Durability::relaxed, [](Result<void>) {});
+    const auto submitted =
+        store_->submit(storage::encode_compaction(through), io::Durability::relaxed,
+                       [this, began = io::now()](Result<void> done) {
+                           if (done) meter_.compactions.add_since(began, io::now());
+                       });
     if (!submitted)
         log(LogLevel::warn, "server.raft",
             "the log was not compacted: " + submitted.error().message);
@@ -504,7 +507,7 @@ void ServerHost::compute(server::ComputePlan effect) {
     SchedulingWorker& worker = *schedulers_[effect.worker];
     worker.thread.deliver([this, &planner = worker.planner, effect = std::move(effect)] {
         const Instant began = io::now();
-        meter_.began_plan(effect.worker);
+        meter_.began_plan(effect.worker, effect.evaluation, began);
         auto output = planner.compute(effect);
         meter_.ended_plan(effect.worker, effect.evaluation->type(), began);
         engine_->deliver(server::PlanComputed{effect.work, std::move(output)});
@@ -522,7 +525,7 @@ void ServerHost::save_snapshot(server::SaveSnapshot effect) {
             if (!saved) done = tl::unexpected{saved.error()};
         }
         if (done) {
-            meter_.snapshots.add_since(began, io::now());
+            meter_.saved_snapshot(began, io::now());
             engine_->deliver(server::SnapshotSaved{effect.work, std::move(bytes)});
         } else {
             engine_->deliver(server::SnapshotFailed{effect.work, done.error().message});

@@ -148,6 +148,8 @@ JsonValue telemetry_json(const Telemetry& told) {
         {"DisableHostname", told.disable_hostname},
         {"UseNodeName", told.use_node_name},
         {"DisableDispatchedJobSummaryMetrics", told.disable_dispatched_job_summary_metrics},
+        {"IncludeAllocMetadataInMetrics", told.include_alloc_metadata_in_metrics},
+        {"AllowedMetadataKeysInMetrics", words_or_null(told.allowed_metadata_keys_in_metrics)},
         {"PrefixFilter", words_or_null(told.prefix_filter)},
         {"FilterDefault", told.filter_default},
         {"CollectionInterval", duration_text(told.collection_interval)},

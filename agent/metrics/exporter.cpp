@@ -80,6 +80,18 @@ std::string host_label(const Config& config, const Telemetry& telemetry) {
     return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : config.name;
 }
 
+// Negative once a certificate has expired. Of several authorities the first one counts.
+void gather_expiry(const io::Credentials& credentials, Report& to) {
+    const std::vector<io::Certificate> certificates = credentials.certificates();
+    const auto add = [&](const char* name, std::size_t position) {
+        if (position >= certificates.size()) return;
+        const std::chrono::duration<double> left = certificates[position].ends - io::wall_now();
+        to.gauges.push_back({name, left.count()});
+    };
+    add("agent.tls.cert.expiration_seconds", 0);
+    add("agent.tls.ca.expiration_seconds", 1);
+}
+
 // Filters them, and adds the label `host`. Neighbours go on sharing their labels.
 template <class Metric>
 void prepare_for_export(std::vector<Metric>& metrics, const Telemetry& telemetry,
@@ -118,6 +130,7 @@ struct Exporter::Impl {
         add("runtime.num_goroutines", memory.threads);
         if (sources.http_connections)
             add("nomad.agent.http.connections", sources.http_connections());
+        if (sources.credentials) gather_expiry(*sources.credentials, *report);
         if (sources.server != nullptr) gather_server(*sources.server, telemetry, *report);
         if (node) node->gather(*report);
         prepare_for_export(report->gauges, telemetry, host);
@@ -162,7 +175,8 @@ struct Exporter::Impl {
 Exporter::Exporter(const Config& config, Rounds& rounds, Sources sources)
     : impl_{std::make_unique<Impl>(config, std::move(sources))} {
     const Telemetry& told = impl_->telemetry;
-    if (impl_->sources.client != nullptr) impl_->node.emplace(*impl_->sources.client, told);
+    if (impl_->sources.client != nullptr)
+        impl_->node.emplace(*impl_->sources.client, told, impl_->sources.eligibility);
     if (!told.statsd_address.empty())
         impl_->sinks.emplace_back("statsd_address", told.statsd_address, StatsdLines{false, {}});
     if (!told.datadog_address.empty()) {

@@ -3,12 +3,14 @@
 #pragma once
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
 
 #include "agent/config.hpp"
 #include "agent/inspection/inspector.hpp"
 #include "agent/rounds.hpp"
+#include "io/credentials.hpp"
 
 namespace drover::agent {
 class ClientHost;
@@ -24,6 +26,8 @@ public:
         ServerHost* server{};  // null where the agent has none, as the next one
         ClientHost* client{};
         std::function<std::size_t()> http_connections;
+        std::shared_ptr<const io::Credentials> credentials;     // null without TLS
+        std::function<std::future<std::string>()> eligibility;  // see NodeGauges
     };
 
     Exporter(const Config& config, Rounds& rounds, Sources sources);

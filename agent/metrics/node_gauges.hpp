@@ -2,6 +2,8 @@
 // from /proc, so the engine is not asked and its resting allocations stay packed.
 #pragma once
 
+#include <functional>
+#include <future>
 #include <map>
 
 #include "agent/metrics/series.hpp"
@@ -22,7 +24,10 @@ namespace drover::agent::metrics {
 // One thread at a time may use it.
 class NodeGauges {
 public:
-    NodeGauges(ClientHost& client, Telemetry telemetry);
+    // Asks the servers whether the node is "eligible" or "ineligible". Empty where none tells.
+    using AskEligibility = std::function<std::future<std::string>()>;
+
+    NodeGauges(ClientHost& client, Telemetry telemetry, AskEligibility ask_eligibility);
 
     // It may wait for a container engine.
     void gather(Report& to);
@@ -34,7 +39,13 @@ private:
         double user{}, system{}, passed{};
     };
 
+    void learn_eligibility(Instant now);
     void gather_host(Pass& pass);
+    [[nodiscard]] const char* waiting_state(const Pass& pass,
+                                            const client::records::StoredAllocation& stored) const;
+    [[nodiscard]] LabelsPtr labels_of_task(Pass& pass,
+                                           const client::records::StoredAllocation& stored,
+                                           const std::string& task) const;
     void gather_allocation(Pass& pass, const client::records::StoredAllocation& stored);
     void gather_use(Pass& pass, int pid, const LabelsPtr& labels);
     void count_task(Pass& pass, const schema::TaskState& state, const LabelsPtr& labels);
@@ -43,6 +54,10 @@ private:
 
     ClientHost& client_;
     const Telemetry telemetry_;
+    const AskEligibility ask_eligibility_;
+    std::string eligibility_;
+    std::future<std::string> told_eligibility_;
+    Instant next_question_;
     std::map<std::string, Spent> older_, newer_;  // at least a second apart
     Instant newer_at_;
     std::map<std::pair<std::string, Labels>, Series> counters_;  // of the tasks that are held

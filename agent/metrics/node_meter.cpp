@@ -23,8 +23,22 @@ void NodeMeter::stored(std::string_view key, bool is_there) {
     if (key.size() != own_key_size || !client::records::allocation_of(key)) return;
     const std::lock_guard lock{mutex_};
     if (is_there) allocations_.emplace(key);
-    if (!is_there) allocations_.erase(std::string{key});
+    if (!is_there) {
+        allocations_.erase(std::string{key});
+        fetching_.erase(*client::records::allocation_of(key));
+    }
     facts_.allocations = allocations_.size();
+}
+
+void NodeMeter::fetching(const Uuid& allocation, bool is_under_way) {
+    const std::lock_guard lock{mutex_};
+    if (is_under_way) fetching_.insert(allocation);
+    if (!is_under_way) fetching_.erase(allocation);
+}
+
+bool NodeMeter::is_fetching(const Uuid& allocation) const {
+    const std::lock_guard lock{mutex_};
+    return fetching_.contains(allocation);
 }
 
 NodeMeter::Facts NodeMeter::facts() const {

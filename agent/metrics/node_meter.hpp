@@ -1,4 +1,5 @@
-// What a node's host notes as it goes: its last heartbeat, and how many allocations it holds.
+// What a node's host notes as it goes: its last heartbeat, how many allocations it holds, and for
+// which of them it fetches data.
 #pragma once
 
 #include <mutex>
@@ -7,6 +8,7 @@
 #include <string_view>
 
 #include "engine/base/time.hpp"
+#include "engine/base/uuid.hpp"
 
 namespace drover::schema {
 class Response;
@@ -30,11 +32,15 @@ public:
     // A record of the node's state was written or erased.
     void stored(std::string_view key, bool is_there);
     [[nodiscard]] Facts facts() const;
+    // The data of the allocation's predecessor are on their way from another node, or no longer.
+    void fetching(const Uuid& allocation, bool is_under_way);
+    [[nodiscard]] bool is_fetching(const Uuid& allocation) const;
 
 private:
     mutable std::mutex mutex_;
     Facts facts_;
     std::set<std::string> allocations_;
+    std::set<Uuid> fetching_;
 };
 
 }  // namespace drover::agent::metrics

@@ -46,22 +46,22 @@ double Figures::deviation() const {
 Series::Series(std::string name, Kind kind, Intervals intervals, LabelsPtr labels)
     : name_{std::move(name)}, kind_{kind}, intervals_{intervals}, labels_{std::move(labels)} {}
 
-void Series::add(Instant now, double value) {
+void Series::add(Instant now, double value, std::uint64_t times) {
     const std::int64_t number = intervals_.number_at(now);
     const std::lock_guard lock{mutex_};
     auto& [held, figures] = latest_[static_cast<std::size_t>(number % 2)];
     if (std::exchange(held, number) != number) figures = {};
-    figures.add(value);
-    if (kind_ == Kind::timer) {
-        if (recent_.size() < recent_max) recent_.emplace_back();
-        recent_[total_.count % recent_max] = {now, value};
+    for (std::uint64_t i = 0; i < times; ++i) {
+        figures.add(value);
+        if (kind_ == Kind::timer) {
+            if (recent_.size() < recent_max) recent_.emplace_back();
+            recent_[total_.count % recent_max] = {now, value};
+        }
+        total_.add(value);
     }
-    total_.add(value);
 }
 
-void Series::add_since(Instant began, Instant now) {
-    add(now, std::chrono::duration<double, std::milli>{now - began}.count());
-}
+void Series::add_since(Instant began, Instant now) { add(now, milliseconds_of(now - began)); }
 
 double Series::sum() const {
     const std::lock_guard lock{mutex_};

@@ -27,6 +27,10 @@ struct Intervals {
     [[nodiscard]] Instant start_of(std::int64_t number) const;
 };
 
+[[nodiscard]] inline double milliseconds_of(Duration time) {
+    return std::chrono::duration<double, std::milli>{time}.count();
+}
+
 struct Figures {
     std::uint64_t count{};
     double sum{}, squares{}, min{}, max{};
@@ -62,7 +66,7 @@ public:
 
     Series(std::string name, Kind kind, Intervals intervals, LabelsPtr labels = {});
 
-    void add(Instant now, double value = 1);
+    void add(Instant now, double value = 1, std::uint64_t times = 1);
     // In milliseconds.
     void add_since(Instant began, Instant now);
     [[nodiscard]] double sum() const;

@@ -2,7 +2,9 @@
 #include "agent/metrics/server_gauges.hpp"
 
 #include <future>
+#include <set>
 
+#include "agent/metrics/task_labels.hpp"
 #include "agent/server_host.hpp"
 #include "io/clock.hpp"
 
@@ -46,12 +48,7 @@ void gather_autopilot(ServerHost& server, Report& to) {
 
 Labels labels_of_job(const schema::Job& job) {
     Labels labels{{"job", job.id()}, {"namespace", job.namespace_()}};
-    for (const std::string kind : {"dispatch", "periodic"}) {
-        const std::string opening = job.parent_id() + "/" + kind + "-";
-        if (!job.id().starts_with(opening)) continue;
-        labels.emplace_back("parent_id", job.parent_id());
-        labels.emplace_back(kind + "_id", job.id().substr(opening.size()));
-    }
+    add_parent_labels(job, labels);
     return labels;
 }
 
@@ -72,6 +69,78 @@ void gather_summary(const schema::Job& job, const schema::JobSummary& summary, R
     }
 }
 
+// What placements asked for in vain, in MHz and MB.
+struct Lacking {
+    double cpu{}, memory{};
+};
+struct Shortage {
+    std::map<Labels, Lacking> by_job, by_place;
+};
+
+void add_shortage(const schema::Evaluation& evaluation, Shortage& shortage) {
+    for (const auto& group : evaluation.failed_tg_allocs()) {
+        const schema::AllocMetric& failed = group.value();
+        const auto add_to = [&failed](Lacking& sum) {
+            for (const auto& task : failed.resources_exhausted()) {
+                sum.cpu += task.value().cpu();
+                sum.memory += task.value().memory_mb();
+            }
+        };
+        add_to(shortage.by_job[Labels{{"job", evaluation.job_id()},
+                                      {"namespace", evaluation.namespace_()}}]);
+        std::vector<std::string> classes;
+        for (const auto& pair : failed.class_exhausted()) classes.push_back(pair.key());
+        if (classes.empty()) classes.emplace_back();
+        for (const auto& datacenter : failed.nodes_available()) {
+            for (const std::string& node_class : classes) {
+                add_to(shortage.by_place[Labels{{"datacenter", datacenter.key()},
+                                                {"node_class", node_class},
+                                                {"node_pool", failed.node_pool()}}]);
+            }
+        }
+    }
+}
+
+void gather_shortage(const std::string& prefix, const std::map<Labels, Lacking>& sums, Report& to) {
+    for (const auto& [labels, sum] : sums) {
+        const auto shared = std::make_shared<const Labels>(labels);
+        to.gauges.push_back({prefix + "cpu", sum.cpu, shared});
+        to.gauges.push_back({prefix + "memory", sum.memory, shared});
+    }
+}
+
+void gather_wait(const schema::Evaluation& evaluation, WallTime now, Report& to) {
+    const std::chrono::duration<double> left = WallTime{evaluation.wait_until()} - now;
+    if (left.count() <= 0) return;
+    const auto labels =
+        std::make_shared<const Labels>(Labels{{"eval_id", state::to_uuid(evaluation.id()).text()},
+                                              {"job", evaluation.job_id()},
+                                              {"namespace", evaluation.namespace_()}});
+    to.gauges.push_back({"nomad.broker.eval_waiting", left.count(), labels});
+}
+
+void gather_evaluations(const state::StateView& view, Report& to) {
+    const WallTime now = io::wall_now();
+    double escaped = 0;
+    // A new blocked evaluation has not run yet: the one that made it knows what is lacking. That
+    // of a system job makes one for each node, and counts once.
+    std::set<std::string> counted;
+    Shortage shortage;
+    for (const state::EvaluationPtr& evaluation : view.evaluations()) {
+        if (evaluation->status() == "pending") gather_wait(*evaluation, now, to);
+        if (evaluation->status() != "blocked") continue;
+        if (evaluation->escaped_computed_class()) ++escaped;
+        state::EvaluationPtr failed = evaluation;
+        if (failed->failed_tg_allocs().empty() && !failed->previous_eval().empty())
+            failed = view.evaluation(state::to_uuid(evaluation->previous_eval()));
+        if (failed && counted.insert(failed->id()).second) add_shortage(*failed, shortage);
+    }
+    gather_shortage("nomad.blocked_evals.", shortage.by_place, to);
+    gather_shortage("nomad.blocked_evals.job.", shortage.by_job, to);
+    to.gauges.push_back({"nomad.blocked_evals.total_escaped", escaped});
+    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // there are no quotas
+}
+
 void gather_state(const state::StateView& view, const Telemetry& telemetry, Report& to) {
     std::map<std::string, double> jobs{{"pending", 0.0}, {"running", 0.0}, {"dead", 0.0}};
     for (const state::JobPtr& job : view.jobs()) {
@@ -82,12 +151,7 @@ void gather_state(const state::StateView& view, const Telemetry& telemetry, Repo
     }
     for (const auto& [status, count] : jobs)
         to.gauges.push_back({"nomad.job_status." + status, count});
-    double escaped = 0;
-    for (const state::EvaluationPtr& evaluation : view.evaluations()) {
-        if (evaluation->escaped_computed_class() && evaluation->status() == "blocked") ++escaped;
-    }
-    to.gauges.push_back({"nomad.blocked_evals.total_escaped", escaped});
-    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // there are no quotas
+    gather_evaluations(view, to);
 }
 
 }  // namespace

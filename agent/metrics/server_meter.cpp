@@ -4,6 +4,7 @@
 #include <span>
 
 #include "engine/schema/request.pb.h"
+#include "engine/server/server.hpp"
 #include "io/clock.hpp"
 
 namespace drover::agent::metrics {
@@ -101,6 +102,11 @@ constexpr RequestNames names_of_queries[]{
     {schema::Query::kAutopilotConfiguration, "operator.read", ""},
 };
 
+// Nomad tells three layers apart, which are one piece of work here.
+constexpr const char* snapshot_timers[]{"nomad.fsm.persist", "raft.snapshot.persist",
+                                        "raft.snapshot.takeSnapshot"};
+constexpr std::uint32_t timed_workers_max = 1024;
+
 const char* role_counter(raft::Role role) {
     if (role == raft::Role::leader) return "raft.state.leader";
     return role == raft::Role::follower ? "raft.state.follower" : "raft.state.candidate";
@@ -124,6 +130,7 @@ ServerMeter::ServerMeter(Intervals intervals) : intervals_{intervals} {
         plans_[type] = &timer("nomad.worker.invoke_scheduler." + type);
     for (const raft::Role role : {raft::Role::follower, raft::Role::candidate, raft::Role::leader})
         counter(role_counter(role));
+    for (const char* const name : snapshot_timers) timer(name);
 }
 
 Series& ServerMeter::counter(const std::string& name) {
@@ -147,14 +154,30 @@ Series* ServerMeter::received(const schema::Request& request, Instant now) {
     return table[field].timer;
 }
 
-void ServerMeter::appended(const raft::WriteLog& write, Instant now) {
-    if (!leads() || write.entries.empty()) return;
-    entries_.add(now, static_cast<double>(write.entries.size()));
-    uncommitted_.emplace_back(write.entries.back().index, now);
+ServerMeter::Write ServerMeter::appended(const raft::WriteLog& write, Instant now) {
+    if (leads() && !write.entries.empty()) {
+        entries_.add(now, static_cast<double>(write.entries.size()));
+        last_dispatched_.store(write.entries.size(), std::memory_order_relaxed);
+        uncommitted_.emplace_back(write.entries.back().index, now);
+    }
+    return {leads(), step_began_, now};
 }
 
-void ServerMeter::stepped(const raft::Raft& raft) {
+void ServerMeter::written(const Write& write, Instant now) {
+    (write.of_leader ? leaders_writes_ : followers_writes_).add_since(write.began, now);
+    if (!write.of_leader) followers_appends_.add_since(write.step_began, now);
+}
+
+void ServerMeter::saved_snapshot(Instant began, Instant now) {
+    for (const char* const name : snapshot_timers) series_.at(name).add_since(began, now);
+}
+
+void ServerMeter::stepped(const server::Server& engine) {
     constexpr auto relaxed = std::memory_order_relaxed;
+    const Instant now = io::now();
+    const raft::Raft& raft = engine.raft();
+    step_began_ = raft.now();
+    steps_.stepped(engine, now);
     if (const raft::Role before = raft_.role.load(relaxed); before != raft.role()) {
         const std::string name = role_counter(raft.role());
         if (name != role_counter(before)) series_.at(name).add(raft.now());
@@ -162,9 +185,11 @@ void ServerMeter::stepped(const raft::Raft& raft) {
         uncommitted_.clear();
     }
     while (!uncommitted_.empty() && uncommitted_.front().first <= raft.commit_index()) {
-        commit_time_.add_since(uncommitted_.front().second, io::now());
+        commit_time_.add_since(uncommitted_.front().second, now);
         uncommitted_.pop_front();
     }
+    const std::uint64_t committed = raft.commit_index().value() - raft_.commit.load(relaxed);
+    if (committed != 0) last_committed_.store(committed, relaxed);
     raft_.term.store(raft.term().value(), relaxed);
     raft_.commit.store(raft.commit_index().value(), relaxed);
     raft_.applied.store(raft.applied_index().value(), relaxed);
@@ -174,14 +199,26 @@ void ServerMeter::stepped(const raft::Raft& raft) {
     if (raft.leader()) raft_.last_contact.store(raft.last_contact(), relaxed);
 }
 
-void ServerMeter::began_plan(std::uint32_t worker) {
+void ServerMeter::plan_requested(std::uint32_t worker, EvaluationPtr evaluation) {
+    if (worker >= timed_workers_max) return;
+    const std::lock_guard lock{planning_mutex_};
+    requested_[worker] = {std::move(evaluation), io::now()};
+}
+
+void ServerMeter::began_plan(std::uint32_t worker, const EvaluationPtr& evaluation, Instant now) {
     const std::lock_guard lock{planning_mutex_};
     planning_.insert(worker);
+    const auto found = requested_.find(worker);
+    if (found == requested_.end() || found->second.first != evaluation) return;
+    waits_for_index_.add_since(found->second.second, now);
+    requested_.erase(found);
 }
 
 void ServerMeter::ended_plan(std::uint32_t worker, const std::string& type, Instant began) {
+    const Instant now = io::now();
     if (const auto found = plans_.find(type); found != plans_.end())
-        found->second->add_since(began, io::now());
+        found->second->add_since(began, now);
+    steps_.plan_arrived(now);
     const std::lock_guard lock{planning_mutex_};
     planning_.erase(worker);
 }
@@ -192,9 +229,18 @@ bool ServerMeter::is_planning(std::uint32_t worker) const {
 }
 
 void ServerMeter::report(Instant now, Duration age, Report& to) const {
-    to.gauges.push_back({"raft.appliedIndex", static_cast<double>(raft_.applied.load())});
-    to.gauges.push_back({"raft.lastIndex", static_cast<double>(raft_.last.load())});
-    if (leads()) to.gauges.push_back({"raft.peers", static_cast<double>(raft_.voters.load())});
+    const auto add = [&to](const char* name, std::uint64_t value) {
+        to.gauges.push_back({name, static_cast<double>(value)});
+    };
+    add("raft.appliedIndex", raft_.applied);
+    add("state.snapshotIndex", raft_.applied);
+    add("raft.lastIndex", raft_.last);
+    if (leads()) {
+        add("raft.peers", raft_.voters);
+        add("raft.leader.dispatchNumLogs", last_dispatched_);
+        add("raft.commitNumLogs", last_committed_);
+    }
+    steps_.report(now, age, to);
     for (const auto& [name, series] : series_) series.report(now, age, to);
 }
 

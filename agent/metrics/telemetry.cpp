@@ -55,6 +55,8 @@ void read_telemetry(ConfigBlock& root, Config& config, std::vector<std::string>&
     block->read("use_node_name", told.use_node_name);
     block->read("disable_dispatched_job_summary_metrics",
                 told.disable_dispatched_job_summary_metrics);
+    block->read("include_alloc_metadata_in_metrics", told.include_alloc_metadata_in_metrics);
+    block->read("allowed_metadata_keys_in_metrics", told.allowed_metadata_keys_in_metrics);
     block->read("prefix_filter", told.prefix_filter);
     for (const std::string& rule : told.prefix_filter) {
         if (rule.starts_with('+') || rule.starts_with('-')) continue;
@@ -65,8 +67,7 @@ void read_telemetry(ConfigBlock& root, Config& config, std::vector<std::string>&
                           told.in_memory_collection_interval);
     read_metrics_interval(*block, "in_memory_retention_period", told.in_memory_retention_period);
     read_sinks(*block, told);
-    block->accept({"statsite_address", "include_alloc_metadata_in_metrics",
-                   "allowed_metadata_keys_in_metrics", "disable_quota_utilization_metrics",
+    block->accept({"statsite_address", "disable_quota_utilization_metrics",
                    "disable_rpc_rate_metrics_labels", "disable_allocation_hook_metrics",
                    "disable_tagged_metrics", "backwards_compatible_metrics"},
                   idle);

@@ -17,7 +17,9 @@ struct Telemetry {
     std::optional<bool> prometheus_metrics, publish_node_metrics, publish_allocation_metrics;
     bool disable_hostname{}, use_node_name{};
     bool disable_dispatched_job_summary_metrics{};
-    std::vector<std::string> prefix_filter;  // each begins with + or -
+    bool include_alloc_metadata_in_metrics{};
+    std::vector<std::string> allowed_metadata_keys_in_metrics;  // none: all of them
+    std::vector<std::string> prefix_filter;                     // each begins with + or -
     bool filter_default{true};
     Duration collection_interval{std::chrono::seconds{1}};
     Duration in_memory_collection_interval{std::chrono::seconds{10}};

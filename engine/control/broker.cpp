@@ -41,6 +41,7 @@ void Broker::enqueue(EvaluationPtr evaluation, Instant now, WallTime wall) {
     const Duration delay = delay_of(*evaluation, wall);
     Known& known = known_[id];
     known.evaluation = std::move(evaluation);
+    known.due = now + std::max(delay, Duration::zero());
     if (delay <= Duration::zero()) return admit(known);
     known.place = Place::waiting;
     set_timer(known, now + delay);
@@ -81,6 +82,7 @@ EvaluationPtr Broker::dequeue(Instant now) {
     ENSURE(known.place == Place::ready);
     known.place = Place::out;
     known.deliveries += 1;
+    known.dequeued = now;
     set_timer(known, now + config_.evaluation_nack_timeout);
     return known.evaluation;
 }
@@ -173,6 +175,12 @@ std::optional<Instant> Broker::next_deadline() const {
 
 std::vector<EvaluationPtr> Broker::take_cancelable() { return std::exchange(cancelable_, {}); }
 std::vector<EvaluationPtr> Broker::take_failed() { return std::exchange(failed_, {}); }
+
+std::optional<Broker::Out> Broker::out(const Uuid& id) const {
+    const auto found = known_.find(id);
+    if (found == known_.end() || found->second.place != Place::out) return std::nullopt;
+    return Out{found->second.evaluation, found->second.due, found->second.dequeued};
+}
 
 std::map<std::string, std::size_t> Broker::counts() const {
     std::map<std::string, std::size_t> counts{{"total_ready", 0},

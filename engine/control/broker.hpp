@@ -29,6 +29,13 @@ using state::JobKey;
 
 class Broker {
 public:
+    // An evaluation that a lane works on.
+    struct Out {
+        EvaluationPtr evaluation;
+        Instant due;       // it was enqueued, or its own wait was over
+        Instant dequeued;  // the last time
+    };
+
     explicit Broker(const Config& config) : config_{config} {}
 
     // A known evaluation is not taken twice.
@@ -56,6 +63,7 @@ public:
     [[nodiscard]] std::vector<EvaluationPtr> take_failed();
 
     [[nodiscard]] bool knows(const Uuid& id) const { return known_.contains(id); }
+    [[nodiscard]] std::optional<Out> out(const Uuid& id) const;
     [[nodiscard]] std::size_t ready_count() const { return ready_.size(); }
     [[nodiscard]] std::size_t known_count() const { return known_.size(); }
     // By the names of their gauges: "total_ready", "batch.unacked".
@@ -68,6 +76,7 @@ private:
         std::uint32_t deliveries{};
         Place place{};
         std::optional<Instant> timer;  // due, or overdue
+        Instant due{}, dequeued{};     // see Out
     };
     // Ascending order is the order of service.
     using ReadyOrder = std::tuple<std::int64_t, std::uint64_t, Uuid>;    // -priority, create index

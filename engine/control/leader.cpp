@@ -77,6 +77,8 @@ void Leader::take_over(const state::StateView& applied, Moment moment) {
 }
 
 void Leader::proposed(std::uint64_t index, EntryPtr entry) {
+    if (!doings_.plans.empty() && doings_.plans.back().request == request_of(*entry))
+        doings_.plans.back().index = index;
     future_.proposed(index, std::move(entry));
 }
 
@@ -146,6 +148,7 @@ void Leader::observe_evaluation(const EvaluationPtr& evaluation, const state::St
     }
     // Unblocked and on its way through a lane: what it becomes is told by its last entry.
     if (evaluation->status() == "blocked" && lanes_.working_on(id)) return;
+    if (auto served = broker_.out(id)) doings_.served.push_back(std::move(*served));
     broker_.remove(id);
     blocked_.remove(id);
     if (evaluation->status() == "blocked") blocked_.block(evaluation, view);
@@ -201,10 +204,14 @@ void Leader::take_in_plan(const Computed& computed, const state::StateView& appl
                           Moment moment) {
     const Mint mint{moment.wall, prng_};
     const state::StateView future = future_.view(applied);
+    Doings::Plan& done = doings_.plans.emplace_back();
+    done.is_empty = changes_nothing(computed.output->plan());
     for (EntryPtr& entry : lanes_.plan_computed(computed.work, *computed.output, future, mint)) {
+        done.request = request_of(*entry);
         outbox_.push_back(std::move(entry));
     }
     for (const Uuid& id : lanes_.take_refusing()) {
+        doings_.refusing_nodes.push_back(id);
         const state::NodePtr node = future.node(id);
         const bool works = node && state::ready_for_placement(*node);
         if (works && refusals_.note(id, moment.now)) outbox_.push_back(leave_out(*node, mint));

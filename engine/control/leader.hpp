@@ -15,6 +15,7 @@
 #include "engine/control/broker.hpp"
 #include "engine/control/config.hpp"
 #include "engine/control/deployments.hpp"
+#include "engine/control/doings.hpp"
 #include "engine/control/drainer.hpp"
 #include "engine/control/future.hpp"
 #include "engine/control/garbage.hpp"
@@ -82,6 +83,13 @@ public:
     [[nodiscard]] const BlockedEvaluations& blocked() const { return blocked_; }
     [[nodiscard]] const Heartbeats& heartbeats() const { return heartbeats_; }
     [[nodiscard]] std::size_t plans_waiting() const { return computed_.size(); }
+    // Since the last call of the next.
+    [[nodiscard]] const Doings& doings() const { return doings_; }
+    void forget_doings() {
+        doings_.plans.clear();
+        doings_.refusing_nodes.clear();
+        doings_.served.clear();
+    }
 
 private:
     struct Computed {
@@ -121,6 +129,7 @@ private:
     std::map<Uuid, Uuid> expiring_;    // request id of a missed heartbeat on its way -> its node
     std::vector<EntryPtr> postponed_;  // could not be proposed, and nobody else tries again
     Instant next_postponed_;
+    Doings doings_;
 };
 
 }  // namespace drover::control

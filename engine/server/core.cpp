@@ -94,6 +94,7 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
     Step step{now, wall, effects};
     last_now_ = now;
     again_ = rested_ = false;
+    if (leadership_) leadership_->leader.forget_doings();
     if (!std::exchange(started_, true)) {
         servers_changed(step);
         const state::ServerPtr row = view().server(raft_.id().value());

@@ -59,6 +59,11 @@ bool Expiries::renew(const state::JobKey& variable, const std::string& lock, Ins
     return true;
 }
 
+std::size_t Expiries::lapsed_locks(Instant now) const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        timers_, [now](const auto& one) { return one.second.lapses <= now; }));
+}
+
 std::vector<control::EntryPtr> Expiries::due(const state::StateView& view, Instant now,
                                              const control::Mint& mint) {
     std::vector<control::EntryPtr> entries;

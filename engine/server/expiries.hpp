@@ -31,6 +31,10 @@ public:
                                                      const control::Mint& mint);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
+    [[nodiscard]] std::size_t locks() const { return timers_.size(); }
+    // Those whose time has run out, and whose delay has not.
+    [[nodiscard]] std::size_t lapsed_locks(Instant now) const;
+
 private:
     struct Timer {
         schema::VariableLock lock;

@@ -41,6 +41,12 @@ void add_leaders_gauges(schema::GaugeList& list, const control::Leader& leader) 
     add_gauge(list, "nomad.plan.queue_depth", leader.plans_waiting());
 }
 
+void add_lock_gauges(schema::GaugeList& list, const Expiries& expiries, Instant now) {
+    const std::size_t lapsed = expiries.lapsed_locks(now);
+    add_gauge(list, "variables.locks.ttl_timer.num", expiries.locks() - lapsed);
+    add_gauge(list, "variables.locks.delay_timer.num", lapsed);
+}
+
 }  // namespace
 
 control::AutopilotConfig Server::Core::autopilot_config() const {
@@ -68,7 +74,10 @@ bool Server::Core::answer_own(Step& step, RequestKey key) {
     if (query.has_gauges()) {
         schema::GaugeList& list = *response.mutable_gauges();
         add_gauge(list, "nomad.rpc.blocked_queries", parked_.size());
-        if (leadership_) add_leaders_gauges(list, leadership_->leader);
+        if (leadership_) {
+            add_leaders_gauges(list, leadership_->leader);
+            add_lock_gauges(list, leadership_->expiries, step.now);
+        }
         response.set_index(view().applied_index());
     } else {
         *response.mutable_autopilot_configuration() = stored_or(view(), config_.control.autopilot);

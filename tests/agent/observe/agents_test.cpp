@@ -7,10 +7,12 @@
 #include <sys/socket.h>
 
 #include <deque>
+#include <set>
 
 #include "drivers/posix.hpp"
 #include "engine/schema/json_text.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
+#include "tests/io/certificates.hpp"
 
 namespace drover::agent::cluster {
 namespace {
@@ -214,12 +216,166 @@ TEST_F(WholeAgent, takes_other_numbers_of_schedulers_and_its_own_server) {
     EXPECT_EQ(agent->send("GET", "/v1/agent/servers").body, "[\"" + agent->machine.rpc() + "\"]");
 }
 
+// Its task outlasts a stop until the file `release` exists.
+std::string stubborn_job(const std::string& release, const std::string& version) {
+    return R"(job "slow" {
+      meta = { team = "outer", cost-centre = "c1", job = "x", version = ")" +
+           version + R"(" }
+      group "g" {
+        network { mbits = 10 }
+        task "t" {
+          meta         = { team = "inner" }
+          driver       = "raw_exec"
+          kill_timeout = "30s"
+          resources { cpu = 20 }
+          config {
+            command = "/bin/sh"
+            args    = ["-c", "trap '' INT TERM; until [ -e )" +
+           release + R"( ]; do sleep 0.05; done"]
+          }
+        }
+      }
+    })";
+}
+
+class MeasuredAgent : public ::testing::Test {
+protected:
+    static void SetUpTestSuite() {
+        authority.emplace();
+        const io::CredentialFiles files =
+            authority->issue("server.global.nomad", {.dns_names = {"client.global.nomad"}});
+        agent.emplace(one_server() + node_block() + "tls {\n rpc = true\n ca_file = \"" +
+                      files.ca_file + "\"\n cert_file = \"" + files.certificate +
+                      "\"\n key_file = \"" + files.key + "\"\n}\n" + R"(
+            telemetry {
+              prometheus_metrics                = true
+              publish_allocation_metrics        = true
+              include_alloc_metadata_in_metrics = true
+              allowed_metadata_keys_in_metrics  = ["team", "cost-centre", "job"]
+            })");
+        ready_node(*agent);
+    }
+    static void TearDownTestSuite() {
+        agent.reset();
+        authority.reset();
+    }
+    static void run(const std::string& file) {
+        agent->cli({"job", "run", "-detach", agent->folder.write("job.hcl", file)});
+    }
+    static bool reaches(const std::string& name, double value, const std::string& label = "") {
+        return eventually([&] { return scraped(*agent, name, label) == value; });
+    }
+
+    static inline std::optional<io::TestAuthority> authority;
+    static inline std::optional<SecretAgent> agent;
+};
+
+TEST_F(MeasuredAgent, tells_what_a_blocked_job_lacks_and_times_its_evaluation) {
+    run(R"(job "big" {
+      type = "batch"
+      group "g" {
+        count = 3
+        task "t" {
+          driver = "raw_exec"
+          resources { memory = 9000000 }
+          config { command = "/bin/true" }
+        }
+      }
+    })");
+    EXPECT_TRUE(reaches("nomad_blocked_evals_job_memory", 27'000'000, "job=\"big\""));
+    EXPECT_EQ(scraped(*agent, "nomad_blocked_evals_memory",
+                      R"(datacenter="dc1",node_class="",node_pool="default")"),
+              27'000'000);
+    EXPECT_EQ(scraped(*agent, "nomad_blocked_evals_cpu"), 0);
+    const std::string labels =
+        R"(job="big",namespace="default",eval_type="batch",triggered_by="job-register")";
+    EXPECT_EQ(scraped(*agent, "nomad_broker_response_time_count", labels), 1);
+    const double whole = scraped(*agent, "nomad_broker_response_time_sum", labels);
+    EXPECT_GT(whole, 0);
+    EXPECT_NEAR(scraped(*agent, "nomad_broker_wait_time_sum", labels) +
+                    scraped(*agent, "nomad_broker_process_time_sum", labels),
+                whole, 1e-6);
+    EXPECT_GE(scraped(*agent, "nomad_worker_update_eval_count"), 1);
+    agent->json("DELETE", "/v1/job/big?purge=true");
+    EXPECT_TRUE(reaches("nomad_blocked_evals_job_memory", -1));
+    EXPECT_EQ(scraped(*agent, "nomad_fsm_deregister_job_count"), 1);
+}
+
+TEST_F(MeasuredAgent, counts_a_replacement_as_blocked_and_labels_tasks_with_their_meta) {
+    if (::geteuid() != 0) GTEST_SKIP() << "raw_exec needs root";
+    const std::string release = agent->folder.path() / "release";
+    run(stubborn_job(release, "1"));
+    ASSERT_TRUE(reaches("client_allocs_cpu_allocated", 20,
+                        R"(job="slow",namespace="default",task_group="g",task="t",)"
+                        R"(cost_centre="c1",team="inner",host=)"));
+    EXPECT_EQ(scraped(*agent, "client_allocated_network"), 10);
+    EXPECT_EQ(scraped(*agent, "client_allocations_blocked", "eligibility=\"eligible\""), 0);
+    EXPECT_EQ(scraped(*agent, "client_allocations_migrating"), 0);
+    for (const std::string name : {"plan_evaluate", "plan_apply", "plan_submit",
+                                   "worker_submit_plan", "fsm_apply_plan_results"}) {
+        EXPECT_EQ(scraped(*agent, "nomad_" + name + "_count"), 1) << name;
+    }
+    EXPECT_GT(scraped(*agent, "nomad_plan_submit_sum"), scraped(*agent, "nomad_plan_apply_sum"));
+    run(stubborn_job(release, "2"));
+    EXPECT_TRUE(reaches("client_allocations_blocked", 1));
+    EXPECT_EQ(scraped(*agent, "client_allocations_pending"), 0);
+    agent->folder.write("release", "");
+    EXPECT_TRUE(reaches("client_allocations_blocked", 0));
+    agent->json("DELETE", "/v1/job/slow?purge=true");
+}
+
+TEST_F(MeasuredAgent, tells_how_long_an_evaluation_a_lock_and_its_certificates_last) {
+    run(R"(job "late" {
+      type = "batch"
+      group "g" {
+        restart { attempts = 0 }
+        reschedule { delay = "1h" }
+        task "t" {
+          driver = "raw_exec"
+          resources { cpu = 20 }
+          config { command = "/bin/false" }
+        }
+      }
+    })");
+    const auto waiting = [] { return scraped(*agent, "nomad_broker_eval_waiting", "\"late\""); };
+    if (::geteuid() == 0) {
+        EXPECT_TRUE(eventually([&] { return waiting() > 0; }));
+        EXPECT_LE(waiting(), 3600);
+    }
+    agent->json("PUT", "/v1/var/door?lock-acquire", R"({"Lock":{"TTL":"1h"}})");
+    EXPECT_EQ(scraped(*agent, "variables_locks_ttl_timer_num"), 1);
+    EXPECT_EQ(scraped(*agent, "variables_locks_delay_timer_num"), 0);
+    const double own = scraped(*agent, "agent_tls_cert_expiration_seconds");
+    EXPECT_GT(own, 86'400);
+    EXPECT_GT(scraped(*agent, "agent_tls_ca_expiration_seconds"), own);
+    EXPECT_EQ(scraped(*agent, "nomad_leader_barrier_count"), 1);
+    EXPECT_EQ(scraped(*agent, "nomad_leader_establish_leadership_count"), 1);
+    EXPECT_GT(scraped(*agent, "state_snapshotIndex"), 0);
+}
+
+TEST_F(MeasuredAgent, plans_with_more_schedulers_than_it_started_with) {
+    constexpr std::size_t raised = 5;
+    agent->json("PUT", "/v1/agent/schedulers/config",
+                R"({"num_schedulers":5,"enabled_schedulers":)"
+                R"(["_core","service","batch","system","sysbatch"]})");
+    std::set<std::string> workers;
+    const Json listed = agent->json("GET", "/v1/agent/schedulers");
+    for (const Json& one : items(at(listed, {"schedulers"}))) workers.insert(text(one, {"id"}));
+    EXPECT_EQ(workers.size(), raised);
+    const std::string evaluation =
+        text(agent->json("PUT", "/v1/jobs", schema::print_json(job("more", 0))), {"EvalID"});
+    EXPECT_TRUE(eventually([&] {
+        return text(agent->json("GET", "/v1/evaluation/" + evaluation), {"Status"}) == "complete";
+    }));
+}
+
 // Two servers and a node with access control.
 class ThreeAgents : public ::testing::Test {
 protected:
     static void SetUpTestSuite() {
         const std::string acl = "acl { enabled = true }\n";
-        const std::string server = acl + "server {\n enabled = true\n bootstrap_expect = 2\n";
+        const std::string server = acl + "telemetry { prometheus_metrics = true }\n" +
+                                   "server {\n enabled = true\n bootstrap_expect = 2\n";
         agents.emplace_back(server + "}\n", "first");
         agents.emplace_back(server + " retry_join = [\"127.0.0.1:" +
                                 std::to_string(agents[0].machine.http() + 2) + "\"]\n}\n",
@@ -275,6 +431,15 @@ TEST_F(ThreeAgents, each_answers_for_each) {
                   "400 Cannot target node and server simultaneously"}})
             EXPECT_EQ(refusal(asked.send("GET", target)), wanted) << asked.machine.name();
     }
+}
+
+TEST_F(ThreeAgents, the_leader_times_replication_and_the_follower_its_appends) {
+    const auto samples = [](const std::string& name) {
+        return std::minmax({scraped(agents[0], name), scraped(agents[1], name)});
+    };
+    EXPECT_GT(samples("raft_replication_appendEntries_rpc_count").second, 0);
+    EXPECT_GT(samples("raft_rpc_appendEntries_count").second, 0);
+    EXPECT_TRUE(eventually([&] { return samples("nomad_fsm_register_node_count").first > 0; }));
 }
 
 TEST_F(ThreeAgents, a_monitor_beats_in_silence_and_ends_with_its_token) {

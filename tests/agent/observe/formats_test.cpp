@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include "agent/metrics/series_by_labels.hpp"
+#include "agent/metrics/task_labels.hpp"
 #include "agent/metrics/telemetry.hpp"
+#include "engine/schema/job.pb.h"
 
 namespace drover::agent::metrics {
 namespace {
@@ -31,6 +34,46 @@ TEST(Series, shows_the_last_finished_interval_and_keeps_its_total) {
     const Recorded later = report_of(timer, tens.start_of(7)).recorded.at(0);
     EXPECT_EQ(later.interval.count, 0U);
     EXPECT_EQ(later.total.sum, 12);
+}
+
+TEST(SeriesByLabels, lose_no_value_when_there_are_too_many_and_forget_old_labels) {
+    const Instant start = tens.start_of(1);
+    SeriesByLabels family{{"c"}, Series::Kind::counter, tens, 1};
+    for (std::size_t i = 0; i < SeriesByLabels::label_sets_max + 7; ++i)
+        family.add(start, {{"job", std::to_string(i)}, {"type", "batch"}}, {1.0});
+    Report full;
+    family.report(start, ten_seconds, full);
+    ASSERT_EQ(full.recorded.size(), SeriesByLabels::label_sets_max + 1);
+    EXPECT_EQ(*full.recorded.front().labels, (Labels{{"job", ""}, {"type", "batch"}}));
+    EXPECT_EQ(full.recorded.front().total.sum, 7);
+    const Instant later = start + SeriesByLabels::forgotten_after + ten_seconds;
+    family.add(later, {{"job", "new"}, {"type", "batch"}}, {1.0});
+    Report fresh;
+    family.report(later, ten_seconds, fresh);
+    ASSERT_EQ(fresh.recorded.size(), 1U);
+    EXPECT_EQ(fresh.recorded.front().labels->front().second, "new");
+}
+
+TEST(TaskLabels, from_meta_have_valid_names_and_replace_no_other) {
+    schema::Job job;
+    job.set_parent_id("p");
+    job.set_id("p/dispatch-1");
+    for (const char* key : {"1st", "__name__", "a b", "a.b", "host", "parent_id", "x\"} 1\n"}) {
+        auto& pair = *job.add_meta();
+        pair.set_key(key);
+        pair.set_value("v");
+    }
+    auto& large = *job.add_meta();
+    large.set_key("large");
+    large.set_value(std::string(1000, 'v'));
+    Labels labels;
+    add_parent_labels(job, labels);
+    add_meta_labels(job, "g", "t", Telemetry{}, labels);
+    EXPECT_EQ(labels, (Labels{{"parent_id", "p"},
+                              {"dispatch_id", "1"},
+                              {"_1st", "v"},
+                              {"a_b", "v"},
+                              {"x___1_", "v"}}));
 }
 
 TEST(Formats, the_name_of_a_job_stays_text) {

@@ -1,14 +1,17 @@
 // Keys, flags, the log, reloads and regions.
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <set>
 
 #include "agent/config.hpp"
 #include "agent/config_changes.hpp"
+#include "agent/inspection/producer.hpp"
 #include "agent/log_watch.hpp"
 #include "engine/membership/federation.hpp"
+#include "tests/agent/secrets/secret_agent.hpp"
 #include "tests/agent/tls_setup/rig.hpp"
 
 namespace drover::agent::tls_setup {
@@ -156,6 +159,121 @@ TEST(Log, a_full_file_is_put_aside_and_the_oldest_go) {
     }
     EXPECT_EQ(kept, (std::set<std::string>{"three", "four", "five"}));
     EXPECT_TRUE(says(content_of(folder.path() / "nomad.log"), "five"));
+}
+
+TEST(Log, a_monitor_that_takes_nothing_for_a_while_is_told_how_many_lines_it_missed) {
+    configure_log(LogLevel::off, false);
+    Rounds rounds;
+    std::atomic<bool> is_stalled{true}, has_refused{false};
+    std::mutex mutex;
+    std::string seen;
+    const auto take = [&](const FileChunk& chunk) {
+        has_refused = true;
+        if (is_stalled) return Taken::later;
+        const std::lock_guard lock{mutex};
+        seen += chunk.bytes;
+        return Taken::yes;
+    };
+    const auto reading = read_produced(rounds, log_monitor("info", false).value(),
+                                       {take, [](const std::optional<Error>&) {}});
+    const auto shows = [&](const std::string& part) {
+        return eventually([&] {
+            const std::lock_guard lock{mutex};
+            return cluster::mentions(seen, part);
+        });
+    };
+    ASSERT_TRUE(eventually([&] { return has_refused.load(); }));
+    for (int i = 0; i < 9; ++i) log(LogLevel::info, "part", std::string(100'000, 'x'));
+    is_stalled = false;
+    EXPECT_TRUE(shows("[WARN]  monitor: Monitor dropped 7 logs"));
+    log(LogLevel::info, "part", "afterwards");
+    EXPECT_TRUE(shows("afterwards"));
+}
+
+TEST(Log, a_file_is_put_aside_at_its_age_and_not_before) {
+    const io::TemporaryDirectory folder;
+    const auto rotate_at = [&](const std::string& age) {
+        Config config = merged({"log_rotate_duration = \"" + age + "\"\n"});
+        config.log_outputs.file = (folder.path() / "own.log").string();
+        ASSERT_TRUE(configure_log(config));
+    };
+    rotate_at("1h");
+    for (const char* word : {"one", "two"}) log(LogLevel::info, "part", word);
+    EXPECT_EQ(std::distance(fs::directory_iterator{folder.path()}, {}), 1);
+    rotate_at("50ms");
+    cluster::pause_for(60ms);
+    log(LogLevel::info, "part", "three");
+    ASSERT_TRUE(configure_log(Config{}));
+    std::set<fs::path> files{fs::directory_iterator{folder.path()}, {}};
+    ASSERT_EQ(files.size(), 2U);
+    EXPECT_TRUE(says(files.begin()->filename(), "own-"));
+    EXPECT_TRUE(says(content_of(*files.begin()), "two"));
+    const std::string current = content_of(folder.path() / "own.log");
+    EXPECT_TRUE(says(current, "three") && !says(current, "two"));
+}
+
+TEST(Log, the_file_of_an_agent_is_exported_whole) {
+    const cluster::ScratchFolder folder;
+    std::string earlier;
+    for (int i = 0; i < 20'000; ++i) earlier += "line " + std::to_string(i) + "\n";
+    const std::string file = folder.write("nomad.log", earlier);
+    const cluster::SecretAgent agent{"log_file = \"" + folder.path().string() + "/\"\n" +
+                                     cluster::one_server()};
+    ASSERT_TRUE(agent.await_leader());
+    const std::string target = "/v1/agent/monitor/export?on_disk=true&server_id=leader";
+    const std::string plain = agent.send("GET", target + "&plain=true").body;
+    EXPECT_GT(plain.size(), earlier.size());
+    EXPECT_TRUE(content_of(file).starts_with(plain) && plain.ends_with('\n'));
+    EXPECT_TRUE(says(agent.send("GET", target).body.substr(0, 200), R"("Data":"bGluZSAwCmxp)"));
+}
+
+std::string submit(const cluster::SecretAgent& agent, const std::string& id, int priority = 0) {
+    Json body = cluster::job(id, 0);
+    if (priority != 0) body.find("Job")->set("Priority", priority);
+    body.set("Submission", Json::Object{{"Format", "hcl2"}, {"Source", std::string(2000, '#')}});
+    const io::HttpResponse answer = agent.send("PUT", "/v1/jobs", schema::print_json(body));
+    return std::to_string(answer.status) + " " + answer.body;
+}
+
+TEST(Keys, of_jobs_events_and_searches_take_effect) {
+    const cluster::SecretAgent agent{cluster::one_server(R"(
+        job_default_priority = 60
+        job_max_priority     = 200
+        job_max_source_size  = "1KB"
+        event_buffer_size    = 2
+        search {
+          min_term_length = 4
+          limit_results   = 2
+        })")};
+    const cluster::SecretAgent bare{
+        cluster::one_server("enable_event_broker = false\nsearch { fuzzy_enabled = false }")};
+    ASSERT_TRUE(agent.await_leader() && bare.await_leader());
+    EXPECT_TRUE(says(submit(agent, "site-1"), "is not kept: 1000 are the most"));
+    EXPECT_EQ(cluster::number(agent.json("GET", "/v1/job/site-1"), {"Priority"}), 60U);
+    EXPECT_EQ(agent.send("GET", "/v1/job/site-1/submission?version=0").status, 404U);
+    EXPECT_TRUE(says(submit(agent, "site-2", 201), "between 1 and 200"));
+    for (const char* id : {"site-2", "site-3", "site-4"})
+        EXPECT_TRUE(submit(agent, id, 200).starts_with("200 ")) << id;
+    EXPECT_TRUE(says(submit(bare, "site-1", 101), "between 1 and 100"));
+
+    const std::string search = R"({"Text":"site","Context":"jobs"})";
+    const Json found = agent.json("POST", "/v1/search/fuzzy", search);
+    EXPECT_EQ(items(cluster::at(found, {"Matches", "jobs"})).size(), 2U);
+    EXPECT_EQ(cluster::at(found, {"Truncations", "jobs"}), Json{true});
+    EXPECT_TRUE(says(agent.send("POST", "/v1/search/fuzzy", R"({"Text":"sit"})").body, "least 4"));
+    EXPECT_TRUE(says(bare.send("POST", "/v1/search/fuzzy", search).body, "not enabled"));
+
+    EXPECT_TRUE(says(bare.send("GET", "/v1/event/stream").body, "event broker not enabled"));
+    io::HttpClientOptions options;
+    options.address = agent.machine.url();
+    std::string events;
+    (void)(*io::HttpClient::create(options))
+        ->stream("GET", "/v1/event/stream?index=1", {}, [&](std::string_view piece) {
+            events += piece;
+            return !cluster::mentions(events, "site-4");
+        });
+    EXPECT_TRUE(says(events, "site-4"));
+    EXPECT_FALSE(says(events, "site-1"));
 }
 
 class OneFederation : public testing::Test {

@@ -108,6 +108,27 @@ TEST(Refusals, a_node_that_refused_too_often_is_marked_and_says_why) {
     EXPECT_EQ(harness.view().node(node_id(2))->scheduling_eligibility(), "eligible");
 }
 
+TEST(Refusals, are_told_to_the_host_until_it_has_looked) {
+    Harness harness;
+    harness.add_nodes(2);
+    harness.register_job(make_job("web", 1));
+    schema::Entry asked;
+    *asked.mutable_upsert_evaluations()->add_evaluations() = harness.make_evaluation("web");
+    harness.apply(std::move(asked));
+    const Moment moment{Instant{minute}, harness.wall};
+    Leader leader{Config{}, state::StateConfig{}, Prng{1}, harness.view(), moment};
+    const Orders first = leader.work(harness.view(), moment);
+    ASSERT_TRUE(first.plan);
+    leader.plan_computed(first.plan->work, overfull(*first.plan));
+    EXPECT_TRUE(leader.work(harness.view(), moment).proposals.empty());
+    EXPECT_EQ(leader.doings().refusing_nodes, std::vector{node_id(1)});
+    ASSERT_EQ(leader.doings().plans.size(), 1U);
+    EXPECT_FALSE(leader.doings().plans[0].is_empty);
+    EXPECT_EQ(leader.doings().plans[0].index, 0U);
+    leader.forget_doings();
+    EXPECT_TRUE(leader.doings().refusing_nodes.empty() && leader.doings().plans.empty());
+}
+
 TEST(Refusals, say_nothing_against_a_node_that_takes_no_plans_anyway) {
     Harness harness;
     harness.add_nodes(2);
