@@ -2,7 +2,9 @@
 #include "agent/metrics/exporter.hpp"
 
 #include <netdb.h>
+#include <poll.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -23,25 +25,52 @@ namespace {
 constexpr std::size_t waiting_scrapes_max = 64;
 constexpr std::size_t scrape_bytes = 1024;
 constexpr Duration resolve_again_after = std::chrono::minutes{1};
+constexpr Duration sink_patience = std::chrono::milliseconds{200};
 
-class UdpSink {
+class DatagramSink {
 public:
-    UdpSink(std::string key, std::string address, StatsdLines lines)
+    DatagramSink(std::string key, std::string address, StatsdLines lines)
         : key_{std::move(key)}, address_{std::move(address)}, lines_{std::move(lines)} {}
 
     void send(const Report& report) {
         if (!socket_.valid() || io::now() - resolved_at_ > resolve_again_after) connect();
         if (!socket_.valid()) return;
+        const Instant give_up_at = io::now() + sink_patience;
         for (const std::string& datagram : lines_.datagrams(report)) {
+            // A Unix socket queues only some ten datagrams, and one push has more.
+            pollfd room{socket_.get(), POLLOUT, 0};
+            const auto left = std::chrono::ceil<std::chrono::milliseconds>(give_up_at - io::now());
+            if (is_unix() && left.count() > 0) ::poll(&room, 1, static_cast<int>(left.count()));
             if (::send(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) >= 0)
                 continue;
-            return complain(drivers::errno_text(errno));
+            const int error = errno;
+            // A Unix socket whose server has started anew must be connected anew.
+            if (is_unix() && error != EAGAIN) socket_.reset();
+            return complain(drivers::errno_text(error));
         }
     }
 
 private:
+    [[nodiscard]] bool is_unix() const { return address_.starts_with(unix_sink_scheme); }
+
+    void connect_to(const sockaddr* address, socklen_t size) {
+        socket_.reset(::socket(address->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+        if (::connect(socket_.get(), address, size) == 0) return;
+        complain(drivers::errno_text(errno));
+        socket_.reset();
+    }
+
+    void connect_to_path(const std::string& path) {
+        sockaddr_un address{};
+        address.sun_family = AF_UNIX;
+        if (path.size() >= sizeof address.sun_path) return complain("the path is too long");
+        path.copy(address.sun_path, path.size());
+        connect_to(reinterpret_cast<const sockaddr*>(&address), sizeof address);
+    }
+
     void connect() {
         resolved_at_ = io::now();
+        if (is_unix()) return connect_to_path(address_.substr(unix_sink_scheme.size()));
         const auto where = io::split_address(address_);
         if (!where) return complain(where.error().message);
         addrinfo wanted{};
@@ -52,11 +81,7 @@ private:
         // Most statsd servers listen for IPv4 only, and "localhost" names ::1 first.
         const addrinfo* chosen = found;
         while (chosen->ai_family != AF_INET && chosen->ai_next != nullptr) chosen = chosen->ai_next;
-        socket_.reset(::socket(chosen->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-        if (::connect(socket_.get(), chosen->ai_addr, chosen->ai_addrlen) != 0) {
-            complain(drivers::errno_text(errno));
-            socket_.reset();
-        }
+        connect_to(chosen->ai_addr, chosen->ai_addrlen);
         ::freeaddrinfo(found);
     }
 
@@ -154,7 +179,7 @@ struct Exporter::Impl {
 
     void push() {
         const auto report = gather();
-        for (UdpSink& sink : sinks) sink.send(*report);
+        for (DatagramSink& sink : sinks) sink.send(*report);
         is_pushing = false;
     }
 
@@ -165,7 +190,7 @@ struct Exporter::Impl {
     std::atomic<bool> is_pushing{false};
     // The worker's thread alone uses these four.
     std::optional<NodeGauges> node;
-    std::vector<UdpSink> sinks;
+    std::vector<DatagramSink> sinks;
     std::shared_ptr<const Report> shared;
     Instant shared_at;
     io::WorkerPool worker{{.threads = 1, .queue_bytes_max = waiting_scrapes_max * scrape_bytes}};

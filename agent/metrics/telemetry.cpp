@@ -1,6 +1,8 @@
 // See telemetry.hpp.
 #include "agent/metrics/telemetry.hpp"
 
+#include <utility>
+
 #include "agent/config_block.hpp"
 #include "io/address.hpp"
 
@@ -14,16 +16,23 @@ void read_metrics_interval(ConfigBlock& block, const char* key, Duration& interv
     if (interval < shortest_metrics_interval) block.refuse(key, "must be at least 10ms");
 }
 
-void read_sink_address(ConfigBlock& block, const char* key, std::string& address) {
+// No error: release 0.2.0 started with any text here.
+void read_sink_address(ConfigBlock& block, const std::string& key, std::string& address,
+                       std::vector<std::string>& warnings) {
     block.read(key, address);
-    if (address.empty() || io::split_address(address)) return;
-    block.refuse(key, "\"" + address + "\" is no UDP address; write one such as 127.0.0.1:8125");
+    const bool is_good = address.starts_with(unix_sink_scheme)
+                             ? key == "datadog_address"
+                             : address.empty() || io::split_address(address).has_value();
+    if (is_good) return;
+    warnings.push_back("telemetry." + key + " \"" + std::exchange(address, {}) +
+                       "\" is no UDP address, so nothing is pushed there; write one such as "
+                       "127.0.0.1:8125");
 }
 
-void read_sinks(ConfigBlock& block, Telemetry& told) {
+void read_sinks(ConfigBlock& block, Telemetry& told, std::vector<std::string>& warnings) {
     read_metrics_interval(block, "collection_interval", told.collection_interval);
-    read_sink_address(block, "statsd_address", told.statsd_address);
-    read_sink_address(block, "datadog_address", told.datadog_address);
+    read_sink_address(block, "statsd_address", told.statsd_address, warnings);
+    read_sink_address(block, "datadog_address", told.datadog_address, warnings);
     block.read("datadog_tags", told.datadog_tags);
     for (const std::string& tag : told.datadog_tags) {
         if (tag.find_first_of("|,\n") == std::string::npos) continue;
@@ -66,7 +75,7 @@ void read_telemetry(ConfigBlock& root, Config& config, std::vector<std::string>&
     read_metrics_interval(*block, "in_memory_collection_interval",
                           told.in_memory_collection_interval);
     read_metrics_interval(*block, "in_memory_retention_period", told.in_memory_retention_period);
-    read_sinks(*block, told);
+    read_sinks(*block, told, config.warnings);
     block->accept({"statsite_address", "disable_quota_utilization_metrics",
                    "disable_rpc_rate_metrics_labels", "disable_allocation_hook_metrics",
                    "disable_tagged_metrics", "backwards_compatible_metrics"},

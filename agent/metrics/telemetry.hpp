@@ -12,6 +12,8 @@ namespace drover::agent {
 
 class ConfigBlock;
 
+inline constexpr std::string_view unix_sink_scheme = "unix://";
+
 struct Telemetry {
     // Where a key is absent, these three are on in dev mode only.
     std::optional<bool> prometheus_metrics, publish_node_metrics, publish_allocation_metrics;
@@ -24,7 +26,7 @@ struct Telemetry {
     Duration collection_interval{std::chrono::seconds{1}};
     Duration in_memory_collection_interval{std::chrono::seconds{10}};
     Duration in_memory_retention_period{std::chrono::minutes{1}};
-    std::string statsd_address, datadog_address;
+    std::string statsd_address, datadog_address;  // "host:port"; the second also "unix:///path"
     std::vector<std::string> datadog_tags;
 
     // The longest prefix decides, and - wins over an equal +.

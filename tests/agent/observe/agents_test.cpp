@@ -5,6 +5,7 @@
 #include <google/protobuf/unknown_field_set.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 
 #include <deque>
 #include <set>
@@ -84,6 +85,30 @@ TEST(LoneServer, has_metrics_without_a_cluster_and_keeps_its_profiles_closed) {
              {"/v1/agent/health?type=client",
               R"(500 {"client":{"ok":false,"message":"client not enabled"}})"}})
         EXPECT_EQ(refusal(agent.send("GET", target)), wanted) << target;
+}
+
+TEST(LoneServer, pushes_to_a_unix_socket_that_comes_late_and_starts_anew) {
+    const ScratchFolder folder;
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    const std::string path = folder.path() / "dsd";
+    path.copy(address.sun_path, sizeof address.sun_path - 1);
+    const SecretAgent agent{
+        "server { enabled = true }\ntelemetry {\n collection_interval = \"50ms\"\n datadog_address "
+        "= \"unix://" +
+        path + "\"\n}\n"};
+    ASSERT_TRUE(eventually([&] { return mentions(agent.log(), "did not reach datadog_address"); }));
+    for (int life = 0; life < 2; ++life) {
+        drivers::UniqueFd sink;
+        sink.reset(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+        std::filesystem::remove(path);
+        ASSERT_EQ(::bind(sink.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+        EXPECT_TRUE(eventually([&] {
+            std::string datagram(2048, '\0');
+            return ::recv(sink.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) > 0 &&
+                   mentions(datagram, "nomad.runtime.alloc_bytes:");
+        })) << life;
+    }
 }
 
 class WholeAgent : public ::testing::Test {

@@ -110,13 +110,25 @@ TEST(Telemetry, the_longest_prefix_decides_and_mistakes_are_named) {
     EXPECT_TRUE(told.allows("nomad.raft.apply") && told.allows("nomad.client"));
     EXPECT_FALSE(told.allows("nomad.raft.peers") || told.allows("nomad.x"));
     EXPECT_NE(config.warnings.at(0).find("telemetry.statsite_address"), std::string::npos);
-    for (const std::string wrong : {R"(prefix_filter = ["nomad"])", R"(statsd_address = "host")",
-                                    R"(collection_interval = "0s")"}) {
+    for (const std::string wrong :
+         {R"(prefix_filter = ["nomad"])", R"(collection_interval = "0s")"}) {
         const auto merged = merge_text(config, "b.hcl", "telemetry { " + wrong + " }");
         ASSERT_FALSE(merged) << wrong;
         EXPECT_NE(merged.error().message.find("telemetry." + wrong.substr(0, 8)),
                   std::string::npos);
     }
+}
+
+TEST(Telemetry, an_address_that_cannot_be_used_is_warned_about_and_stops_no_agent) {
+    Config config;
+    ASSERT_TRUE(merge_text(config, "a.hcl", R"(telemetry {
+        statsd_address  = "host"
+        datadog_address = "unix:///run/dsd.socket"
+    })"));
+    ASSERT_EQ(config.warnings.size(), 1U);
+    EXPECT_TRUE(config.warnings[0].starts_with("telemetry.statsd_address \"host\""));
+    EXPECT_EQ(telemetry_of(config).statsd_address, "");
+    EXPECT_EQ(telemetry_of(config).datadog_address, "unix:///run/dsd.socket");
 }
 
 }  // namespace
