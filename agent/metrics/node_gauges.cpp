@@ -68,7 +68,7 @@ std::map<std::string, std::pair<std::int64_t, std::int64_t>> speeds_and_claims(
     std::map<std::string, std::pair<std::int64_t, std::int64_t>> devices;
     std::map<std::string, std::string> device_of;
     for (const auto& network : node.node_resources().node_networks()) {
-        if (network.device().empty()) continue;
+        if (network.mode() != "host" || network.device().empty()) continue;
         devices.try_emplace(network.device(), network.speed(), 0);
         device_of.try_emplace("", network.device());
         for (const auto& address : network.addresses())

@@ -9,6 +9,7 @@
 
 #include <deque>
 #include <set>
+#include <thread>
 
 #include "drivers/posix.hpp"
 #include "engine/schema/json_text.hpp"
@@ -269,9 +270,9 @@ protected:
         authority.emplace();
         const io::CredentialFiles files =
             authority->issue("server.global.nomad", {.dns_names = {"client.global.nomad"}});
-        agent.emplace(one_server() + node_block() + "tls {\n rpc = true\n ca_file = \"" +
-                      files.ca_file + "\"\n cert_file = \"" + files.certificate +
-                      "\"\n key_file = \"" + files.key + "\"\n}\n" + R"(
+        agent.emplace(one_server("num_schedulers = 1") + node_block() +
+                      "tls {\n rpc = true\n ca_file = \"" + files.ca_file + "\"\n cert_file = \"" +
+                      files.certificate + "\"\n key_file = \"" + files.key + "\"\n}\n" + R"(
             telemetry {
               prometheus_metrics                = true
               publish_allocation_metrics        = true
@@ -379,14 +380,14 @@ TEST_F(MeasuredAgent, tells_how_long_an_evaluation_a_lock_and_its_certificates_l
 }
 
 TEST_F(MeasuredAgent, plans_with_more_schedulers_than_it_started_with) {
-    constexpr std::size_t raised = 5;
+    if (std::thread::hardware_concurrency() < 2) GTEST_SKIP() << "each scheduler needs a core";
     agent->json("PUT", "/v1/agent/schedulers/config",
-                R"({"num_schedulers":5,"enabled_schedulers":)"
+                R"({"num_schedulers":2,"enabled_schedulers":)"
                 R"(["_core","service","batch","system","sysbatch"]})");
     std::set<std::string> workers;
     const Json listed = agent->json("GET", "/v1/agent/schedulers");
     for (const Json& one : items(at(listed, {"schedulers"}))) workers.insert(text(one, {"id"}));
-    EXPECT_EQ(workers.size(), raised);
+    EXPECT_EQ(workers.size(), 2U);
     const std::string evaluation =
         text(agent->json("PUT", "/v1/jobs", schema::print_json(job("more", 0))), {"EvalID"});
     EXPECT_TRUE(eventually([&] {
