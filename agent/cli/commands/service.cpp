@@ -24,7 +24,10 @@ std::string tags_text(const JsonValue& service) {
 }
 
 int service_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/services");
+    Parameters parameters;
+    if (const std::string* const name = invocation.flags.value("name"))
+        parameters.emplace_back("prefix", *name);
+    const auto reply = invocation.api->get("/v1/services", parameters);
     if (!reply)
         return report_error("Error listing service registrations: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
@@ -126,7 +129,9 @@ std::vector<Command> service_commands() {
         {.names = {"service list"},
          .usage = "[options]",
          .summary = "List services with their tags",
-         .flags = {json_flag, template_flag},
+         .flags = {{"name", true, "list only services whose name begins so"},
+                   json_flag,
+                   template_flag},
          .run = service_list},
         {.names = {"service info"},
          .usage = "[options] <service>",

@@ -126,6 +126,7 @@ TEST_F(Services, are_listed_as_prometheus_and_traefik_ask_and_as_commands_show_t
     EXPECT_EQ(server().send("GET", "/v1/service/none").body, "[]");
 
     EXPECT_TRUE(mentions(server().cli({"service", "list"}), "[a,b]"));
+    EXPECT_TRUE(mentions(server().cli({"service", "list", "-name=other"}), "No service"));
     EXPECT_TRUE(mentions(server().cli({"service", "info", "-verbose", "list"}), id));
     EXPECT_TRUE(mentions(server().cli({"alloc", "checks", allocation}), "nomad: http ok"));
     EXPECT_TRUE(mentions(server().cli({"alloc", "status", allocation}), "healthiness  success"));
