@@ -24,11 +24,10 @@ TEST(HclLayout, indents_spaces_and_aligns) {
 }
 
 TEST(HclLayout, keeps_strings_heredocs_comments_line_ends_and_the_mark) {
-    for (const std::string same : {"a = \"${ f(\"}\" ,1) }  $${ # \\\" \"\n",
-                                   "a = <<-EOF\n   x  =  1  \n\t EOF\nb = 2", "/* a\n     b */\n",
-                                   "\xEF\xBB\xBF"
-                                   "a  = 1 # x\r\nbb = 2\r\n",
-                                   "\"key\" = \"${ a b\"\n", "a = b.0 .1\n", ""})
+    for (const std::string same :
+         {"a = \"${ f(\"}\" ,1) }  $${ # \\\" \"\n", "a = <<-EOF\n   x  =  1  \n\t EOF\nb = 2",
+          "/* a\n     b */\n", "\uFEFFa  = 1 # x\r\nbb = 2\r\n", "\"key\" = \"${ a b\"\n",
+          "a = b.0 .1\n", ""})
         EXPECT_EQ(layout_of(same), same);
 }
 
