@@ -31,6 +31,12 @@ bool are_no_children(const Json& then, const Json& now) {
     return then.is_null() && schema::print_json(now) == R"({"Pending":0,"Running":0,"Dead":0})";
 }
 
+// Release 0.2.0 wrongly lists a dispatched job as one that can be dispatched.
+bool is_corrected_flag(const Json& row, const std::string& name, const Json& value) {
+    return name == "ParameterizedJob" && value.boolean() != nullptr &&
+           text(row, {"ID"}).find("/dispatch-") != std::string::npos;
+}
+
 std::string first_difference(const Json& then, const Json& now) {
     if (const auto* members = then.object()) {
         for (const auto& [name, value] : *members) {
@@ -38,6 +44,8 @@ std::string first_difference(const Json& then, const Json& now) {
             if (found == nullptr) return name + " is gone";
             if (name == "Children" &&
                 (are_no_children(value, *found) || are_no_children(*found, value)))
+                continue;
+            if (is_corrected_flag(then, name, value) && is_corrected_flag(now, name, *found))
                 continue;
             if (const auto inside = first_difference(value, *found); !inside.empty()) {
                 return name + ": " + inside;
