@@ -6,6 +6,7 @@
 #include "agent/api/list_answer.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/shapes.hpp"
+#include "agent/api/web_interface.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -46,10 +47,10 @@ bool fill_list(const ExchangePtr& exchange, schema::Query& query) {
 void list_evaluations(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     if (!fill_list(exchange, *request->mutable_query())) return;
-    answer_list(exchange, std::move(request), [](const schema::Response& response) {
+    answer_list(exchange, std::move(request), [exchange](const schema::Response& response) {
         JsonValue::Array list;
         for (const auto& evaluation : response.evaluations().evaluations())
-            list.push_back(whole_evaluation(evaluation));
+            list.push_back(evaluation_for(exchange->request(), evaluation));
         return list;
     });
 }
@@ -118,8 +119,7 @@ void delete_evaluations(const ExchangePtr& exchange) {
     });
 }
 
-JsonValue evaluation_stub(const schema::Evaluation& evaluation) {
-    const JsonValue whole = whole_evaluation(evaluation);
+JsonValue evaluation_stub(const JsonValue& whole) {
     JsonValue::Object stub;
     for (const char* member :
          {"ID", "Priority", "Type", "TriggeredBy", "Namespace", "JobID", "NodeID", "DeploymentID",
@@ -132,7 +132,8 @@ JsonValue evaluation_stub(const schema::Evaluation& evaluation) {
 }
 
 // Those that led to it, that follow it and that wait because of it, as far as they are known.
-JsonValue related_to(const schema::Evaluation& evaluation, const schema::EvaluationList& of_job) {
+JsonValue related_to(const io::HttpRequest& request, const schema::Evaluation& evaluation,
+                     const schema::EvaluationList& of_job) {
     std::map<std::string, const schema::Evaluation*> known;
     for (const auto& one : of_job.evaluations()) known[one.id()] = &one;
     std::set<std::string> seen{evaluation.id()};
@@ -146,7 +147,7 @@ JsonValue related_to(const schema::Evaluation& evaluation, const schema::Evaluat
             const auto found = known.find(*id);
             if (found == known.end() || !seen.insert(*id).second) continue;
             open.push_back(found->second);
-            related.push_back(evaluation_stub(*found->second));
+            related.push_back(evaluation_stub(evaluation_for(request, *found->second)));
         }
     }
     return related;
@@ -158,8 +159,8 @@ void show_with_related(Exchange& exchange, const schema::Response& response) {
     request->set_namespace_(evaluation.namespace_());
     request->mutable_query()->set_job_evaluations(evaluation.job_id());
     exchange.ask(std::move(request), [evaluation](Exchange& one, const schema::Response& of_job) {
-        JsonValue json = whole_evaluation(evaluation);
-        json.set("RelatedEvals", related_to(evaluation, of_job.evaluations()));
+        JsonValue json = evaluation_for(one.request(), evaluation);
+        json.set("RelatedEvals", related_to(one.request(), evaluation, of_job.evaluations()));
         one.answer(json, &of_job);
     });
 }
@@ -191,7 +192,7 @@ void route_evaluation(const ExchangePtr& exchange, const Rest& rest) {
     request->mutable_query()->set_evaluation(*raw);
     if (*related) return exchange->query(std::move(request), show_with_related);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(whole_evaluation(response.evaluation()), &response);
+        one.answer(evaluation_for(one.request(), response.evaluation()), &response);
     });
 }
 

@@ -7,6 +7,7 @@
 #include "agent/api/list_answer.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/api/shapes.hpp"
+#include "agent/api/web_interface.hpp"
 #include "agent/reading/host_inputs.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
@@ -330,7 +331,7 @@ void job_list(const ExchangePtr& exchange, const std::string& id, const std::str
             std::move(request), [](Exchange& one, const schema::Response& response) {
                 JsonValue::Array list;
                 for (const auto& evaluation : response.evaluations().evaluations())
-                    list.push_back(whole_evaluation(evaluation));
+                    list.push_back(evaluation_for(one.request(), evaluation));
                 one.answer(std::move(list), &response);
             });
     }

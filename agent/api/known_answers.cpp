@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "agent/api/web_interface.hpp"
 #include "io/http_gzip.hpp"
 
 namespace drover::agent {
@@ -22,6 +23,7 @@ std::string KnownAnswers::name_of(const io::HttpRequest& request) {
         add(token == nullptr ? "" : *token);
     }
     add(io::accepts_gzip(request.headers) ? "gzip" : "");
+    add(comes_from_web_interface(request) ? "ui" : "");
     return name;
 }
 

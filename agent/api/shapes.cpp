@@ -220,10 +220,7 @@ JsonValue whole_node(const schema::Node& node) {
 }
 
 JsonValue whole_evaluation(const schema::Evaluation& evaluation) {
-    JsonValue whole = schema::to_json_value(evaluation);
-    // Nomad's web interface takes an empty id for that of a node, and its list of nodes then fails.
-    if (evaluation.node_id().empty()) whole.remove("NodeID");
-    return whole;
+    return schema::to_json_value(evaluation);
 }
 
 JsonValue job_written(const schema::Response& response) {

@@ -12,21 +12,6 @@ namespace {
 using schema::JsonValue;
 
 // An evaluation that is still to be done has not failed to place anything yet.
-// The API leaves out the NodeID of an evaluation that has none; -json and -t show every member.
-JsonValue with_node_id(const JsonValue& json) {
-    if (json.array() != nullptr) {
-        JsonValue::Array all;
-        for (JsonValue one : *json.array()) {
-            one.set("NodeID", text(one, "NodeID"));
-            all.push_back(std::move(one));
-        }
-        return all;
-    }
-    JsonValue one = json;
-    if (one.object() != nullptr) one.set("NodeID", text(json, "NodeID"));
-    return one;
-}
-
 std::string failures_of(const JsonValue& evaluation) {
     const std::string status = text(evaluation, "Status");
     if (status != "complete" && status != "failed") return "N/A - In Progress";
@@ -91,7 +76,7 @@ int eval_list(const Invocation& invocation) {
     }
     const auto reply = invocation.api->get("/v1/evaluations", parameters);
     if (!reply) return report_error("Error querying evaluations: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, with_node_id(reply->json))) return *code;
+    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
     if (reply->json.array() == nullptr || reply->json.array()->empty()) {
         std::cout << "No evals found\n";
         return 0;
@@ -116,7 +101,7 @@ int eval_status(const Invocation& invocation) {
         invocation.api->get("/v1/evaluation/" + text(*found, "ID"), {{"related", "true"}});
     if (!reply) return report_error("Error querying evaluation: " + reply.error().message);
     const JsonValue& evaluation = reply->json;
-    if (const auto code = print_as_asked(invocation, with_node_id(evaluation))) return *code;
+    if (const auto code = print_as_asked(invocation, evaluation)) return *code;
     const auto& failed = object(evaluation, "FailedTGAllocs");
     std::vector<std::pair<std::string, std::string>> pairs{
         {"ID", short_id(text(evaluation, "ID"), verbose)},

@@ -163,7 +163,7 @@ ObjectDiff
 
 Evaluation
   ID string! Priority int Type string! TriggeredBy string! Namespace string! JobID string!
-  JobModifyIndex uint64 NodeID string NodeModifyIndex uint64 DeploymentID string! Status string!
+  JobModifyIndex uint64 NodeID string! NodeModifyIndex uint64 DeploymentID string! Status string!
   StatusDescription string! Wait int64! WaitUntil time! NextEval string! PreviousEval string!
   BlockedEval string! FailedTGAllocs {}AllocationMetric ClassEligibility {}bool
   EscapedComputedClass bool QuotaLimitReached string AnnotatePlan bool

@@ -232,7 +232,7 @@ TEST_F(JobVersions, scaling_policies_are_those_of_the_jobs) {
     EXPECT_EQ(agent_.send("GET", "/v1/scaling/policy/" + id).status, 404U);
 }
 
-TEST_F(JobVersions, the_evaluation_of_an_unchanged_job_names_its_deployment_and_no_node) {
+TEST_F(JobVersions, the_evaluation_of_an_unchanged_job_names_its_deployment) {
     put("/v1/jobs", job_text("a", 0), "JobRegisterResponse");
     const std::string first = deployment(0, "successful");
     const auto again = put("/v1/jobs", job_text("a", 0), "JobRegisterResponse");
@@ -241,7 +241,6 @@ TEST_F(JobVersions, the_evaluation_of_an_unchanged_job_names_its_deployment_and_
         target, [](const JsonValue& one) { return text_at(one, "Status") == "complete"; }));
     const JsonValue evaluation = agent_.get(target);
     EXPECT_EQ(text_at(evaluation, "DeploymentID"), first);
-    EXPECT_EQ(evaluation.find("NodeID"), nullptr);
 }
 
 TEST_F(JobVersions, each_keeps_the_text_that_it_was_written_as) {

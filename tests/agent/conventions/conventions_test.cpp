@@ -206,6 +206,25 @@ TEST_F(Conventions, an_operator_narrows_the_origins) {
     EXPECT_EQ(header(response, "Access-Control-Allow-Origin"), "https://ours");
 }
 
+TEST_F(Conventions, only_the_web_interface_gets_evaluations_without_an_empty_node_id) {
+    start();
+    put_job("web");
+    const Json list = json_of(send("GET", "/v1/evaluations"));
+    ASSERT_FALSE(items(list).empty());
+    const std::string one = "/v1/evaluation/" + text(items(list).front(), {"ID"});
+    const auto has_node_id = [&](const std::string& target, const io::HttpFields& headers) {
+        const auto response = send("GET", target, "", headers);
+        EXPECT_EQ(response.status, 200U) << target;
+        return response.body.find(R"("NodeID":"")") != std::string::npos;
+    };
+    for (const std::string& target : std::vector<std::string>{
+             "/v1/evaluations", "/v1/job/web/evaluations", one, one + "?related=true"}) {
+        EXPECT_TRUE(has_node_id(target, {})) << target;
+        EXPECT_FALSE(has_node_id(target, {{"Referer", "http://a/ui/jobs"}})) << target;
+        EXPECT_TRUE(has_node_id(target, {{"Referer", "http://a/board"}})) << target;
+    }
+}
+
 TEST_F(Conventions, answers_are_compressed_unless_they_are_small_or_secret) {
     start();
     for (int i = 0; i < 210; ++i) put_job("job-" + std::to_string(i));

@@ -1,0 +1,22 @@
+// See web_interface.hpp.
+#include "agent/api/web_interface.hpp"
+
+#include <string>
+
+#include "agent/api/shapes.hpp"
+
+namespace drover::agent {
+
+bool comes_from_web_interface(const io::HttpRequest& request) {
+    const std::string* const page = io::find_header(request.headers, "Referer");
+    return page != nullptr && page->find("/ui/") != std::string::npos;
+}
+
+schema::JsonValue evaluation_for(const io::HttpRequest& request,
+                                 const schema::Evaluation& evaluation) {
+    schema::JsonValue whole = whole_evaluation(evaluation);
+    if (evaluation.node_id().empty() && comes_from_web_interface(request)) whole.remove("NodeID");
+    return whole;
+}
+
+}  // namespace drover::agent

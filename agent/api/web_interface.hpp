@@ -1,0 +1,18 @@
+// The one answer that Nomad's web interface needs in another shape than programs do.
+#pragma once
+
+#include "engine/schema/json_value.hpp"
+#include "engine/schema/request.pb.h"
+#include "io/http.hpp"
+
+namespace drover::agent {
+
+// True where the request's Referer is a page below /ui/.
+[[nodiscard]] bool comes_from_web_interface(const io::HttpRequest& request);
+
+// Programs get every member, as they did from release 0.2.0. The web interface gets no empty
+// NodeID: it would take that for the id of a node, and its list of nodes would then fail.
+[[nodiscard]] schema::JsonValue evaluation_for(const io::HttpRequest& request,
+                                               const schema::Evaluation& evaluation);
+
+}  // namespace drover::agent
