@@ -1,5 +1,6 @@
 // Keeps the lists that this agent has answered last. It tells the servers the index of the one that
-// it holds (Query.known_index); where that list has not changed, they only say so.
+// it holds (Query.known_index); where that list has not changed, they only say so. The
+// allocations of a job, evaluation or deployment are always sent, and are known by their digest.
 #pragma once
 
 #include <cstddef>
@@ -19,6 +20,7 @@ struct KnownAnswer {
     std::string next_token;
     std::string body;
     bool is_gzip{};
+    std::string digest{};  // of the rows, where the index alone does not show every change
 };
 using KnownAnswerPtr = std::shared_ptr<const KnownAnswer>;
 

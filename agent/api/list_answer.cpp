@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/api/known_answers.hpp"
+#include "agent/login/digests.hpp"
 #include "engine/state/query/query.hpp"
 
 namespace drover::agent {
@@ -30,7 +31,7 @@ public:
         schema::Query& query = *request_->mutable_query();
         const std::string page = exchange_->text("per_page");
         if (page.empty() || page == "0") query.set_turn_size(turn_size);
-        if (known_) query.set_known_index(known_->index);
+        if (known_ && state::is_list(query)) query.set_known_index(known_->index);
         exchange_->query(request_,
                          [self = shared_from_this()](Exchange&, const schema::Response& response) {
                              self->begin(response);
@@ -57,13 +58,21 @@ private:
     }
 
     void answer_whole(const schema::Response& response) {
+        const bool by_index = state::is_list(request_->query());
         // What a caller may see changes without the list's index.
-        const bool is_kept = state::is_list(request_->query()) && !response.filtered();
+        const bool is_kept = (by_index || response.has_allocations()) && !response.filtered();
+        // A job's allocations keep their index when an old one is collected or the job is replaced.
+        const std::string digest =
+            is_kept && !by_index ? login::sha256_of(response.allocations().SerializeAsString())
+                                 : "";
         // One change wakes all watchers of a list, and the first of them prints it for the others.
         KnownAnswerPtr answer = is_kept ? exchange_->known_answers().find(name_) : nullptr;
-        if (!answer || answer == known_ || answer->index != response.index()) {
-            answer = std::make_shared<const KnownAnswer>(
-                exchange_->prepared(items_(response), response));
+        const bool is_current = answer && answer->index == response.index() &&
+                                (by_index ? answer != known_ : answer->digest == digest);
+        if (!is_current) {
+            KnownAnswer printed = exchange_->prepared(items_(response), response);
+            printed.digest = digest;
+            answer = std::make_shared<const KnownAnswer>(std::move(printed));
             if (is_kept) exchange_->known_answers().keep(name_, answer);
         }
         exchange_->answer(*answer, response);

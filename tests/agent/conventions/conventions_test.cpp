@@ -312,6 +312,25 @@ TEST_F(Conventions, statuses_show_the_job_that_changed_last_first_with_its_alloc
     EXPECT_EQ(paged, ids_in(get(with_children)));
 }
 
+TEST_F(Conventions, a_kept_list_of_allocations_is_not_sent_after_a_change_that_leaves_its_index) {
+    start();
+    const Fleet fleet{"127.0.0.1:" + std::to_string(port() + 1), 1, Fleet::Duty::heartbeats};
+    ASSERT_TRUE(fleet.wait_until_ready());
+    put("/v1/jobs", R"({"Job":{"ID":"web","TaskGroups":[{"Name":"g","Count":1,
+        "Tasks":[{"Name":"t","Driver":"mock_driver"}]}]}})");
+    const std::string target = "/v1/job/web/allocations";
+    ASSERT_TRUE(eventually([&] { return items(get(target)).size() == 1; }));
+    ASSERT_EQ(send("DELETE", "/v1/job/web?purge=true").status, 200U);
+    ASSERT_TRUE(
+        eventually([&] { return text(items(get(target)).at(0), {"DesiredStatus"}) == "stop"; }));
+    const auto before = send("GET", target);
+    EXPECT_EQ(send("GET", target).body, before.body);
+    put_job("web");
+    const auto after = send("GET", target);
+    EXPECT_EQ(header(after, "X-Nomad-Index"), header(before, "X-Nomad-Index"));
+    EXPECT_TRUE(items(json_of(after)).empty()) << after.body;
+}
+
 TEST_F(Conventions, a_fuzzy_search_finds_parts_of_names_the_best_first_and_within_its_limit) {
     start();
     for (const char* id : {"my-web", "web-long", "WEB"}) put_job(id);
