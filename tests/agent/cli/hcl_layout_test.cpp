@@ -31,6 +31,10 @@ TEST(HclLayout, keeps_strings_heredocs_comments_line_ends_and_the_mark) {
         EXPECT_EQ(layout_of(same), same);
 }
 
+TEST(HclLayout, takes_a_carriage_return_without_a_line_feed_for_a_blank) {
+    EXPECT_EQ(layout_of("a =\r1\r\r\n# b\r"), "a = 1\r\n# b");
+}
+
 TEST(HclLayout, names_the_place_of_a_mistake) {
     EXPECT_TRUE(layout_of("a = 1\nb = [\n}").starts_with("error: a.hcl:3,1"));
 }
