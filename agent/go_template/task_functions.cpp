@@ -1,6 +1,7 @@
 // See task_functions.hpp.
 #include "agent/go_template/task_functions.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 
