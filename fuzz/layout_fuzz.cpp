@@ -8,13 +8,9 @@
 
 namespace {
 
-std::string without_blanks(const std::string& text) {
-    std::string rest;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const bool is_lone_return = text[i] == '\r' && text[i + 1] != '\n';
-        if (text[i] != ' ' && text[i] != '\t' && !is_lone_return) rest += text[i];
-    }
-    return rest;
+std::string without_blanks(std::string text) {
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\t'; });
+    return text;
 }
 
 }  // namespace

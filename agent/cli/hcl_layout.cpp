@@ -45,10 +45,11 @@ public:
             const std::size_t from = lexer_.position().byte;
             const hcl::Token token = next();
             const std::string_view gap = lexer_.between(from, token.range.start.byte);
-            add_comments(gap, lines.back());
+            const bool is_crlf = token.kind == TokenKind::newline && gap.ends_with('\r');
+            add_comments(gap.substr(0, gap.size() - (is_crlf ? 1 : 0)), lines.back());
             if (token.kind == TokenKind::end) return lines;
             if (token.kind == TokenKind::newline) {
-                lines.back().end = gap.ends_with('\r') ? "\r\n" : "\n";
+                lines.back().end = is_crlf ? "\r\n" : "\n";
                 lines.emplace_back();
                 continue;
             }
@@ -95,10 +96,9 @@ private:
 
     static void add_comments(std::string_view gap, SourceLine& line) {
         while (true) {
-            gap.remove_prefix(std::min(gap.find_first_not_of(" \t\r"), gap.size()));
+            gap.remove_prefix(std::min(gap.find_first_not_of(" \t"), gap.size()));
             if (gap.empty()) return;
-            const std::size_t size =
-                gap.starts_with("/*") ? gap.find("*/", 2) + 2 : gap.find_last_not_of('\r') + 1;
+            const std::size_t size = gap.starts_with("/*") ? gap.find("*/", 2) + 2 : gap.size();
             line.words.push_back({comment_kind, gap.substr(0, size)});
             gap.remove_prefix(size);
         }

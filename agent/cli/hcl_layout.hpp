@@ -1,7 +1,6 @@
 // HCL in its usual layout: two spaces a level, one space around operators, and the `=` signs and
 // the comments of neighbouring lines aligned. Only blanks between tokens change. Strings, heredocs,
-// comments, line ends and a byte-order mark stay as they are. A carriage return without a line
-// feed is a blank, as it is for the parser.
+// comments, line ends and a byte-order mark stay as they are.
 #pragma once
 
 #include <string>

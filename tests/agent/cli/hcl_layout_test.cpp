@@ -27,12 +27,8 @@ TEST(HclLayout, keeps_strings_heredocs_comments_line_ends_and_the_mark) {
     for (const std::string same :
          {"a = \"${ f(\"}\" ,1) }  $${ # \\\" \"\n", "a = <<-EOF\n   x  =  1  \n\t EOF\nb = 2",
           "/* a\n     b */\n", "\uFEFFa  = 1 # x\r\nbb = 2\r\n", "\"key\" = \"${ a b\"\n",
-          "a = b.0 .1\n", ""})
+          "a = b.0 .1\n", "a = 1 # b\r\r\n# c\r", ""})
         EXPECT_EQ(layout_of(same), same);
-}
-
-TEST(HclLayout, takes_a_carriage_return_without_a_line_feed_for_a_blank) {
-    EXPECT_EQ(layout_of("a =\r1\r\r\n# b\r"), "a = 1\r\n# b");
 }
 
 TEST(HclLayout, names_the_place_of_a_mistake) {
