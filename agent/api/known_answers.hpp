@@ -1,6 +1,6 @@
 // Keeps the lists that this agent has answered last. It tells the servers the index of the one that
-// it holds (Query.known_index); where that list has not changed, they only say so. The
-// allocations of a job, evaluation or deployment are always sent, and are known by their digest.
+// it holds (Query.known_index); where that list has not changed, they only say so. Servers always
+// send the allocations of a job, evaluation or deployment, and the agent compares their digest.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,5 @@
-// The one answer that Nomad's web interface needs in another shape than programs do.
+// Nomad's web interface needs evaluations in another shape than programs do. Any client can set the
+// Referer, so it must never decide what a caller may see or do.
 #pragma once
 
 #include "engine/schema/json_value.hpp"
