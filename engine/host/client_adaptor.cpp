@@ -6,6 +6,7 @@
 #include "engine/client/service_instance.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/host/adaptor.hpp"
+#include "engine/host/settings.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/task.pb.h"
@@ -57,6 +58,41 @@ client::ProbeEnded to_probe_end(const wire::ClientInput::ProbeEnded& from) {
             {static_cast<Ending>(outcome), from.status_code(), from.output()}};
 }
 
+client::TaskFilesChanged to_files_change(const wire::ClientInput::TaskFilesChanged& from) {
+    client::TaskFilesChanged change{to_key(from.key())};
+    change.splay = std::clamp(Duration{from.splay()}, Duration{}, duration_max);
+    change.restart = from.restart();
+    change.signals.assign(from.signals().begin(), from.signals().end());
+    for (const schema::ChangeScript& script : from.scripts()) {
+        change.scripts.push_back(std::make_shared<const schema::ChangeScript>(script));
+    }
+    change.is_of_identity = from.is_of_identity();
+    change.rolling = from.rolling();
+    change.reason = from.reason();
+    return change;
+}
+
+client::DisksMeasured to_disk_use(const wire::ClientInput::DisksMeasured& from) {
+    client::DisksMeasured measured{from.used_percent(), from.inodes_percent()};
+    for (const auto& use : from.allocations()) {
+        measured.bytes.emplace_back(to_uuid(use.allocation()), use.bytes());
+    }
+    return measured;
+}
+
+client::GarbageAsked to_garbage_request(const wire::ClientInput::GarbageAsked& from) {
+    client::GarbageAsked request{client::AskId{from.ask()}};
+    if (from.has_allocation()) request.allocation = to_uuid(from.allocation());
+    return request;
+}
+
+client::HoursAsked to_pause_request(const wire::ClientInput::PauseAsked& from) {
+    using State = client::HoursAsked::Wish;
+    const auto state = std::min(from.state(), static_cast<std::uint32_t>(State::follow_schedule));
+    return {client::AskId{from.ask()}, to_uuid(from.allocation()), from.task(),
+            static_cast<State>(state)};
+}
+
 std::optional<client::Input> to_input(const wire::ClientInput& from) {
     using Kind = wire::ClientInput;
     switch (from.kind_case()) {
@@ -84,7 +120,8 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
             return to_probe_end(from.probe_ended());
         case Kind::kTaskProgress:
             return client::TaskProgress{to_key(from.task_progress().key()),
-                                        from.task_progress().reason()};
+                                        from.task_progress().reason(),
+                                        from.task_progress().event_type()};
         case Kind::kTaskStartFailed:
             return client::TaskStartFailed{to_key(from.task_start_failed().key()),
                                            from.task_start_failed().reason(),
@@ -119,6 +156,19 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
         case Kind::kDataFetchFailed:
         case Kind::kDataProgress:
             return to_data_news(from);
+        case Kind::kTaskFilesChanged:
+            return to_files_change(from.task_files_changed());
+        case Kind::kScriptEnded:
+            return client::ScriptEnded{
+                to_key(from.script_ended().key()),
+                std::make_shared<const schema::ChangeScript>(from.script_ended().script()),
+                from.script_ended().failure()};
+        case Kind::kDisksMeasured:
+            return to_disk_use(from.disks_measured());
+        case Kind::kGarbageAsked:
+            return to_garbage_request(from.garbage_asked());
+        case Kind::kPauseAsked:
+            return to_pause_request(from.pause_asked());
         case Kind::KIND_NOT_SET:
             break;
     }
@@ -149,16 +199,48 @@ void fill(wire::ClientEffect::StartTask& out, const client::StartTask& start) {
         pair.set_value(value);
     }
     if (start.payload) out.set_payload(*start.payload);
+    out.set_keeps_templates(start.keeps_templates);
+}
+
+void fill(wire::ClientEffect::RunProbe& out, const client::CheckTarget& target) {
+    out.mutable_key()->set_allocation(target.allocation.raw());
+    out.mutable_key()->set_check(target.id);
+    *out.mutable_check() = target.check;
+    out.set_address(target.address);
+    out.set_port(target.port);
+    out.set_task(target.task);
+    out.set_instance_id(target.instance_id);
+    out.set_service(target.service);
+    out.set_group(target.group);
+    out.set_owner(target.owner);
+    if (target.consul_cluster) out.set_consul_cluster(*target.consul_cluster);
 }
 
 void fill(wire::ClientEffect::RunProbe& out, const client::RunProbe& probe) {
+    fill(out, *probe.target);
     out.mutable_key()->set_allocation(probe.key.allocation.raw());
     out.mutable_key()->set_check(probe.key.check);
     out.mutable_key()->set_number(probe.key.number);
-    *out.mutable_check() = probe.target->check;
-    out.set_address(probe.target->address);
-    out.set_port(probe.target->port);
-    out.set_task(probe.target->task);
+}
+
+void fill(wire::ClientEffect::RunScripts& out, const client::RunScripts& run) {
+    fill(*out.mutable_key(), run.key);
+    fill(*out.mutable_handle(), run.handle);
+    for (const client::ScriptPtr& script : run.scripts) *out.add_scripts() = *script;
+}
+
+void fill(wire::ClientEffect::AnnounceServices& out, const client::AnnounceServices& announce) {
+    out.set_allocation(announce.allocation.raw());
+    for (const client::ServiceInstancePtr& instance : announce.instances) {
+        auto& to = *out.add_instances();
+        to.set_id(instance->id);
+        to.set_owner(instance->owner);
+        *to.mutable_service() = instance->service;
+        to.set_address(instance->address);
+        to.set_port(instance->port);
+        to.set_is_in_consul(instance->is_in_consul);
+        for (const client::CheckTargetPtr& check : instance->checks) fill(*to.add_checks(), *check);
+    }
 }
 
 void fill(wire::ClientEffect& out, const client::Effect& effect) {
@@ -212,9 +294,10 @@ void fill(wire::ClientEffect& out, const client::Effect& effect) {
                       fill(*task.mutable_handle(), handle);
                   }
               },
-              // Only TaskFilesChanged leads to it, and this boundary does not carry that input.
-              [](const client::RunScripts&) {},
-              [](const client::AnnounceServices&) {},  // this boundary has no Consul
+              [&](const client::RunScripts& one) { fill(*out.mutable_run_scripts(), one); },
+              [&](const client::AnnounceServices& one) {
+                  fill(*out.mutable_announce_services(), one);
+              },
               [&](const client::RunProbe& one) { fill(*out.mutable_run_probe(), one); },
               [&](const client::Answer& one) {
                   out.mutable_answer()->set_ask(one.ask.value());
@@ -233,6 +316,7 @@ void fill(wire::AllocationStatus& out, const client::AllocationSummary& summary)
     out.set_id(summary.id.raw());
     out.set_name(summary.name);
     out.set_client_status(summary.client_status);
+    out.set_client_description(summary.client_description);
     out.set_stopping(summary.stopping);
     for (const client::TaskSummary& task : summary.tasks) {
         wire::TaskStatus& to = *out.add_tasks();
@@ -276,8 +360,10 @@ Result<ClientAdaptor> ClientAdaptor::create(const wire::Create& from, wire::Crea
         durable.emplace_back(record.key(), record.value());
     }
     const Instant now{Duration{from.now()}};
-    auto engine = client::Client::restore(to_config(from.client()), std::move(durable), now,
-                                          Prng{from.seed()});
+    client::Config config = to_config(from.client());
+    if (auto done = read_settings(from.client(), config); !done) return tl::unexpected{done.error()};
+    auto engine =
+        client::Client::restore(std::move(config), std::move(durable), now, Prng{from.seed()});
     if (!engine) return tl::unexpected{engine.error()};
     return ClientAdaptor{std::move(*engine), now};
 }

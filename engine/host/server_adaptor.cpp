@@ -6,6 +6,7 @@
 #include "engine/base/match.hpp"
 #include "engine/host/adaptor.hpp"
 #include "engine/host/server_disk.hpp"
+#include "engine/host/settings.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/server/snapshot.hpp"
 #include "engine/server/wire.hpp"
@@ -14,8 +15,6 @@
 
 namespace drover::host {
 namespace {
-
-constexpr Duration duration_max = std::chrono::hours{24 * 366};
 
 template <class Value, class Given>
 void override_with(Value& value, Given given) {
@@ -71,6 +70,7 @@ Result<server::Config> to_config(const wire::ServerConfig& from) {
             return tl::unexpected{done.error()};
         }
     }
+    if (auto done = read_settings(from, config); !done) return tl::unexpected{done.error()};
     return config;
 }
 

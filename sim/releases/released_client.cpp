@@ -212,6 +212,8 @@ void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects
                 static_cast<client::Severity>(effect.report().severity()), effect.report().text()});
             break;
         // Nobody in a scenario asks for these.
+        case Kind::kRunScripts:
+        case Kind::kAnnounceServices:
         case Kind::kSignalTasks:
         case Kind::kAnswer:
         case Kind::kRunProbe:  // a loaded engine is not told to run checks
