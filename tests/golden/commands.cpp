@@ -197,6 +197,88 @@ void add_second(std::vector<schema::Entry>& log) {
     gone.set_no_shutdown_delay(true);
 }
 
+void add_access(std::vector<schema::Entry>& log) {
+    const auto change = [&]() -> schema::AclChange& {
+        return *log.emplace_back().mutable_change_acl();
+    };
+    schema::AclToken& first = *change().mutable_bootstrap()->mutable_token();
+    first.set_accessor_id(id_of(0x30).raw());
+    first.set_secret_id(id_of(0x31).text());
+    first.set_type("management");
+    schema::AclPolicy& policy = *change().mutable_put_policy();
+    policy.set_name("readers");
+    policy.set_rules(R"(namespace "default" { policy = "read" })");
+    schema::AclRole& role = *change().mutable_put_role();
+    role.set_id(id_of(0x32).raw());
+    role.set_name("support");
+    role.add_policies()->set_name("readers");
+    schema::AclToken& token = *change().mutable_put_token();
+    token.set_accessor_id(id_of(0x33).raw());
+    token.set_secret_id(id_of(0x34).text());
+    token.set_type("client");
+    token.add_roles()->set_id(id_of(0x32).raw());
+    schema::AclAuthMethod& method = *change().mutable_put_auth_method();
+    method.set_name("company");
+    method.set_type("OIDC");
+    method.mutable_config()->set_oidc_client_secret("of the client");
+    schema::AclBindingRule& rule = *change().mutable_put_binding_rule();
+    rule.set_id(id_of(0x35).raw());
+    rule.set_auth_method("company");
+    rule.set_bind_type("role");
+    rule.set_bind_name("support");
+}
+
+void add_variables(std::vector<schema::Entry>& log) {
+    schema::RootKey& key = *log.emplace_back().mutable_change_root_key()->mutable_add();
+    key.set_id(id_of(0x40).raw());
+    key.set_algorithm("aes256-gcm");
+    key.set_material("wrapped");
+    for (const auto operation : {schema::VariableChange::SET, schema::VariableChange::ACQUIRE}) {
+        schema::VariableChange& change = *log.emplace_back().mutable_change_variable();
+        change.set_operation(operation);
+        schema::Variable& variable = *change.mutable_variable();
+        variable.set_namespace_("default");
+        variable.set_path("nomad/jobs/api");
+        variable.set_sealed("sealed");
+        variable.set_key_id(id_of(0x40).raw());
+        if (operation == schema::VariableChange::ACQUIRE) variable.mutable_lock()->set_id("holder");
+    }
+}
+
+void add_services(std::vector<schema::Entry>& log) {
+    schema::Allocation& report =
+        *log.emplace_back().mutable_update_allocations()->add_with_known_tasks();
+    report.set_id(id_of(0x20).raw());
+    report.set_client_status("running");
+    report.mutable_service_report()->set_sequence(1);
+    for (const char* id : {"api-http", "api-metrics"}) {
+        schema::ServiceRegistration& instance = *report.mutable_service_report()->add_instances();
+        instance.set_id(id);
+        instance.set_service_name("api");
+        instance.set_address("10.0.0.2");
+        instance.set_port(8080);
+        instance.set_health(schema::ServiceRegistration::PASSING);
+    }
+    schema::ServiceRemoval& removal = *log.emplace_back().mutable_remove_service();
+    removal.set_namespace_("default");
+    removal.set_service_name("api");
+    removal.set_id("api-metrics");
+}
+
+// Release 0.3.0, whose entries are of level 3.
+void add_third(std::vector<schema::Entry>& log) {
+    *log.emplace_back().mutable_register_server()->mutable_server() = make_server(3);
+    log.emplace_back().mutable_change_feature_level()->set_level(3);
+    add_access(log);
+    add_variables(log);
+    add_services(log);
+    log.emplace_back().mutable_change_autopilot()->mutable_configuration()->set_min_quorum(3);
+    log.emplace_back().mutable_purge_node()->set_node_id(id_of(4).raw());
+    schema::DepartureNote& note = *log.emplace_back().mutable_note_departure();
+    note.set_raft_id(1);
+    note.set_departure(schema::LEFT);
+}
+
 }  // namespace
 
 Uuid id_of(std::uint8_t kind) {
@@ -239,6 +321,7 @@ std::vector<schema::Entry> make_commands() {
     std::vector<schema::Entry> log;
     add_first(log);
     add_second(log);
+    add_third(log);
     for (schema::Entry& entry : log) {
         entry.set_type(static_cast<std::uint32_t>(entry.body_case()));
         entry.set_level(state::level_of_contents(entry));
