@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 
+#include "engine/base/saturating.hpp"
 #include "engine/base/strong.hpp"
 
 namespace drover {
@@ -18,9 +19,11 @@ using Duration = std::chrono::nanoseconds;
 using Instant = std::chrono::time_point<EngineClock, Duration>;
 using WallTime = Strong<struct WallTimeTag, std::int64_t>;
 
-constexpr WallTime operator+(WallTime at, Duration by) { return WallTime{at.value() + by.count()}; }
+constexpr WallTime operator+(WallTime at, Duration by) {
+    return WallTime{saturating_add(at.value(), by.count())};
+}
 constexpr Duration operator-(WallTime late, WallTime early) {
-    return Duration{late.value() - early.value()};
+    return Duration{saturating_sub(late.value(), early.value())};
 }
 
 }  // namespace drover

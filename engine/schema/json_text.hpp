@@ -7,10 +7,11 @@
 #include <string>
 #include <string_view>
 
+#include "engine/base/text.hpp"
+
 namespace drover::schema {
 
-// The length of the well-formed UTF-8 sequence at the front; 0 where there is none.
-[[nodiscard]] std::size_t utf8_length(std::string_view text);
+using drover::utf8_length;
 // The same text with U+FFFD for every byte that is not part of a well-formed sequence.
 [[nodiscard]] std::string as_utf8(std::string text);
 
