@@ -39,5 +39,22 @@ TEST(ReleaseRecords, each_names_a_commit_of_the_main_line) {
     if (!history) GTEST_SKIP() << "only the form was checked: this tree has no whole history";
 }
 
+TEST(ReleaseRecords, a_later_commit_for_the_engine_changes_only_the_boundary) {
+    if (!git("rev-parse HEAD") || fs::exists(DROVER_SOURCE_DIR "/.git/shallow"))
+        GTEST_SKIP() << "this tree has no whole history";
+    int checked = 0;
+    for (const auto& entry : fs::directory_iterator{DROVER_SOURCE_DIR "/tests/releases"}) {
+        std::ifstream in{entry.path()};
+        std::string commit, word, engine;
+        if (!(in >> commit >> word >> engine) || word != "engine") continue;
+        EXPECT_TRUE(git("merge-base --is-ancestor " + engine + " HEAD")) << engine;
+        EXPECT_TRUE(git("diff --quiet " + commit + " " + engine +
+                        " -- . ':!engine/host' ':!sim' ':!tests'"))
+            << entry.path() << ": the two commits build different programs";
+        ++checked;
+    }
+    EXPECT_GE(checked, 1);
+}
+
 }  // namespace
 }  // namespace drover

@@ -56,6 +56,7 @@ void live(Agents& agents, const Program& program) {
     for (const std::string id : {"web", "nightly", "encode"}) {
         done(agents, program, {"job", "run", "-detach", file(id + ".hcl", job_file(id))});
     }
+    done(agents, program, {"var", "put", "nomad/jobs/web", "password=of the shop"});
     done(agents, program, {"job", "tag", "apply", "-name", "first", "web"});
     done(agents, program, {"job", "dispatch", "-detach", "encode"});
     const auto settled = [&] {
