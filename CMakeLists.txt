@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(drover VERSION 0.3.0 LANGUAGES CXX)
+project(drover VERSION 0.4.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -106,6 +106,15 @@ function(drover_malloc program)
     target_link_libraries(${program} PRIVATE -Wl,--no-as-needed mimalloc -Wl,--as-needed)
   endif()
 endfunction()
+
+# The release before this one is the last earlier one that is recorded.
+file(GLOB recorded CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/tests/releases tests/releases/[0-9]*)
+list(SORT recorded COMPARE NATURAL)
+foreach(release IN LISTS recorded)
+  if(release VERSION_LESS PROJECT_VERSION)
+    set(DROVER_PREVIOUS_RELEASE ${release})
+  endif()
+endforeach()
 
 enable_testing()
 add_subdirectory(engine)

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/near.hpp"
+#include "engine/base/release.hpp"
 
 namespace drover::sim {
 
@@ -51,7 +52,7 @@ inline std::string exit_codes_text() {
 
 inline void describe_engines(CLI::App& command, Arguments& arguments) {
     command.add_option("--engines", arguments.engines,
-                       "folder with engines of other releases, as `make engine RELEASE=0.2.0` "
+                       "folder with engines of other releases, as `make engine RELEASE=0.3.0` "
                        "leaves them (default: engines beside the folder of this program)");
 }
 
@@ -59,7 +60,7 @@ inline void describe_proof(CLI::App& app, Arguments& arguments) {
     auto* const proof = app.add_subcommand(
         "upgrade-proof",
         "Upgrade a cluster in every order, with crashes and ways back, and print verdicts");
-    proof->add_option("OLD", arguments.from, "the release that runs, such as 0.2.0")->required();
+    proof->add_option("OLD", arguments.from, "the release that runs, such as 0.3.0")->required();
     proof->add_option("NEW", arguments.to, "the next one, or HEAD for this build")->required();
     proof->add_option("--like", arguments.like,
                       "a scenario whose cluster, load, world and checks are taken");
@@ -78,6 +79,8 @@ inline void describe(CLI::App& app, Arguments& arguments) {
         "Runs Drover's engines in a simulated world: the same code that runs a cluster, with\n"
         "faults, upgrades and a clock of its own. A run is a function of scenario and seed.");
     app.footer(exit_codes_text());
+    app.set_version_flag("--version", "sim v" + std::string{own_release},
+                         "print the release, which HEAD stands for");
     app.require_subcommand(1);
     auto* const run = app.add_subcommand("run", "Run scenarios and report a verdict");
     run->add_option("FILE", arguments.files, "scenario files (format sim/1)")->required();

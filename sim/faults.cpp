@@ -184,7 +184,7 @@ void Faults::perform_on_server(World& world, const Step& step, std::uint32_t ser
             ask_about_level(world, server, finalize_request(), "upgrade.finalized");
             break;
         case Verb::rehearse:
-            ask_about_level(world, server, rehearse_request(), "upgrade.rehearsed");
+            ask_about_level(world, server, rehearse_request(world.scenario), "upgrade.rehearsed");
             break;
         case Verb::pause_evaluations:
             ask_about_level(world, server, pause_request(true), "evaluations.paused");

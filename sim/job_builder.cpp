@@ -216,9 +216,14 @@ server::RequestPtr finalize_request() {
     return request;
 }
 
-server::RequestPtr rehearse_request() {
+server::RequestPtr rehearse_request(const Scenario& scenario) {
     auto request = std::make_shared<schema::Request>();
     request->mutable_rehearse();
+    // A scenario of an earlier release calls a level "the next" that is a real one by now.
+    std::uint32_t highest = 0;
+    for (const Step& step : scenario.timeline) highest = std::max(highest, step.level.value_or(0));
+    const std::uint32_t first = scenario.cluster.level;
+    if (first != 0 && highest > first) request->set_rehearsed_level(highest);
     return request;
 }
 

@@ -47,7 +47,7 @@ server::RequestPtr note_scaling_request(const std::string& job);
 server::RequestPtr reject_request(bool rejects);
 server::RequestPtr finalize_request();
 server::RequestPtr pause_request(bool paused);  // of evaluations
-server::RequestPtr rehearse_request();
+server::RequestPtr rehearse_request(const Scenario& scenario);
 // A register is a job without allocations whose meta holds the value; index 0 asks that it does not
 // exist yet.
 server::RequestPtr compare_and_set_request(const Uuid& id, const std::string& job,

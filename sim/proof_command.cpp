@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iostream>
 
+#include "engine/base/release.hpp"
 #include "sim/proof_report.hpp"
 #include "sim/proof_schemas.hpp"
 #include "sim/releases/releases.hpp"
@@ -19,9 +20,12 @@ constexpr SeedRange usual_seeds{1, 3};
 constexpr std::uint64_t seeds_max = 1000;
 
 Result<Proof> read_arguments(const Arguments& arguments) {
-    if (arguments.from == arguments.to)
+    const auto named = [](const std::string& release) {
+        return release == own_release ? std::string{"HEAD"} : release;
+    };
+    Proof proof{named(arguments.from), named(arguments.to), {}, arguments.like};
+    if (proof.from == proof.to)
         return fail(Errc::invalid_argument, "OLD and NEW are both " + arguments.to);
-    Proof proof{arguments.from, arguments.to, {}, arguments.like};
     if (arguments.like.empty()) return proof;
     auto like = read_scenario_file(arguments.like);
     if (!like) return tl::unexpected{like.error()};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "engine/base/release.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
@@ -32,7 +33,7 @@ server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uin
     info->set_address(first_address(number));
     info->set_region("global");
     info->set_datacenter("dc1");
-    info->set_release("0.3.0");
+    info->set_release(std::string{own_release});
     info->set_raft_protocol(scenario.cluster.raft_protocol);
     info->set_schedulers(scenario.cluster.knobs.schedulers.value_or(1));
     info->set_level_max(scenario.cluster.level != 0 ? scenario.cluster.level : state::newest_level);

@@ -84,7 +84,7 @@ Result<Draft> draft_finalize_upgrade(const DraftContext& context) {
 
 Result<Draft> draft_rehearsal(const DraftContext& context) {
     auto entry = entry_for(context);
-    entry->mutable_rehearse();
+    entry->mutable_rehearse()->set_level(context.request.rehearsed_level());
     return Draft{sealed(std::move(entry))};
 }
 

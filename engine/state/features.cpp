@@ -25,7 +25,7 @@ constexpr std::array<std::uint32_t, 8> third_types{
     schema::Entry::kPurgeNode,      schema::Entry::kChangeAutopilot};
 constexpr std::array<std::uint32_t, 1> rehearsal_types{schema::Entry::kRehearse};
 
-constexpr std::array<FeatureLevel, 4> levels{
+constexpr std::array<FeatureLevel, 5> levels{
     FeatureLevel{1, "0.1.0", "all that the first release has", {}},
     FeatureLevel{
         2, "0.2.0",
@@ -42,7 +42,8 @@ constexpr std::array<FeatureLevel, 4> levels{
                  "catalogue of services, rolling restarts, purges of nodes, and the autopilot's "
                  "configuration",
                  third_types},
-    FeatureLevel{rehearsal_level, "after 0.3.0",
+    FeatureLevel{4, "0.4.0", "sealed secrets of auth methods", {}},
+    FeatureLevel{rehearsal_level, "after 0.4.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
 
 bool gives_cores(const schema::Plan& plan) {
@@ -103,6 +104,7 @@ std::uint32_t level_of_entry_type(std::uint32_t type) {
 }
 
 std::uint32_t level_of_contents(const schema::Entry& entry) {
+    if (entry.rehearse().level() != 0) return entry.rehearse().level();
     const std::uint32_t by_type = level_of_entry_type(entry.type());
     if (has_parts_of_third_level(entry)) return std::max(by_type, 3U);
     return has_parts_of_second_level(entry) ? std::max(by_type, 2U) : by_type;

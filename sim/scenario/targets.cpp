@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "engine/base/release.hpp"
 #include "sim/scenario/scalars.hpp"
 
 namespace drover::sim {
@@ -85,7 +86,7 @@ Result<Selector> parse_selector(std::string_view text) {
          : has_release                  ? selector.release
          : has_place                    ? selector.place
                                         : selector.pool) = found->word;
-        if (selector.release == "HEAD") selector.release.clear();
+        if (selector.release == "HEAD" || selector.release == own_release) selector.release.clear();
         if (found->number.empty()) return selector;
         const auto number = parse_count(found->number);
         const bool counts_from_zero = kind == Selector::Kind::holder;  // as allocations' names do

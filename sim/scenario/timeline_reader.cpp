@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "engine/base/release.hpp"
 #include "engine/state/features.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/references.hpp"
@@ -255,7 +256,7 @@ void check_ids(const std::vector<Step>& steps) {
 std::optional<std::string> read_release(Section& section) {
     const auto written = section.text("release");
     if (!written) return std::nullopt;
-    if (*written == "HEAD") return std::string{};
+    if (*written == "HEAD" || *written == own_release) return std::string{};
     const auto is_part = [](char one) { return one == '.' || (one >= '0' && one <= '9'); };
     const bool is_number = std::ranges::all_of(*written, is_part) &&
                            std::ranges::count(*written, '.') == 2 && written->size() >= 5;

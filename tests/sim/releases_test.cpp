@@ -22,7 +22,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-const std::string todays = "0.3.0";
+// Today's engine as a library. Under its own number the simulator would not load it.
+const std::string todays = "99.0.0";
 
 std::vector<std::string> releases() {
     Releases::all().add(todays, DROVER_ENGINE_LIBRARY);

@@ -1,17 +1,7 @@
-# The release before today's is the last one that is recorded.
-file(GLOB recorded CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/tests/releases
-     ${PROJECT_SOURCE_DIR}/tests/releases/[0-9]*)
-list(SORT recorded COMPARE NATURAL)
-foreach(release IN LISTS recorded)
-  if(release VERSION_LESS PROJECT_VERSION)
-    set(previous ${release})
-  endif()
-endforeach()
-
 drover_test(agent_releases_test agent_cluster)
 target_sources(agent_releases_test PRIVATE agents.cpp contents.cpp life.cpp)
 target_compile_definitions(agent_releases_test PRIVATE
   DROVER_PROGRAM="$<TARGET_FILE:drover>" DROVER_BUILT_RELEASES="${CMAKE_BINARY_DIR}/engines"
-  DROVER_PREVIOUS_RELEASE="${previous}"
+  DROVER_PREVIOUS_RELEASE="${DROVER_PREVIOUS_RELEASE}"
   DROVER_GOLDEN_FILES="${PROJECT_SOURCE_DIR}/tests/golden")
 set_tests_properties(agent_releases_test PROPERTIES TIMEOUT 1200)
