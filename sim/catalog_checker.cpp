@@ -77,7 +77,7 @@ std::string catalog_difference(const World& world, const state::StateView& view)
         return instance->id() + " is registered, and its task does not run";
     }
     for (const NodeProcess& node : world.nodes) {
-        if (!node.is_of_today()) continue;
+        if (!node.reports_services()) continue;
         for (const auto& task : node.running_tasks()) {
             std::string difference = difference_of_task(world, view, node, task);
             if (!difference.empty()) return difference;

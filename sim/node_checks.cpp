@@ -2,7 +2,9 @@
 #include <algorithm>
 
 #include "engine/schema/request.pb.h"
+#include "engine/state/features.hpp"
 #include "sim/node_process.hpp"
+#include "sim/releases/releases.hpp"
 #include "sim/world.hpp"
 
 namespace drover::sim {
@@ -13,6 +15,10 @@ const NodeProcess::Task* NodeProcess::running_task_of(const Uuid& allocation) co
         if (at->second.running) return &at->second;
     }
     return nullptr;
+}
+
+bool NodeProcess::reports_services() const {
+    return release_.empty() || level_of_release(release_) >= state::catalog_level;
 }
 
 bool NodeProcess::runs_task_of(const Uuid& allocation) const {
@@ -44,7 +50,8 @@ void NodeProcess::run_probe(World& world, const client::RunProbe& effect) {
 
 std::optional<NodeProcess::Confirmed> NodeProcess::known_with(
     const schema::Request& request) const {
-    if (!has_services_ || !request.has_update_allocations() || !is_of_today()) return std::nullopt;
+    if (!has_services_ || !request.has_update_allocations() || !reports_services())
+        return std::nullopt;
     Confirmed known;
     for (const client::AllocationSummary& one : allocations()) {
         if (one.client_status == "pending" || one.client_status == "running") {

@@ -75,7 +75,7 @@ public:
     // Whether a task of the allocation runs, and would pass its check now.
     [[nodiscard]] bool answers(const Uuid& allocation, Instant now) const;
     [[nodiscard]] bool runs_task_of(const Uuid& allocation) const;
-    [[nodiscard]] bool is_of_today() const { return release_.empty(); }
+    [[nodiscard]] bool reports_services() const;  // its release has the catalogue
     // What the agent knew when it sent the latest report that the servers have taken.
     struct Confirmed {
         std::uint64_t index{};

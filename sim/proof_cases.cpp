@@ -32,6 +32,18 @@ load:
 constexpr const char* system_job = "{job: {id: everywhere, type: system, at: 2s}}";
 constexpr std::uint32_t system_jobs_level = 2;  // releases of the first level schedule none
 
+// For releases with access control and the catalogue. A way that never uses them proves nothing.
+constexpr const char* secured_cluster = R"yaml(
+load:
+  - job: {id: shop, count: 4, at: 2s, rolling: true, service: {check: 1s}, update: {max_parallel: 2}}
+  - client: {kind: token-holder, count: 2, rate: 4/s}
+  - client: {kind: lock-holder, count: 2, rate: 2/s}
+check:
+  sometimes: ["mark(token.accepted)", "mark(lock.acquired)", "mark(task.changed)"]
+  eventually: ["service.passing(shop) == 4"]
+)yaml";
+constexpr int template_interval_s = 10;
+
 constexpr int first_turn_s = 8;
 constexpr int pause_s = 6;  // between two turns: enough to elect a leader and to catch up
 
@@ -113,7 +125,8 @@ YAML::Node as_list(const YAML::Node& node) {
 
 class Writer {
 public:
-    Writer(const Proof& proof, YAML::Node base) : proof_{proof}, base_{base} {}
+    Writer(const Proof& proof, YAML::Node base, bool changes_templates)
+        : proof_{proof}, base_{base}, changes_templates_{changes_templates} {}
 
     // Everybody runs the old release at first.
     Result<void> add(const std::string& name, std::size_t servers, const Story& story) {
@@ -128,7 +141,12 @@ public:
         file["cluster"]["servers"] = told;
         file["cluster"]["nodes"] = as_list(file["cluster"]["nodes"]);
         for (auto node : file["cluster"]["nodes"]) node["release"] = proof_.from;
-        file["timeline"] = story.steps();
+        file["timeline"] = YAML::Clone(story.steps());
+        for (int at_s = first_turn_s + 3; changes_templates_ && at_s < story.end_s();
+             at_s += template_interval_s) {
+            file["timeline"].push_back(
+                YAML::Load("{at: " + std::to_string(at_s) + "s, do: change-templates, job: shop}"));
+        }
         file["phases"].push_back(
             YAML::Load("{name: chaos, for: " + std::to_string(story.end_s()) + "s}"));
         if (story.finalized()) {
@@ -150,6 +168,7 @@ public:
 private:
     const Proof& proof_;
     const YAML::Node base_;
+    bool changes_templates_;
 };
 
 class Ways {
@@ -267,6 +286,13 @@ private:
 Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
     YAML::Node base = YAML::Load(usual_cluster);
     if (level_of(proof.from) >= system_jobs_level) base["load"].push_back(YAML::Load(system_job));
+    const bool is_secured = proof.like_text.empty() && level_of(proof.from) >= state::access_level;
+    if (is_secured) {
+        const YAML::Node more = YAML::Load(secured_cluster);
+        for (const YAML::Node& load : more["load"]) base["load"].push_back(load);
+        base["check"] = more["check"];
+        base["cluster"]["knobs"]["acl"] = true;
+    }
     std::size_t servers = 3;
     bool has_nodes = true;
     if (!proof.like_text.empty()) {
@@ -280,7 +306,7 @@ Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
             if (file[section]) base[section] = file[section];
         }
     }
-    Writer writer{proof, base};
+    Writer writer{proof, base, is_secured};
     if (auto done = Ways{proof, writer, servers, has_nodes}.write(); !done)
         return tl::unexpected{done.error()};
     if (proof.like_text.empty()) {

@@ -90,7 +90,8 @@ server::Config ServerProcess::configuration(const World& world) const {
 }
 
 bool ServerProcess::checks_access(const World& world) const {
-    return release_.empty() && acl_.value_or(world.scenario.cluster.knobs.acl.value_or(false));
+    const bool knows_it = release_.empty() || level_ >= state::access_level;
+    return knows_it && acl_.value_or(world.scenario.cluster.knobs.acl.value_or(false));
 }
 
 schema::ServerInfo ServerProcess::info() const {

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
+#include "engine/client/service_instance.hpp"
 #include "engine/client/shared_job.hpp"
+#include "engine/host/settings.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/task.pb.h"
@@ -54,6 +56,36 @@ void fill_data_news(wire::ClientInput& out, const client::Input& input) {
         out.mutable_data_fetch_failed()->set_for_good(failed->for_good);
     } else if (const auto* progress = std::get_if<client::DataProgress>(&input)) {
         fill(*out.mutable_data_progress(), progress->allocation, progress->bytes, "");
+    }
+}
+
+void fill(wire::ClientInput::TaskFilesChanged& out, const client::TaskFilesChanged& change) {
+    fill(*out.mutable_key(), change.key);
+    out.set_splay(change.splay.count());
+    out.set_restart(change.restart);
+    for (const std::string& signal : change.signals) out.add_signals(signal);
+    for (const client::ScriptPtr& script : change.scripts) *out.add_scripts() = *script;
+    out.set_is_of_identity(change.is_of_identity);
+    out.set_rolling(change.rolling);
+    out.set_reason(change.reason);
+}
+
+void fill(wire::ClientInput::ProbeEnded& out, const client::ProbeEnded& probe) {
+    out.mutable_key()->set_allocation(probe.key.allocation.raw());
+    out.mutable_key()->set_check(probe.key.check);
+    out.mutable_key()->set_number(probe.key.number);
+    out.set_outcome(static_cast<std::uint32_t>(probe.result.outcome));
+    out.set_status_code(probe.result.status_code);
+    out.set_output(probe.result.output);
+}
+
+void fill(wire::ClientInput::DisksMeasured& out, const client::DisksMeasured& disks) {
+    out.set_used_percent(disks.used_percent);
+    out.set_inodes_percent(disks.inodes_percent);
+    for (const auto& [allocation, bytes] : disks.bytes) {
+        auto& use = *out.add_allocations();
+        use.set_allocation(allocation.raw());
+        use.set_bytes(bytes);
     }
 }
 
@@ -118,6 +150,11 @@ void fill(wire::ClientInput& out, const client::Input& input) {
                 fill(*out.mutable_signal_asked(), one.ask.value(), one.allocation, one.task);
                 out.mutable_signal_asked()->set_signal(one.signal);
             },
+            [&](const client::TaskFilesChanged& one) {
+                fill(*out.mutable_task_files_changed(), one);
+            },
+            [&](const client::ProbeEnded& one) { fill(*out.mutable_probe_ended(), one); },
+            [&](const client::DisksMeasured& one) { fill(*out.mutable_disks_measured(), one); },
             [&](const auto&) { fill_data_news(out, input); }},
         input);
 }
@@ -158,7 +195,16 @@ client::StartTask start_of(const wire::ClientEffect::StartTask& from) {
     for (const auto& pair : from.environment())
         start.environment.emplace_back(pair.key(), pair.value());
     if (from.has_payload()) start.payload = from.payload();
+    start.keeps_templates = from.keeps_templates();
     return start;
+}
+
+client::RunProbe probe_of(const wire::ClientEffect::RunProbe& from) {
+    const client::ProbeKey key{state::to_uuid(from.key().allocation()), from.key().check(),
+                               from.key().number()};
+    return {key, std::make_shared<const client::CheckTarget>(client::CheckTarget{
+                     key.allocation, key.check, from.instance_id(), from.service(), from.group(),
+                     from.owner(), from.task(), from.check(), from.address(), from.port()})};
 }
 
 void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects) {
@@ -211,12 +257,14 @@ void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects
             effects.emplace_back(client::Report{
                 static_cast<client::Severity>(effect.report().severity()), effect.report().text()});
             break;
+        case Kind::kRunProbe:
+            effects.emplace_back(probe_of(effect.run_probe()));
+            break;
         // Nobody in a scenario asks for these.
         case Kind::kRunScripts:
         case Kind::kAnnounceServices:
         case Kind::kSignalTasks:
         case Kind::kAnswer:
-        case Kind::kRunProbe:  // a loaded engine is not told to run checks
         case Kind::KIND_NOT_SET:
             break;
     }
@@ -233,6 +281,8 @@ Result<ReleasedClient> ReleasedClient::create(
     create.set_seed(seed);
     *create.mutable_client()->mutable_node() = *config.node;
     create.mutable_client()->set_alloc_dir(config.alloc_dir);
+    create.mutable_client()->set_runs_checks(config.runs_checks);
+    host::write_settings(config, *create.mutable_client());
     for (const auto& [key, value] : durable) {
         auto& record = *create.add_client_disk();
         record.set_key(key);

@@ -4,6 +4,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
+#include "engine/host/settings.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/server/wire.hpp"
@@ -48,6 +49,7 @@ void fill(wire::ServerConfig& out, const server::Config& config) {
     set(&Out::set_snapshot_part_bytes, config.snapshot_transfer.part_bytes,
         usual.snapshot_transfer.part_bytes);
     set_time(&Out::set_request_timeout, config.request_timeout, usual.request_timeout);
+    host::write_settings(config, out);
 }
 
 void fill(wire::ServerInput& out, const server::Input& input) {
