@@ -55,8 +55,9 @@ test: build ## build everything and run every test
 	ctest --preset $(PRESET) -j $$((2 * $(JOBS)))
 
 .PHONY: package
-package: deps ## make a Debian package of the release build
+package: deps ## make a Debian package of the release build, with the previous release's engine
 	cmake --preset release
+	cmake --build --preset release --target previous_engine
 	cmake --build --preset release -j $(JOBS) --target installed
 	rm -f build/drover_*.deb
 	cpack --config build/release/CPackConfig.cmake -B build/release/package
@@ -67,6 +68,7 @@ PREFIX ?= /usr/local
 .PHONY: install
 install: deps ## build for release and install below PREFIX (/usr/local)
 	cmake --preset release
+	cmake --build --preset release --target previous_engine
 	cmake --build --preset release -j $(JOBS) --target installed
 	$(SUDO) cmake --install build/release --prefix $(PREFIX)
 	$(SUDO) mv build/release/install_manifest.txt $(PREFIX)/share/drover/installed
@@ -93,7 +95,7 @@ fuzz: deps-clang ## every fuzz target for SECONDS=60 each
 	bash fuzz/run build/fuzz/bin $${SECONDS_EACH:-60}
 
 .PHONY: engine
-engine: deps ## the engine (a shared library) and the program of a recorded release (RELEASE=0.2.0)
+engine: deps ## the engine (a shared library) and the program of a recorded release (RELEASE=0.3.0)
 	bash engine/host/build_release "$(RELEASE)" $(BUILD) $(JOBS)
 
 .PHONY: bench

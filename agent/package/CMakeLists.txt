@@ -10,6 +10,19 @@ install(CODE "set(package_source \"${CMAKE_CURRENT_SOURCE_DIR}\")
 set(package_build \"${CMAKE_CURRENT_BINARY_DIR}\")")
 install(SCRIPT service.cmake)
 
+# The previous release's engine, for `sim upgrade-proof`. `make package` and `make install` build it first; the
+# package for tests has it where `make engine` was run.
+set(engine ${CMAKE_BINARY_DIR}/engines/${DROVER_PREVIOUS_RELEASE})
+set(installed_engine lib/drover/engines/${DROVER_PREVIOUS_RELEASE})
+file(GLOB built_engine CONFIGURE_DEPENDS ${engine}/libdrover_engine.so)
+if(built_engine)
+  install(FILES ${built_engine} ${engine}/schema.protoset DESTINATION ${installed_engine})
+  install(CODE "execute_process(COMMAND ${CMAKE_STRIP} --strip-unneeded
+    \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${installed_engine}/libdrover_engine.so\" COMMAND_ERROR_IS_FATAL ANY)")
+endif()
+add_custom_target(previous_engine USES_TERMINAL VERBATIM
+  COMMAND bash ${PROJECT_SOURCE_DIR}/engine/host/build_release ${DROVER_PREVIOUS_RELEASE} ${CMAKE_BINARY_DIR})
+
 set(CPACK_GENERATOR DEB)
 set(CPACK_SET_DESTDIR ON)
 set(CPACK_INSTALL_PREFIX /usr)
@@ -42,7 +55,7 @@ file(GLOB_RECURSE packaged CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/* ${PRO
 add_custom_command(OUTPUT ${deb}
   COMMAND ${CMAKE_CPACK_COMMAND} --config ${CMAKE_BINARY_DIR}/CPackConfig.cmake -B ${CMAKE_BINARY_DIR}/package
           -D CPACK_DEBIAN_COMPRESSION_TYPE=none -D CPACK_DEBIAN_FILE_NAME=drover.deb
-  DEPENDS drover sim ${CMAKE_BINARY_DIR}/manual/written ${packaged}
+  DEPENDS drover sim ${CMAKE_BINARY_DIR}/manual/written ${packaged} ${built_engine}
   COMMENT "Packaging for tests" VERBATIM)
 add_custom_target(deb DEPENDS ${deb})
 add_dependencies(deb manual)
