@@ -27,7 +27,7 @@ function(drover_test name)
 endfunction()
 # All others together take less than a minute: `ctest -L quick`.
 set(slow_tests docs_test sim_test drivers_test agent_api_test agent_clients_test agent_task_setup_test agent_cluster_test agent_hosts_test agent_releases_test
-               agent_services_test agent_following_test agent_external_test)
+               agent_services_test agent_following_test agent_external_test agent_awkward_test)
 add_custom_target(unit_tests)  # what `make sanitize` builds
 
 # drover_benchmark(NAME DEPENDS...): the folder's *_bench.cpp; built always, run by `make bench`.

@@ -1,6 +1,7 @@
 add_subdirectory(acl)
 add_subdirectory(addresses)
 add_subdirectory(api)
+add_subdirectory(awkward)
 add_subdirectory(cli)
 add_subdirectory(clients)
 add_subdirectory(closing)
