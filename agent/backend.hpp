@@ -46,6 +46,8 @@ struct AgentFacts {
     std::uint64_t log_syncs{};  // of the server's log, since the agent started
     bool client_healthy{};      // there is a client here and it is registered
     std::vector<Member> members;
+    // Why the server or the client cannot serve although it runs; empty where it can.
+    std::string server_problem{}, client_problem{};
 };
 
 // A file of an allocation being read; closing the last copy ends the reading.
@@ -119,6 +121,10 @@ public:
 
     // Runs what would block a thread of the HTTP server. False: too much waits already.
     [[nodiscard]] virtual bool offer(std::function<void()> work) = 0;
+    // The same for work whose length a caller decides, such as parsing. It delays no other kind.
+    [[nodiscard]] virtual bool offer_parsing(std::function<void()> work) {
+        return offer(std::move(work));
+    }
 
     // Files of an allocation: here, or on the node that holds it. `node` is that node. A listing
     // and the facts about a file come as JSON.

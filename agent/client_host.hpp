@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -74,6 +75,18 @@ public:
     // The same, once it tells all: a new node starts with what is learnt quickly.
     [[nodiscard]] std::shared_ptr<const schema::Node> complete_node_within(Duration patience) const;
     [[nodiscard]] bool registered() const { return registered_; }
+    // As of the engine's last step.
+    [[nodiscard]] client::Conditions conditions() const {
+        const std::lock_guard lock{conditions_mutex_};
+        return conditions_;
+    }
+    // Why the node cannot serve, for /v1/agent/health.
+    [[nodiscard]] std::optional<std::string> health_problem() const {
+        const client::Conditions now = conditions();
+        if (!now.cluster_problem.empty()) return now.cluster_problem;
+        if (!now.disk_problem.empty()) return now.disk_problem;
+        return std::nullopt;
+    }
     [[nodiscard]] const metrics::NodeMeter& meter() const { return meter_; }
     // What the engine has stored, for client::records::read(). It waits for the disk, as the next.
     [[nodiscard]] std::vector<std::pair<std::string, std::string>> stored_records() const;
@@ -104,6 +117,10 @@ private:
     void carry_out(client::Effect& effect);
     void send_request(const client::SendRequest& effect);
     void write_state(const client::WriteState& effect);
+    void submit_state(io::KvBatch batch, client::StateWriteId write);
+    [[nodiscard]] Result<void> reopen_store();
+    // For the requests of templates and identities, which only the node's own cluster may answer.
+    [[nodiscard]] AskServer ask_own_cluster();
     void prepare_ground(const client::PrepareGround& effect);
     void end_network(const client::EndNetwork& effect);
     void end_network(const std::string& allocation);
@@ -152,6 +169,10 @@ private:
     NodeMeta meta_;
     metrics::NodeMeter meter_;
     std::unique_ptr<io::RocksStore> store_;
+    mutable std::mutex store_mutex_;  // guards the pointer once the engine runs
+    std::atomic<bool> store_failed_{false};
+    mutable std::mutex conditions_mutex_;
+    client::Conditions conditions_;
     drivers::DriverRegistry drivers_;
     std::unique_ptr<External> external_;
     std::unique_ptr<TaskSetups> setups_;

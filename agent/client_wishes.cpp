@@ -26,6 +26,8 @@ void ClientHost::fulfil(const TaskWish& wish, OnDone on_done) {
     }
     if (wish.kind == TaskWish::Kind::collect_node) {
         engine_->deliver(client::GarbageAsked{ask});
+    } else if (wish.kind == TaskWish::Kind::abandon_cluster) {
+        engine_->deliver(client::AbandonClusterAsked{ask});
     } else if (wish.kind == TaskWish::Kind::collect_allocation) {
         engine_->deliver(client::GarbageAsked{ask, wish.allocation});
     } else if (wish.kind == TaskWish::Kind::change_hours) {

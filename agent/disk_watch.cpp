@@ -38,8 +38,11 @@ std::uint64_t bytes_below(const fs::path& folder) {
 
 }  // namespace
 
-DiskWatch::DiskWatch(std::string directory, Duration interval, Tell tell)
-    : directory_{std::move(directory)}, interval_{interval}, tell_{std::move(tell)} {
+DiskWatch::DiskWatch(std::string directory, Duration interval, Tell tell, Space space)
+    : directory_{std::move(directory)},
+      interval_{interval},
+      tell_{std::move(tell)},
+      space_{std::move(space)} {
     thread_ = std::thread{[this] { run(); }};
 }
 

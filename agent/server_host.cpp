@@ -486,20 +486,6 @@ void ServerHost::compact(raft::Index through) {
             "the log was not compacted: " + submitted.error().message);
 }
 
-void ServerHost::answer(server::AnswerQuery effect) {
-    const server::Ticket ticket = effect.ticket;
-    const std::size_t bytes = effect.request->ByteSizeLong();
-    const bool taken = queries_.offer(
-        [this, effect = std::move(effect)] { respond(effect.ticket, server::answer(effect)); },
-        bytes);
-    if (taken) return;
-    schema::Response busy;
-    busy.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::overloaded));
-    busy.mutable_failure()->set_message(
-        "too many queries wait to be answered by this server; try again later");
-    respond(ticket, std::make_shared<const schema::Response>(std::move(busy)));
-}
-
 void ServerHost::compute(server::ComputePlan effect) {
     // An operator may have raised their number since the start.
     while (schedulers_.size() <= effect.worker)

@@ -104,6 +104,8 @@ public:
     [[nodiscard]] schema::MemberList members() const;
     // Raft id of the leader as this server knows it; 0 while there is none.
     [[nodiscard]] std::uint64_t leader() const { return leader_; }
+    // Why this server cannot serve although it may know a leader; none where it can.
+    [[nodiscard]] std::optional<std::string> health_problem() const;
     // How often its log was synced since it was opened.
     [[nodiscard]] std::uint64_t log_syncs() const { return store_->syncs(); }
     [[nodiscard]] std::optional<io::Address> destination(std::uint64_t raft_id) const;
@@ -126,6 +128,8 @@ private:
     [[nodiscard]] server::Config engine_config(std::vector<server::ServerInfoPtr> bootstrap) const;
     std::uint64_t ask_engine(server::RequestPtr request, OnResponse on_response, io::Wake wake);
     void abandon_in_engine(std::uint64_t asked);
+    // The response holds a failure where that server does not answer in time.
+    void ask_server(std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response);
     void note_membership(const server::Server& engine);
     void perform(server::Server& engine, std::vector<server::Effect>& effects);
     void carry_out(server::Effect& effect);
@@ -200,7 +204,10 @@ private:
              return ask_engine(std::move(request), std::move(on_response), wake);
          },
          [this](std::uint64_t asked) { abandon_in_engine(asked); },
-         [this] { return leader_ == raft_id_; }}};
+         [this] { return leader_ == raft_id_; },
+         [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response) {
+             ask_server(raft_id, std::move(request), std::move(on_response));
+         }}};
 };
 
 }  // namespace drover::agent

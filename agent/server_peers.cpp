@@ -145,6 +145,26 @@ void ServerHost::send(const server::SendMessage& effect) {
                      server::encode_peer_message(effect.message));
 }
 
+void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
+                            OnResponse on_response) {
+    if (raft_id == raft_id_) {
+        reception_.ask(std::move(request), std::move(on_response));
+        return;
+    }
+    auto answer = [on_response = std::move(on_response)](const io::RequestOutcome& outcome) {
+        auto response = std::make_shared<schema::Response>();
+        if (!outcome || !response->ParseFromString(*outcome)) {
+            response->Clear();
+            response->mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::no_leader));
+            response->mutable_failure()->set_message("the server does not answer");
+        }
+        on_response(std::move(response));
+    };
+    const auto to = destination(raft_id);
+    if (!to) return answer(tl::unexpected{io::RequestFailure{}});
+    transport_->request(*to, request->SerializeAsString(), ask_others_patience, std::move(answer));
+}
+
 void ServerHost::moved(server::ServerInfoPtr self) {
     {
         const std::lock_guard lock{mutex_};

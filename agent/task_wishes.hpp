@@ -23,7 +23,8 @@ struct TaskWish {
         collect_allocation,
         tell_identity,  // of the node
         renew_identity,
-        tell_checks
+        tell_checks,
+        abandon_cluster  // only of the agent's own node
     };
 
     // Of change_hours: whatever its schedule says, or as that says.

@@ -100,6 +100,11 @@ public:
         const std::lock_guard lock{mutex_};
         return queued_bytes_;
     }
+    // How long the current step has taken so far; zero between steps.
+    [[nodiscard]] Duration stepping_for() const {
+        const std::lock_guard lock{mutex_};
+        return stepping_ ? now() - step_began_ : Duration::zero();
+    }
 
 private:
     // Charged for every input beside its payload, so that a flood of empty ones is bounded too.
@@ -134,6 +139,7 @@ private:
     // Entered and left with the lock, which is not held while the engine works.
     void step(std::unique_lock<std::mutex>& lock) {
         stepping_ = true;
+        step_began_ = now();
         std::vector<Input> inputs = take();
         std::vector<Visit> visits = std::exchange(visits_, {});
         lock.unlock();
@@ -192,6 +198,7 @@ private:
     bool running_ = false;
     bool stepping_ = false;
     bool stopping_ = false;
+    Instant step_began_;
     std::optional<Instant> deadline_;      // the engine's, after its last step
     std::optional<Instant> sleeps_until_;  // what the own thread knows of it
     std::thread thread_;

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "engine/base/result.hpp"
@@ -34,6 +36,12 @@ private:
     std::shared_ptr<State> state_;
 };
 
+// What the header says of a body that the server has not read yet.
+struct UnreadBody {
+    std::optional<std::uint64_t> bytes;  // none: it comes in chunks
+    bool awaits_continue = false;        // the client sends it only after "100 Continue"
+};
+
 // Answers one request. Copyable, from any thread; the first answer counts. When the last copy goes
 // unanswered, the asker is told 500.
 class HttpResponder {
@@ -46,6 +54,15 @@ public:
     [[nodiscard]] WebSocket upgrade(WebSocketHandlers handlers) const;
     // Called once if the asker goes away before the answer, or while it streams.
     void on_disconnect(std::function<void()> callback) const;
+
+    // ---- with HttpServerOptions::defers_bodies
+
+    // None where the request has no body. An answer that comes before the body ends the connection.
+    [[nodiscard]] std::optional<UnreadBody> unread_body() const;
+    // Reads that body. `then` runs on one of the server's threads unless the client has gone. It
+    // gets the body with status 200, or else the status (400, 413, 429) and text to answer with.
+    using OnBody = std::function<void(unsigned status, std::string text)>;
+    void read_body(std::size_t bytes_max, OnBody then) const;
 
     struct State;
     explicit HttpResponder(std::shared_ptr<State> state) : state_{std::move(state)} {}
@@ -62,6 +79,11 @@ struct HttpServerOptions {
     std::size_t header_bytes_max = std::size_t{64} << 10;  // beyond: 431
     std::size_t body_bytes_max = std::size_t{32} << 20;    // beyond: 413
     std::map<std::string, std::size_t> body_bytes_of_path;  // of those that may have more
+    // The handler gets a request after its header, and decides whether its body is read.
+    bool defers_bodies = false;
+    // Of all requests that are not finished; beyond: 429. Small bodies do not count, and neither
+    // does one body at a time that may exceed body_bytes_max.
+    std::size_t bodies_bytes_max = std::size_t{128} << 20;
     std::size_t stream_bytes_max = std::size_t{1} << 20;   // waiting per streamed body
     std::size_t connections_max = 16384;                   // beyond: closed at once
     std::size_t connections_per_address_max = 0;           // beyond: 429; 0: no limit

@@ -6,9 +6,12 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <thread>
 #include <vector>
+
+#include "engine/base/time.hpp"
 
 namespace drover::io {
 
@@ -29,6 +32,11 @@ public:
     // False: the queue is full (or stopped) and the work was not taken; a request is then answered
     // "overloaded". `bytes` is what the work holds on to, about.
     [[nodiscard]] bool offer(Work work, std::size_t bytes);
+    // The work of a lane runs in order and on one thread at a time, so it leaves the other threads
+    // free. Lanes take turns, and each has a queue of its own. `lane` is any number above zero.
+    [[nodiscard]] bool offer_in_lane(unsigned lane, Work work, std::size_t bytes);
+    // How long the oldest work outside the lanes has waited for a thread.
+    [[nodiscard]] Duration longest_wait() const;
     // For work that an engine asked for, of which there is never more than it has outstanding.
     void deliver(Work work);
     // Finishes what has begun and drops the rest; no work runs after it returns.
@@ -38,15 +46,23 @@ private:
     struct Queued {
         Work work;
         std::size_t bytes;
+        Instant since;
     };
-    bool enqueue(Work work, std::size_t bytes, bool always);
+    struct Lane {
+        std::deque<Queued> queue;
+        std::size_t bytes = 0;
+        unsigned running = 0;
+    };
+    using Lanes = std::map<unsigned, Lane>;  // 0 holds the work outside the lanes
+    bool enqueue(unsigned lane, Work work, std::size_t bytes, bool always);
+    [[nodiscard]] Lanes::iterator next_lane();  // with the mutex held
     void run();
 
     const WorkerPoolOptions options_;
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
     std::condition_variable wake_;
-    std::deque<Queued> queue_;
-    std::size_t queued_bytes_ = 0;
+    Lanes lanes_;
+    unsigned last_lane_ = 0;
     bool stopping_ = false;
     std::vector<std::thread> threads_;
 };

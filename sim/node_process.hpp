@@ -54,6 +54,9 @@ public:
                           bool broken = false);
     // For so long every probe fails.
     void fail_checks(World& world, Duration lasting);
+    void abandon_cluster(World& world);
+    // From now on the agent crashes whenever it sets up a task of the job.
+    void poison(const std::string& job) { poisoned_jobs_.insert(job); }
     // The machine is gone with all its tasks; its disk stays.
     void lose(World& world);
 
@@ -111,6 +114,9 @@ private:
     void wake_later(World& world);
     void send_request(World& world, const client::SendRequest& effect);
     void write_state(World& world, client::WriteState& effect);
+    void measure_disk(World& world);
+    // True if the agent has crashed on it.
+    [[nodiscard]] bool crashes_on(World& world, const client::StartTask& effect);
     void die_within(World& world, Duration span);
     // What is left to know of a StartTask while the driver is at it: no environment of kilobytes.
     struct Order {
@@ -179,6 +185,8 @@ private:
     Instant engine_away_until_{};
     bool engine_restarted_{};  // ever
     Instant disk_full_until_{};
+    std::set<std::string> poisoned_jobs_;
+    std::vector<Uuid> crashes_;  // the host's crash log
     Instant checks_fail_until_{};
     std::set<std::string> broken_templates_;  // by job
     bool has_services_{};                     // some job of the scenario

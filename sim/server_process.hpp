@@ -42,6 +42,8 @@ public:
     void crash_in_next_write(Duration restart_after) { crash_in_write_ = {restart_after, false}; }
     // From now on, or from its next start on, it listens at another address.
     void move(World& world);
+    // The process ends, and the next one starts as another server with an empty disk.
+    void replace(World& world, std::vector<server::ServerInfoPtr> all);
     void configure_acl(bool enabled) { acl_ = enabled; }
     // Earlier releases have no access control.
     [[nodiscard]] bool checks_access(const World& world) const;
@@ -58,7 +60,7 @@ public:
     [[nodiscard]] bool runs() const { return engine_.has_value(); }
     [[nodiscard]] bool paused(Instant now) const { return now < paused_until_; }
     [[nodiscard]] std::uint32_t number() const { return number_; }
-    [[nodiscard]] raft::RaftId raft_id() const { return raft::RaftId{number_ + 1ULL}; }
+    [[nodiscard]] raft::RaftId raft_id() const { return raft::RaftId{self_->raft_id()}; }
     [[nodiscard]] std::uint32_t raft_protocol() const { return raft_protocol_; }
     // Of the release that it runs.
     [[nodiscard]] std::uint32_t supported_level() const { return level_; }

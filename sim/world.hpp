@@ -12,6 +12,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/prng.hpp"
 #include "sim/background.hpp"
+#include "sim/backups.hpp"
 #include "sim/checkers.hpp"
 #include "sim/connections.hpp"
 #include "sim/drains.hpp"
@@ -115,6 +116,7 @@ public:
     Faults faults;
     SwarmFaults swarm;
     Checkers checkers;
+    Backups backups;
 
 private:
     [[nodiscard]] std::int64_t leader_fact(std::string_view name) const;

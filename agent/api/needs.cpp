@@ -29,6 +29,7 @@ const char* need_for(const TaskWish& wish) {
             return "node:read";
         case TaskWish::Kind::collect_node:
         case TaskWish::Kind::renew_identity:
+        case TaskWish::Kind::abandon_cluster:
             return "node:write";
     }
     return "management";
@@ -37,7 +38,8 @@ const char* need_for(const TaskWish& wish) {
 bool is_about_node(const TaskWish& wish) {
     return wish.kind == TaskWish::Kind::measure_node || wish.kind == TaskWish::Kind::collect_node ||
            wish.kind == TaskWish::Kind::tell_identity ||
-           wish.kind == TaskWish::Kind::renew_identity;
+           wish.kind == TaskWish::Kind::renew_identity ||
+           wish.kind == TaskWish::Kind::abandon_cluster;
 }
 
 const schema::Task* task_in(const schema::Allocation& allocation, const std::string& name) {

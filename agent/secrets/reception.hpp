@@ -23,6 +23,8 @@ public:
         std::function<Asked(server::RequestPtr, OnResponse, io::Wake)> ask;
         std::function<void(Asked)> abandon;
         std::function<bool()> leads;
+        // Sends a request to the host of the server with this Raft id, which may be this one.
+        std::function<void(std::uint64_t, server::RequestPtr, OnResponse)> ask_server{};
     };
     // Carries out Request.host_call, and must not block. Nobody has authorised the request: the
     // handler asks the engine with the request's authentication where it needs a right.

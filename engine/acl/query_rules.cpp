@@ -39,6 +39,19 @@ Lack for_check(const Case& asked, const schema::AccessCheck& check) {
     return capability ? asked.as_operator(*capability) : Case::management();
 }
 
+// An agent asks this before it reads a body, which may name the namespace.
+Lack for_one_of(const Case& asked, const schema::AccessCheck& check) {
+    Lack lack;
+    for (const std::string& need : check.one_of()) {
+        const auto capability = capability_called<NamespaceCapability>(need);
+        schema::AccessCheck single;
+        single.set_need(need);
+        lack = capability ? asked.for_list(*capability) : for_check(asked, single);
+        if (lack.empty()) break;
+    }
+    return lack;
+}
+
 Lack for_policy(const Case& asked, const std::string& name) {
     const bool is_public = name == anonymous_policy && asked.known_caller().empty();
     const bool has_it = std::ranges::binary_search(asked.caller.policies, name);
@@ -177,7 +190,8 @@ std::optional<Lack> for_reading_named(const Case& asked) {
         case Query::kAclToken:
             return for_token(asked, query.acl_token());
         case Query::kCheckAccess:
-            return for_check(asked, query.check_access());
+            if (Lack lack = for_check(asked, query.check_access()); !lack.empty()) return lack;
+            return for_one_of(asked, query.check_access());
         default:
             return std::nullopt;
     }

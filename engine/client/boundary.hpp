@@ -227,12 +227,29 @@ struct ProbeEnded {
     ProbeKey key;
     ProbeResult result;
 };
+struct DiskSpace {
+    std::string path;
+    std::uint64_t free_bytes{};
+    std::uint64_t total_bytes{};
+    std::uint64_t free_inodes{};
+    std::uint64_t total_inodes{};  // 0: the file system has no fixed number
+};
+// The file systems of the agent's state and of the allocations. The host sends it every few seconds.
+struct DiskSpaceMeasured {
+    std::vector<DiskSpace> disks;
+};
+// An operator gives up the cluster that owns the allocations, so that the node can join the servers
+// that it reaches now. Answered by Answer.
+struct AbandonClusterAsked {
+    AskId ask;
+};
 using Input =
     std::variant<TimePassed, ResponseReceived, RequestFailed, GroundPrepared, GroundFailed,
                  TaskStarted, TaskStartFailed, TaskExited, TaskRecovered, TaskRecoveryFailed,
                  StateWritten, StateWriteFailed, NodeChanged, TaskProgress, RestartAsked,
                  SignalAsked, TaskFilesChanged, DisksMeasured, GarbageAsked, HoursAsked,
-                 DataFetched, DataFetchFailed, DataProgress, ScriptEnded, ProbeEnded>;
+                 DataFetched, DataFetchFailed, DataProgress, ScriptEnded, ProbeEnded,
+                 DiskSpaceMeasured, AbandonClusterAsked>;
 
 // ---- effects
 

@@ -78,6 +78,11 @@ struct Config {
     std::uint32_t task_events_max = 10;  // newest kept, per task
     // The host answers RunProbe. Without that, services are taken to have no checks.
     bool runs_checks{};
+    // One entry for each time that the agent crashed while it worked on that allocation.
+    std::vector<Uuid> crashes;
+    // Called with the allocation that the engine begins to work on, and with null after it, so that
+    // the host can attribute a crash. It must not influence the engine.
+    void (*on_allocation)(const Uuid* allocation) = nullptr;
 };
 
 // ---- what checkers and status pages see
@@ -98,6 +103,14 @@ struct AllocationSummary {
     std::string client_description;
     bool stopping{};
     std::vector<TaskSummary> tasks;  // by name
+};
+
+// What an operator must know about the node. An empty text means that all is well.
+struct Conditions {
+    std::string cluster_problem;  // the servers refuse the node, which keeps its tasks and data
+    std::string disk_problem;     // a disk is full, or the state cannot be written
+    std::size_t orphaned_allocations{};     // stopped, with files that wait for an operator
+    std::size_t quarantined_allocations{};  // failed, because the agent could not handle them
 };
 
 class Client {
@@ -128,6 +141,7 @@ public:
     // By id; none where the node does not hold the allocation.
     [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;
     [[nodiscard]] bool registered() const;
+    [[nodiscard]] Conditions conditions() const;
     // A failed write of its state: no further task is started until the agent starts anew.
     [[nodiscard]] bool refuses_starts() const;
 

@@ -64,6 +64,8 @@ private:
     void on(const DisksMeasured& news, Turn& turn);
     void on(const GarbageAsked& news, Turn& turn);
     void on(const HoursAsked& news, Turn& turn);
+    void on(const DiskSpaceMeasured&, Turn&) {}
+    void on(const AbandonClusterAsked&, Turn&) {}
     void on(const DataFetched& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataFetchFailed& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataProgress& news, Turn& turn) { data_moves_.on(news, turn); }

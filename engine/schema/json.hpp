@@ -39,6 +39,10 @@ struct JsonStyle {
 // "TaskGroups[0].Count: expected an integer, got a string".
 [[nodiscard]] Result<void> from_json_value(const JsonValue& json,
                                            google::protobuf::Message& message);
+// The same, but it fails once the messages that it has added take more than `memory_bytes_max`.
+[[nodiscard]] Result<void> from_json_value(const JsonValue& json,
+                                           google::protobuf::Message& message,
+                                           std::size_t memory_bytes_max);
 [[nodiscard]] Result<void> from_json(std::string_view text, google::protobuf::Message& message,
                                      const JsonLimits& limits = {});
 

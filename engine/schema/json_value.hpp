@@ -68,6 +68,9 @@ private:
 struct JsonLimits {
     std::size_t depth = 128;
     std::size_t bytes = 64U << 20U;
+    std::size_t memory_bytes = SIZE_MAX;  // that the parser and the parsed value may take
+    // A string that is not UTF-8, or has half a surrogate pair, is an error and is not repaired.
+    bool rejects_invalid_text = false;
 };
 
 // Errors name line and column. Anything after the value but white space is an error.

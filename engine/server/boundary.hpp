@@ -179,6 +179,9 @@ struct ComputePlan {
     std::uint64_t order{};   // see scheduler::PlanInputs
     std::uint32_t worker{};  // below the number that the server's own row names, or 0
     scheduler::NodePart nodes{};
+    // The request that waits for the result of a `job plan`. The host may cancel the computation
+    // once this ticket is answered or abandoned. None: the plan is for a stored evaluation.
+    std::optional<Ticket> asker{};
 };
 // A section of a snapshot that this release does not know, kept for the one that does.
 struct KeptSection {

@@ -47,7 +47,7 @@ bool Server::halted() const { return core_->halted(); }
 bool Server::wants_to_return() const { return core_->wants_to_return(); }
 const control::Leader* Server::leader_work() const { return core_->leader_work(); }
 
-ResponsePtr answer(const AnswerQuery& query) {
+ResponsePtr answer(const AnswerQuery& query, state::QueryBudget* budget) {
     auto response = std::make_shared<schema::Response>();
     if (query.file) {
         response->set_snapshot_file(snapshot_file(*query.file));
@@ -57,7 +57,7 @@ ResponsePtr answer(const AnswerQuery& query) {
                            query.caller.get(), *response);
     } else {
         state::query(query.view, namespace_of(*query.request), query.request->query(), *response,
-                     query.caller.get());
+                     query.caller.get(), budget);
     }
     if (query.caller) response->set_caller(query.caller->name);
     response->set_request_id(query.request->request_id());

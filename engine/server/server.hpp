@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,6 +28,9 @@ class RaftState;
 namespace drover::control {
 class Leader;
 }  // namespace drover::control
+namespace drover::state {
+class QueryBudget;
+}  // namespace drover::state
 
 namespace drover::scheduler {
 class PlanMemory;
@@ -84,6 +88,10 @@ struct Config {
     bool finalize_upgrades = false;
 
     acl::Config acl;
+
+    // The raw ids of the evaluations that this server was planning when its process died, once for
+    // each death. The server fails an evaluation that is listed twice instead of planning it.
+    std::vector<std::string> interrupted_evaluations;
 };
 
 struct DurableState {
@@ -134,7 +142,7 @@ private:
 };
 
 // The work that leaves the step as a value. Pure: any thread may run it.
-[[nodiscard]] ResponsePtr answer(const AnswerQuery& query);
+[[nodiscard]] ResponsePtr answer(const AnswerQuery& query, state::QueryBudget* budget = nullptr);
 // Plans one after the other: each is what it would be alone, and sooner there for those before it
 // (scheduler/plan_memory.hpp). One thread at a time.
 class Planner {
@@ -145,6 +153,9 @@ public:
     ~Planner();
 
     [[nodiscard]] std::shared_ptr<const schema::SchedulerOutput> compute(const ComputePlan& plan);
+    // The same, but the result is a failed evaluation as soon as `cancelled` returns true.
+    [[nodiscard]] std::shared_ptr<const schema::SchedulerOutput> compute(
+        const ComputePlan& plan, std::function<bool()> cancelled);
 
 private:
     std::unique_ptr<scheduler::PlanMemory> all_nodes_, some_nodes_;

@@ -360,7 +360,12 @@ enum class Verb : std::uint8_t {
     change_templates,
     restart_engine,
     fill_disk,
-    fail_checks
+    fail_checks,
+    save_snapshot,
+    replace_servers,
+    restore_snapshot,
+    abandon_cluster,
+    poison_job
 };
 
 // What a crash leaves of the batches that were written but not yet synced.

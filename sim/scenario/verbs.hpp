@@ -85,6 +85,11 @@ inline constexpr std::array verb_forms{
     VerbForm{"delete-pool", Verb::delete_pool, Actors::nobody, {"name"}},
     VerbForm{"create-namespace", Verb::create_namespace, Actors::nobody, {"name"}},
     VerbForm{"delete-namespace", Verb::delete_namespace, Actors::nobody, {"name"}},
+    VerbForm{"save-snapshot", Verb::save_snapshot},
+    VerbForm{"replace-servers", Verb::replace_servers},
+    VerbForm{"restore-snapshot", Verb::restore_snapshot},
+    VerbForm{"abandon-cluster", Verb::abandon_cluster, Actors::nodes, {"gap"}},
+    VerbForm{"poison-job", Verb::poison_job, Actors::nobody, {"job"}},
 };
 
 }  // namespace drover::sim

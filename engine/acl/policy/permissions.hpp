@@ -34,6 +34,9 @@ public:
     [[nodiscard]] bool allows_somewhere(NamespaceCapability capability) const;
     // Whether the namespace itself may be seen.
     [[nodiscard]] bool allows_anything_in(std::string_view namespace_) const;
+    // Whether the rule that decides for the namespace says `deny`. That also takes away its
+    // variables, and what a workload may do there without a policy.
+    [[nodiscard]] bool denies(std::string_view namespace_) const;
 
     [[nodiscard]] bool allows_variable(std::string_view namespace_, std::string_view path,
                                        VariableCapability capability) const;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -62,6 +63,8 @@ struct EvaluationInputs {
     YamlReader read_yaml = nullptr;   // for yamldecode()
     PasswordHasher hash_password = nullptr;  // for bcrypt()
     Decryptor decrypt = nullptr;             // for rsadecrypt()
+    // Optional. It is polled as the budget is spent, and true ends the evaluation with an error.
+    std::function<bool()> cancelled{};
 };
 
 // Names visible to an expression, innermost first.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 
 #include "engine/base/time.hpp"
 #include "engine/scheduler/feasible/node_part.hpp"
@@ -29,6 +30,8 @@ struct PlanInputs {
     bool batches = false;          // write new allocations of one kind as a batch: feature level 2
     bool system_rollouts = false;  // system jobs have deployments: feature level 2
     bool cores = false;            // tasks may have cores to themselves: feature level 2
+    // Optional. It is polled between placements, and true ends the plan with a failed evaluation.
+    std::function<bool()> cancelled{};
 };
 
 }  // namespace drover::scheduler

@@ -22,12 +22,16 @@ class Response;
 
 namespace drover::state {
 
+class QueryBudget;
+
 // Fills the body of the response, its index and next_token, and its failure where there is one (an
 // object that does not exist has an index too: one can wait for it to appear). `namespace_` is the
 // request's; "*" in lists means all. Answers Errc::unsupported for queries that are not about the
 // state, and for filters of anything but a list. Lists hold what `caller` may see; null sees all.
+// Without `budget` the query has the usual limit of steps, and cannot be cancelled.
 void query(const StateView& view, std::string_view namespace_, const schema::Query& query,
-           schema::Response& response, const acl::Caller* caller = nullptr);
+           schema::Response& response, const acl::Caller* caller = nullptr,
+           QueryBudget* budget = nullptr);
 
 // Whether the query lists a whole table: Query.known_index, turn_size and per_page are for those.
 [[nodiscard]] bool is_list(const schema::Query& query);

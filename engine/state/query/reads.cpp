@@ -80,7 +80,7 @@ bool is_list(const Query& query) {
 }
 
 void query(const StateView& view, std::string_view namespace_, const Query& query,
-           schema::Response& response, const acl::Caller* caller) {
+           schema::Response& response, const acl::Caller* caller, QueryBudget* /*budget*/) {
     response.set_index(watch_index(view, namespace_, query));
     // What a caller may see changes without the list's index.
     response.set_filtered(Sight{caller, query}.is_limited());

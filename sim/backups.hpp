@@ -1,0 +1,38 @@
+// Snapshots that an operator saves and restores, and the loss of all servers. It also checks that
+// no node deletes the files of an allocation that the present cluster has never had.
+#pragma once
+
+#include <cstdint>
+#include <set>
+
+#include "engine/base/uuid.hpp"
+#include "engine/server/boundary.hpp"
+
+namespace drover::sim {
+
+class World;
+
+// A server's Raft id is its number from 1, plus this for each time that all servers were replaced.
+constexpr std::uint64_t raft_id_stride = 1000;
+
+class Backups {
+public:
+    // Both retry until a leader has answered.
+    void save(World& world);
+    void restore(World& world);
+    // All servers lose their disks and start empty at the same addresses.
+    void replace_servers(World& world);
+
+    // Fails the run if the cluster does not own the allocation.
+    void check_removal(World& world, const Uuid& allocation) const;
+
+private:
+    void note_allocations(const World& world);
+    void restored(World& world);
+
+    server::ResponsePtr saved_;
+    std::uint64_t generation_{};
+    std::set<Uuid> unowned_;
+};
+
+}  // namespace drover::sim
