@@ -63,7 +63,9 @@ std::string lines_of(const Pairs& pairs) {
 Pairs pairs_in(const fs::path& file) {
     Pairs pairs;
     std::istringstream lines{read(file)};
-    for (std::string left, right; lines >> left >> right;) {
+    for (std::string line; std::getline(lines, line);) {
+        std::string left, right;  // a value may be empty
+        std::istringstream{line} >> left >> right;
         pairs.emplace_back(from_hex(left), from_hex(right));
     }
     return pairs;
