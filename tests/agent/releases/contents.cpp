@@ -77,11 +77,11 @@ Json contents(Agents& agents) {
     };
     for (const char* path :
          {"/v1/namespaces", "/v1/node/pools", "/v1/operator/scheduler/configuration",
-          "/v1/scaling/policies", "/v1/deployments?namespace=*", "/v1/evaluations?namespace=*",
-          "/v1/vars", "/v1/operator/keyring/keys"}) {
+          "/v1/scaling/policies", "/v1/deployments?namespace=*", "/v1/evaluations?namespace=*"}) {
         (void)add(path);
     }
-    const Json variables = *all.find("/v1/vars");
+    if (agents.get("/v1/operator/keyring/keys")) (void)add("/v1/operator/keyring/keys");  // level 3
+    const Json variables = add("/v1/vars");
     for (const Json& variable : items(variables)) (void)add("/v1/var/" + text(variable, {"Path"}));
     const Json jobs = add("/v1/jobs?namespace=*");
     for (const Json& job : items(jobs)) {
