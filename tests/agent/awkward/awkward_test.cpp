@@ -214,6 +214,7 @@ TEST(AwkwardValues, stop_no_agent_and_spoil_no_data) {
     std::size_t routes = 0;
     // Caught here, so that the cluster still prints its logs.
     try {
+        subject.bootstrap();
         for (const Sample& sample : all_samples()) {
             if (sample.route().find(wanted) == std::string::npos) continue;
             walk.visit(sample);

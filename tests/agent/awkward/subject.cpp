@@ -57,7 +57,9 @@ std::string first_id(const Json& list) {
 
 }  // namespace
 
-Subject::Subject() : cluster{cluster::AsTheyCome{{}, agent_settings, 3, 1}} {
+Subject::Subject() : cluster{cluster::AsTheyCome{{}, agent_settings, 3, 1}} {}
+
+void Subject::bootstrap() {
     for (Machine* machine : cluster.machines()) start(*machine);
     token_ = text(call("PUT", "/v1/acl/bootstrap"), {"SecretID"});
     call("PUT", "/v1/acl/policy/anonymous",
@@ -121,7 +123,8 @@ Json Subject::call(const std::string& method, const std::string& target, const s
     const auto client = io::HttpClient::create(options).value();
     io::HttpResponse last;
     const bool is_done = eventually([&] {
-        last = client->request(method, filled(target), filled(body)).value_or(io::HttpResponse{});
+        const auto response = client->request(method, filled(target), filled(body));
+        last = response ? *response : io::HttpResponse{0, {}, response.error().message};
         return last.status == 200 || !lost_agent().empty();
     });
     require(lost_agent().empty(), lost_agent() + " has ended");

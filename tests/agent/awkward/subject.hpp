@@ -15,6 +15,8 @@ class Subject {
 public:
     Subject();
 
+    // Starts the agents, and makes the objects.
+    void bootstrap();
     // Makes the objects again that requests have changed or deleted.
     void prepare();
     // The text with each <name> replaced; <serial> and <slot> change with every call.
