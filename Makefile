@@ -79,10 +79,12 @@ lint: build ## format and clang-tidy, for the files that are new since 0.2.0
 	tests/tidy/lint $(BUILD) $(JOBS)
 
 .PHONY: sanitize
-sanitize: deps ## the unit tests of engine and io with address and undefined-behaviour sanitizers
-	cmake --preset asan-ubsan
-	cmake --build --preset asan-ubsan -j $(JOBS) --target unit_tests
-	ctest --preset asan-ubsan -j $(JOBS) -L unit
+sanitize: deps ## engine, io, drivers, sim and real agents with address and undefined-behaviour sanitizers
+	tests/sanitizers/run asan-ubsan $(JOBS)
+
+.PHONY: tsan
+tsan: deps ## io, drivers and real agents with the thread sanitizer
+	tests/sanitizers/run tsan $(JOBS)
 
 .PHONY: determinism
 determinism: deps-clang ## the same seed, the same hash: two compilers, two levels of optimisation, earlier releases
@@ -105,10 +107,11 @@ bench: deps ## every benchmark, with the release preset
 	bash tests/bench build/release/bin
 
 .PHONY: soak
-soak: build deps-engines ## ten minutes of faults against real processes, kills of a node's agent, and many more seeds of the swarm
+soak: build deps-engines ## ten minutes of faults against real processes, kills of a node's agent, every awkward value, and many more seeds of the swarm
 	DROVER_SOAK_SECONDS=$${DROVER_SOAK_SECONDS:-600} DROVER_SOAK_KILLS=$${DROVER_SOAK_KILLS:-200} \
 	  DROVER_SOAK_STOPS=$${DROVER_SOAK_STOPS:-50} \
 	  $(BUILD)/bin/agent_cluster_test --gtest_filter='Soak.*'
+	DROVER_AWKWARD_SHARE=1 $(BUILD)/bin/agent_awkward_test
 	$(SUDO) tests/drivers/container/kill_soak $(BUILD)/bin/drover
 	$(BUILD)/bin/sim run scenarios/swarm.yaml --seeds 1..5000
 

@@ -20,15 +20,21 @@ function(drover_test name)
   else()
     set_tests_properties(${name} PROPERTIES LABELS quick)
   endif()
-  if(name MATCHES "^(engine_.*|io)_test$" AND NOT name STREQUAL "engine_host_test")
-    add_dependencies(unit_tests ${name})
-    set_property(TEST ${name} APPEND PROPERTY LABELS unit)
-  endif()
+  foreach(preset asan-ubsan tsan)
+    if(name MATCHES "^(${${preset}_tests})_test$")
+      add_dependencies(${preset}-tests ${name})
+      set_property(TEST ${name} APPEND PROPERTY LABELS ${preset})
+    endif()
+  endforeach()
 endfunction()
 # All others together take less than a minute: `ctest -L quick`.
 set(slow_tests docs_test sim_test drivers_test agent_api_test agent_clients_test agent_task_setup_test agent_cluster_test agent_hosts_test agent_releases_test
                agent_services_test agent_following_test agent_external_test agent_awkward_test)
-add_custom_target(unit_tests)  # what `make sanitize` builds
+# What `make sanitize` and `make tsan` run. The agents that these tests start are built with the sanitizer too.
+set(tsan_tests "io|drivers|agent_(addresses|cluster|awkward)")
+set(asan-ubsan_tests "${tsan_tests}|engine_.*|sim|agent_(cli|fetch|go_template|reading)")
+add_custom_target(asan-ubsan-tests)
+add_custom_target(tsan-tests)
 
 # drover_benchmark(NAME DEPENDS...): the folder's *_bench.cpp; built always, run by `make bench`.
 function(drover_benchmark name)

@@ -84,8 +84,7 @@ void Subject::start(Machine& machine) {
     machine.start();
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they reserve terabytes
     const rlimit limit{agent_memory_max, agent_memory_max};
-    if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") == nullptr)
-        ::prlimit(machine.pid(), RLIMIT_DATA, &limit, nullptr);
+    ::prlimit(machine.pid(), RLIMIT_DATA, &limit, nullptr);
 #endif
 }
 
