@@ -1,8 +1,10 @@
 // A strict reader of JSON (RFC 8259) for input that nobody vouches for: bounded in depth and size,
 // and it says where it stopped.
+#include <algorithm>
 #include <charconv>
 #include <iterator>
 
+#include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
@@ -36,6 +38,42 @@ private:
         return false;
     }
 
+    bool refuse_text(const std::string& what) {
+        names_path_ = true;
+        return refuse("a string is not UTF-8: " + what + "; encode the JSON as UTF-8");
+    }
+
+    // Puts a member's name or an item's number in front of the path of a refused string.
+    bool within(std::string_view step) {
+        constexpr std::size_t step_bytes_max = 64;
+        if (!names_path_) return false;
+        const bool joined = path_.empty() || path_.front() == '[';
+        path_ = std::string{cut_text(step, step_bytes_max)} + (joined ? "" : ".") + path_;
+        return false;
+    }
+
+    // Counts memory, before it is taken where that is possible.
+    bool hold(std::size_t bytes) {
+        held_ += bytes;
+        if (held_ <= limits_.memory_bytes) return true;
+        return refuse("its values would take more than " + std::to_string(limits_.memory_bytes) +
+                      " bytes of memory, the limit for " + std::to_string(text_.size()) +
+                      " bytes of JSON; send fewer values");
+    }
+
+    template <class List>
+    bool add(List& waiting, typename List::value_type&& one) {
+        constexpr std::size_t each = sizeof(typename List::value_type);
+        if (const std::size_t room = waiting.capacity(); waiting.size() == room) {
+            const std::size_t more = std::max<std::size_t>(2 * room, 16);
+            if (!hold(more * each)) return false;
+            waiting.reserve(more);
+            held_ -= room * each;
+        }
+        waiting.push_back(std::move(one));
+        return true;
+    }
+
     tl::unexpected<Error> failure() const {
         std::size_t line = 1;
         std::size_t column = 1;
@@ -46,7 +84,8 @@ private:
             column = 1;
         }
         return fail(Errc::invalid_argument, "JSON, line " + std::to_string(line) + ", column " +
-                                                std::to_string(column) + ": " + problem_);
+                                                std::to_string(column) + ": " +
+                                                (path_.empty() ? "" : path_ + ": ") + problem_);
     }
 
     [[nodiscard]] bool ended() const { return at_ >= text_.size(); }
@@ -111,13 +150,15 @@ private:
             do {
                 skip_space();
                 JsonValue item;
-                if (!read(item)) return false;
-                items_.push_back(std::move(item));
+                const std::size_t number = items_.size() - begin;
+                if (!read(item)) return within('[' + std::to_string(number) + ']');
+                if (!add(items_, std::move(item))) return false;
                 skip_space();
             } while (take(','));
             if (!take(']')) return refuse("expected ',' or ']'");
         }
         --depth_;
+        if (!hold((items_.size() - begin) * sizeof(JsonValue))) return false;
         into = JsonValue{taken(items_, begin)};
         return true;
     }
@@ -134,13 +175,14 @@ private:
                 skip_space();
                 if (!take(':')) return refuse("expected ':' after the member name");
                 skip_space();
-                if (!read(member.second)) return false;
-                members_.push_back(std::move(member));
+                if (!read(member.second)) return within(member.first);
+                if (!add(members_, std::move(member))) return false;
                 skip_space();
             } while (take(','));
             if (!take('}')) return refuse("expected ',' or '}'");
         }
         --depth_;
+        if (!hold((members_.size() - begin) * sizeof(JsonValue::Member))) return false;
         into = JsonValue{taken(members_, begin)};
         return true;
     }
@@ -154,9 +196,15 @@ private:
 
     // Protobuf refuses to read text that is not UTF-8: what is not must never get that far.
     bool read_text(std::string& into) {
+        const std::size_t begin = at_;
         if (!read_raw_text(into)) return false;
-        into = as_utf8(std::move(into));
-        return true;
+        if (!limits_.rejects_invalid_text) {
+            into = as_utf8(std::move(into));
+        } else if (const auto bad = first_invalid_utf8(text_.substr(begin, at_ - begin))) {
+            at_ = begin + *bad;
+            return refuse_text("this byte is part of no character");
+        }
+        return into.capacity() <= std::string{}.capacity() || hold(into.capacity());
     }
 
     bool read_raw_text(std::string& into) {
@@ -214,7 +262,12 @@ private:
             at_ = before;
         }
         // Half a pair stands for nothing.
-        append_utf8(unit >= 0xd800U && unit < 0xe000U ? 0xfffdU : unit, into);
+        const bool is_half = unit >= 0xd800U && unit < 0xe000U;
+        if (is_half && limits_.rejects_invalid_text) {
+            at_ -= 6;
+            return refuse_text(std::string{text_.substr(at_, 6)} + " is half a surrogate pair");
+        }
+        append_utf8(is_half ? 0xfffdU : unit, into);
         return true;
     }
 
@@ -295,6 +348,9 @@ private:
     JsonValue::Object members_;  // of the objects that are open
     std::string problem_;
     std::size_t problem_at_ = 0;
+    bool names_path_ = false;
+    std::string path_;
+    std::size_t held_ = 0;
 };
 
 }  // namespace

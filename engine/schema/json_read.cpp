@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 
+#include "engine/base/text.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
@@ -17,6 +19,20 @@ namespace drover::schema {
 namespace pb = google::protobuf;
 
 namespace {
+
+void sort_map(pb::Message& message, const FieldPlan& plan);
+
+// About what read_free_form() allocates, without the bytes of the strings.
+std::size_t free_form_bytes(const JsonValue& json) {
+    std::size_t bytes = sizeof(Value) + sizeof(std::string);
+    if (const JsonValue::Array* items = json.array()) {
+        for (const JsonValue& item : *items) bytes += free_form_bytes(item);
+    } else if (const JsonValue::Object* members = json.object()) {
+        for (const auto& member : *members)
+            bytes += sizeof(ValuePair) + sizeof(std::string) + free_form_bytes(member.second);
+    }
+    return bytes;
+}
 
 void read_free_form(const JsonValue& json, Value& into) {
     if (const bool* flag = json.boolean()) into.set_boolean(*flag);
@@ -36,7 +52,10 @@ void read_free_form(const JsonValue& json, Value& into) {
             pair.set_key(key);
             read_free_form(value, *pair.mutable_value());
         }
-        normalise(object);
+        // The values are sorted already; to walk them again at each level would be quadratic.
+        for (const FieldPlan& plan : plan_of(*ObjectValue::descriptor()).fields) {
+            if (plan.map_key != nullptr) sort_map(object, plan);
+        }
     } else {
         into.set_null(true);
     }
@@ -44,6 +63,8 @@ void read_free_form(const JsonValue& json, Value& into) {
 
 class Reader {
 public:
+    explicit Reader(std::size_t memory_bytes_max) : memory_bytes_max_{memory_bytes_max} {}
+
     Result<void> read(const JsonValue& json, pb::Message& into) {
         if (message(json, into)) return {};
         return fail(Errc::invalid_argument, path_.empty() ? problem_ : path_ + ": " + problem_);
@@ -54,10 +75,23 @@ private:
         problem_ = std::move(what);
         return false;
     }
+    bool hold(std::size_t bytes) {
+        held_ += bytes;
+        if (held_ <= memory_bytes_max_) return true;
+        return refuse("the objects up to here take more than " + std::to_string(memory_bytes_max_) +
+                      " bytes of memory, the limit for this request; send fewer");
+    }
+    // For a message that was just made.
+    bool hold(const pb::Message& made) {
+        if (memory_bytes_max_ == SIZE_MAX) return true;
+        std::size_t& size = sizes_[made.GetDescriptor()];
+        if (size == 0) size = made.SpaceUsedLong() + sizeof(void*);
+        return hold(size);
+    }
     bool expected(const char* what, const JsonValue& json) {
         std::string got = json.kind();
         if (const std::string* text = json.text()) {
-            got += " (\"" + text->substr(0, 40) + "\")";
+            got += " (\"" + std::string{cut_text(*text, 40)} + "\")";
         } else if (json.boolean() != nullptr || json.integer() != nullptr ||
                    json.real() != nullptr) {
             got += " (" + print_json(json) + ")";
@@ -72,6 +106,7 @@ private:
 
     bool message(const JsonValue& json, pb::Message& into) {
         if (into.GetDescriptor() == Value::descriptor()) {
+            if (!hold(free_form_bytes(json))) return false;
             into.Clear();
             read_free_form(json, static_cast<Value&>(into));
             return true;
@@ -122,6 +157,7 @@ private:
         if (members == nullptr) return expected_unquoted("an object", json);
         for (const auto& [key, value] : *members) {
             pb::Message& row = *into.GetReflection()->AddMessage(&into, plan.field);
+            if (!hold(row) || !hold(sizeof(std::string))) return false;
             bool whole = plan.map_value == nullptr;
             if (whole && !value.is_null() && !message(value, row)) return at(key);
             row.GetReflection()->SetString(&row, plan.map_key, key);
@@ -160,9 +196,12 @@ private:
             case Type::CPPTYPE_MESSAGE: break;
         }
         const pb::Reflection* r = into.GetReflection();
-        if (!plan.field->is_repeated()) return message(json, *r->MutableMessage(&into, plan.field));
+        if (!plan.field->is_repeated()) {
+            pb::Message& part = *r->MutableMessage(&into, plan.field);
+            return hold(part) && message(json, part);
+        }
         pb::Message& row = *r->AddMessage(&into, plan.field);
-        return json.is_null() || message(json, row);
+        return hold(row) && (json.is_null() || message(json, row));
     }
 
     template <class Number>
@@ -250,7 +289,8 @@ private:
     bool enumerator(const JsonValue& json, pb::Message& into, const FieldPlan& plan) {
         if (json.text() == nullptr) return expected("a string", json);
         const auto* value = plan.field->enum_type()->FindValueByName(*json.text());
-        if (value == nullptr) return refuse("\"" + json.text()->substr(0, 40) + "\" is not known");
+        if (value == nullptr)
+            return refuse("\"" + std::string{cut_text(*json.text(), 40)} + "\" is not known");
         const pb::Reflection* r = into.GetReflection();
         if (plan.field->is_repeated()) r->AddEnum(&into, plan.field, value);
         else r->SetEnum(&into, plan.field, value);
@@ -268,6 +308,7 @@ private:
     bool text(const JsonValue& json, pb::Message& into, const FieldPlan& plan) {
         if (json.text() == nullptr)
             return plan.secret ? expected_unquoted("a string", json) : expected("a string", json);
+        if (!hold(sizeof(std::string))) return false;
         std::string value = *json.text();
         if (plan.uuid) {
             auto id = Uuid::from_text(value);
@@ -286,6 +327,9 @@ private:
 
     std::string path_;
     std::string problem_;
+    const std::size_t memory_bytes_max_;
+    std::size_t held_ = 0;
+    std::map<const pb::Descriptor*, std::size_t> sizes_;  // only looked up, never walked
 };
 
 const std::string& key_of(const pb::Message& row, const FieldPlan& plan, std::string& scratch) {
@@ -341,7 +385,12 @@ void normalise(pb::Message& message) {
 }
 
 Result<void> from_json_value(const JsonValue& json, pb::Message& message) {
-    return Reader{}.read(json, message);
+    return from_json_value(json, message, SIZE_MAX);
+}
+
+Result<void> from_json_value(const JsonValue& json, pb::Message& message,
+                             std::size_t memory_bytes_max) {
+    return Reader{memory_bytes_max}.read(json, message);
 }
 
 Result<void> from_json(std::string_view text, pb::Message& message, const JsonLimits& limits) {
