@@ -179,7 +179,9 @@ void apply_binding_rule(const schema::AclAuthMethod& method, const schema::AclBi
         if (!is_mapped(method.config(), claim))
             return warn("the auth method maps no claim to " + drover::quoted(claim));
     }
-    if (!selector->matches(mapped)) return;
+    const auto selects = selector->matches(mapped);
+    if (!selects) return warn(selects.error().message);
+    if (!*selects) return;
     if (rule.bind_type() == "management") {
         bindings.management = true;
         return;

@@ -54,7 +54,8 @@ Result<Selector> Selector::parse(std::string_view text) {
     if (text.empty()) return selector;
     if (text.size() > selector_bytes_max)
         return fail(Errc::invalid_argument, "it is longer than 4096 bytes; split the rule");
-    auto root = state::read_filter(text);
+    state::QueryBudget budget;
+    auto root = state::read_filter(text, budget);
     if (!root) return tl::unexpected{root.error()};
     if (auto good = collect_claims(**root, {}, selector.claims_); !good)
         return tl::unexpected{good.error()};
@@ -62,8 +63,9 @@ Result<Selector> Selector::parse(std::string_view text) {
     return selector;
 }
 
-bool Selector::matches(const schema::JsonValue& mapped) const {
-    return root_ == nullptr || state::holds_for_json(*root_, mapped);
+Result<bool> Selector::matches(const schema::JsonValue& mapped) const {
+    if (root_ == nullptr) return true;
+    return state::holds_for_json(*root_, mapped);
 }
 
 }  // namespace drover::acl

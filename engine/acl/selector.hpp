@@ -17,8 +17,9 @@ public:
     // An empty text selects everybody.
     [[nodiscard]] static Result<Selector> parse(std::string_view text);
 
-    // `mapped` is what map_claims() gives. A claim that is missing counts as empty.
-    [[nodiscard]] bool matches(const schema::JsonValue& mapped) const;
+    // `mapped` is what map_claims() gives. A claim that is missing counts as empty. It fails where
+    // the selector exceeds the budget of a filter.
+    [[nodiscard]] Result<bool> matches(const schema::JsonValue& mapped) const;
     // The claims that it names, as "value.site" and "list.groups".
     [[nodiscard]] const std::set<std::string>& claims() const { return claims_; }
 

@@ -6,6 +6,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <list>
 
 #include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
@@ -114,18 +115,14 @@ void check(const Filter::Expression& expression, const pb::Descriptor& type,
     check(*expression.parts.front(), type, &both);
 }
 
-bool equals(const JsonValue& value, const std::string& text) {
-    if (value.is_null()) return text.empty();
-    if (const std::string* own = value.text()) return *own == text;
-    return print_json(value) == text;
-}
-
-bool contains(const JsonValue& value, const std::string& text) {
-    if (const std::string* own = value.text()) return own->find(text) != std::string::npos;
+std::uint64_t values_in(const JsonValue& value) {
+    std::uint64_t count = 1;
     if (const auto* items = value.array()) {
-        return std::ranges::any_of(*items, [&](const auto& item) { return equals(item, text); });
+        for (const JsonValue& item : *items) count += values_in(item);
+    } else if (const auto* members = value.object()) {
+        for (const auto& member : *members) count += values_in(member.second);
     }
-    return value.object() != nullptr && value.find(text) != nullptr;
+    return count;
 }
 
 bool is_empty(const JsonValue& value) {
@@ -134,101 +131,150 @@ bool is_empty(const JsonValue& value) {
            (value.object() != nullptr && value.object()->empty());
 }
 
-bool compare(const Filter::Expression& expression, const JsonValue& value) {
-    if (expression.kind == Kind::equals) return equals(value, expression.value);
-    if (expression.kind == Kind::contains) return contains(value, expression.value);
-    if (expression.kind == Kind::empty) return is_empty(value);
-    return value.text() != nullptr && re2::RE2::PartialMatch(*value.text(), *expression.pattern);
-}
-
 struct NamedValue {
     const std::string& name;
     const JsonValue& value;
     const NamedValue* outer;
 };
 
-const JsonValue* part_of(const JsonValue& value, const std::string& part) {
-    if (const auto* items = value.array()) {
-        const std::size_t place = is_place(part) ? std::stoul(part) : items->size();
-        return place < items->size() ? &(*items)[place] : nullptr;
-    }
-    return value.object() == nullptr ? nullptr : value.find(part);
-}
+// Evaluates expressions for one object. Once the budget is over, its results mean nothing.
+class Evaluator {
+public:
+    // One of `message` and `json` is given.
+    Evaluator(const pb::Message* message, const JsonValue* json, QueryBudget& budget)
+        : message_{message}, json_{json}, budget_{budget} {}
 
-// One of the two is given.
-struct FilteredObject {
-    const pb::Message* message{};
-    const JsonValue* json{};
+    bool holds(const Filter::Expression& expression, const NamedValue* names) {
+        if (!budget_.spend(1)) return false;
+        const auto part_holds = [&](const ExpressionPtr& part) { return holds(*part, names); };
+        const auto& parts = expression.parts;
+        if (expression.kind == Kind::any_of) return std::ranges::any_of(parts, part_holds);
+        if (expression.kind == Kind::all_of) return std::ranges::all_of(parts, part_holds);
+        if (expression.kind == Kind::negation) return !part_holds(parts.front());
+        const JsonValue* value = start_of(expression.selector.front(), names);
+        for (std::size_t i = 1; i < expression.selector.size() && value != nullptr; ++i)
+            value = part_of(*value, expression.selector[i]);
+        const JsonValue nothing;
+        if (value == nullptr) value = &nothing;
+        if (expression.kind == Kind::some || expression.kind == Kind::every)
+            return holds_within(expression, *value, names);
+        if (expression.kind == Kind::equals) return equals(*value, expression.value);
+        if (expression.kind == Kind::contains) return contains(*value, expression.value);
+        if (expression.kind == Kind::empty) return is_empty(*value);
+        return value->text() != nullptr && matches(*value->text(), *expression.pattern);
+    }
+
+private:
+    const JsonValue* start_of(const std::string& name, const NamedValue* names) {
+        for (; names != nullptr; names = names->outer) {
+            budget_.spend(1 + name.size() / 256);
+            if (names->name == name) return &names->value;
+        }
+        if (json_ != nullptr) return part_of(*json_, name);
+        const schema::FieldPlan* const plan =
+            schema::plan_of(*message_->GetDescriptor()).find(name);
+        for (const auto& [known, value] : members_) {
+            if (known == plan) return &value;
+        }
+        // Blank where it is a secret: nobody learns one by asking for its letters.
+        const JsonValue& value =
+            members_.emplace_back(plan, schema::to_json_member(*message_, name)).second;
+        budget_.count(4 * values_in(value));
+        return &value;
+    }
+
+    const JsonValue* part_of(const JsonValue& value, const std::string& part) {
+        if (const auto* items = value.array()) {
+            budget_.spend(1);
+            const std::size_t place = is_place(part) ? std::stoul(part) : items->size();
+            return place < items->size() ? &(*items)[place] : nullptr;
+        }
+        if (value.object() == nullptr) return nullptr;
+        budget_.spend(1 + value.object()->size() * (16 + part.size() / 8) / 128);
+        return value.find(part);
+    }
+
+    // any: whether the part holds for one element; all: whether it holds for each.
+    bool holds_within(const Filter::Expression& expression, const JsonValue& value,
+                      const NamedValue* names) {
+        const bool wanted = expression.kind == Kind::some;
+        const auto decides = [&](const JsonValue& key, const JsonValue& one) {
+            const NamedValue place{expression.key_name, key, names};
+            const NamedValue both{expression.value_name, one, &place};
+            return holds(*expression.parts.front(), &both) == wanted || budget_.is_over();
+        };
+        if (const auto* items = value.array()) {
+            for (std::size_t i = 0; i < items->size(); ++i) {
+                if (decides(JsonValue{std::uint64_t{i}}, (*items)[i])) return wanted;
+            }
+        } else if (const auto* members = value.object()) {
+            for (const auto& [name, one] : *members) {
+                budget_.spend(1 + name.size() / 256);
+                const JsonValue key{name};
+                if (decides(key, expression.names_one ? key : one)) return wanted;
+            }
+        }
+        return !wanted;
+    }
+
+    bool equals(const JsonValue& value, const std::string& text) {
+        if (!budget_.spend(1 + text.size() / 256)) return false;
+        if (value.is_null()) return text.empty();
+        if (const std::string* own = value.text()) return *own == text;
+        const std::string printed = print_json(value);
+        budget_.spend(1 + printed.size() / 8);
+        return printed == text;
+    }
+
+    bool contains(const JsonValue& value, const std::string& text) {
+        if (const std::string* own = value.text()) {
+            return budget_.spend_on_search(own->size(), text.size()) &&
+                   own->find(text) != std::string::npos;
+        }
+        if (const auto* items = value.array()) {
+            return std::ranges::any_of(*items,
+                                       [&](const auto& item) { return equals(item, text); });
+        }
+        return part_of(value, text) != nullptr;
+    }
+
+    // At its worst, RE2 runs every instruction for every byte.
+    bool matches(const std::string& text, const re2::RE2& pattern) {
+        const auto instructions = static_cast<std::uint64_t>(pattern.ProgramSize());
+        return budget_.spend(4 + text.size() * instructions / 16) &&
+               re2::RE2::PartialMatch(text, pattern);
+    }
+
+    const pb::Message* message_;
+    const JsonValue* json_;
+    QueryBudget& budget_;
+    // Each member of the message is converted once. Open loops refer to these.
+    std::list<std::pair<const schema::FieldPlan*, JsonValue>> members_;
 };
-
-bool holds(const Filter::Expression& expression, const FilteredObject& object,
-           const NamedValue* names);
-
-// any: whether the part holds for one element; all: whether it holds for each.
-bool holds_within(const Filter::Expression& expression, const JsonValue& value,
-                  const FilteredObject& object, const NamedValue* names) {
-    const auto fits = [&](const JsonValue& key, const JsonValue& one) {
-        const NamedValue place{expression.key_name, key, names};
-        const NamedValue both{expression.value_name, one, &place};
-        return holds(*expression.parts.front(), object, &both);
-    };
-    const bool wanted = expression.kind == Kind::some;
-    if (const auto* items = value.array()) {
-        for (std::size_t i = 0; i < items->size(); ++i) {
-            if (fits(JsonValue{std::uint64_t{i}}, (*items)[i]) == wanted) return wanted;
-        }
-    } else if (const auto* members = value.object()) {
-        for (const auto& [name, one] : *members) {
-            const JsonValue key{name};
-            if (fits(key, expression.names_one ? key : one) == wanted) return wanted;
-        }
-    }
-    return !wanted;
-}
-
-bool holds(const Filter::Expression& expression, const FilteredObject& object,
-           const NamedValue* names) {
-    const auto part_holds = [&](const ExpressionPtr& part) { return holds(*part, object, names); };
-    if (expression.kind == Kind::any_of) return std::ranges::any_of(expression.parts, part_holds);
-    if (expression.kind == Kind::all_of) return std::ranges::all_of(expression.parts, part_holds);
-    if (expression.kind == Kind::negation) return !part_holds(expression.parts.front());
-    const NamedValue* named = names;
-    while (named != nullptr && named->name != expression.selector.front()) named = named->outer;
-    // Blank where it is a secret: nobody learns one by asking for its letters.
-    const JsonValue member = named != nullptr || object.message == nullptr
-                                 ? JsonValue{}
-                                 : schema::to_json_member(*object.message, expression.selector[0]);
-    const JsonValue nothing;
-    const JsonValue* value = named != nullptr ? &named->value : &member;
-    if (named == nullptr && object.json != nullptr)
-        value = part_of(*object.json, expression.selector[0]);
-    for (std::size_t i = 1; i < expression.selector.size() && value != nullptr; ++i)
-        value = part_of(*value, expression.selector[i]);
-    if (value == nullptr) value = &nothing;
-    if (expression.kind == Kind::some || expression.kind == Kind::every)
-        return holds_within(expression, *value, object, names);
-    return compare(expression, *value);
-}
 
 }  // namespace
 
-Result<Filter> Filter::parse(std::string_view text, const google::protobuf::Descriptor& type) {
-    auto root = read_filter(text);
+Result<Filter> Filter::parse(std::string_view text, const google::protobuf::Descriptor& type,
+                             QueryBudget& budget) {
+    auto root = read_filter(text, budget);
     if (!root) return tl::unexpected{root.error()};
     try {
         check(**root, type, nullptr);
     } catch (const tl::unexpected<Error>& refused) {
         return refused;
     }
-    return Filter{std::move(*root)};
+    return Filter{std::move(*root), budget};
 }
 
 bool Filter::matches(const google::protobuf::Message& object) const {
-    return holds(*root_, {.message = &object}, nullptr);
+    return Evaluator{&object, nullptr, *budget_}.holds(*root_, nullptr) && !budget_->is_over();
 }
 
-bool holds_for_json(const Filter::Expression& expression, const JsonValue& object) {
-    return holds(expression, {.json = &object}, nullptr);
+Result<bool> holds_for_json(const Filter::Expression& expression, const JsonValue& object) {
+    QueryBudget budget;
+    const bool holds = Evaluator{nullptr, &object, budget}.holds(expression, nullptr);
+    if (budget.is_over()) return tl::unexpected{budget.error()};
+    return holds;
 }
 
 }  // namespace drover::state

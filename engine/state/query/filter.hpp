@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "engine/base/result.hpp"
+#include "engine/state/query/query_budget.hpp"
 
 namespace google::protobuf {
 class Descriptor;
@@ -24,15 +25,20 @@ namespace drover::state {
 class Filter {
 public:
     // For objects of this type: one that they cannot answer is an error, which names the place.
+    // The filter goes on spending from `budget`, which must outlive it.
     [[nodiscard]] static Result<Filter> parse(std::string_view text,
-                                              const google::protobuf::Descriptor& type);
+                                              const google::protobuf::Descriptor& type,
+                                              QueryBudget& budget);
+    // False also where the budget is over.
     [[nodiscard]] bool matches(const google::protobuf::Message& object) const;
 
     struct Expression;  // an immutable tree
 
 private:
-    explicit Filter(std::shared_ptr<const Expression> root) : root_{std::move(root)} {}
+    Filter(std::shared_ptr<const Expression> root, QueryBudget& budget)
+        : root_{std::move(root)}, budget_{&budget} {}
     std::shared_ptr<const Expression> root_;
+    QueryBudget* budget_;
 };
 
 }  // namespace drover::state

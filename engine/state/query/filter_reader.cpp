@@ -5,12 +5,27 @@
 
 #include <utility>
 
+#include "engine/base/text.hpp"
+
 namespace drover::state {
 namespace {
 
 using Kind = Filter::Expression::Kind;
 
 constexpr int depth_max = 64;  // of what stands in parentheses or behind a not
+constexpr std::size_t filter_bytes_max = std::size_t{64} << 10;
+constexpr int patterns_max = 100;
+constexpr std::int64_t pattern_memory_max = std::int64_t{1} << 20;
+constexpr std::size_t error_bytes_max = 1024;
+
+// RE2 cannot be interrupted, so it is paid in advance. A class such as \pL has hundreds of ranges.
+std::uint64_t steps_to_compile(std::string_view pattern) {
+    std::uint64_t steps = pattern.size() * 200;
+    for (std::size_t at = 1; at < pattern.size(); ++at) {
+        if (pattern[at - 1] == '\\' && (pattern[at] == 'p' || pattern[at] == 'P')) steps += 20'000;
+    }
+    return steps;
+}
 
 struct Token {
     enum class Kind : std::uint8_t { word, text, symbol, end };
@@ -47,6 +62,7 @@ public:
         }
         const std::string_view two = text_.substr(at_, 2);
         at_ += two == "==" || two == "!=" ? 2 : 1;
+        while (at_ < text_.size() && (text_[at_] & 0xc0) == 0x80) ++at_;  // a whole character
         return {Token::Kind::symbol, std::string{text_.substr(begin, at_ - begin)}, begin};
     }
 
@@ -72,7 +88,8 @@ private:
 
 class Reader {
 public:
-    explicit Reader(std::string_view text) : lexer_{text}, token_{lexer_.next()} {}
+    Reader(std::string_view text, QueryBudget& budget)
+        : budget_{budget}, lexer_{text}, token_{lexer_.next()} {}
 
     ExpressionPtr whole() {
         ExpressionPtr root = any_of();
@@ -213,19 +230,33 @@ private:
         return turned ? negated(std::move(part)) : part;
     }
 
+    void spend(std::uint64_t steps) {
+        if (!budget_.spend(steps)) throw FilterError{budget_.error().message};
+    }
+
+    std::shared_ptr<const re2::RE2> compile(const std::string& pattern) {
+        if (++patterns_ > patterns_max)
+            throw FilterError{"it has more than 100 regular expressions; join them with |"};
+        spend(steps_to_compile(pattern));
+        re2::RE2::Options options;
+        options.set_log_errors(false);
+        options.set_max_mem(pattern_memory_max);
+        auto compiled = std::make_shared<const re2::RE2>(pattern, options);
+        const std::string shown = "\"" + std::string{cut_text(pattern, 256)} + "\"";
+        if (compiled->error_code() == re2::RE2::ErrorPatternTooLarge)
+            throw FilterError{shown + " exceeds the limit of 1 MiB when compiled; repeat less"};
+        if (!compiled->ok())
+            throw FilterError{shown + " is no regular expression: " + compiled->error()};
+        spend(static_cast<std::uint64_t>(compiled->ProgramSize()) * 10);
+        return compiled;
+    }
+
     ExpressionPtr operation(std::vector<std::string> selector, bool after_not) {
         if (takes("contains")) {
             return make({Kind::contains, {}, std::move(selector), take_value("a value")});
         }
         if (takes("matches")) {
-            std::string pattern = take_value("a regular expression");
-            re2::RE2::Options quiet;
-            quiet.set_log_errors(false);
-            auto compiled = std::make_shared<const re2::RE2>(pattern, quiet);
-            if (!compiled->ok()) {
-                throw FilterError{"\"" + pattern +
-                                  "\" is no regular expression: " + compiled->error()};
-            }
+            auto compiled = compile(take_value("a regular expression"));
             return make({Kind::matches, {}, std::move(selector), {}, std::move(compiled)});
         }
         if (after_not) refuse("in, contains or matches");
@@ -240,18 +271,25 @@ private:
                          make({Kind::equals, {}, std::move(selector), take_value("a value")}));
     }
 
+    QueryBudget& budget_;
     Lexer lexer_;
     Token token_;
+    int patterns_ = 0;
     int depth_ = 0;
 };
 
 }  // namespace
 
-Result<ExpressionPtr> read_filter(std::string_view text) {
+Result<ExpressionPtr> read_filter(std::string_view text, QueryBudget& budget) {
+    if (text.size() > filter_bytes_max) {
+        return fail(Errc::invalid_argument, "the filter has " + std::to_string(text.size()) +
+                                                " bytes, and the limit is 65536; shorten it");
+    }
     try {
-        return Reader{text}.whole();
+        return Reader{text, budget}.whole();
     } catch (const FilterError& error) {
-        return fail(Errc::invalid_argument, "the filter cannot be read: " + error.message);
+        return fail(Errc::invalid_argument,
+                    "the filter cannot be read: " + clean_text(error.message, error_bytes_max));
     }
 }
 

@@ -43,9 +43,10 @@ struct Filter::Expression {
 
 using ExpressionPtr = std::shared_ptr<const Filter::Expression>;
 
-[[nodiscard]] Result<ExpressionPtr> read_filter(std::string_view text);
-// For an object without a schema. A member that it does not have counts as empty.
-[[nodiscard]] bool holds_for_json(const Filter::Expression& expression,
-                                  const schema::JsonValue& object);
+[[nodiscard]] Result<ExpressionPtr> read_filter(std::string_view text, QueryBudget& budget);
+// For an object without a schema. A member that it does not have counts as empty. It fails where
+// the expression exceeds the usual budget.
+[[nodiscard]] Result<bool> holds_for_json(const Filter::Expression& expression,
+                                          const schema::JsonValue& object);
 
 }  // namespace drover::state

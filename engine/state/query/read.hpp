@@ -37,6 +37,7 @@ struct Asked : Question {
     const Filter* filter;  // null: a list holds everything
     schema::Response& response;
     const acl::Caller* caller;  // null: nobody asks who it is
+    QueryBudget& budget;        // once it is over, the response is discarded
     Sight sight{caller, query};
 
     // Whether the row belongs into the list: the caller may see it, and the filter matches.
@@ -87,7 +88,7 @@ void refuse(schema::Response& response, Errc code, std::string message);
 
 template <class Row>
 bool Asked::passes(const Row& row) const {
-    if (!sight.sees(*row)) return false;
+    if (!budget.count(1) || !sight.sees(*row) || !budget.begin_row()) return false;
     if (filter == nullptr) return true;
     if constexpr (std::is_same_v<Row, AllocationPtr>) {
         return filter->matches(shown(row->body));

@@ -42,18 +42,24 @@ public:
         bool& is_truncated = contexts_[context].is_truncated;
         std::int32_t looked_at = 0;
         for (const auto& row : rows) {
+            if (!asked.budget.count(1)) return;
             if (!wanted(*row) || !asked.sight.sees(*row)) continue;
+            asked.budget.begin_row();
             if (looked_at++ >= wish_.limit_query()) return void(is_truncated = true);
             look(*row);
         }
     }
 
     void offer(const char* context, std::string_view name, Scope scope) {
+        if (!asked.budget.spend_on_search(name.size(), text_.size())) return;
         const std::size_t place = in_lower_case(name).find(text_);
         if (place == std::string::npos) return;
         Context& found = contexts_[context];
         if (std::ssize(found.matches) >= wish_.limit_results())
             return void(found.is_truncated = true);
+        std::size_t bytes = name.size();
+        for (const std::string_view part : scope) bytes += part.size();
+        if (!asked.budget.spend(bytes / 8)) return;
         found.matches.push_back({place, std::string{name}, {scope.begin(), scope.end()}});
     }
 

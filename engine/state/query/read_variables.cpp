@@ -33,6 +33,7 @@ void list_variables(const Asked& asked) {
         if (!key.id.starts_with(query.prefix()) || !asked.sight.sees(*row)) return true;
         schema::Variable stub = shown_to(asked, *row);
         stub.clear_sealed();
+        if (!asked.budget.begin_row()) return false;
         if (asked.filter != nullptr && !asked.filter->matches(stub)) return true;
         if (page.full()) {
             asked.response.set_next_token(key.namespace_ + '.' + key.id);

@@ -41,14 +41,14 @@ bool is_known(const StateView& view, const Query& query, std::uint64_t index) {
 }
 
 // None where the query has none. An error is told in the response.
-Result<std::optional<Filter>> filter_of(const Read& read, const Query& query) {
+Result<std::optional<Filter>> filter_of(const Read& read, const Query& query, QueryBudget& budget) {
     if (query.filter().empty()) return std::nullopt;
     if (read.listed == nullptr) {
         return fail(Errc::unsupported,
                     "filter expressions are for lists of jobs, nodes, allocations, evaluations, "
                     "deployments, node pools, namespaces and services: leave `filter` out");
     }
-    auto filter = Filter::parse(query.filter(), *read.listed());
+    auto filter = Filter::parse(query.filter(), *read.listed(), budget);
     if (!filter) return tl::unexpected{filter.error()};
     return std::move(*filter);
 }
@@ -80,7 +80,9 @@ bool is_list(const Query& query) {
 }
 
 void query(const StateView& view, std::string_view namespace_, const Query& query,
-           schema::Response& response, const acl::Caller* caller, QueryBudget* /*budget*/) {
+           schema::Response& response, const acl::Caller* caller, QueryBudget* budget) {
+    QueryBudget usual;
+    if (budget == nullptr) budget = &usual;
     response.set_index(watch_index(view, namespace_, query));
     // What a caller may see changes without the list's index.
     response.set_filtered(Sight{caller, query}.is_limited());
@@ -91,7 +93,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
         return refuse(response, Errc::unsupported,
                       "this is not a question about the replicated state");
     }
-    const auto filter = filter_of(*read, query);
+    const auto filter = filter_of(*read, query, *budget);
     if (!filter) return refuse(response, filter.error().code, filter.error().message);
     // A turn ends at any row, and its token would name one that the caller may not see.
     std::optional<Query> in_one_turn;
@@ -100,7 +102,14 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
                   view,
                   *filter ? &**filter : nullptr,
                   response,
-                  caller});
+                  caller,
+                  *budget});
+    if (budget->is_over()) {
+        response.clear_body();
+        response.clear_next_token();
+        Error error = budget->error();
+        return refuse(response, error.code, std::move(error.message));
+    }
     // A server's own host checks proofs with them.
     if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked &&
         caller->kind != acl::Caller::Kind::server)

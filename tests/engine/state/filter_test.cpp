@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/schema/node.pb.h"
+#include "engine/state/query/filter_reader.hpp"
 
 namespace drover::state {
 namespace {
@@ -26,9 +27,12 @@ schema::Node make_node() {
 }
 
 Result<bool> ask(std::string_view text) {
-    const auto filter = Filter::parse(text, *schema::Node::descriptor());
+    QueryBudget budget;
+    const auto filter = Filter::parse(text, *schema::Node::descriptor(), budget);
     if (!filter) return tl::unexpected{filter.error()};
-    return filter->matches(make_node());
+    const bool matches = filter->matches(make_node());
+    if (budget.is_over()) return tl::unexpected{budget.error()};
+    return matches;
 }
 
 TEST(Filter, says_what_its_words_say) {
@@ -94,6 +98,7 @@ TEST(Filter, that_cannot_be_read_says_what_is_wrong_and_where) {
     const Row rows[]{
         {"", "expected a selector or a value at character 1, found the end"},
         {"Status", "expected ==, !=, in, contains, matches or is empty at character 7"},
+        {"Status \u00e9 x", "found \"\u00e9\""},
         {"Status ==", "expected a value at character 10, found the end"},
         {"Status = ready", "at character 8, found \"=\""},
         {"Status == ready Name == x", "expected and, or, or the end at character 17"},
@@ -120,6 +125,55 @@ TEST(Filter, that_cannot_be_read_says_what_is_wrong_and_where) {
     }
     const std::string deep(100, '(');
     EXPECT_NE(ask(deep).error().message.find("nested deeper than 64 levels"), std::string::npos);
+}
+
+std::string repeated_text(const std::string& part, std::size_t times) {
+    std::string text;
+    for (std::size_t i = 0; i < times; ++i) text += part;
+    return text;
+}
+
+// Meta has two entries, so this compares 2^40 times.
+const std::string endless_filter =
+    repeated_text("any Meta as m { ", 40) + "m == x" + repeated_text(" }", 40);
+
+TEST(Filter, that_multiplies_work_is_refused_with_its_limit) {
+    for (const auto& [text, limit] : std::vector<std::pair<std::string, const char*>>{
+             {endless_filter, "limit of 10000000 steps"},
+             {"Name matches `" + repeated_text("\\pL", 1000) + "`", "limit of 10000000 steps"},
+             {"Name matches `\\pL{1000}`", "limit of 1 MiB"},
+             {repeated_text("Name matches a or ", 100) + "Name matches a", "more than 100"},
+             {"Name == " + std::string(70'000, 'x'), "limit is 65536"}}) {
+        const auto matches = ask(text);
+        ASSERT_FALSE(matches) << limit;
+        EXPECT_NE(matches.error().message.find(limit), std::string::npos)
+            << matches.error().message;
+    }
+}
+
+TEST(Filter, ends_when_it_is_cancelled) {
+    int looks = 0;
+    QueryBudget budget{UINT64_MAX, [&looks] { return ++looks == 3; }};
+    const auto filter = Filter::parse("not " + endless_filter, *schema::Node::descriptor(), budget);
+    EXPECT_FALSE(filter.value().matches(make_node()));
+    EXPECT_EQ(looks, 3);
+    EXPECT_EQ(budget.error().code, Errc::overloaded);
+}
+
+TEST(Filter, that_is_usual_fits_any_number_of_rows) {
+    QueryBudget budget;
+    const auto filter = Filter::parse(R"(Name matches "^edge-" and any Meta as k, v { v == r1 })",
+                                      *schema::Node::descriptor(), budget);
+    ASSERT_TRUE(budget.spend(QueryBudget::steps_max - 10'000));
+    const schema::Node node = make_node();
+    for (int row = 0; row < 2000; ++row) ASSERT_TRUE(budget.begin_row() && filter->matches(node));
+}
+
+// A binding rule's selector is evaluated so, and a cut-off negation must select nobody.
+TEST(Filter, over_json_fails_where_it_exceeds_the_budget) {
+    QueryBudget budget;
+    const auto root = read_filter("not " + endless_filter, budget);
+    EXPECT_FALSE(holds_for_json(*root.value(), *schema::parse_json(R"({"Meta":[1,2]})")));
 }
 
 }  // namespace

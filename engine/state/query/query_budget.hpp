@@ -1,0 +1,59 @@
+// The work that one query may do, counted in steps of about one comparison.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+#include "engine/base/result.hpp"
+
+namespace drover::state {
+
+class QueryBudget {
+public:
+    // A filter or a search may take this many steps, and some more for each row that it looks at.
+    static constexpr std::uint64_t steps_max = 10'000'000;
+    static constexpr std::uint64_t steps_for_row = 1000;
+
+    QueryBudget() = default;
+    // The query also ends after `total_max` steps of any kind, and once `cancelled` returns true.
+    QueryBudget(std::uint64_t total_max, std::function<bool()> cancelled)
+        : total_max_{total_max}, cancelled_{std::move(cancelled)} {}
+
+    // These return false once the query must end, and from then on.
+
+    // For work that the caller's text decides.
+    bool spend(std::uint64_t steps) {
+        spent_ += steps;
+        if (spent_ > allowed_) is_over_ = true;
+        return count(steps);
+    }
+    // For a search of `needle` bytes in `text` bytes, at its worst.
+    bool spend_on_search(std::size_t text, std::size_t needle);
+    // For work that grows only with the state: it counts towards `total_max` alone.
+    bool count(std::uint64_t steps) {
+        total_ += steps;
+        if (total_ >= next_look_) look();
+        return !is_over_;
+    }
+    bool begin_row();
+
+    [[nodiscard]] bool is_over() const { return is_over_; }
+    [[nodiscard]] bool exceeds_total() const { return total_ > total_max_; }
+    // Why the query has ended.
+    [[nodiscard]] Error error() const;
+
+private:
+    void look();
+
+    std::uint64_t total_max_ = UINT64_MAX;
+    std::function<bool()> cancelled_;
+    std::uint64_t allowed_ = steps_max;
+    std::uint64_t spent_ = 0;
+    std::uint64_t total_ = 0;
+    std::uint64_t next_look_ = 0;
+    bool is_over_ = false;
+};
+
+}  // namespace drover::state
