@@ -142,6 +142,12 @@ bool Agent::Impl::offer(std::function<void()> work) {
     return measuring.offer(std::move(work), measurement_bytes);
 }
 
+// The thread for joins and gossip keys is nearly always idle, and its two queues take turns.
+bool Agent::Impl::offer_parsing(std::function<void()> work) {
+    constexpr unsigned parsing_lane = 1;
+    return serf_work.offer_in_lane(parsing_lane, std::move(work), 0);
+}
+
 bool Agent::Impl::offer_serf_work(std::function<void()> work) {
     return serf_work.offer(std::move(work), measurement_bytes);
 }
@@ -161,6 +167,7 @@ AgentFacts Agent::Impl::facts() const {
     if (!server) return facts;
     facts.server_id = Uuid::from_raw(self()->id())->text();
     facts.server_healthy = server->leader() != 0;
+    facts.server_problem = server->health_problem().value_or("");
     facts.log_syncs = server->log_syncs();
     schema::MemberList list = server->members();
     if (list.members().empty()) {  // it waits for its cluster

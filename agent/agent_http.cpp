@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "agent/agent_impl.hpp"
-#include "agent/api/restoration.hpp"
 #include "agent/log.hpp"
 #include "agent/tls_settings.hpp"
 
@@ -34,7 +33,7 @@ Result<void> Agent::Impl::start_http() {
         options.asks_for_certificates = protection.tls.verify_https_client;
         options.handshake_timeout = timeout_of(protection.limits.https_handshake_timeout);
         options.connections_per_address_max = protection.limits.http_max_conns_per_client;
-        options.body_bytes_of_path["/v1/operator/snapshot"] = snapshot_bytes_max;
+        options.defers_bodies = true;
         auto started = io::HttpServer::start(
             std::move(options), [this](io::HttpRequest request, io::HttpResponder responder) {
                 if (is_logged(LogLevel::debug)) log_request(request);

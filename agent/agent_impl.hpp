@@ -97,6 +97,7 @@ struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable
     [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& told) override;
     [[nodiscard]] Result<KeyringReport> order_keyring(const KeyringOrder& order) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
+    [[nodiscard]] bool offer_parsing(std::function<void()> work) override;
     [[nodiscard]] bool offer_serf_work(std::function<void()> work) override;
     std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
                                         FileReceiver receiver) override;

@@ -21,6 +21,8 @@ using Tcp = asio::ip::tcp;
 using Unix = asio::local::stream_protocol;
 
 constexpr std::string_view unix_scheme = "unix://";
+// The limit of connections bounds the sum of bodies up to this size.
+constexpr std::size_t small_body_bytes = std::size_t{96} << 10;
 
 tl::unexpected<Error> listen_error(const std::string& where, const std::string& why) {
     return fail(Errc::internal,
@@ -64,16 +66,6 @@ HttpServer::Impl::Impl(HttpServerOptions chosen, Handler given)
     }
     options.connections_max = std::min(options.connections_max, connections_affordable());
     listeners = std::make_shared<Listeners>(loops.front()->context);
-    body_bytes_max = options.body_bytes_max;
-    for (const auto& [path, bytes] : options.body_bytes_of_path) {
-        body_bytes_max = std::max(body_bytes_max, bytes);
-    }
-}
-
-std::size_t HttpServer::Impl::body_bytes_max_of(std::string_view target) const {
-    const std::string path{target.substr(0, target.find('?'))};
-    const auto found = options.body_bytes_of_path.find(path);
-    return found == options.body_bytes_of_path.end() ? options.body_bytes_max : found->second;
 }
 
 Result<void> HttpServer::Impl::listen() {
@@ -219,7 +211,33 @@ void HttpResponder::on_disconnect(std::function<void()> callback) const {
     });
 }
 
+std::optional<UnreadBody> HttpResponder::unread_body() const { return state_->unread; }
+
+void HttpResponder::read_body(std::size_t bytes_max, OnBody then) const {
+    state_->exchange->post(
+        [state = state_, bytes_max, then = std::move(then)](HttpSession& session) mutable {
+            session.read_body({std::move(state), bytes_max, std::move(then)});
+        });
+}
+
+bool HttpResponder::State::hold(std::size_t bytes, const HttpServerOptions& options) {
+    if (bytes <= std::max(small_body_bytes, held_bytes) || holds_huge) return true;
+    if (bytes > options.body_bytes_max) {
+        holds_huge = !bodies->has_huge.exchange(true);
+        return holds_huge;
+    }
+    const std::size_t more = bytes - held_bytes;
+    if (bodies->bytes.fetch_add(more) + more > options.bodies_bytes_max) {
+        bodies->bytes -= more;
+        return false;
+    }
+    held_bytes = bytes;
+    return true;
+}
+
 HttpResponder::State::~State() {
+    bodies->bytes -= held_bytes;
+    if (holds_huge) bodies->has_huge = false;
     if (exchange->answered.exchange(true)) return;
     exchange->post([](HttpSession& session) {
         session.answer({500, {}, "the request was dropped without an answer"});

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -78,7 +77,6 @@ struct HttpServerOptions {
     unsigned threads = 2;
     std::size_t header_bytes_max = std::size_t{64} << 10;  // beyond: 431
     std::size_t body_bytes_max = std::size_t{32} << 20;    // beyond: 413
-    std::map<std::string, std::size_t> body_bytes_of_path;  // of those that may have more
     // The handler gets a request after its header, and decides whether its body is read.
     bool defers_bodies = false;
     // Of all requests that are not finished; beyond: 429. Small bodies do not count, and neither

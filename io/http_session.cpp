@@ -22,16 +22,40 @@ constexpr std::size_t linger_bytes_max = std::size_t{64} << 20;
 constexpr Duration linger_time = std::chrono::seconds{2};
 constexpr Duration half_closed_time = std::chrono::seconds{5};
 constexpr std::size_t early_bytes_max = 4096;  // taken at once
+constexpr std::size_t read_bytes_max = std::size_t{64} << 10;
 constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
 
 bool has_body(unsigned status) { return status >= 200 && status != 204 && status != 304; }
 
-// A value must not begin a header of its own.
+// A value must not begin a header of its own, and clients reject every other control character.
 std::string on_one_line(std::string_view text) {
     std::string line{text};
     std::replace_if(
-        line.begin(), line.end(), [](char byte) { return byte == '\r' || byte == '\n'; }, ' ');
+        line.begin(), line.end(), [](unsigned char byte) { return byte < 0x20 || byte == 0x7f; },
+        ' ');
     return line;
+}
+
+bool is_malformed(const boost::system::error_code& error) {
+    return error.category() == make_error_code(http::error::bad_method).category() &&
+           error != http::error::end_of_stream && error != http::error::partial_message;
+}
+
+// "98304 bytes (96 KiB)"
+std::string size_text(std::size_t bytes) {
+    const std::string exact = std::to_string(bytes) + " bytes";
+    const char* unit = nullptr;
+    for (const char* larger : {" KiB)", " MiB)", " GiB)"}) {
+        if (bytes == 0 || bytes % 1024 != 0) break;
+        bytes /= 1024;
+        unit = larger;
+    }
+    return unit == nullptr ? exact : exact + " (" + std::to_string(bytes) + unit;
+}
+
+// A body may take a second more for each MiB.
+std::chrono::seconds time_for(std::size_t bytes) {
+    return std::chrono::seconds{static_cast<std::int64_t>(bytes >> 20U)};
 }
 
 // Each thread prints it once a second.
@@ -68,7 +92,9 @@ HttpSession::HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket so
       seat_{std::move(seat)},
       socket_{std::move(socket)},
       remote_{std::move(remote)},
-      timer_{loop.context} {}
+      timer_{loop.context},
+      // The parser has no limit of its own for the line that begins a chunk, or for trailers.
+      buffer_{server.options.header_bytes_max + 2 * read_bytes_max} {}
 
 void HttpSession::expire_after(Duration timeout) {
     timer_.expires_after(timeout);
@@ -121,7 +147,7 @@ void HttpSession::read_request() {
     after_ = After::nothing;
     parser_.emplace();
     parser_->header_limit(static_cast<std::uint32_t>(server_.options.header_bytes_max));
-    parser_->body_limit(server_.body_bytes_max);  // until the header has told which path it is
+    parser_->body_limit(UINT64_MAX);  // read_body() sets the limit
     expire_after(server_.options.idle_timeout);
     http::async_read_header(
         socket_, buffer_, *parser_,
@@ -131,47 +157,88 @@ void HttpSession::read_request() {
 }
 
 void HttpSession::on_header(const boost::system::error_code& error) {
-    if (error) return on_read(error);
-    const std::uint64_t announced = parser_->content_length().value_or(0);
-    body_bytes_max_ = server_.body_bytes_max_of(parser_->get().target());
-    if (announced > body_bytes_max_) return on_read(http::error::body_limit);
-    parser_->body_limit(body_bytes_max_);
-    expire_after(server_.options.read_timeout +
-                 std::chrono::seconds{static_cast<std::int64_t>(announced >> 20U)});
-    const auto expected = parser_->get()[http::field::expect];
-    if (!boost::beast::iequals(expected, "100-continue")) return read_body();
-    asio::async_write(
-        socket_, asio::buffer(go_on),
-        [self = shared_from_this()](const boost::system::error_code& failed, std::size_t /*size*/) {
-            if (self->closed_) return;
-            if (failed) return self->close();
-            self->read_body();
-        });
-}
-
-void HttpSession::read_body() {
-    http::async_read(
-        socket_, buffer_, *parser_,
-        [self = shared_from_this()](const boost::system::error_code& error, std::size_t /*size*/) {
-            if (!self->closed_) self->on_read(error);
-        });
-}
-
-void HttpSession::on_read(const boost::system::error_code& error) {
-    if (!error) return dispatch();
     if (error == http::error::header_limit) {
         return reject(431, "the request's header exceeds " +
                                std::to_string(server_.options.header_bytes_max) + " bytes");
     }
-    if (error == http::error::body_limit) {
-        return reject(413,
-                      "the request's body exceeds " + std::to_string(body_bytes_max_) + " bytes");
+    if (is_malformed(error)) return reject(400, "malformed HTTP request: " + error.message());
+    if (error) return close();
+    HttpRequest request = take_header();
+    std::optional<HttpTarget> target = parse_http_target(request.target);
+    if (!target) return reject(400, "malformed request target: " + request.target);
+    request.path = std::move(target->path);
+    request.segments = std::move(target->segments);
+    request.query = std::move(target->query);
+    dispatch(std::move(request));
+}
+
+void HttpSession::read_body(WantedBody wanted) {
+    if (!parser_) return wanted.then(200, {});
+    const UnreadBody unread = wanted.responder->unread.value();
+    timed_bytes_ = unread.bytes.value_or(0);
+    if (timed_bytes_ > wanted.bytes_max) return refuse_body(wanted, 413);
+    if (!wanted.responder->hold(timed_bytes_, server_.options)) return refuse_body(wanted, 429);
+    parser_->body_limit(wanted.bytes_max);
+    parser_->eager(true);
+    // The parser reads as much at a time as the buffer has room for.
+    buffer_.reserve(std::min<std::size_t>(unread.bytes.value_or(read_bytes_max), read_bytes_max));
+    expire_after(server_.options.read_timeout + time_for(timed_bytes_));
+    if (!unread.awaits_continue) return read_more_body(std::move(wanted));
+    asio::async_write(socket_, asio::buffer(go_on),
+                      [self = shared_from_this(), wanted = std::move(wanted)](
+                          const boost::system::error_code& failed, std::size_t /*size*/) mutable {
+                          if (self->closed_) return;
+                          if (failed) return self->close();
+                          self->read_more_body(std::move(wanted));
+                      });
+}
+
+void HttpSession::read_more_body(WantedBody wanted) {
+    http::async_read_some(
+        socket_, buffer_, *parser_,
+        [self = shared_from_this(), wanted = std::move(wanted)](
+            const boost::system::error_code& error, std::size_t /*size*/) mutable {
+            if (!self->closed_) self->on_body_part(std::move(wanted), error);
+        });
+}
+
+// A body in chunks is counted, and gets its time, as it grows.
+void HttpSession::on_body_part(WantedBody wanted, const boost::system::error_code& error) {
+    if (error == http::error::body_limit) return refuse_body(wanted, 413);
+    if (is_malformed(error)) return wanted.then(400, "malformed HTTP request: " + error.message());
+    if (error) return close();
+    const std::size_t size = parser_->get().body().size();
+    if (!wanted.responder->hold(size, server_.options)) return refuse_body(wanted, 429);
+    if (parser_->is_done()) return wanted.then(200, end_request());
+    if (const auto more = time_for(size) - time_for(timed_bytes_); more.count() > 0) {
+        timed_bytes_ = size;
+        expire_after(timer_.expiry() + more - asio::steady_timer::clock_type::now());
     }
-    const bool malformed = error.category() == make_error_code(http::error::bad_method).category();
-    if (malformed && error != http::error::end_of_stream && error != http::error::partial_message) {
-        return reject(400, "malformed HTTP request: " + error.message());
+    read_more_body(std::move(wanted));
+}
+
+void HttpSession::refuse_body(const WantedBody& wanted, unsigned status) {
+    std::string{}.swap(parser_->get().body());
+    const HttpServerOptions& options = server_.options;
+    if (status == 413) {
+        return wanted.then(status, "the request's body exceeds " + size_text(wanted.bytes_max) +
+                                       ", the limit of this route");
     }
-    close();
+    wanted.then(status, "too many large requests are under way on this agent: it holds bodies of " +
+                            size_text(options.bodies_bytes_max) + " in all, and one body above " +
+                            size_text(options.body_bytes_max) + "; try again later");
+}
+
+// Returns the body.
+std::string HttpSession::end_request() {
+    timer_.cancel();
+    keep_alive_ = parser_->keep_alive();
+    std::string body = std::move(parser_->get().body());
+    parser_.reset();
+    // A large body leaves room behind that nobody needs while the request waits.
+    if (buffer_.size() == 0) buffer_.shrink_to_fit();
+    watch();
+    return body;
 }
 
 // Answers what never became a request. The rest of what the asker sends is read and forgotten for
@@ -186,19 +253,7 @@ void HttpSession::reject(unsigned status, const std::string& text) {
     finish(After::linger);
 }
 
-void HttpSession::dispatch() {
-    timer_.cancel();
-    keep_alive_ = parser_->keep_alive();
-    head_only_ = parser_->get().method() == http::verb::head;
-    chunked_ = parser_->get().version() >= 11;
-    HttpRequest request = take_request();
-    takes_gzip_ = accepts_gzip(request.headers);
-    std::optional<HttpTarget> target = parse_http_target(request.target);
-    if (!target) return reject(400, "malformed request target: " + request.target);
-    request.path = std::move(target->path);
-    request.segments = std::move(target->segments);
-    request.query = std::move(target->query);
-
+void HttpSession::dispatch(HttpRequest request) {
     exchange_ = std::make_shared<HttpExchange>();
     exchange_->server = server_.weak_from_this();
     exchange_->loop = &loop_;
@@ -206,13 +261,34 @@ void HttpSession::dispatch() {
     exchange_->turn = turn_;
     const auto state = std::make_shared<HttpResponder::State>();
     state->exchange = exchange_;
-    watch();
-    server_.handler(std::move(request), HttpResponder{state});
+    state->bodies = server_.bodies;
+    const HttpResponder responder{state};
+    if (parser_->is_done()) {
+        request.body = end_request();
+        return server_.handler(std::move(request), responder);
+    }
+    UnreadBody& unread = state->unread.emplace();
+    if (const auto announced = parser_->content_length()) unread.bytes = *announced;
+    unread.awaits_continue =
+        boost::beast::iequals(parser_->get()[http::field::expect], "100-continue");
+    if (server_.options.defers_bodies) {
+        expire_after(server_.options.read_timeout);  // for the handler's decision
+        return server_.handler(std::move(request), responder);
+    }
+    read_body({state, server_.options.body_bytes_max,
+               [&server = server_, request = std::move(request), responder](
+                   unsigned status, std::string text) mutable {
+                   if (status != 200) {
+                       return responder.respond(
+                           {status, {{"Content-Type", "text/plain; charset=utf-8"}}, text});
+                   }
+                   request.body = std::move(text);
+                   server.handler(std::move(request), responder);
+               }});
 }
 
-HttpRequest HttpSession::take_request() {
-    auto message = parser_->release();
-    parser_.reset();
+HttpRequest HttpSession::take_header() {
+    const auto& message = parser_->get();
     HttpRequest request;
     request.method = std::string{message.method_string()};
     request.target = std::string{message.target()};
@@ -222,9 +298,10 @@ HttpRequest HttpSession::take_request() {
     }
     handshake_.reset();
     if (boost::beast::websocket::is_upgrade(message)) handshake_.emplace(message.base());
-    request.body = std::move(message.body());
-    // A large body leaves room behind that nobody needs while the request waits.
-    if (buffer_.size() == 0) buffer_.shrink_to_fit();
+    keep_alive_ = false;  // until the body is read
+    head_only_ = message.method() == http::verb::head;
+    chunked_ = message.version() >= 11;
+    takes_gzip_ = accepts_gzip(request.headers);
     return request;
 }
 
@@ -244,7 +321,8 @@ void HttpSession::watch() {
 // A request that comes early is taken off the socket, up to a bound, and is none of our business
 // before this one is answered: behind it the end could not be seen.
 void HttpSession::on_watch(const boost::system::error_code& error) {
-    if (error || !exchange_ || buffer_.size() >= server_.options.header_bytes_max) return;
+    if (error || !exchange_ || parser_ || buffer_.size() >= server_.options.header_bytes_max)
+        return;
     const auto room = buffer_.prepare(early_bytes_max);
     boost::system::error_code end;
     buffer_.commit(socket_.read_now(room.data(), room.size(), end));
@@ -305,7 +383,7 @@ void HttpSession::answer(HttpResponse response) {
     write({std::move(first), 0});
     if (with_body && !in_one_piece) write({std::move(response.body), 0});
     release_exchange(false);
-    finish(keep_alive_ ? After::next_request : After::close);
+    finish_answer();
 }
 
 void HttpSession::begin_stream(unsigned status, HttpFields headers,
@@ -321,7 +399,7 @@ void HttpSession::begin_stream(unsigned status, HttpFields headers,
     // The answer to HEAD is complete, and the writer of an endless stream must learn that.
     ++turn_;
     release_exchange(true);
-    finish(keep_alive_ ? After::next_request : After::close);
+    finish_answer();
 }
 
 void HttpSession::write_chunk(std::string chunk, std::size_t charge) {
@@ -337,7 +415,7 @@ void HttpSession::end_stream() {
     if (gzip_) write_chunk(gzip_->finish(), 0);
     if (chunked_) write({"0\r\n\r\n", 0});
     release_exchange(false);
-    finish(keep_alive_ ? After::next_request : After::close);
+    finish_answer();
 }
 
 void HttpSession::upgrade(const std::shared_ptr<WebSocket::State>& to) {
@@ -407,6 +485,12 @@ void HttpSession::written(std::size_t size) {
 void HttpSession::finish(After after) {
     after_ = after;
     if (pieces_.empty() && !write_under_way_) act();
+}
+
+// The client may still be sending a body that was not read; see reject().
+void HttpSession::finish_answer() {
+    if (parser_) return finish(After::linger);
+    finish(keep_alive_ ? After::next_request : After::close);
 }
 
 void HttpSession::act() {

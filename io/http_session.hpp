@@ -58,9 +58,23 @@ struct HttpExchange {
     std::vector<std::function<void()>> on_disconnect;  // loop
 };
 
+// The request bodies that one server's handlers hold.
+struct HeldBodies {
+    std::atomic<std::size_t> bytes = 0;
+    std::atomic<bool> has_huge = false;  // one above body_bytes_max, which `bytes` does not count
+};
+
+// A body counts for as long as a handler keeps its responder, also after the client has gone.
 struct HttpResponder::State {
     ~State();
+    // Counts a body of this size. False: other bodies leave no room for it.
+    [[nodiscard]] bool hold(std::size_t bytes, const HttpServerOptions& options);
+
     std::shared_ptr<HttpExchange> exchange;
+    std::optional<UnreadBody> unread;
+    std::shared_ptr<HeldBodies> bodies;
+    std::size_t held_bytes = 0;
+    bool holds_huge = false;
 };
 
 struct HttpBody::State {
@@ -82,6 +96,13 @@ public:
     void start(bool encrypted, bool is_surplus);
     void close();
     [[nodiscard]] std::uint64_t turn() const { return turn_; }
+
+    struct WantedBody {
+        std::shared_ptr<HttpResponder::State> responder;
+        std::size_t bytes_max{};
+        HttpResponder::OnBody then;
+    };
+    void read_body(WantedBody wanted);
 
     // The answer to the request of this turn.
     void answer(HttpResponse response);
@@ -107,11 +128,13 @@ private:
     void begin_requests();
     void read_request();
     void on_header(const boost::system::error_code& error);
-    void read_body();
-    void on_read(const boost::system::error_code& error);
+    void read_more_body(WantedBody wanted);
+    void on_body_part(WantedBody wanted, const boost::system::error_code& error);
+    void refuse_body(const WantedBody& wanted, unsigned status);
+    [[nodiscard]] std::string end_request();
     void reject(unsigned status, const std::string& text);
-    void dispatch();
-    [[nodiscard]] HttpRequest take_request();
+    void dispatch(HttpRequest request);
+    [[nodiscard]] HttpRequest take_header();
     void watch();
     void on_watch(const boost::system::error_code& error);
     void outlive_half_close();
@@ -123,6 +146,7 @@ private:
     void write_next();
     void written(std::size_t size);
     void finish(After after);  // once everything is written
+    void finish_answer();
     void act();
     void linger();
     void expire_after(Duration timeout);
@@ -135,9 +159,9 @@ private:
     const std::string remote_;
     asio::steady_timer timer_;
     boost::beast::flat_buffer buffer_;
-    std::optional<Parser> parser_;
+    std::optional<Parser> parser_;  // until the whole request is read
     std::uint64_t turn_ = 0;
-    std::size_t body_bytes_max_ = 0;  // of this request
+    std::size_t timed_bytes_ = 0;  // of the body, for which its timeout allows so far
     bool keep_alive_ = false;
     bool head_only_ = false;  // the method was HEAD
     bool chunked_ = false;    // HTTP/1.0 gets the bare bytes of a stream
@@ -161,7 +185,6 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
     Impl(HttpServerOptions chosen, Handler given);
 
     [[nodiscard]] Result<void> listen();
-    [[nodiscard]] std::size_t body_bytes_max_of(std::string_view target) const;
     template <class Acceptor>
     void accept(Acceptor& acceptor);
     void admit(HttpLoop& loop, HttpSocket socket, std::string remote,
@@ -172,7 +195,7 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
     Seats seats;
     // A refusal holds a connection for a moment as well. Beyond these it is closed without a word.
     Seats refusals{32};
-    std::size_t body_bytes_max{};  // of any path
+    const std::shared_ptr<HeldBodies> bodies = std::make_shared<HeldBodies>();
     Handler handler;
     std::string address;
     std::atomic<std::size_t> connection_count = 0;

@@ -71,7 +71,7 @@ std::optional<std::vector<std::string>> scheduler_types_in(const JsonValue* list
 }
 
 void set_worker_config(Exchange& exchange) {
-    const auto body = schema::parse_json(exchange.take_body());
+    const auto body = exchange.parsed_body();
     if (!body) return exchange.fail(400, "Invalid request: " + body.error().message);
     const JsonValue* const number = body->find("num_schedulers");
     const std::int64_t count = number == nullptr              ? 0

@@ -60,21 +60,24 @@ void agent_health(const ExchangePtr& exchange) {
             if (name == "type" && value == "client") wants_client = true;
         }
     }
-    const auto health = [](bool ok, const char* trouble) {
-        return JsonValue::Object{{"ok", ok}, {"message", ok ? "ok" : trouble}};
-    };
     JsonValue json = JsonValue::Object{};
     bool healthy = true;
+    // A problem is the cause, so it comes before the state that may follow from it.
+    const auto add = [&](const char* part, const std::string& problem, bool is_ready,
+                         const char* unready) {
+        const bool ok = is_ready && problem.empty();
+        const std::string message = ok ? "ok" : problem.empty() ? unready : problem;
+        json.set(part, JsonValue::Object{{"ok", ok}, {"message", message}});
+        healthy = healthy && ok;
+    };
     if (wants_client && (config.client.enabled || is_chosen)) {
-        json.set("client", health(facts.client_healthy,
-                                  config.client.enabled ? "the node is not registered with a server"
-                                                        : "client not enabled"));
-        healthy = healthy && facts.client_healthy;
+        add("client", facts.client_problem, facts.client_healthy,
+            config.client.enabled ? "the node is not registered with a server"
+                                  : "client not enabled");
     }
     if (wants_server && (config.server.enabled || is_chosen)) {
-        json.set("server", health(facts.server_healthy,
-                                  config.server.enabled ? "no leader" : "server not enabled"));
-        healthy = healthy && facts.server_healthy;
+        add("server", facts.server_problem, facts.server_healthy,
+            config.server.enabled ? "no leader" : "server not enabled");
     }
     if (healthy) return exchange->answer(json);
     exchange->fail(500, schema::print_json(json));

@@ -8,6 +8,7 @@
 #include "agent/api/answer_as_is.hpp"
 #include "agent/api/cross_origin.hpp"
 #include "agent/api/inspection_routes.hpp"
+#include "agent/api/request_text.hpp"
 #include "agent/api/route_names.hpp"
 #include "agent/api/routes.hpp"
 
@@ -132,6 +133,18 @@ void dispatch(const ExchangePtr& exchange) {
     answer_as_is(*exchange, 404, {}, {{"Content-Type", "text/plain; charset=utf-8"}});
 }
 
+void dispatch_in_region(const ExchangePtr& exchange) {
+    unless_meant_for_global(exchange, dispatch);
+    exchange->audit_arrival();
+}
+
+// Other connections wait while a thread of the HTTP server parses a body.
+void dispatch_with_body(const ExchangePtr& exchange) {
+    constexpr std::size_t quick_body_bytes_max = std::size_t{1} << 20;
+    if (exchange->body_bytes() <= quick_body_bytes_max) return dispatch_in_region(exchange);
+    exchange->work_aside(Exchange::Effort::by_size, dispatch_in_region);
+}
+
 }  // namespace
 
 struct Api::Impl {
@@ -146,7 +159,15 @@ Api::~Api() = default;
 void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
                                                      std::move(request), std::move(responder));
-    if (exchange->admit()) unless_meant_for_global(exchange, dispatch);
+    if (!exchange->admit()) return;
+    if (const auto invalid = invalid_text_in(exchange->request()))
+        return exchange->fail(400, *invalid);
+    if (is_foreign_web_socket(exchange->request())) {
+        return exchange->fail(403,
+                              "Permission denied: the Origin of a web socket must name the same "
+                              "host and port as its Host header");
+    }
+    exchange->receive_body(dispatch_with_body);
 }
 
 std::vector<std::string> route_names() {

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/clock.hpp"
@@ -27,7 +28,7 @@ constexpr std::array<std::string_view, 11> audited_parameters{
 void add_member(std::string& json, std::string_view name, std::string_view text) {
     if (!json.empty() && json.back() != '{') json += ',';
     json.append("\"").append(name).append("\":");
-    text = text.substr(0, audited_text_max);
+    text = cut_text(text, audited_text_max);
     const bool is_plain = std::ranges::all_of(
         text, [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; });
     if (is_plain) {
@@ -96,12 +97,14 @@ AuditRecord::~AuditRecord() { complete(0, "the connection ended before the answe
 
 bool AuditRecord::begin() {
     const std::lock_guard lock{mutex_};
-    if (!log_->admits_requests()) {
-        wants_last_ = false;
-        return false;
-    }
-    if (wants_first_) log_->add(line_start(AuditStage::received) + "}}\n");
-    return true;
+    if (log_->admits_requests()) return true;
+    wants_first_ = wants_last_ = false;
+    return false;
+}
+
+void AuditRecord::note_arrival() {
+    const std::lock_guard lock{mutex_};
+    if (std::exchange(wants_first_, false)) log_->add(line_start(AuditStage::received) + "}}\n");
 }
 
 void AuditRecord::note_caller(const std::string& caller) {
@@ -109,13 +112,19 @@ void AuditRecord::note_caller(const std::string& caller) {
     if (caller_.empty()) caller_ = caller;
 }
 
-void AuditRecord::note_job(const std::string& namespace_name, const std::string& id) {
+void AuditRecord::note_namespace(const std::string& name, const std::string& token) {
+    if (name.empty()) return;
     const std::lock_guard lock{mutex_};
-    namespace_ = namespace_name;
+    namespace_ = without_token(name.substr(0, audited_text_max + token.size()), token);
+}
+
+void AuditRecord::note_job(const std::string& id) {
+    const std::lock_guard lock{mutex_};
     job_ = id;
 }
 
 void AuditRecord::complete(unsigned status, std::string_view error) {
+    note_arrival();
     const std::lock_guard lock{mutex_};
     if (!std::exchange(wants_last_, false)) return;
     std::string line = line_start(AuditStage::complete);
@@ -133,7 +142,7 @@ std::string AuditRecord::line_start(AuditStage stage) const {
     add_member(line, "created_at", schema::rfc3339_text(io::wall_now().value()));
     line += R"(,"event_type":"audit","payload":{"version":1)";
     add_member(line, "stage", stage_name(stage));
-    if (!caller_.empty()) {
+    if (stage == AuditStage::complete && !caller_.empty()) {
         line += R"(,"auth":{)";
         add_member(line, "caller", caller_);
         line += '}';

@@ -26,12 +26,16 @@ public:
     AuditRecord(const AuditRecord&) = delete;
     AuditRecord& operator=(const AuditRecord&) = delete;
 
-    // Writes the first line. False where the request must be refused; it then leaves no line.
+    // False where the request must be refused; it then leaves no line.
     [[nodiscard]] bool begin();
+    // Writes the first line, once. It waits for the body, which may name the namespace.
+    void note_arrival();
     // As Response.caller names it.
     void note_caller(const std::string& caller);
-    // For a job whose id and namespace are in the body.
-    void note_job(const std::string& namespace_name, const std::string& id);
+    // An empty name changes nothing.
+    void note_namespace(const std::string& name, const std::string& token);
+    // For a job whose id is in the body.
+    void note_job(const std::string& id);
     // The first call counts. Status 0 stands for no answer.
     void complete(unsigned status, std::string_view error = {});
 
@@ -41,8 +45,8 @@ private:
 
     std::shared_ptr<AuditLog> log_;
     std::string fixed_members_;  // of the object "request", as JSON
+    std::mutex mutex_;           // guards what follows
     bool wants_first_{};
-    std::mutex mutex_;  // guards what follows
     bool wants_last_{};
     std::string caller_, namespace_, job_;
 };

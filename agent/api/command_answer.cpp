@@ -19,6 +19,8 @@ constexpr std::uint16_t refused = 1008;
 constexpr std::uint16_t failed = 1011;
 constexpr unsigned switched = 101;  // the status of a web socket that has opened
 constexpr int terminal_side_max = 65535;
+// A message holds a few values, of which one may be a long string.
+constexpr schema::JsonLimits message_limits{.memory_bytes = 2 * io::web_socket_message_max};
 
 struct Status {
     unsigned http;
@@ -58,7 +60,7 @@ int side(const JsonValue& size, const char* name) {
 
 // An empty object is a sign of life.
 Result<CommandInput> input_of(const std::string& message) {
-    const auto json = schema::parse_json(message);
+    const auto json = schema::parse_json(message, message_limits);
     if (!json) return tl::unexpected{json.error()};
     CommandInput input;
     const JsonValue* const typed = json->find("stdin");
@@ -177,7 +179,7 @@ private:
     }
 
     void take_token(const std::string& message) {
-        const auto json = schema::parse_json(message);
+        const auto json = schema::parse_json(message, message_limits);
         const JsonValue* const version = json ? json->find("version") : nullptr;
         if (version == nullptr || version->integer() == nullptr || *version->integer() != 1) {
             return web_socket_->close(

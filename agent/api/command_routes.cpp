@@ -36,7 +36,7 @@ Result<std::string> task_of(const schema::Allocation& allocation, const std::str
 
 // A JSON array of strings, with a program in it.
 Result<std::vector<std::string>> arguments_of(const std::string& told) {
-    const auto json = schema::parse_json(told);
+    const auto json = schema::parse_json(told, {.rejects_invalid_text = true});
     std::vector<std::string> arguments;
     const bool is_list = json && json->array() != nullptr;
     for (const JsonValue& one : is_list ? *json->array() : JsonValue::Array{}) {

@@ -1,6 +1,8 @@
 // See cross_origin.hpp.
 #include "agent/api/cross_origin.hpp"
 
+#include <strings.h>
+
 #include <algorithm>
 #include <array>
 
@@ -45,6 +47,22 @@ io::HttpFields cross_origin_headers(const io::HttpRequest& request) {
     if (const auto* names = io::find_header(request.headers, "Access-Control-Request-Headers"))
         headers.emplace_back("Access-Control-Allow-Headers", *names);
     return headers;
+}
+
+bool is_foreign_web_socket(const io::HttpRequest& request) {
+    const std::string* const origin = io::find_header(request.headers, "Origin");
+    if (origin == nullptr || io::find_header(request.headers, "Upgrade") == nullptr) return false;
+    const bool opens_one = std::ranges::any_of(request.headers, [](const auto& header) {
+        return ::strcasecmp(header.first.c_str(), "Upgrade") == 0 &&
+               ::strcasestr(header.second.c_str(), "websocket") != nullptr;
+    });
+    if (!opens_one) return false;
+    const std::string* const host = io::find_header(request.headers, "Host");
+    const std::size_t scheme_end = origin->find("://");
+    if (host == nullptr || scheme_end == std::string::npos) return true;
+    const std::size_t begin = scheme_end + 3;
+    const std::string named = origin->substr(begin, origin->find('/', begin) - begin);
+    return ::strcasecmp(named.c_str(), host->c_str()) != 0;
 }
 
 }  // namespace drover::agent

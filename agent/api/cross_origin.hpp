@@ -11,4 +11,8 @@ namespace drover::agent {
 // None for most requests.
 [[nodiscard]] io::HttpFields cross_origin_headers(const io::HttpRequest& request);
 
+// Browsers apply no CORS to web sockets, so the agent itself refuses those that a page of another
+// host opens.
+[[nodiscard]] bool is_foreign_web_socket(const io::HttpRequest& request);
+
 }  // namespace drover::agent

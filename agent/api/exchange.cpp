@@ -5,6 +5,7 @@
 
 #include "agent/api/cross_origin.hpp"
 #include "agent/api/number_in.hpp"
+#include "agent/api/page_token.hpp"
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
 #include "io/http_gzip.hpp"
@@ -15,6 +16,9 @@ namespace {
 constexpr Duration wait_default = std::chrono::minutes{5};
 constexpr Duration wait_max = std::chrono::minutes{5};
 constexpr std::size_t denied_bytes_max = 1024;
+// Clients and proxies reject a response with too large a header.
+constexpr std::size_t warnings_max = 16;
+constexpr std::size_t warned_name_bytes_max = 64;
 
 unsigned status_of(const schema::Failure& failure) {
     if (failure.message().starts_with("No path to region")) return 500;
@@ -33,9 +37,6 @@ unsigned status_of(const schema::Failure& failure) {
             return 500;
     }
 }
-
-// Assigning an empty string would keep the room.
-void drop(std::string& text) { std::string{}.swap(text); }
 
 std::string error_text(const schema::Failure& failure, const io::HttpRequest& request) {
     if (failure.code() == static_cast<std::uint32_t>(Errc::no_leader)) return "No cluster leader";
@@ -151,20 +152,6 @@ std::optional<std::int64_t> Exchange::integer(std::string_view name, std::int64_
     return std::nullopt;
 }
 
-std::optional<schema::JsonValue> Exchange::body() {
-    if (request_.body.empty()) {
-        fail(400, "Request body is empty");
-        return std::nullopt;
-    }
-    auto json = schema::parse_json(request_.body);
-    drop(request_.body);
-    if (!json) {
-        fail(400, json.error().message);
-        return std::nullopt;
-    }
-    return std::move(*json);
-}
-
 // ---- answers
 
 void Exchange::send(unsigned status, std::string body, io::HttpFields headers) const {
@@ -173,10 +160,17 @@ void Exchange::send(unsigned status, std::string body, io::HttpFields headers) c
 }
 
 void Exchange::warn_of_idle_parameters(io::HttpFields& headers) const {
+    std::size_t warnings = 0;
     for (const auto& [name, value] : request_.query) {
         if (asked_for_.contains(name)) continue;
-        headers.emplace_back("Warning", "299 - \"the parameter " + io::percent_encode(name) +
-                                            " has no effect here\"");
+        if (++warnings > warnings_max) {
+            headers.emplace_back("Warning", "299 - \"further parameters have no effect here\"");
+            return;
+        }
+        headers.emplace_back("Warning",
+                             "299 - \"the parameter " +
+                                 io::percent_encode(name.substr(0, warned_name_bytes_max)) +
+                                 " has no effect here\"");
     }
 }
 
@@ -228,7 +222,8 @@ io::HttpFields Exchange::json_headers(const schema::Response* response,
     headers.emplace_back("X-Nomad-KnownLeader", response->known_leader() ? "true" : "false");
     headers.emplace_back("X-Nomad-LastContact",
                          std::to_string(response->last_contact_ns() / 1'000'000));
-    if (!next_token.empty()) headers.emplace_back("X-Nomad-NextToken", next_token);
+    if (!next_token.empty())
+        headers.emplace_back("X-Nomad-NextToken", public_page_token(next_token));
     return headers;
 }
 
@@ -327,7 +322,12 @@ bool Exchange::fill_query(schema::Request& request) {
         static_cast<std::int32_t>(std::clamp<std::int64_t>(*per_page, 0, INT32_MAX)));
     query.set_reverse(*reverse);
     query.set_prefix(text("prefix"));
-    query.set_next_token(text("next_token"));
+    const auto token = page_token_for_servers(text("next_token"));
+    if (!token) {
+        fail(400, "next_token is not of this list: give its X-Nomad-NextToken");
+        return false;
+    }
+    query.set_next_token(*token);
     if (query.filter().empty()) query.set_filter(text("filter"));
     return true;
 }

@@ -2,6 +2,7 @@
 // servers, its answer turned into status, headers and JSON. Every route works on one of these.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -37,6 +38,11 @@ public:
 
     // False where the audit log cannot take the request, which is then answered.
     [[nodiscard]] bool admit() const;
+    // Reads the body if the caller may send it (body_rules.hpp), and then calls `then` on a thread
+    // of the HTTP server. Otherwise it answers the request.
+    void receive_body(std::function<void(const std::shared_ptr<Exchange>&)> then);
+    // Writes the audit log's first line, unless a question or an answer has done so.
+    void audit_arrival() const;
 
     // ---- the caller
 
@@ -63,6 +69,10 @@ public:
     [[nodiscard]] bool wants_pretty() const;
     // The body as JSON; answers the request where it is empty or malformed.
     [[nodiscard]] std::optional<schema::JsonValue> body();
+    // The same for a route that has words of its own for the error.
+    [[nodiscard]] Result<schema::JsonValue> parsed_body();
+    // The size that the body had when it came.
+    [[nodiscard]] std::size_t body_bytes() const { return body_bytes_; }
     // As it came, and nothing stays here: it may be large.
     [[nodiscard]] std::string take_body() { return std::move(request_.body); }
 
@@ -105,9 +115,17 @@ public:
                  const std::string& allocation_id = {});
     // For what helps to mend a cluster: without a leader the asked server judges by its own state.
     void require_even_without_leader(const std::string& need, std::function<void(Exchange&)> then);
-    // For work that takes long, such as parsing. `check` is made by access_check().
-    void work_if_allowed(std::shared_ptr<schema::Request> check,
-                         std::function<void(const std::shared_ptr<Exchange>&)> work);
+
+    // ---- work that would hold up a thread of the HTTP server or of the servers' responses
+
+    using Work = std::function<void(const std::shared_ptr<Exchange>&)>;
+    enum class Effort : std::uint8_t { by_size, parsing };  // parsing: see Backend::offer_parsing
+    // Runs `work` on a worker thread, unless the caller has left by then.
+    void work_aside(Effort effort, Work work);
+    // The same once the servers allow `check`, which is made by access_check().
+    void work_if_allowed(std::shared_ptr<schema::Request> check, Effort effort, Work work);
+    // Whether the connection has closed since work_aside() was called.
+    [[nodiscard]] bool has_caller_left() const { return has_caller_left_; }
 
     [[nodiscard]] std::shared_ptr<schema::Request> access_check(
         const std::string& need, const std::string& allocation_id = {}) const;
@@ -116,6 +134,14 @@ public:
         const Uuid& id, const std::string& need) const;
 
 private:
+    // As consult(), but no response opens the gate.
+    void send_question(std::shared_ptr<schema::Request> request, Then then);
+    void audit_question(const schema::Request& request) const;
+    void audit_response(const schema::Response& response) const;
+    // For an audited write that names its object by id alone: the read that shows the object's
+    // namespace. Null for every other request.
+    [[nodiscard]] std::shared_ptr<schema::Request> namespace_question(
+        const schema::Request& write) const;
     [[nodiscard]] std::string index_text(const schema::Response& response) const;
     [[nodiscard]] bool fill_query(schema::Request& request);
     void send(unsigned status, std::string body, io::HttpFields headers) const;
@@ -130,6 +156,8 @@ private:
     std::string token_;
     Gate gate_;
     mutable std::set<std::string, std::less<>> asked_for_;
+    std::size_t body_bytes_ = 0;
+    std::atomic<bool> has_caller_left_ = false;
 };
 
 using ExchangePtr = std::shared_ptr<Exchange>;

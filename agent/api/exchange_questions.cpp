@@ -105,20 +105,29 @@ std::shared_ptr<schema::Request> Exchange::allocation_question(const Uuid& id,
 }
 
 void Exchange::consult(std::shared_ptr<schema::Request> request, Then then) {
+    Then judged = [then = std::move(then)](Exchange& one, const schema::Response& response) {
+        if (was_allowed(response)) one.gate_.is_open_ = true;
+        then(one, response);
+    };
+    audit_question(*request);
+    auto look_up = namespace_question(*request);
+    if (!look_up) return send_question(std::move(request), std::move(judged));
+    send_question(std::move(look_up), [request = std::move(request), judged = std::move(judged)](
+                                          Exchange& one, const schema::Response&) {
+        one.send_question(request, judged);
+    });
+}
+
+void Exchange::send_question(std::shared_ptr<schema::Request> request, Then then) {
     const auto self = shared_from_this();  // the answer may come, and be given, before this returns
-    AuditRecord* const record = gate_.record_.get();
-    if (record != nullptr && request->has_register_job())
-        record->note_job(request->namespace_(), request->register_job().job().id());
     // A write may take effect after its caller has gone, and only its response says who that was.
-    const bool awaits_outcome = record != nullptr && !request->has_query();
+    const bool awaits_outcome = gate_.record_ && !request->has_query();
     const auto waiting = std::make_shared<Waiting>(Waiting::Kept{self, std::move(then)});
     const Backend::Asked asked =
         backend_.ask(std::move(request), [waiting](const server::ResponsePtr& response) {
             const auto [exchange, go_on] = waiting->take();
             if (!exchange) return;
-            Gate& gate = exchange->gate_;
-            if (was_allowed(*response)) gate.is_open_ = true;
-            if (gate.record_) gate.record_->note_caller(response->caller());
+            exchange->audit_response(*response);
             go_on(*exchange, *response);
         });
     if (awaits_outcome) return;
@@ -164,14 +173,26 @@ void Exchange::require_even_without_leader(const std::string& need,
     });
 }
 
-// A response comes on a thread that other requests wait for.
-void Exchange::work_if_allowed(std::shared_ptr<schema::Request> check,
-                               std::function<void(const ExchangePtr&)> work) {
-    if (!checks_access()) return work(shared_from_this());
+void Exchange::work_aside(Effort effort, Work work) {
+    gate_.on_disconnect([weak = weak_from_this()] {
+        if (const auto self = weak.lock()) self->has_caller_left_ = true;
+    });
+    std::function<void()> run = [self = shared_from_this(), work = std::move(work)] {
+        if (!self->has_caller_left_) work(self);
+    };
+    const bool is_taken = effort == Effort::parsing ? backend_.offer_parsing(std::move(run))
+                                                    : backend_.offer(std::move(run));
+    if (!is_taken) fail(429, "too many such requests wait on this agent; try again later");
+}
+
+void Exchange::work_if_allowed(std::shared_ptr<schema::Request> check, Effort effort, Work work) {
+    if (!checks_access()) {
+        audit_question(*check);
+        return work_aside(effort, std::move(work));
+    }
     consult(std::move(check),
-            unless_failed([work = std::move(work)](Exchange& one, const schema::Response&) {
-                if (!one.backend().offer([self = one.shared_from_this(), work] { work(self); }))
-                    one.fail(429, "too many such requests wait on this agent; try again later");
+            unless_failed([effort, work = std::move(work)](Exchange& one, const schema::Response&) {
+                one.work_aside(effort, work);
             }));
 }
 

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "agent/api/body.hpp"
+#include "agent/api/body_rules.hpp"
 #include "agent/api/command_routes.hpp"
 #include "agent/api/list_answer.hpp"
 #include "agent/api/routes.hpp"
@@ -28,7 +29,8 @@ std::optional<schema::Job> draft_of(Exchange& exchange, const JsonValue& body) {
         return std::nullopt;
     }
     schema::Job job;
-    if (auto read = schema::from_json_value(*found, job); !read) {
+    const std::size_t memory_max = job_memory_max(exchange.body_bytes());
+    if (auto read = schema::from_json_value(*found, job, memory_max); !read) {
         exchange.fail(400, "Job." + read.error().message);
         return std::nullopt;
     }
@@ -95,7 +97,8 @@ void register_job(const ExchangePtr& exchange, const std::string* id) {
     if (const JsonValue* const source = member_of(*body, "Submission");
         source != nullptr && source->object() != nullptr) {
         auto& submission = *registration.mutable_submission();
-        if (auto read = schema::from_json_value(*source, submission); !read) {
+        const std::size_t memory_max = job_memory_max(exchange->body_bytes());
+        if (auto read = schema::from_json_value(*source, submission, memory_max); !read) {
             return exchange->fail(400, "Submission." + read.error().message);
         }
     }
@@ -124,6 +127,7 @@ void parse_job(const ExchangePtr& exchange) {
         variables.api_text = *assignments->text();
     jobspec::FileInputs files = host_inputs();
     files.files_disabled = "filesystem function disabled";
+    files.cancelled = [&exchange] { return exchange->has_caller_left(); };
     auto parsed = jobspec::parse_hcl({"input.hcl", *text->text()}, variables, files);
     if (!parsed) return exchange->fail(400, "Failed to parse job: " + hcl::to_text(parsed.error()));
     if (!parsed->job.has_name()) parsed->job.set_name(parsed->job.id());
@@ -170,7 +174,8 @@ void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> re
 void route_jobs(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() == 1 && rest[0] == "parse") {
         if (!exchange->is_write()) return exchange->invalid_method();
-        return exchange->work_if_allowed(exchange->access_check("parse-job"), parse_job);
+        return exchange->work_if_allowed(exchange->access_check("parse-job"),
+                                         Exchange::Effort::parsing, parse_job);
     }
     if (!rest.empty()) return exchange->fail(404, "");
     if (exchange->is_get()) return list_jobs(exchange);
@@ -187,9 +192,10 @@ void route_validate(const ExchangePtr& exchange, const Rest& rest) {
     if (!job) return;
     auto check = exchange->access_check("read-job");
     settle_namespace(*exchange, *body, *check, *job);
-    exchange->work_if_allowed(std::move(check), [draft = std::move(*job)](const ExchangePtr& one) {
-        validate(*one, draft);
-    });
+    const auto draft = std::make_shared<schema::Job>(std::move(*job));
+    exchange->work_if_allowed(
+        std::move(check), Exchange::Effort::parsing,
+        [draft](const ExchangePtr& one) { validate(*one, std::move(*draft)); });
 }
 
 // ---- one job; its id may hold slashes, so what is asked of it is the last segment
@@ -267,10 +273,17 @@ void plan_job(const ExchangePtr& exchange, const std::string& id) {
     auto planned = std::make_shared<schema::Job>(*job);
     request->mutable_plan_job()->set_diff(diff);
     *request->mutable_plan_job()->mutable_job() = std::move(*job);
-    exchange->ask(std::move(request),
-                  [diff, planned](Exchange& one, const schema::Response& response) {
-                      one.answer(planned_json(response, diff, *planned), &response);
-                  });
+    exchange->ask(std::move(request), [diff, planned](Exchange& one,
+                                                      const schema::Response& response) {
+        // The response comes on the engine's thread, which cannot wait for a large difference.
+        constexpr std::size_t quick_bytes_max = std::size_t{64} << 10;
+        if (planned->ByteSizeLong() + response.ByteSizeLong() <= quick_bytes_max)
+            return one.answer(planned_json(response, diff, *planned), &response);
+        one.work_aside(Exchange::Effort::parsing,
+                       [diff, planned, response](const ExchangePtr& same) {
+                           same->answer(planned_json(response, diff, *planned), &response);
+                       });
+    });
 }
 
 // Who would give way is shown as lists show allocations.

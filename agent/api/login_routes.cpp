@@ -104,8 +104,6 @@ void answer_login_call(Exchange& one, const schema::Response& response) {
 
 void make_login_call(const ExchangePtr& exchange, const char* name) {
     if (!exchange->is_write()) return exchange->invalid_method();
-    if (exchange->request().body.size() > login::call_bytes_max)
-        return exchange->fail(413, "the body of a login may have at most 96 KiB");
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();

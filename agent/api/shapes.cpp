@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "agent/api/page_token.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json.hpp"
 
@@ -237,7 +238,7 @@ void add_query_meta(JsonValue& object, const schema::Response& response) {
     object.set("Index", response.index());
     object.set("LastContact", response.last_contact_ns());
     object.set("KnownLeader", response.known_leader());
-    object.set("NextToken", response.next_token());
+    object.set("NextToken", public_page_token(response.next_token()));
 }
 
 }  // namespace drover::agent

@@ -25,7 +25,8 @@ void save(const ExchangePtr& exchange) {
 void route_snapshot(const ExchangePtr& exchange) {
     if (exchange->is_get()) return save(exchange);
     if (exchange->is_write())
-        return exchange->work_if_allowed(exchange->access_check("management"), restore_snapshot);
+        return exchange->work_if_allowed(exchange->access_check("management"),
+                                         Exchange::Effort::by_size, restore_snapshot);
     exchange->invalid_method();
 }
 

@@ -205,19 +205,63 @@ TEST(Http, what_is_not_a_proper_request_is_answered_with_the_reason_and_a_closed
     EXPECT_TRUE(client_of(*server)->request("GET", "/")) << "the server is well";
 }
 
-TEST(Http, the_body_of_some_paths_may_be_larger) {
+// It reads up to 300,000 bytes, except for the path /closed.
+void decide_on_body(const HttpRequest& request, const HttpResponder& responder) {
+    if (request.path == "/closed") return responder.respond({403, {}, "closed"});
+    responder.read_body(300'000, [responder](unsigned status, const std::string& text) {
+        responder.respond({status, {}, status == 200 ? std::to_string(text.size()) : text});
+    });
+}
+
+TEST(Http, a_handler_decides_whether_a_body_is_read_and_how_large_it_may_be) {
     HttpServerOptions options;
     options.body_bytes_max = 1000;
-    options.body_bytes_of_path["/large"] = 5000;
-    const auto server = serve(echo, options);
+    options.defers_bodies = true;
+    const auto server = serve(decide_on_body, options);
     const auto client = client_of(*server);
-    EXPECT_EQ(client->request("PUT", "/large?x=1", std::string(5000, 'x'))->status, 200U);
-    EXPECT_EQ(client->request("PUT", "/large", std::string(5001, 'x'))->status, 413U);
-    EXPECT_EQ(client_of(*server)->request("PUT", "/larger", std::string(1001, 'x'))->status, 413U);
+    for (const std::size_t size : {0U, 1U, 5000U, 300'000U})
+        EXPECT_EQ(client->request("PUT", "/", std::string(size, 'x'))->body, std::to_string(size));
+    EXPECT_EQ(client->request("PUT", "/closed", std::string(200'000, 'x'))->status, 403U);
+    const std::string chunked = "Transfer-Encoding: chunked\r\n\r\n";
+    for (const auto& [sent, expected] : HttpFields{
+             {"/closed HTTP/1.1\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n", "403 "},
+             {"/closed HTTP/1.1\r\n" + chunked, "403 "},
+             {"/closed HTTP/1.1\r\nContent-Length: 18\r\n\r\nGET / HTTP/1.1\r\n\r\n", "403 "},
+             {"/ HTTP/1.1\r\nContent-Length: 3000000000\r\n\r\n", "exceeds 300000 bytes"},
+             {"/ HTTP/1.1\r\n" + chunked + "fffff\r\n", "exceeds 300000 bytes"},
+             {"/ HTTP/1.1\r\n" + chunked + "1;" + std::string(300'000, 'x'), "400 "}}) {
+        const RawConnection connection{*server};
+        connection.send("PUT " + sent);
+        const std::string answer = connection.receive_all();
+        EXPECT_NE(answer.find(expected), std::string::npos) << answer;
+        EXPECT_EQ(answer.rfind("HTTP/1.1 "), 0U) << "there is one answer: " << answer;
+    }
+}
+
+TEST(Http, large_bodies_are_bounded_together_until_their_handlers_let_go) {
+    HttpServerOptions options;
+    options.bodies_bytes_max = 300'000;
+    Collected<bool> arrivals;
+    std::optional<HttpResponder> kept;
+    const auto server = serve(
+        [&](const HttpRequest& request, const HttpResponder& responder) {
+            if (request.path != "/keep") return responder.respond({200, {}, {}});
+            kept = responder;
+            arrivals.add(true);
+        },
+        options);
+    const std::string large(200'000, 'x');
+    const RawConnection first{*server};
+    first.send("PUT /keep HTTP/1.1\r\nContent-Length: 200000\r\n\r\n" + large);
+    ASSERT_TRUE(arrivals.wait_for_count(1));
+    EXPECT_EQ(client_of(*server)->request("PUT", "/", large)->status, 429U);
     const RawConnection chunks{*server};
-    chunks.send("PUT /other HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n7d0\r\n" +
-                std::string(2000, 'x') + "\r\n0\r\n\r\n");
-    EXPECT_NE(chunks.receive_all().find("413 Payload Too Large"), std::string::npos);
+    chunks.send("PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n30d40\r\n" + large);
+    EXPECT_TRUE(chunks.receive_all().starts_with("HTTP/1.1 429 "));
+    EXPECT_EQ(client_of(*server)->request("PUT", "/", "small")->status, 200U);
+    kept.reset();
+    EXPECT_TRUE(first.receive("\r\n\r\n").starts_with("HTTP/1.1 500 "));
+    EXPECT_EQ(client_of(*server)->request("PUT", "/", large)->status, 200U);
 }
 
 TEST(Http, a_client_that_asks_before_sending_its_body_is_told_to_go_on) {

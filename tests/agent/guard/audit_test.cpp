@@ -84,6 +84,42 @@ TEST(Audit, an_agent_logs_who_did_what_and_refuses_requests_while_it_cannot) {
     EXPECT_TRUE(eventually([&] { return status() == 200; }));
 }
 
+TEST(Audit, a_line_names_the_namespace_that_is_acted_on_and_early_refusals_leave_one) {
+    ClosedCluster cluster{{.nodes = 0, .for_all = "audit { enabled = true }\n"}};
+    const Machine& agent = cluster.server();
+    const fs::path file = agent.directory() / "data/audit/audit.log";
+    const std::string& root = cluster.management.secret;
+    const auto expect_line = [&](const std::string& token, const std::string& target,
+                                 const std::string& body, unsigned status, const char* space) {
+        const std::string path = target.substr(0, target.find('?'));
+        EXPECT_EQ(send(agent, token, "PUT", target, body).status, status) << target;
+        ASSERT_TRUE(eventually([&] { return !completion_of(file, "PUT", path).is_null(); }));
+        const Json line = completion_of(file, "PUT", path);
+        EXPECT_EQ(number(line, {"response", "status_code"}), status) << target;
+        EXPECT_EQ(text(line, {"request", "namespace", "id"}), space) << target;
+    };
+    const std::string job = R"({"Job":{"ID":"web","Namespace":"shop","TaskGroups":[
+        {"Name":"g","Tasks":[{"Name":"t","Driver":"mock_driver"}]}]}})";
+    expect_line(root, "/v1/namespace", R"({"Name":"shop"})", 200, "shop");
+    expect_line(root, "/v1/var/a?namespace=default", R"({"Namespace":"shop","Items":{"k":"v"}})",
+                200, "shop");
+    expect_line(root, "/v1/job/web/plan", job, 200, "shop");
+    expect_line(root, "/v1/validate/job", job, 200, "shop");
+    expect_line(root, "/v1/jobs", job, 200, "shop");
+    const std::string so_far = content_of(file);
+    EXPECT_EQ(so_far.find(R"("id":"default")", so_far.find("/v1/namespace")), std::string::npos)
+        << "the first line of each request names the namespace too";
+    std::string deployment;
+    ASSERT_TRUE(eventually([&] {
+        return !(deployment = text(cluster.get("/v1/job/web/deployment?namespace=shop"), {"ID"}))
+                    .empty();
+    }));
+    expect_line(root, "/v1/deployment/fail/" + deployment, "", 200, "shop");
+    expect_line(root, "/v1/var/large?namespace=shop", std::string(2U << 20U, ' '), 413, "shop");
+    expect_line(root, "/v1/var/caf%e9", "{}", 400, "default");
+    expect_line("", "/v1/operator/snapshot", std::string(200'000, ' '), 403, "default");
+}
+
 class AuditFiles : public testing::Test {
 protected:
     ~AuditFiles() override { fs::remove_all(folder_); }
