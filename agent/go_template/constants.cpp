@@ -56,7 +56,8 @@ schema::JsonValue read_quoted(std::string_view text) {
         }
     }
     if (text[0] == '"') return out;
-    const std::u32string points = hcl::code_points_of(out);
+    constexpr std::size_t two_characters = 8;  // at least
+    const std::u32string points = hcl::code_points_of(out.substr(0, two_characters));
     if (points.size() != 1) refuse(std::string{text} + " is no single character");
     return static_cast<std::int64_t>(points[0]);
 }

@@ -1,6 +1,7 @@
 // Lists and maps, and the texts that hold them.
 #include <algorithm>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 
@@ -16,7 +17,9 @@ std::string without_end(std::string text) {
 
 // Two blanks for each level, where print_json() writes four.
 std::string json_text(const JsonValue& value, bool pretty, bool escaped) {
+    check_written_size(value, pretty ? 4 : 0);
     const std::string json = schema::print_json(value, pretty);
+    spend_steps(json.size() / 16);
     std::string out;
     bool margin = true, half = false;
     for (const char c : json) {
@@ -27,8 +30,9 @@ std::string json_text(const JsonValue& value, bool pretty, bool escaped) {
             out += c == '<' ? "\\u003c" : c == '>' ? "\\u003e" : "\\u0026";
         else
             out += c;
+        check_text_size(out.size());
     }
-    return without_end(out);
+    return without_end(std::move(out));
 }
 
 template <bool pretty, bool escaped>
@@ -36,9 +40,24 @@ JsonValue to_json(const Arguments& all) {
     return json_text(all[0], pretty, escaped);
 }
 
+// Counted before the text is parsed, since a value takes twenty times the bytes of "0,".
+std::size_t values_in_json(std::string_view text) {
+    std::size_t values = 1;
+    bool in_string = false;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char c = text[at];
+        if (c == '"') in_string = !in_string;
+        if (c == '\\') ++at;
+        if (!in_string && (c == ',' || c == '[' || c == '{')) ++values;
+    }
+    return values;
+}
+
 JsonValue parse_json(const Arguments& all) {
     const std::string text = text_in(all[0]);
     if (text.empty()) return JsonValue::Object{};
+    check_size({values_in_json(text), 0});
+    spend_steps(text.size() / 16);
     auto read = schema::parse_json(text);
     if (!read) refuse(read.error().message);
     return sorted(std::move(*read));
@@ -46,9 +65,8 @@ JsonValue parse_json(const Arguments& all) {
 
 bool holds(const JsonValue& in, const JsonValue& value) {
     if (in.text() != nullptr && value.text() != nullptr)
-        return in.text()->find(*value.text()) != std::string::npos;
-    const auto list = list_in(in);
-    return std::ranges::any_of(list, [&](const JsonValue& one) {
+        return find_text(*in.text(), *value.text()) != std::string::npos;
+    return std::ranges::any_of(list_in(in), [&](const JsonValue& one) {
         const auto a = number_of(one), b = number_of(value);
         return a && b ? *a == *b : one == value;
     });
@@ -56,7 +74,8 @@ bool holds(const JsonValue& in, const JsonValue& value) {
 
 // How many of the first list are in the second.
 std::size_t common(const Arguments& all) {
-    const auto wanted = list_in(all[0]);
+    const auto& wanted = list_in(all[0]);
+    spend_reading(size_of(all[1]), wanted.size());
     return static_cast<std::size_t>(
         std::ranges::count_if(wanted, [&](const auto& one) { return holds(all[1], one); }));
 }
@@ -68,33 +87,34 @@ JsonValue join(const Arguments& all) {
     for (const auto& one : list_in(all[1])) {
         if (!std::exchange(first, false)) out += between;
         out += text_in(one);
+        check_text_size(out.size());
     }
     return out;
 }
 
+// The keys of both are in order.
 void merge(JsonValue& into, const JsonValue& from, bool overrides, int depth = 0) {
     if (depth > 100) refuse("the maps are nested too deeply");
     for (const auto& [key, value] : *from.object()) {
-        JsonValue* const there = into.find(key);
-        const bool both =
-            there != nullptr && there->object() != nullptr && value.object() != nullptr;
-        if (both)
-            merge(*there, value, overrides, depth + 1);
-        else if (there == nullptr || !is_true(*there) || (overrides && is_true(value)))
-            into.set(key, value);
+        JsonValue& there = member_slot(into, key);
+        if (there.object() != nullptr && value.object() != nullptr)
+            merge(there, value, overrides, depth + 1);
+        else if (!is_true(there) || (overrides && is_true(value)))
+            there = value;
     }
 }
 
 template <bool overrides>
 JsonValue merged(const Arguments& all) {
-    JsonValue into{object_in(all[0])};
-    merge(into, JsonValue{object_in(all[1])}, overrides);
-    return sorted(std::move(into));
+    JsonValue into = sorted(object_in(all[0]));
+    merge(into, sorted(object_in(all[1])), overrides);
+    return into;
 }
 
 // {"a/b": 1} as {"a": {"b": 1}}.
 JsonValue explode_map(const Arguments& all) {
     JsonValue out{JsonValue::Object{}};
+    std::size_t folders = 0;
     for (const auto& [path, value] : object_in(all[0])) {
         JsonValue* at = &out;
         std::size_t begin = 0, depth = 0;
@@ -102,14 +122,16 @@ JsonValue explode_map(const Arguments& all) {
              slash = path.find('/', begin)) {
             if (++depth > 100) refuse("\"" + path + "\" has too many parts");
             const std::string part = path.substr(begin, slash - begin);
-            if (at->find(part) == nullptr) at->set(part, JsonValue::Object{});
-            at = at->find(part);
+            bool is_new = false;
+            at = &member_slot(*at, part, &is_new);
+            if (is_new) *at = JsonValue::Object{};
+            if (is_new) check_size({++folders, 0});
             if (at->object() == nullptr) refuse("\"" + part + "\" is a value and a folder");
             begin = slash + 1;
         }
-        if (begin < path.size()) at->set(path.substr(begin), value);
+        if (begin < path.size()) member_slot(*at, path.substr(begin)) = sorted(value);
     }
-    return sorted(std::move(out));
+    return out;
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Values as YAML and TOML, in the shape that Go's usual libraries give them, and YAML read back.
 #include <algorithm>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 #include "agent/reading/yaml_reader.hpp"
@@ -10,7 +11,38 @@ namespace {
 
 using schema::JsonValue;
 
-JsonValue to_json_value(const hcl::Value& value) {
+// The parser may hold two tokens of about 100 bytes for each character that has a meaning.
+tl::expected<hcl::Value, std::string> read_yaml_in_budget(const std::string& text) {
+    const auto marks = static_cast<std::size_t>(std::ranges::count_if(text, [](char c) {
+        return std::string_view{"[]{},:-?&*!'\""}.find(c) != std::string_view::npos;
+    }));
+    spend_steps(20 + text.size() / 2 + marks * 10);
+    return read_yaml(text);
+}
+
+std::size_t escaped_size(std::string_view text) {
+    const auto is_control = [](char c) {
+        return static_cast<unsigned char>(c) < 0x20 && c != '\n';
+    };
+    return text.size() + 5 * static_cast<std::size_t>(std::ranges::count_if(text, is_control));
+}
+
+std::size_t written_size(const JsonValue& value, std::size_t margin, std::size_t depth) {
+    std::size_t bytes = margin * depth;
+    if (const auto* const text = value.text()) {
+        bytes += escaped_size(*text);
+    } else if (const auto* const list = value.array()) {
+        for (const auto& one : *list) bytes += written_size(one, margin, depth + 1);
+    } else if (const auto* const members = value.object()) {
+        for (const auto& [key, one] : *members)
+            bytes += escaped_size(key) + written_size(one, margin, depth + 1);
+    }
+    return bytes;
+}
+
+// `made` grows with each use of an anchor.
+JsonValue to_json_value(const hcl::Value& value, Size& made) {
+    check_size(made += {1, value.is_string() ? value.as_string().size() : 0});
     switch (value.kind()) {
         case hcl::Value::Kind::null:
             return {};
@@ -23,14 +55,17 @@ JsonValue to_json_value(const hcl::Value& value) {
             return value.as_string();
         case hcl::Value::Kind::list: {
             JsonValue::Array list;
-            for (const auto& one : value.as_list()) list.push_back(to_json_value(one));
+            for (const auto& one : value.as_list()) list.push_back(to_json_value(one, made));
             return list;
         }
         case hcl::Value::Kind::object:
             break;
     }
     JsonValue::Object members;
-    for (const auto& [key, one] : value.as_object()) members.emplace_back(key, to_json_value(one));
+    for (const auto& [key, one] : value.as_object()) {
+        made.bytes += key.size();
+        members.emplace_back(key, to_json_value(one, made));
+    }
     return members;
 }
 
@@ -49,7 +84,7 @@ bool needs_quotes(const std::string& text) {
                        text.ends_with(' ') || text.ends_with(':') ||
                        text.find(": ") != std::string::npos || text.find(" #") != std::string::npos;
     if (risky) return true;
-    const auto read = read_yaml(text);
+    const auto read = read_yaml_in_budget(text);
     return !read || !read->is_string() || read->as_string() != text;
 }
 
@@ -64,7 +99,7 @@ std::string yaml_scalar(const JsonValue& value) {
     if (control) return quoted_text(text);
     if (!needs_quotes(text)) return text;
     // What looks like another kind of value stands in double quotes, all else in single ones.
-    const auto read = read_yaml(text);
+    const auto read = read_yaml_in_budget(text);
     if (text.empty() || (read && !read->is_string() && !read->is_list() && !read->is_object()))
         return quoted_text(text);
     std::string out = "'";
@@ -80,6 +115,7 @@ void append_block(std::string& out, const std::string& text, std::size_t indenta
         const std::size_t end = std::min(text.find('\n', at), text.size());
         if (end > at) out += std::string(indentation, ' ') + text.substr(at, end - at);
         out += '\n';
+        check_text_size(out.size());
         at = end + 1;
     }
 }
@@ -99,9 +135,10 @@ void append_member(std::string& out, const JsonValue& value, std::size_t indenta
     } else if (!is_nested(value)) {
         out += ' ' + yaml_scalar(value) + '\n';
     } else if (in_list) {  // goes on in the line of its dash
-        std::string inner;
-        append_yaml(inner, value, indentation + 2);
-        out += ' ' + inner.substr(indentation + 2);
+        const std::size_t begin = out.size();
+        append_yaml(out, value, indentation + 2);
+        spend_reading({0, (out.size() - begin) / 4});
+        out.erase(begin, indentation + 1);
     } else {
         out += '\n';
         append_yaml(out, value, value.array() != nullptr ? indentation : indentation + 2);
@@ -144,6 +181,7 @@ std::string toml_value(const JsonValue& value) {
     }
     if (value.array() == nullptr && value.object() == nullptr) return shown(value);
     std::string out;
+    spend_reading(size_of(value));  // each level copies the text of those within
     if (value.array() != nullptr) {
         for (const auto& one : *value.array()) out += (out.empty() ? "" : ", ") + toml_value(one);
         return "[" + out + "]";
@@ -171,9 +209,11 @@ void append_toml(std::string& out, const JsonValue::Object& members, const std::
                            const JsonValue& one) {
         if (!out.empty()) out += '\n';
         out += std::string(inner, ' ') + open + name + close + "\n";
+        check_text_size(out.size());
         append_toml(out, *one.object(), name, inner + 2);
     };
     for (const auto& [key, one] : members) {
+        if (one.object() == nullptr && !is_list_of_tables(one)) continue;
         const std::string name = path + (path.empty() ? "" : ".") + toml_key(key);
         if (one.object() != nullptr) table(name, "[", "]", one);
         if (!is_list_of_tables(one)) continue;
@@ -183,13 +223,19 @@ void append_toml(std::string& out, const JsonValue::Object& members, const std::
 
 }  // namespace
 
+void check_written_size(const JsonValue& value, std::size_t margin) {
+    check_text_size(written_size(value, margin, 0));
+}
+
 JsonValue parse_yaml(const std::string& text) {
-    const auto read = read_yaml(text);
+    const auto read = read_yaml_in_budget(text);
     if (!read) refuse(read.error());
-    return to_json_value(*read);
+    Size made;
+    return to_json_value(*read, made);
 }
 
 std::string yaml_text(const JsonValue& value) {
+    check_written_size(value, 2);
     std::string out;
     append_yaml(out, value, 0);
     return out;
@@ -197,6 +243,7 @@ std::string yaml_text(const JsonValue& value) {
 
 std::string toml_text(const JsonValue& value) {
     if (value.object() == nullptr) refuse(std::string{"TOML holds a map, not "} + value.kind());
+    check_written_size(value, 2);
     std::string out;
     append_toml(out, *value.object(), "", 0);
     return out;

@@ -1,6 +1,7 @@
 // See fields.hpp.
 #include "agent/go_template/fields.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -35,6 +36,14 @@ const JsonValue& content_of(const JsonValue& value) {
 
 const JsonValue* field_of(const JsonValue& value, std::string_view name) {
     return has_fields(value) ? (*value.object())[1].second.find(name) : nullptr;
+}
+
+bool holds_fields(const JsonValue& value) {
+    if (const auto* const list = value.array()) return std::ranges::any_of(*list, holds_fields);
+    const auto* const members = value.object();
+    return members != nullptr &&
+           (has_fields(value) ||
+            std::ranges::any_of(*members, holds_fields, &JsonValue::Member::second));
 }
 
 void drop_fields(JsonValue& value, bool for_printing) {

@@ -21,6 +21,8 @@ constexpr const char* missing_field = "";
 // Null where it has no such field.
 [[nodiscard]] const schema::JsonValue* field_of(const schema::JsonValue& value,
                                                 std::string_view name);
+// At any depth.
+[[nodiscard]] bool holds_fields(const schema::JsonValue& value);
 // Removes the fields at every depth. `for_printing` puts each printed_field in its value's place.
 void drop_fields(schema::JsonValue& value, bool for_printing);
 

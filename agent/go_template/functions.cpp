@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/values.hpp"
 
@@ -18,15 +19,16 @@ std::int64_t length(const JsonValue& value) {
     refuse(std::string{value.kind()} + " has no length");
 }
 
-JsonValue index(const Arguments& arguments) {
+const JsonValue& index(const Arguments& arguments) {
+    static const JsonValue nothing;
     const JsonValue* value = &arguments[0];
     for (std::size_t i = 1; i < arguments.size(); ++i) {
         const JsonValue& key = content_of(arguments[i]);
         const JsonValue* const instead = field_of(*value, missing_field);
         value = &content_of(*value);
         if (value->object() != nullptr && key.text() != nullptr) {
-            value = value->find(*key.text());
-            if (value == nullptr) return instead != nullptr ? *instead : JsonValue{};
+            value = member_named(*value, *key.text());
+            if (value == nullptr) return instead != nullptr ? *instead : nothing;
         } else if (value->array() != nullptr && key.integer() != nullptr) {
             const auto& list = *value->array();
             if (*key.integer() < 0 || *key.integer() >= static_cast<std::int64_t>(list.size())) {
@@ -76,13 +78,16 @@ std::string printed(const Arguments& arguments, bool line, const Style& style) {
 std::string replaced(const JsonValue& value,
                      std::initializer_list<std::pair<char, std::string_view>> table) {
     std::string out;
-    for (const char c : shown(value)) {
+    const std::string text = shown(value);
+    spend_steps(text.size() / 8);
+    for (const char c : text) {
         const auto* const found = std::find_if(table.begin(), table.end(),
                                                [&](const auto& one) { return one.first == c; });
         if (found == table.end())
             out += c;
         else
             out += found->second;
+        check_text_size(out.size());
     }
     return out;
 }
@@ -103,6 +108,7 @@ JsonValue urlquery(const Arguments& arguments) {
             out += hex[static_cast<unsigned char>(c) >> 4U];
             out += hex[static_cast<unsigned char>(c) & 15U];
         }
+        check_text_size(out.size());
     }
     return out;
 }
@@ -131,7 +137,7 @@ Functions language_functions(const Style& style) {
     all["and"] = all["or"] = {1, Function::any, [](const Arguments& one) { return one.back(); }};
     all["not"] = {1, 1, [](const Arguments& one) { return JsonValue{!is_true(one[0])}; }};
     all["len"] = {1, 1, [](const Arguments& one) { return JsonValue{length(one[0])}; }};
-    all["index"] = {1, Function::any, index};
+    all["index"] = {.least = 1, .is_shallow = true, .pick = index};
     all["slice"] = {1, 3, slice};
     all["urlquery"] = {0, Function::any, urlquery};
     all["html"] = {
@@ -146,6 +152,7 @@ Functions language_functions(const Style& style) {
                       [=](const Arguments& some) { return JsonValue{printed(some, true, style)}; }};
     all["printf"] = {1, Function::any,
                      [=](const Arguments& some) { return JsonValue{printf_text(some, style)}; }};
+    for (const char* const name : {"not", "len", "slice"}) all.at(name).is_shallow = true;
     for (const char* const name : {"index", "slice"}) all.at(name).takes = Function::Takes::fields;
     for (const char* const name : {"print", "println", "printf", "html", "urlquery"})
         all.at(name).takes = Function::Takes::printed;

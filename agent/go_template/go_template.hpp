@@ -13,16 +13,16 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/go_template/arguments.hpp"
 #include "engine/base/result.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::agent::go_template {
 
-using Arguments = std::vector<schema::JsonValue>;
-
 // How a function refuses its arguments. render() makes a Result of it.
 struct Problem {
     std::string message;
+    bool is_limit{};  // of budget.hpp
 };
 [[noreturn]] inline void refuse(std::string message) { throw Problem{std::move(message)}; }
 
@@ -36,6 +36,11 @@ struct Function {
     std::function<schema::JsonValue(const Arguments&)> run{};
     std::string refusal{};  // not empty: why no template may call it
     Takes takes{};
+    // It looks at no member of its arguments, so a call costs the same whatever their size.
+    bool is_shallow{};
+    // In place of `run`, for a shallow function that gives a part of its first argument, or a
+    // constant: the result is shared and not copied.
+    const schema::JsonValue& (*pick)(const Arguments&) = nullptr;
 };
 using Functions = std::map<std::string, Function, std::less<>>;
 
@@ -62,10 +67,12 @@ struct Options {
     Missing missing{Missing::refused};
     // Asked when a function fails, whose message may repeat its arguments.
     std::function<bool()> has_read_secrets{};
+    // Asked every few thousand steps. Once it is true, the rendering ends with an error.
+    std::function<bool()> is_cancelled{};
 };
 
 // Errors name the action that is wrong, and what could stand there. Time and memory are bounded,
-// whatever the template says.
+// whatever the template says (budget.hpp).
 // The error is `unsupported` where the text itself is at fault, so that no data can help.
 [[nodiscard]] Result<std::string> render(std::string_view text, const schema::JsonValue& data,
                                          const Functions& functions, const Options& options = {});

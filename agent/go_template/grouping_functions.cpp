@@ -2,6 +2,7 @@
 #include <map>
 #include <utility>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/reading.hpp"
 
@@ -26,9 +27,13 @@ JsonValue map_of_groups(Groups&& groups) {
 
 JsonValue by_tag(const Arguments& all) {
     Groups groups;
+    Size made;
     for (const JsonValue& one : list_in(content_of(all[0]))) {
-        for (const JsonValue& tag : list_in(needed_member(one, "Tags")))
+        const Size size = size_of(one);
+        for (const JsonValue& tag : list_in(needed_member(one, "Tags"))) {
+            check_size(made += size);
             groups[text_in(tag)].push_back(one);
+        }
     }
     return map_of_groups(std::move(groups));
 }
@@ -59,14 +64,20 @@ std::string meta_value_in(const JsonValue& meta, std::string_view name) {
 JsonValue by_meta(const Arguments& all) {
     const std::string names = text_in(content_of(all[0]));
     Groups groups;
+    std::size_t bytes = 0;
     for (const JsonValue& one : list_in(content_of(all[1]))) {
         std::string group;
+        const Size size = size_of(one);
         for (std::string_view rest = names; !rest.empty();) {
             const std::size_t end = std::min(rest.find(','), rest.size());
+            spend_steps();
+            spend_reading(size);
             if (!group.empty()) group += '_';
             group += meta_value_in(needed_member(one, "ServiceMeta"), rest.substr(0, end));
+            check_text_size(bytes + group.size());
             rest.remove_prefix(std::min(end + 1, rest.size()));
         }
+        bytes += group.size();
         groups[group].push_back(one);
     }
     return map_of_groups(std::move(groups));
@@ -74,19 +85,17 @@ JsonValue by_meta(const Arguments& all) {
 
 // By the first part of each key, which the pairs lose. Keys of one part are left out.
 JsonValue by_key(const Arguments& all) {
-    JsonValue out{JsonValue::Object{}};
+    Groups groups;
     for (const JsonValue& pair : list_in(content_of(all[0]))) {
         const std::string key = text_in(needed_member(pair, "Key"));
         const std::size_t slash = key.find('/');
         if (slash == std::string::npos || slash + 1 == key.size()) continue;
-        const std::string folder = key.substr(0, slash);
-        if (out.find(folder) == nullptr) out.set(folder, JsonValue::Array{});
         JsonValue shorter = content_of(pair);
         if (shorter.object() == nullptr) refuse("the elements of the list must be pairs");
         shorter.set("Key", key.substr(slash + 1));
-        out.find(folder)->array()->push_back(std::move(shorter));
+        groups[key.substr(0, slash)].push_back(std::move(shorter));
     }
-    return sorted(std::move(out));
+    return sorted(map_of_groups(std::move(groups)));
 }
 
 }  // namespace
@@ -102,7 +111,8 @@ void add_grouping_functions(Functions& all) {
                           for (const JsonValue& pair : list_in(content_of(one[0])))
                               flat.emplace_back(text_in(needed_member(pair, "Key")),
                                                 needed_member(pair, "Value"));
-                          return explode_map({JsonValue{std::move(flat)}});
+                          const JsonValue map{std::move(flat)};
+                          return explode_map({map});
                       }};
     for (const char* const name : {"byTag", "byPort", "byMeta", "byKey", "explode"})
         all.at(name).takes = Function::Takes::fields;

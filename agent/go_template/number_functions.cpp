@@ -95,7 +95,7 @@ JsonValue loop(const Arguments& all) {
     const std::int64_t from = all.size() > 1 ? integer_in(all[0]) : 0;
     const std::int64_t to = integer_in(all.back());
     constexpr std::int64_t count_max = 500'000;
-    if (to > from && (from < -count_max || to > from + count_max))
+    if (to > from && (from < -count_max || to - count_max > from))
         refuse("more than " + std::to_string(count_max) + " rounds are too many");
     JsonValue::Array rounds;
     for (std::int64_t i = from; i < to; ++i) rounds.emplace_back(i);

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/go_template.hpp"
+#include "engine/base/text.hpp"
 
 namespace drover::agent::go_template {
 
@@ -22,7 +24,7 @@ std::size_t end_of_quoted(std::string_view text, std::size_t at) {
         else if (text[at] == quote)
             return at + 1;
     }
-    refuse("a string is not closed: " + std::string{text.substr(0, 100)});
+    refuse("a string is not closed: " + std::string{cut_text(text, 100)});
 }
 
 namespace {
@@ -44,6 +46,7 @@ public:
                 plain = without_back(plain);
                 rest.remove_prefix(1);
             }
+            spend_memory(2 * sizeof(Piece));
             if (!plain.empty()) pieces_.push_back({plain, false});
             if (open == std::string_view::npos) return std::move(pieces_);
             trims = action(rest, at);
@@ -76,7 +79,8 @@ private:
         if (end == std::string_view::npos) refuse("a comment is not closed by */" + right());
         const std::string_view between = without_front(text.substr(closed + 2, end - closed - 2));
         if (!between.empty() && between != "-")
-            refuse("a comment stands alone in its action: " + std::string{text.substr(0, end)});
+            refuse("a comment stands alone in its action: " +
+                   std::string{cut_text(text.substr(0, end), 100)});
         return end;
     }
 
@@ -87,14 +91,16 @@ private:
             at = quoted ? end_of_quoted(text, at) : at + 1;
         }
         refuse("an action is not closed by " + right() + ": " + std::string{left_} +
-               std::string{text.substr(0, 100)});
+               std::string{cut_text(text, 100)});
     }
 
     [[nodiscard]] std::string right() const { return std::string{right_}; }
 
     // With its line, where there are several.
     [[nodiscard]] std::string place(std::size_t begin, std::size_t end) {
-        const std::string action{whole_.substr(begin, end - begin)};
+        constexpr std::size_t shown_max = 300;
+        std::string action{cut_text(whole_.substr(begin, end - begin), shown_max)};
+        if (action.size() < end - begin) action += "...";
         if (!has_lines_) return action;
         line_ += static_cast<std::size_t>(
             std::ranges::count(whole_.substr(counted_, begin - counted_), '\n'));
@@ -111,6 +117,9 @@ private:
 }  // namespace
 
 std::vector<Piece> pieces_of(std::string_view text, std::string_view left, std::string_view right) {
+    constexpr std::size_t delimiter_max = 256;
+    if (std::max(left.size(), right.size()) > delimiter_max)
+        refuse("a delimiter is longer than 256 bytes; choose a shorter one");
     return Cutter{text, left, right}.all();
 }
 

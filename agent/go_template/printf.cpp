@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
 
@@ -35,6 +36,9 @@ std::string misplaced(char letter, const JsonValue& value) {
 
 // Zeros stand between sign and digits.
 std::string padded(const Verb& verb, std::string text, bool number) {
+    // Counting characters is slow, and none has more than four bytes.
+    if (text.size() >= 4 * static_cast<std::size_t>(verb.width)) return text;
+    spend_steps(text.size() / 4);
     const auto size = static_cast<std::int64_t>(hcl::character_count(text));
     const auto missing = static_cast<std::size_t>(std::max<std::int64_t>(verb.width - size, 0));
     if (verb.minus) return text + std::string(missing, ' ');
@@ -78,7 +82,7 @@ std::string fraction(const Verb& verb, double value) {
     return padded(verb, with_sign(verb, std::move(out)), true);
 }
 
-std::string cut(const Verb& verb, const std::string& text) {
+std::string cut(const Verb& verb, std::string text) {
     if (verb.precision < 0) return text;
     std::string out;
     std::int64_t count = 0;
@@ -91,6 +95,7 @@ std::string cut(const Verb& verb, const std::string& text) {
 }
 
 std::string hexadecimal(const Verb& verb, const std::string& text) {
+    check_text_size(2 * text.size());
     const std::string_view digits = verb.letter == 'X' ? "0123456789ABCDEF" : "0123456789abcdef";
     std::string out;
     for (const char c : text) {
@@ -147,6 +152,7 @@ public:
             out += format_.substr(at_, percent - at_);
             at_ = percent + 1;
             if (percent < format_.size()) out += one();
+            check_text_size(out.size());
         }
         if (!named_ && next_ < arguments_->size()) out += extra();
         return out;
@@ -154,6 +160,7 @@ public:
 
 private:
     std::string one() {
+        spend_steps(2);
         Verb verb = flags();
         index();
         verb.width = count(verb.width, verb.minus);
@@ -167,7 +174,10 @@ private:
         verb.letter = format_[at_++];
         if (verb.letter == '%') return "%";
         if (next_ >= arguments_->size()) return std::string{"%!"} + verb.letter + "(MISSING)";
-        return formatted(verb, (*arguments_)[next_++], *style_);
+        const JsonValue& value = (*arguments_)[next_++];
+        spend_reading(size_of(value), 2);  // "%[1]v" may name it any number of times
+        spend_steps(static_cast<std::size_t>(std::max(verb.width, verb.precision)) / 64);
+        return formatted(verb, value, *style_);
     }
 
     Verb flags() {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/parts.hpp"
 #include "agent/go_template/pieces.hpp"
 #include "engine/base/near.hpp"
@@ -11,6 +12,8 @@ namespace drover::agent::go_template {
 namespace {
 
 constexpr int depth_max = 100;
+// Each stage nests the expression once more, also within parentheses.
+constexpr int stages_of_action_max = 300;
 
 bool is_name(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
@@ -57,7 +60,7 @@ public:
         do {
             if (!take("$")) break;
             names.push_back("$" + name());
-        } while (take(","));
+        } while (names.size() < 3 && take(","));
         if (!names.empty() && take(":=")) return {std::move(names), false};
         if (!names.empty() && take("=")) return {std::move(names), true};
         left_ = before;
@@ -68,7 +71,8 @@ public:
     Expression pipeline() {
         Expression value = command();
         for (int stages = 0; take("|");) {
-            if (++stages > depth_max) fail("too many stages");
+            if (++stages > depth_max || ++stages_ > stages_of_action_max)
+                fail("too many stages: 100 may follow each other, and an action may have 300");
             Expression next = command();
             if (next.kind != Expression::Kind::call) fail("only a function can follow a |");
             next.arguments.push_back(std::move(value));
@@ -95,6 +99,7 @@ private:
     void follow_fields(Expression& from) {
         while (left_.size() > 1 && left_[0] == '.' && is_name(left_[1])) {
             left_.remove_prefix(1);
+            spend_memory(sizeof(std::string));
             from.fields.push_back(name());
         }
     }
@@ -126,6 +131,7 @@ private:
     Expression operand() {
         if (done()) fail("a value is missing");
         if (++depth_ > depth_max) fail("too many parentheses");
+        spend_memory(sizeof(Expression));
         Expression value;
         const char c = left_[0];
         if (c == '.' && (left_.size() == 1 || left_[1] < '0' || left_[1] > '9')) {
@@ -199,7 +205,7 @@ private:
     const std::string* place_;
     std::string_view left_;
     const Functions* functions_;
-    int depth_ = 0;
+    int depth_ = 0, stages_ = 0;
 };
 
 class Blocks {
@@ -226,6 +232,7 @@ private:
     std::vector<Node> until_end() {
         std::vector<Node> nodes;
         for (; at_ < pieces_.size() && !at_word("end") && !at_word("else"); ++at_) {
+            spend_memory(sizeof(Node) + pieces_[at_].text.size());
             if (!pieces_[at_].action) {
                 nodes.push_back({.kind = Kind::text, .text = std::string{pieces_[at_].text}});
             } else if (auto one = action(reader())) {

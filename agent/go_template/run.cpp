@@ -1,49 +1,52 @@
 // Runs the parts of a template. See go_template.hpp.
 #include <algorithm>
+#include <memory>
 #include <utility>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/parts.hpp"
 #include "agent/go_template/values.hpp"
+#include "engine/base/text.hpp"
 
 namespace drover::agent::go_template {
 namespace {
 
 using schema::JsonValue;
 
-constexpr std::size_t steps_max = 2'000'000;    // about a second
-constexpr std::size_t members_max = 1'000'000;  // of a value that a function makes
-constexpr std::size_t bytes_max = 64UL << 20U;  // of such a value, and of what is written
-constexpr int value_depth_max = 128, depth_max = 500;
+// Values never change, so variables, arguments and parts of values share them. What outlives the
+// run, as its data and constants do, has no owner.
+using Shared = std::shared_ptr<const JsonValue>;
 
-// How much there is in a value; throws where that is too much.
-struct Measure {
-    std::size_t members = 0, bytes = 0;
+constexpr std::size_t output_bytes_max = 64UL << 20U, message_bytes_max = 2048;
+constexpr std::size_t variables_max = 100'000;
+constexpr int depth_max = 500;
 
-    void add(const JsonValue& value, int depth = 0) {
-        if (value.text() != nullptr) bytes += value.text()->size();
-        if (depth > value_depth_max || ++members > members_max || bytes > bytes_max)
-            refuse("the value becomes too large");
-        if (value.array() != nullptr) {
-            for (const auto& one : *value.array()) add(one, depth + 1);
-        } else if (value.object() != nullptr) {
-            for (const auto& [key, one] : *value.object()) {
-                bytes += key.size();
-                add(one, depth + 1);
-            }
-        }
-    }
-};
+Shared borrowed(const JsonValue& value) { return {Shared{}, &value}; }
+
+const JsonValue& null_value() {
+    static const JsonValue nothing;
+    return nothing;
+}
+
+// A copy only where there are fields to drop.
+Shared without_fields(Shared value, bool for_printing) {
+    if (!holds_fields(*value)) return value;
+    auto copy = std::make_shared<JsonValue>(*value);
+    drop_fields(*copy, for_printing);
+    return copy;
+}
 
 enum class Flow : std::uint8_t { on, leave, next };
 
 class Run {
 public:
     Run(const Template& whole, const JsonValue& data, const Options& options)
-        : template_{&whole}, options_{&options}, variables_{{"$", data}} {}
+        : template_{&whole}, options_{&options}, variables_{{"$", borrowed(data)}} {}
 
-    Flow nodes(const std::vector<Node>& nodes, const JsonValue& dot) {
-        if (++depth_ > depth_max) refuse("templates are too deep within each other");
+    Flow nodes(const std::vector<Node>& nodes, const Shared& dot) {
+        if (++depth_ > depth_max)
+            refuse("templates are too deep within each other: the limit is 500 levels");
         const std::size_t known = variables_.size();
         Flow flow = Flow::on;
         for (auto node = nodes.begin(); node != nodes.end() && flow == Flow::on; ++node) {
@@ -58,70 +61,71 @@ public:
 private:
     using Kind = Node::Kind;
 
-    Flow one(const Node& node, const JsonValue& dot) {
-        step();
+    Flow one(const Node& node, const Shared& dot) {
+        spend_steps();
         if (node.kind == Kind::text) return write(node.text);
         if (node.kind == Kind::leave) return Flow::leave;
         if (node.kind == Kind::next) return Flow::next;
-        JsonValue value = value_of(node, dot);
+        Shared value = value_of(node, dot);
         switch (node.kind) {
             case Kind::show:
-                return write(text_of(std::move(value), *node.expression));
+                return show(std::move(value), *node.expression);
             case Kind::declare:
-                variables_.emplace_back(node.name, std::move(value));
+                declare(node.name, std::move(value));
                 return Flow::on;
             case Kind::assign:
                 variable(node.name, node.text) = std::move(value);
                 return Flow::on;
             case Kind::include:
-                return include(node, std::move(value));
+                return include(node, value);
             case Kind::range:
-                return range(node, content_of(value), dot);
+                return range(node, value, dot);
             default:
                 return branch(node, value, dot);
         }
     }
 
     Flow write(std::string_view text) {
-        if (out_.size() + text.size() > bytes_max) refuse("the text becomes longer than 64 MiB");
+        if (out_.size() + text.size() > output_bytes_max)
+            refuse("the text becomes longer than 64 MiB");
         out_ += text;
         return Flow::on;
     }
 
-    [[nodiscard]] std::string text_of(JsonValue value, const Expression& from) const {
-        drop_fields(value, true);
-        if (value.is_null()) return std::string{options_->style.nothing};
-        return shown(value, options_->style, last_name(from));
+    Flow show(Shared value, const Expression& from) {
+        spend_reading(size_of(*value));
+        value = without_fields(std::move(value), true);
+        if (value->is_null()) return write(options_->style.nothing);
+        if (value->text() != nullptr) return write(*value->text());
+        return write(shown(*value, options_->style, last_name(from)));
     }
 
-    void step(std::size_t steps = 1) {
-        steps_ += steps;
-        if (steps_ > steps_max) refuse("the template takes too long: it repeats too much");
-    }
-
-    Flow branch(const Node& node, const JsonValue& value, const JsonValue& dot) {
+    Flow branch(const Node& node, const Shared& value, const Shared& dot) {
         const std::size_t known = variables_.size();
         set(node, node.name, value);
-        const JsonValue& inner = node.kind == Kind::branch_with ? value : dot;
+        const Shared& inner = node.kind == Kind::branch_with ? value : dot;
         const Flow flow =
-            is_true(content_of(value)) ? nodes(node.body, inner) : nodes(node.otherwise, dot);
+            is_true(content_of(*value)) ? nodes(node.body, inner) : nodes(node.otherwise, dot);
         variables_.resize(known);
         return flow;
     }
 
     // Another template sees what it is given, and no variable.
-    Flow include(const Node& node, JsonValue value) {
+    Flow include(const Node& node, const Shared& value) {
+        spend_reading({0, node.name.size()}, 8);
         const auto found = template_->defined.find(node.name);
         if (found == template_->defined.end())
             refuse(node.text + ": no template of that name is defined");
-        auto mine = std::exchange(variables_, {{"$", value}});
+        const std::size_t hidden = std::exchange(first_visible_, variables_.size());
+        declare("$", value);
         (void)nodes(found->second, value);
-        variables_ = std::move(mine);
+        variables_.pop_back();
+        first_visible_ = hidden;
         return Flow::on;
     }
 
-    JsonValue value_of(const Node& node, const JsonValue& dot) {
-        if (!node.expression) return {};
+    Shared value_of(const Node& node, const Shared& dot) {
+        if (!node.expression) return borrowed(null_value());
         try {
             return evaluate(*node.expression, dot);
         } catch (Problem& problem) {
@@ -131,7 +135,8 @@ private:
     }
 
     // Over the elements of a list, or over the members of an object, which have a key each.
-    Flow range(const Node& node, const JsonValue& over, const JsonValue& dot) {
+    Flow range(const Node& node, const Shared& whole, const Shared& dot) {
+        const JsonValue& over = content_of(*whole);
         const auto* const list = over.array();
         const auto* const members = over.object();
         if (list == nullptr && members == nullptr && !over.is_null())
@@ -139,13 +144,16 @@ private:
         if (!is_true(over)) return nodes(node.otherwise, dot);
         const std::size_t count = list != nullptr ? list->size() : members->size();
         for (std::size_t i = 0; i < count; ++i) {
-            step();
+            spend_steps();
             const std::size_t known = variables_.size();
-            const JsonValue& element = list != nullptr ? (*list)[i] : (*members)[i].second;
-            if (!node.key.empty())
+            const Shared element{whole, list != nullptr ? &(*list)[i] : &(*members)[i].second};
+            if (!node.key.empty()) {
+                // Unlike a number, a copy of a key may be large, and a variable may keep it.
+                if (list == nullptr) spend_memory((*members)[i].first.size());
                 set(node, node.key,
-                    list != nullptr ? JsonValue{static_cast<std::int64_t>(i)}
-                                    : JsonValue{(*members)[i].first});
+                    list != nullptr ? std::make_shared<JsonValue>(static_cast<std::int64_t>(i))
+                                    : std::make_shared<JsonValue>((*members)[i].first));
+            }
             set(node, node.name, element);
             const Flow flow = nodes(node.body, element);
             variables_.resize(known);
@@ -154,48 +162,55 @@ private:
         return Flow::on;
     }
 
-    void set(const Node& node, const std::string& name, JsonValue value) {
+    void set(const Node& node, const std::string& name, Shared value) {
         if (name.empty()) return;
         if (node.assigns)
             variable(name, node.text) = std::move(value);
         else
-            variables_.emplace_back(name, std::move(value));
+            declare(name, std::move(value));
     }
 
-    JsonValue& variable(const std::string& name, const std::string& place) {
-        const auto known = std::find_if(variables_.rbegin(), variables_.rend(),
-                                        [&](const auto& one) { return one.first == name; });
-        if (known == variables_.rend())
-            refuse((place.empty() ? "" : place + ": ") + name + " was never set");
-        return known->second;
+    void declare(std::string_view name, Shared value) {
+        if (variables_.size() >= variables_max)
+            refuse("more than 100,000 variables exist at once; assign with = instead of :=");
+        variables_.emplace_back(name, std::move(value));
     }
 
-    JsonValue evaluate(const Expression& expression, const JsonValue& dot) {
-        step();
-        JsonValue room;
-        const JsonValue* value = &start_of(expression, dot, room);
+    Shared& variable(const std::string& name, const std::string& place) {
+        for (std::size_t i = variables_.size(); i-- > first_visible_;) {
+            if (variables_[i].first != name) continue;
+            spend_reading({1, name.size()}, variables_.size() - i);
+            return variables_[i].second;
+        }
+        refuse((place.empty() ? "" : place + ": ") + name + " was never set");
+    }
+
+    Shared evaluate(const Expression& expression, const Shared& dot) {
+        spend_steps(1 + expression.fields.size());
+        Shared start = start_of(expression, dot);
+        if (expression.fields.empty()) return start;
+        const JsonValue* value = start.get();
         for (const std::string& field : expression.fields) value = &member(*value, field);
-        return *value;
+        return {start, value};
     }
 
-    // What has a place already is not copied.
-    const JsonValue& start_of(const Expression& expression, const JsonValue& dot, JsonValue& room) {
+    Shared start_of(const Expression& expression, const Shared& dot) {
         switch (expression.kind) {
             case Expression::Kind::dot:
                 return dot;
             case Expression::Kind::literal:
-                return expression.literal;
+                return borrowed(expression.literal);
             case Expression::Kind::variable:
                 return variable(expression.name, "");
             case Expression::Kind::group:
-                return room = evaluate(expression.arguments[0], dot);
+                return evaluate(expression.arguments[0], dot);
             case Expression::Kind::call:
                 break;
         }
-        return room = call(expression, dot);
+        return call(expression, dot);
     }
 
-    JsonValue call(const Expression& expression, const JsonValue& dot) {
+    Shared call(const Expression& expression, const Shared& dot) {
         const Function& function = *expression.function;
         const std::size_t count = expression.arguments.size();
         if (count < function.least || count > function.most) {
@@ -207,27 +222,59 @@ private:
         }
         if (expression.name == "and" || expression.name == "or")
             return first_that_decides(expression, dot);
-        Arguments arguments;
-        for (const auto& one : expression.arguments) arguments.push_back(evaluate(one, dot));
-        if (function.takes != Function::Takes::fields) {
-            for (JsonValue& one : arguments)
-                drop_fields(one, function.takes == Function::Takes::printed);
-        }
-        JsonValue value = run(expression, arguments);
-        Measure measure;
-        measure.add(value);
-        step(measure.members + measure.bytes / 16);
-        return value;
+        std::vector<Shared> values;
+        values.reserve(count);
+        for (const auto& one : expression.arguments) values.push_back(evaluate(one, dot));
+        prepare(function, values);
+        return run(expression, values);
     }
 
-    JsonValue run(const Expression& call, const Arguments& arguments) const {
+    // The same value may be named any number of times, so the sum of all has a limit.
+    static void prepare(const Function& function, std::vector<Shared>& values) {
+        const bool keeps_fields = function.takes == Function::Takes::fields;
+        if (function.is_shallow) {
+            if (keeps_fields) return;
+            for (Shared& one : values) one = Shared{one, &content_of(*one)};
+            return;
+        }
+        Size all;
+        for (Shared& one : values) {
+            const Size size = size_of(*one);
+            spend_reading(size);
+            all += size;
+            // Data of the command line may be larger than anything that a template makes.
+            if (values.size() > 2) check_size({all.values / 2, all.bytes / 2});
+            if (!keeps_fields)
+                one = without_fields(std::move(one), function.takes == Function::Takes::printed);
+        }
+    }
+
+    static Shared result_of(const Function& function, const std::vector<Shared>& values) {
+        Arguments::Pointers pointers;
+        pointers.reserve(values.size());
+        for (const Shared& one : values) pointers.push_back(one.get());
+        const Arguments arguments{std::move(pointers)};
+        if (function.pick == nullptr) {
+            auto made = std::make_shared<JsonValue>(function.run(arguments));
+            spend_memory_for(*made);
+            return made;
+        }
+        Shared part{values.front(), &function.pick(arguments)};
+        if (function.takes == Function::Takes::fields) return part;
+        spend_reading({size_of(*part).values, 0});
+        if (holds_fields(*part)) spend_memory_for(*part);
+        return without_fields(std::move(part), false);
+    }
+
+    Shared run(const Expression& call, const std::vector<Shared>& values) const {
         try {
-            return call.function->run(arguments);
+            return result_of(*call.function, values);
         } catch (const Problem& problem) {
             const bool is_written = std::ranges::all_of(call.arguments, [](const Expression& one) {
                 return one.kind == Expression::Kind::literal;
             });
-            if (is_written || !options_->has_read_secrets || !options_->has_read_secrets())
+            if (is_written || problem.is_limit || !options_->has_read_secrets ||
+                !options_->has_read_secrets())
                 refuse(call.name + ": " + problem.message);
             refuse(call.name + ": it cannot use its arguments, which may be secrets");
         }
@@ -235,11 +282,11 @@ private:
 
     // Arguments behind the one that decides are not evaluated: they may name fields that are
     // missing.
-    JsonValue first_that_decides(const Expression& expression, const JsonValue& dot) {
-        JsonValue value;
+    Shared first_that_decides(const Expression& expression, const Shared& dot) {
+        Shared value;
         for (const auto& one : expression.arguments) {
             value = evaluate(one, dot);
-            if (is_true(content_of(value)) == (expression.name == "or")) break;
+            if (is_true(content_of(*value)) == (expression.name == "or")) break;
         }
         return value;
     }
@@ -252,7 +299,7 @@ private:
     }
 
     [[nodiscard]] const JsonValue& member(const JsonValue& whole, const std::string& field) const {
-        static const JsonValue nothing;
+        const JsonValue& nothing = null_value();
         if (const JsonValue* const found = field_of(whole, field)) return *found;
         const JsonValue& of = content_of(whole);
         // An item of a variable that has passed through a function has lost its fields.
@@ -260,7 +307,7 @@ private:
         const bool lenient = options_->missing == Options::Missing::null;
         if (lenient && of.is_null()) return nothing;
         if (of.object() == nullptr) refuse("." + field + " cannot be found in " + of.kind());
-        if (const JsonValue* const found = of.find(field)) return *found;
+        if (const JsonValue* const found = member_named(of, field)) return *found;
         if (lenient) {
             const JsonValue* const instead = field_of(whole, missing_field);
             return instead != nullptr ? *instead : nothing;
@@ -273,9 +320,9 @@ private:
 
     const Template* template_;
     const Options* options_;
-    std::vector<std::pair<std::string, JsonValue>> variables_;
+    std::vector<std::pair<std::string_view, Shared>> variables_;
+    std::size_t first_visible_ = 0;  // those before belong to the templates that include this one
     std::string out_;
-    std::size_t steps_ = 0;
     int depth_ = 0;
 };
 
@@ -284,14 +331,15 @@ private:
 Result<std::string> render(std::string_view text, const schema::JsonValue& data,
                            const Functions& functions, const Options& options) {
     Errc code = Errc::unsupported;
+    const Budget budget{options.is_cancelled};
     try {
         const Template whole = read(text, functions, options.left, options.right);
         code = Errc::invalid_argument;
         Run run{whole, data, options};
-        (void)run.nodes(whole.nodes, data);
+        (void)run.nodes(whole.nodes, borrowed(data));
         return run.take();
     } catch (const Problem& problem) {
-        return fail(code, problem.message);
+        return fail(code, clean_text(problem.message, message_bytes_max));
     }
 }
 

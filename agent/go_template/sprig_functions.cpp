@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
@@ -23,12 +24,12 @@ std::int64_t integer_of(const JsonValue& value) {
 
 std::string plain(const JsonValue& value) { return value.is_null() ? "" : shown(value); }
 
-std::u32string points_of(const JsonValue& value) { return hcl::code_points_of(text_in(value)); }
+std::u32string points_of(const JsonValue& value) { return points_in(text_in(value)); }
 
 JsonValue dict(const Arguments& all) {
     JsonValue out{JsonValue::Object{}};
     for (std::size_t i = 0; i < all.size(); i += 2)
-        out.set(plain(all[i]), i + 1 < all.size() ? all[i + 1] : JsonValue{""});
+        member_slot(out, plain(all[i])) = i + 1 < all.size() ? all[i + 1] : JsonValue{""};
     return sorted(std::move(out));
 }
 
@@ -72,22 +73,25 @@ JsonValue values(const Arguments& all) {
 JsonValue ordered(const Arguments& all) {
     JsonValue::Array out;
     for (const auto& one : list_in(all[0])) out.emplace_back(plain(one));
-    std::ranges::sort(out, {}, [](const JsonValue& one) { return *one.text(); });
+    spend_reading(size_of(all[0]), 32);
+    std::ranges::sort(out, {},
+                      [](const JsonValue& one) -> const std::string& { return *one.text(); });
     return out;
 }
 
 JsonValue unique(const Arguments& all) {
     JsonValue::Array out;
-    const auto list = list_in(all[0]);
+    const auto& list = list_in(all[0]);
     if (list.size() > 10'000) refuse("the list is too long: it has more than 10000 elements");
     for (const auto& one : list) {
+        spend_reading(size_of(one), out.size() / 4);  // most comparisons end early
         if (std::ranges::find(out, one) == out.end()) out.push_back(one);
     }
     return out;
 }
 
 JsonValue part(const Arguments& all, std::size_t skip_first, std::size_t skip_last) {
-    auto list = list_in(all[0]);
+    const auto& list = list_in(all[0]);
     if (list.size() < skip_first + skip_last) return JsonValue::Array{};
     return JsonValue::Array(list.begin() + static_cast<std::ptrdiff_t>(skip_first),
                             list.end() - static_cast<std::ptrdiff_t>(skip_last));
@@ -99,6 +103,11 @@ JsonValue sum(const Arguments& all) {
         if (__builtin_add_overflow(out, integer_of(one), &out)) refuse("the result is too large");
     }
     return out;
+}
+
+JsonValue successor(const Arguments& all) {
+    const JsonValue one{1};
+    return sum({all[0], one});
 }
 
 JsonValue or_default(const Arguments& one) {
@@ -117,25 +126,24 @@ JsonValue required(const Arguments& one) {
     return one[1];
 }
 
-JsonValue get(const Arguments& one) {
-    const JsonValue map{object_in(one[0])};
-    const auto* const found = map.find(text_in(one[1]));
-    return found == nullptr ? JsonValue{""} : *found;
+const JsonValue* member_asked_for(const Arguments& one) {
+    (void)object_in(one[0]);
+    return member_named(one[0], text_in(one[1]));
 }
 
-JsonValue has_key(const Arguments& one) {
-    const JsonValue map{object_in(one[0])};
-    return JsonValue{map.find(text_in(one[1])) != nullptr};
+const JsonValue& get(const Arguments& one) {
+    static const JsonValue empty{""};
+    const JsonValue* const found = member_asked_for(one);
+    return found == nullptr ? empty : *found;
 }
 
-JsonValue first_of(const Arguments& one) {
-    const auto list = list_in(one[0]);
-    return list.empty() ? JsonValue{} : list.front();
-}
+JsonValue has_key(const Arguments& one) { return JsonValue{member_asked_for(one) != nullptr}; }
 
-JsonValue last_of(const Arguments& one) {
-    const auto list = list_in(one[0]);
-    return list.empty() ? JsonValue{} : list.back();
+template <bool first>
+const JsonValue& end_of_list(const Arguments& one) {
+    static const JsonValue nothing;
+    const auto& list = list_in(one[0]);
+    return list.empty() ? nothing : first ? list.front() : list.back();
 }
 
 JsonValue appended(const Arguments& one) {
@@ -145,7 +153,7 @@ JsonValue appended(const Arguments& one) {
 }
 
 JsonValue has(const Arguments& one) {
-    const auto list = list_in(one[1]);
+    const auto& list = list_in(one[1]);
     return JsonValue{std::ranges::find(list, one[0]) != list.end()};
 }
 
@@ -153,6 +161,7 @@ JsonValue quoted(const Arguments& some) {
     std::string out;
     for (const auto& one : some) {
         if (!one.is_null()) out += (out.empty() ? "" : " ") + quoted_text(plain(one));
+        check_text_size(out.size());
     }
     return JsonValue{out};
 }
@@ -204,12 +213,13 @@ JsonValue kind_of(const Arguments& some) {
 
 JsonValue concatenated(const Arguments& lists) {
     JsonValue::Array out;
-    for (const auto& list : lists) std::ranges::move(list_in(list), std::back_inserter(out));
+    for (const auto& list : lists) std::ranges::copy(list_in(list), std::back_inserter(out));
     return out;
 }
 
 JsonValue without(const Arguments& some) {
     auto list = list_in(some[0]);
+    spend_reading(size_of(some[0]), some.size());
     std::erase_if(list, [&](const JsonValue& one) {
         return std::find(some.begin() + 1, some.end(), one) != some.end();
     });
@@ -239,7 +249,10 @@ void add_arithmetic(Functions& all) {
                                       {"max", "maximum"}}) {
         const auto fold = [step = all.at(known).run](const Arguments& some) {
             JsonValue out{integer_of(some[0])};
-            for (std::size_t i = 1; i < some.size(); ++i) out = step({integer_of(some[i]), out});
+            for (std::size_t i = 1; i < some.size(); ++i) {
+                const JsonValue operand{integer_of(some[i])};
+                out = step({operand, out});
+            }
             return out;
         };
         all[std::string{"sprig_"} + name] = {1, Function::any, fold};
@@ -258,7 +271,7 @@ void add_values(Functions& all) {
     for (const char* const name : {"sprig_int", "sprig_int64", "sprig_atoi"})
         all[name] = {1, 1, [](const Arguments& one) { return JsonValue{integer_of(one[0])}; }};
     all["sprig_add"] = {1, any, sum};
-    all["sprig_add1"] = {1, 1, [](const Arguments& one) { return sum({one[0], 1}); }};
+    all["sprig_add1"] = {1, 1, successor};
     all["sprig_round"] = {2, 3, rounded};
     all["sprig_kindOf"] = {1, 1, kind_of};
     all["sprig_kindIs"] = {2, 2,
@@ -267,14 +280,16 @@ void add_values(Functions& all) {
 
 void add_lists(Functions& all) {
     constexpr std::size_t any = Function::any;
-    all["sprig_list"] = {0, any, [](const Arguments& one) { return JsonValue{one}; }};
+    all["sprig_list"] = {0, any, [](const Arguments& one) {
+                             return JsonValue{JsonValue::Array(one.begin(), one.end())};
+                         }};
     all["sprig_dict"] = {0, any, dict};
-    all["sprig_get"] = {2, 2, get};
+    all["sprig_get"] = {.least = 2, .most = 2, .is_shallow = true, .pick = get};
     all["sprig_hasKey"] = {2, 2, has_key};
     all["sprig_keys"] = {1, 1, keys};
     all["sprig_values"] = {1, 1, values};
-    all["sprig_first"] = {1, 1, first_of};
-    all["sprig_last"] = {1, 1, last_of};
+    all["sprig_first"] = {.least = 1, .most = 1, .is_shallow = true, .pick = end_of_list<true>};
+    all["sprig_last"] = {.least = 1, .most = 1, .is_shallow = true, .pick = end_of_list<false>};
     all["sprig_rest"] = {1, 1, [](const Arguments& one) { return part(one, 1, 0); }};
     all["sprig_initial"] = {1, 1, [](const Arguments& one) { return part(one, 0, 1); }};
     all["sprig_append"] = {2, 2, appended};
@@ -312,6 +327,8 @@ void add_sprig_functions(Functions& all) {
     add_arithmetic(all);
     add_lists(all);
     add_strings(all);
+    for (const char* const name : {"sprig_empty", "sprig_hasKey", "sprig_kindOf"})
+        all.at(name).is_shallow = true;
     // The same by another name.
     for (const auto& [name, known] : {std::pair{"lower", "toLower"},
                                       {"upper", "toUpper"},

@@ -5,12 +5,17 @@
 #include <cstdio>
 #include <memory>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/reading.hpp"
+#include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {
 namespace {
 
 using schema::JsonValue;
+
+// Both ask the kernel. Each word of a query of addresses may be a call of its own.
+constexpr std::size_t steps_of_a_file = 200, steps_of_a_query = 1000;
 
 struct Absent {
     std::string_view reason;
@@ -92,6 +97,7 @@ std::string formatted(WallTime now, std::string_view form) {
         {"4", text("%d", time.minutes().count())},
         {"5", text("%d", time.seconds().count())},
     }};
+    spend_steps(40 + form.size() * 2);
     std::string out;
     while (!form.empty()) {
         const auto* const part = std::ranges::find_if(
@@ -116,6 +122,7 @@ void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around
                           return JsonValue{*value};
                       }};
     all["file"] = {1, 1, [around](const Arguments& one) {
+                       spend_steps(steps_of_a_file);
                        auto content = around->read_file(text_in(one[0]));
                        if (!content) refuse(content.error().message);
                        return JsonValue{std::move(*content)};
@@ -123,6 +130,7 @@ void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around
     all["sockaddr"] = {1, Function::any, [around](const Arguments& words) {
                            std::string query;
                            for (const JsonValue& word : words) query += text_in(word) + " ";
+                           spend_steps(steps_of_a_query * (1 + query.size() / 16));
                            auto found = around->find_addresses(query);
                            if (!found) refuse(found.error().message);
                            return JsonValue{std::move(*found)};
@@ -159,26 +167,33 @@ void add_sprig_times(Functions& all, WallTime now) {
 
 // Notes that a template keeps by name while it is filled in.
 void add_scratch(Functions& all) {
-    auto notes = std::make_shared<JsonValue>(JsonValue::Object{});
-    const auto set = [notes](const Arguments& one, bool replaces) {
+    auto notes = std::make_shared<std::map<std::string, JsonValue>>();
+    const auto kept = [](const std::string& name, const JsonValue& value) {
+        spend_memory(sizeof(JsonValue::Member) + name.size());
+        spend_memory_for(value);
+        return sorted(value);
+    };
+    const auto set = [notes, kept](const Arguments& one, bool replaces) {
         const std::string name = text_in(one[0]);
-        if (replaces || notes->find(name) == nullptr) notes->set(name, one[1]);
+        if (replaces || !notes->contains(name)) (*notes)[name] = kept(name, one[1]);
         return JsonValue{""};
     };
-    const auto set_in_map = [notes](const Arguments& one, bool replaces) {
+    const auto set_in_map = [notes, kept](const Arguments& one, bool replaces) {
         const std::string name = text_in(one[0]), key = text_in(one[1]);
-        if (notes->find(name) == nullptr) notes->set(name, JsonValue::Object{});
-        JsonValue& map = *notes->find(name);
+        if (!notes->contains(name)) (*notes)[name] = kept(name, JsonValue::Object{});
+        JsonValue& map = notes->at(name);
         if (map.object() == nullptr) refuse("\"" + name + "\" is no map");
-        if (replaces || map.find(key) == nullptr) map.set(key, one[2]);
+        bool is_new = false;
+        JsonValue& slot = member_slot(map, key, &is_new);
+        if (replaces || is_new) slot = kept(key, one[2]);
         return JsonValue{""};
     };
     all["scratch.Key"] = {1, 1, [notes](const Arguments& one) {
-                              return JsonValue{notes->find(text_in(one[0])) != nullptr};
+                              return JsonValue{notes->contains(text_in(one[0]))};
                           }};
     all["scratch.Get"] = {1, 1, [notes](const Arguments& one) {
-                              const auto* const found = notes->find(text_in(one[0]));
-                              return found == nullptr ? JsonValue{} : sorted(*found);
+                              const auto found = notes->find(text_in(one[0]));
+                              return found == notes->end() ? JsonValue{} : found->second;
                           }};
     all["scratch.Set"] = {2, 2, [set](const Arguments& one) { return set(one, true); }};
     all["scratch.SetX"] = {2, 2, [set](const Arguments& one) { return set(one, false); }};
@@ -188,11 +203,11 @@ void add_scratch(Functions& all) {
         3, 3, [set_in_map](const Arguments& one) { return set_in_map(one, false); }};
     all["scratch.MapValues"] = {1, 1, [notes](const Arguments& one) {
                                     JsonValue::Array out;
-                                    const auto* const map = notes->find(text_in(one[0]));
-                                    if (map == nullptr) return JsonValue{out};
-                                    for (auto& [key, value] : object_in(sorted(*map)))
+                                    const auto map = notes->find(text_in(one[0]));
+                                    if (map == notes->end()) return JsonValue{out};
+                                    for (const auto& [key, value] : object_in(map->second))
                                         out.push_back(value);
-                                    return JsonValue{out};
+                                    return JsonValue{std::move(out)};
                                 }};
 }
 

@@ -3,8 +3,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/reading.hpp"
+#include "agent/go_template/values.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 #include "engine/jobspec/hcl/text.hpp"
@@ -34,13 +37,13 @@ std::string hmac(const std::string& message, const std::string& key) {
 
 template <char32_t (*Convert)(char32_t)>
 std::string in_case(const std::string& text) {
-    std::u32string points = hcl::code_points_of(text);
+    std::u32string points = points_in(text);
     for (char32_t& point : points) point = Convert(point);
     return hcl::utf8_of(points);
 }
 
 std::string title(const std::string& text) {
-    std::u32string points = hcl::code_points_of(text);
+    std::u32string points = points_in(text);
     bool within = false;
     for (char32_t& point : points) {
         if (!within) point = hcl::upper_case(point);
@@ -53,8 +56,11 @@ std::string title(const std::string& text) {
 constexpr std::string_view blanks = " \t\r\n\v\f";
 
 std::string trimmed(std::string text, std::string_view cut) {
-    text.erase(0, std::min(text.find_first_not_of(cut), text.size()));
-    text.erase(text.find_last_not_of(cut) + 1);
+    std::array<bool, 256> in_cut{};
+    for (const char c : cut) in_cut[static_cast<unsigned char>(c)] = true;
+    const auto is_cut = [&](char c) { return in_cut[static_cast<unsigned char>(c)]; };
+    while (!text.empty() && is_cut(text.back())) text.pop_back();
+    text.erase(text.begin(), std::ranges::find_if_not(text, is_cut));
     return text;
 }
 
@@ -62,9 +68,11 @@ std::string replaced(const std::string& from, const std::string& to, const std::
     if (from.empty()) refuse("what is to be replaced is empty");
     std::string out;
     for (std::size_t at = 0;;) {
-        const std::size_t found = text.find(from, at);
-        out += text.substr(at, found - at);
+        const std::size_t found = find_text(text, from, at);
+        out.append(text, at, found - at);
         if (found == std::string::npos) return out;
+        spend_steps();
+        check_text_size(out.size() + to.size());
         out += to;
         at = found + from.size();
     }
@@ -74,12 +82,15 @@ JsonValue split(const Arguments& all) {
     const std::string separator = text_in(all[0]), text = text_in(all[1]);
     JsonValue::Array parts;
     if (separator.empty()) {
-        for (const char32_t point : hcl::code_points_of(text))
+        for (const char32_t point : points_in(text)) {
+            check_size({parts.size(), 0});
             parts.emplace_back(hcl::utf8_of(std::u32string(1, point)));
+        }
         return parts;
     }
     for (std::size_t at = 0;;) {
-        const std::size_t found = text.find(separator, at);
+        const std::size_t found = find_text(text, separator, at);
+        check_size({parts.size(), 0});
         parts.emplace_back(text.substr(at, found - at));
         if (found == std::string::npos) return parts;
         at = found + separator.size();
@@ -90,14 +101,15 @@ JsonValue split_to_map(const Arguments& all) {
     const std::string between = text_in(all[1]);
     JsonValue map{JsonValue::Object{}};
     const JsonValue parts = split({all[0], all[2]});
+    spend_steps(parts.array()->size());
     for (const JsonValue& part : *parts.array()) {
-        const std::size_t at = part.text()->find(between);
+        const std::size_t at = find_text(*part.text(), between);
         if (part.text()->empty()) continue;
         if (at == std::string::npos || between.empty())
             refuse("there is no \"" + between + "\" in \"" + *part.text() + "\"");
-        map.set(part.text()->substr(0, at), part.text()->substr(at + between.size()));
+        member_slot(map, part.text()->substr(0, at)) = part.text()->substr(at + between.size());
     }
-    return sorted(map);
+    return map;
 }
 
 std::string url_form(std::string text) {
@@ -116,8 +128,25 @@ std::string decoded(std::string text, bool url) {
     return *bytes;
 }
 
-void check(const RE2& pattern) {
+// RE2 bounds the program that it compiles, but not the memory with which it parses a pattern.
+std::string pattern_in(const JsonValue& value) {
+    constexpr std::size_t pattern_bytes_max = 32UL << 10U;
+    std::string pattern = text_in(value);
+    if (pattern.size() > pattern_bytes_max)
+        refuse_at_limit("the regular expression is longer than 32 KiB; use several shorter ones");
+    return pattern;
+}
+
+// A match cannot be interrupted, so its worst case is paid for before it begins.
+void check(const RE2& pattern, const std::string& text) {
     if (!pattern.ok()) refuse(pattern.pattern() + ": " + pattern.error());
+    const auto program = static_cast<std::size_t>(pattern.ProgramSize());
+    const auto groups = static_cast<std::size_t>(pattern.NumberOfCapturingGroups());
+    constexpr std::size_t groups_max = 256;
+    if (groups > groups_max)
+        refuse_at_limit("the regular expression has more than 256 groups; write (?:...) for some");
+    spend_steps(20 + pattern.pattern().size() + program +
+                text.size() * program * (1 + groups / 16) / 32);
 }
 
 // $1, ${1} and ${name}, as Go's regexp expands them. What names no group is empty.
@@ -147,29 +176,46 @@ std::string expanded(const std::string& to, const RE2& pattern,
         else if (const auto& names = pattern.NamedCapturingGroups(); names.contains(name))
             group = static_cast<std::size_t>(names.at(name));
         if (group < groups.size()) out += std::string{groups[group]};
+        check_text_size(out.size());
         at = end - (braces ? 0 : 1);
     }
     return out;
 }
 
 JsonValue regex_replace(const Arguments& all) {
-    const RE2 pattern{text_in(all[0]), RE2::Quiet};
-    check(pattern);
+    const RE2 pattern{pattern_in(all[0]), RE2::Quiet};
     const std::string to = text_in(all[1]), text = text_in(all[2]);
+    check(pattern, text);
     std::vector<re2::StringPiece> groups(
         static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1);
     std::string out;
-    std::size_t at = 0, done = 0;
+    std::size_t at = 0, done = 0, scanned = 0;
     while (at <= text.size() && pattern.Match(text, at, text.size(), RE2::UNANCHORED, groups.data(),
                                               static_cast<int>(groups.size()))) {
         const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
         const std::size_t end = begin + groups[0].size();
         out += text.substr(done, begin - done);
         if (end > begin || begin != done || done == 0) out += expanded(to, pattern, groups);
+        check_text_size(out.size());
+        spend_steps(2 + to.size() / 8);
+        // Each match may have scanned all the rest of the text.
+        constexpr std::size_t scanned_between_checks = 4UL << 20U;
+        scanned += (text.size() - at) * static_cast<std::size_t>(pattern.ProgramSize());
+        if (scanned > scanned_between_checks) {
+            scanned = 0;
+            check_clock();
+        }
         done = end;
         at = end > begin ? end : end + 1;
     }
     return out + text.substr(std::min(done, text.size()));
+}
+
+JsonValue regex_match(const Arguments& all) {
+    const RE2 pattern{pattern_in(all[0]), RE2::Quiet};
+    const std::string text = text_in(all[1]);
+    check(pattern, text);
+    return RE2::PartialMatch(text, pattern);
 }
 
 JsonValue indented(const Arguments& all) {
@@ -179,7 +225,10 @@ JsonValue indented(const Arguments& all) {
     std::string out;
     bool begins = true;
     for (const char c : text_in(all[1])) {
-        if (begins && c != '\n') out += margin;
+        if (begins && c != '\n') {
+            check_text_size(out.size());
+            out += margin;
+        }
         out += c;
         begins = c == '\n';
     }
@@ -189,7 +238,11 @@ JsonValue indented(const Arguments& all) {
 // A function of strings alone.
 template <class Of>
 Function of_text(Of of) {
-    return {1, 1, [of](const Arguments& all) { return JsonValue{of(text_in(all[0]))}; }};
+    return {1, 1, [of](const Arguments& all) {
+                const std::string text = text_in(all[0]);
+                spend_steps(text.size() / 16);  // digests and encodings are slower than a copy
+                return JsonValue{of(text)};
+            }};
 }
 template <class Of>
 Function of_texts(Of of) {
@@ -220,11 +273,7 @@ void add_text_functions(Functions& all) {
     all["splitToMap"] = {3, 3, split_to_map};
     all["indent"] = {2, 2, indented};
     all["regexReplaceAll"] = {3, 3, regex_replace};
-    all["regexMatch"] = of_texts([](Text pattern, Text text) {
-        const RE2 compiled{pattern, RE2::Quiet};
-        check(compiled);
-        return RE2::PartialMatch(text, compiled);
-    });
+    all["regexMatch"] = {2, 2, regex_match};
     all["base64Encode"] = of_text([](Text text) { return hcl::base64_encoded(text); });
     all["base64Decode"] = of_text([](Text text) { return decoded(text, false); });
     all["base64URLEncode"] = of_text([](Text text) { return url_form(hcl::base64_encoded(text)); });

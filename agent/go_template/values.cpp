@@ -3,7 +3,9 @@
 
 #include <charconv>
 #include <cmath>
+#include <cstring>
 
+#include "agent/go_template/budget.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::agent::go_template {
@@ -32,7 +34,81 @@ namespace {
            b.kind());
 }
 
+// Behind the last member of this name, if the keys are in order. Written out, since the standard's
+// search may not be given keys that are not.
+std::size_t place_behind(const JsonValue::Object& members, std::string_view name) {
+    std::size_t low = 0;
+    for (std::size_t high = members.size(); low < high;) {
+        const std::size_t middle = low + (high - low) / 2;
+        spend_reading({1, name.size()});
+        if (name < members[middle].first)
+            high = middle;
+        else
+            low = middle + 1;
+    }
+    return low;
+}
+
+void append_shown(std::string& out, const JsonValue& value, const Style& style,
+                  std::string_view name) {
+    if (const auto* list = value.array()) {
+        out += '[';
+        const std::size_t begin = out.size();
+        for (const auto& one : *list) {
+            if (out.size() > begin) out += ' ';
+            append_shown(out, one, style, {});
+        }
+        out += ']';
+    } else if (const auto* members = value.object()) {
+        out += "map[";
+        const std::size_t begin = out.size();
+        for (const auto& [key, member] : *members) {
+            if (out.size() > begin) out += ' ';
+            out.append(key).push_back(':');
+            append_shown(out, member, style, key);
+        }
+        out += ']';
+    } else if (value.text() != nullptr) {
+        out += *value.text();
+    } else {
+        spend_steps();
+        out += shown(value, style, name);
+    }
+}
+
 }  // namespace
+
+const JsonValue* member_named(const JsonValue& value, std::string_view name) {
+    constexpr std::size_t few = 16;
+    const auto* const members = value.object();
+    if (members == nullptr) return nullptr;
+    if (members->size() > few) {
+        const std::size_t behind = place_behind(*members, name);
+        if (behind > 0 && (*members)[behind - 1].first == name)
+            return &(*members)[behind - 1].second;
+    }
+    spend_reading({1, name.size()}, members->size() / 2 + 1);
+    return value.find(name);
+}
+
+JsonValue& member_slot(JsonValue& map, std::string_view name, bool* is_new) {
+    JsonValue::Object& members = *map.object();
+    const std::size_t behind = place_behind(members, name);
+    const bool is_there = behind > 0 && members[behind - 1].first == name;
+    if (is_new != nullptr) *is_new = !is_there;
+    if (is_there) return members[behind - 1].second;
+    spend_reading({(members.size() - behind) / 2, 0});
+    const auto at = members.begin() + static_cast<std::ptrdiff_t>(behind);
+    return members.emplace(at, std::string{name}, JsonValue{})->second;
+}
+
+std::size_t find_text(std::string_view text, std::string_view part, std::size_t from) {
+    if (part.empty()) return from;
+    const void* const found =
+        ::memmem(text.data() + from, text.size() - from, part.data(), part.size());
+    if (found == nullptr) return std::string_view::npos;
+    return static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+}
 
 bool equal(const JsonValue& a, const JsonValue& b) {
     if (a.integer() != nullptr && b.integer() != nullptr) return *a.integer() == *b.integer();
@@ -84,6 +160,7 @@ std::string quoted_text(std::string_view text) {
         } else {
             out += c;
         }
+        check_text_size(out.size());
     }
     return out + '"';
 }

@@ -16,6 +16,16 @@ namespace drover::agent::go_template {
 [[nodiscard]] bool equal(const schema::JsonValue& a, const schema::JsonValue& b);
 [[nodiscard]] bool less(const schema::JsonValue& a, const schema::JsonValue& b);
 
+// The member of an object; null where there is none. It is quick where the keys are in order.
+[[nodiscard]] const schema::JsonValue* member_named(const schema::JsonValue& value,
+                                                    std::string_view name);
+// The member of an object whose keys are in order. A missing one is added as null, in its place.
+[[nodiscard]] schema::JsonValue& member_slot(schema::JsonValue& map, std::string_view name,
+                                             bool* is_new = nullptr);
+// As std::string::find, but in linear time for every input.
+[[nodiscard]] std::size_t find_text(std::string_view text, std::string_view part,
+                                    std::size_t from = 0);
+
 // The value as Go prints it: [a b], map[k:v]. `name` is that of its field.
 [[nodiscard]] std::string shown(const schema::JsonValue& value, const Style& style = {},
                                 std::string_view name = {});

@@ -7,6 +7,7 @@
 #include <ctime>
 #include <utility>
 
+#include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/reading.hpp"
 #include "engine/base/quoted.hpp"
@@ -113,6 +114,8 @@ JsonValue nomad_service(ClusterReader& reader, Asker& asker, const Arguments& al
     const ServiceQuery query = service_query(reader, query_in(all.back()));
     const JsonValue* const known = asker.ask(reader.service(query.name));
     if (known == nullptr) return JsonValue::Array{};
+    // The result may be far smaller than the list that is searched, or hashed for a choice.
+    go_template::spend_steps(known->array()->size() * (all.size() == 3 ? 8 : 1));
     std::vector<const JsonValue*> instances;
     for (const JsonValue& one : *known->array()) {
         if (is_asked_for(one, query)) instances.push_back(&one);
