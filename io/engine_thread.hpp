@@ -34,6 +34,7 @@ struct EngineThreadOptions {
     std::size_t batch_count_max = 4096;  // inputs of one step; the rest waits for the next
 };
 
+// now: the engine's own thread makes the step, and no caller of step_or_wake() does.
 // later: the bringer calls step_or_wake() when it has brought all that it has.
 enum class Wake : std::uint8_t { now, later };
 
@@ -80,8 +81,7 @@ public:
         {
             std::unique_lock lock{mutex_};
             if (!running_ || stepping_) return;  // who steps looks again afterwards
-            if (!stopping_ && visits_.empty() && !queue_.empty() && queue_.size() <= few)
-                step(lock);
+            if (!stopping_ && visits_.empty() && is_short_step()) step(lock);
             if (!own_thread_needed()) return;
         }
         wake_.notify_one();
@@ -110,11 +110,18 @@ private:
     // Charged for every input beside its payload, so that a flood of empty ones is bounded too.
     static constexpr std::size_t input_overhead = sizeof(Input) + 64;
     // More inputs than these are worth waking a thread, which leaves this one free to bring more.
-    static constexpr std::size_t few = 4;
+    static constexpr std::size_t few = 4, few_bytes = std::size_t{256} << 10;
     struct Queued {
         Input input;
         std::size_t bytes;
+        Wake wake;
     };
+
+    [[nodiscard]] bool is_short_step() const {
+        return !queue_.empty() && queue_.size() <= few && queued_bytes_ <= few_bytes &&
+               std::ranges::all_of(queue_,
+                                   [](const Queued& one) { return one.wake == Wake::later; });
+    }
 
     bool enqueue(Input input, std::size_t bytes, bool always, Wake wake) {
         {
@@ -122,7 +129,7 @@ private:
             if (stopping_) return false;
             if (!always && queued_bytes_ + bytes > options_.queue_bytes_max) return false;
             queued_bytes_ += bytes;
-            queue_.push_back(Queued{std::move(input), bytes});
+            queue_.push_back(Queued{std::move(input), bytes, wake});
             if (stepping_) return true;  // who steps looks again afterwards
         }
         if (wake == Wake::now) wake_.notify_one();

@@ -138,6 +138,16 @@ TEST(EngineThread, who_brings_an_input_to_an_idle_engine_can_step_it) {
     while (!stepped_here(Wake::later, 2) && tries < 1000) ++tries;
     EXPECT_LT(tries, 1000);
     EXPECT_FALSE(stepped_here(Wake::later, 100)) << "many are worth waking it";
+    // The transport calls step_or_wake() after every read, whatever that has brought.
+    for (std::size_t i = 0; i < 300; ++i) {
+        const bool is_large = i % 2 == 0;
+        const int mark = 1'000'000 * static_cast<int>(i + 1);
+        thread.deliver(1'000'000, is_large ? 1U << 20U : 0U, is_large ? Wake::later : Wake::now);
+        thread.step_or_wake();
+        ASSERT_TRUE(told.wait_until(
+            [&](const std::vector<Told>& all) { return all.back().effect >= mark; }));
+        ASSERT_NE(told.values().back().on, std::this_thread::get_id()) << i;
+    }
 }
 
 TEST(EngineThread, what_arrives_during_a_step_of_another_thread_is_left_to_its_own) {
