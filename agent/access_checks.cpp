@@ -224,6 +224,9 @@ void AccessChecks::close() {
 }
 
 void AccessChecks::check(const NodeRequest& request, bool runs_here, OnVerdict then) {
+    // Every verdict is passed on behind the door, so close() waits for one that uses the node.
+    const std::lock_guard lock{impl_->door};
+    if (impl_->is_closed) return then(fail(Errc::overloaded, "this agent is stopping; try again"));
     if (!is_enabled_) return then(Grant{});
     if (request.inspection) return impl_->check_inspection(*request.inspection, then);
     if (!request.file && !request.wish && !request.command)

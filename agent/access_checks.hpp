@@ -39,7 +39,7 @@ public:
 
     // It counts for streams that begin from now on.
     void set_enabled(bool is_enabled) { is_enabled_ = is_enabled; }
-    // After it the servers are asked nothing, and no verdict is passed on.
+    // After it the servers are asked nothing, and nothing is allowed, also without access control.
     void close();
 
     // `then` is called once, on any thread. `runs_here` says that the node is this agent's.

@@ -46,6 +46,13 @@ std::string told(const Addressing& addresses) {
            ", serf at " + addresses.serf.advertised;
 }
 
+// reset() would clear the pointer first, while threads that the destructor joins still read it.
+template <class Part>
+void destroy_then_clear(std::unique_ptr<Part>& part) {
+    std::default_delete<Part>{}(part.get());
+    (void)part.release();  // NOLINT(bugprone-unused-return-value): it is deleted
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Agent>> Agent::start(Config config, OnHalt on_halt, LoadConfig load_config) {
@@ -79,12 +86,12 @@ Agent::Impl::~Impl() {
     watch.reset();
     join_limit.reset();
     dns_server.reset();
+    if (logs) logs->close();  // streams of other agents use the inspector, the pools and the node
     if (own_inspector) own_inspector->stop();
     http.clear();
     measuring.stop();
     serf_work.stop();
     api.reset();
-    if (logs) logs->close();
     if (node_lines) node_lines->stop();
     client.reset();
     // A dev agent is the only server of its cluster: no other one could take over leadership.
@@ -94,7 +101,7 @@ Agent::Impl::~Impl() {
     // The transport's handlers use the server; the server's thread uses the transport.
     if (server) server->stop();
     if (node_proofs) node_proofs->stop();
-    transport.reset();
+    destroy_then_clear(transport);
     node_proofs.reset();
     logs.reset();
     link.reset();

@@ -33,9 +33,10 @@ struct NodeService::Impl {
         std::unique_ptr<Reading> reading;  // goes first: it uses the others
     };
     struct AllServed {
+        std::mutex ending;  // is held while readings are ended; it is taken first
         std::mutex mutex;
         std::list<std::shared_ptr<Served>> list;
-        void sweep();
+        void sweep(bool all = false);
     };
     static void sweep_soon(const std::shared_ptr<AllServed>& served);
 
@@ -137,12 +138,13 @@ struct Joined {
 
 }  // namespace
 
-void NodeService::Impl::AllServed::sweep() {
+void NodeService::Impl::AllServed::sweep(bool all) {
+    const std::lock_guard one_at_a_time{ending};
     std::list<std::shared_ptr<Served>> over;
     const std::lock_guard lock{mutex};
     for (auto one = list.begin(); one != list.end();) {
         const auto next = std::next(one);
-        if ((*one)->over) over.splice(over.end(), list, one);
+        if (all || (*one)->over) over.splice(over.end(), list, one);
         one = next;
     }
 }
@@ -273,15 +275,14 @@ void NodeService::Impl::pass_on(io::Transport& transport, const io::Target& next
 NodeService::NodeService(Rounds& rounds, std::string local_node, Local here, bool passes_on)
     : impl_{std::make_unique<Impl>(rounds, std::move(local_node), std::move(here), passes_on)} {}
 
-NodeService::~NodeService() {
-    close();
-    const std::lock_guard lock{impl_->served->mutex};
-    impl_->served->list.clear();
-}
+NodeService::~NodeService() { close(); }
 
 AccessChecks& NodeService::access() { return impl_->access; }
 
-void NodeService::close() { impl_->access.close(); }
+void NodeService::close() {
+    impl_->access.close();
+    impl_->served->sweep(true);
+}
 
 void NodeService::serve(io::Transport& transport, const std::string& bytes, io::Stream stream) {
     const auto request = read_opening(bytes);
@@ -290,6 +291,9 @@ void NodeService::serve(io::Transport& transport, const std::string& bytes, io::
     const bool is_here = request->node && request->node->text() == impl_->local_node;
     if (!request->inspection && (!request->node || (!is_here && !impl_->passes_on)))
         return refuse(stream, Errc::not_found, "this agent does not know the node");
+    // The inspector is published after the node, so whoever sees it may use the node.
+    if (is_here && impl_->here.inspector->load() == nullptr)
+        return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
     impl_->access.check(
         *request, is_here,
         [impl = impl_.get(), &transport, bytes, wanted = *request, is_here,

@@ -46,7 +46,7 @@ public:
 
     // The agent's own readings and commands are watched by the same checks.
     [[nodiscard]] AccessChecks& access();
-    // The servers are asked nothing after it, so the transport may go.
+    // After it no stream uses the node or asks the servers, so the node and the transport may go.
     void close();
 
 private:
