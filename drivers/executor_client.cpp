@@ -8,7 +8,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <csignal>
 #include <filesystem>
 
@@ -155,6 +157,16 @@ std::string task_name_of(const RunDirectory& run) {
     return std::filesystem::path{run.path()}.parent_path().parent_path().filename().string();
 }
 
+// A start ends all that earlier attempts have left before it launches its executor.
+bool has_successor(const RunDirectory& run) {
+    const auto runs = runs_in(std::filesystem::path{run.path()}.parent_path().parent_path());
+    const auto own = std::ranges::find_if(
+        runs, [&](const auto& one) { return one.second.path() == run.path(); });
+    return own != runs.end() && std::any_of(std::next(own), runs.end(), [](const auto& later) {
+               return later.second.executor().has_value();
+           });
+}
+
 // What an executor that was itself killed may have left: the main process was killed with it by
 // the kernel, its children were not, and some may have a session of their own. They are known by
 // the environment that they were started with. Without its leader, a session's number alone proves
@@ -168,7 +180,11 @@ void kill_orphans(const RunDirectory& run, const TaskRecord& task) {
     constexpr int rounds_max = 10;
     for (int round = 0; round < rounds_max; ++round) {
         bool found = false;
-        for (const pid_t one : every_process()) {
+        const std::vector<pid_t> all = every_process();
+        // The processes of a later attempt have the same environment. Asked after the listing,
+        // since an executor is recorded before its task runs.
+        if (has_successor(run)) return;
+        for (const pid_t one : all) {
             const auto stat = process_stat(one);
             if (!stat || stat->start_ticks < task.process.start_ticks) continue;
             if (!was_started_with(one, allocation)) continue;
@@ -249,6 +265,27 @@ Result<void> end_run(const RunDirectory& run) {
         group.remove();
     }
     return {};
+}
+
+Result<void> shut_down_run(const RunDirectory& run) {
+    if (const auto executor = run.executor()) signal_process(*executor, SIGTERM);
+    (void)wait_for_end(run, end_patience);
+    return end_run(run);
+}
+
+std::map<std::uint64_t, RunDirectory> runs_in(const std::string& task_dir) {
+    std::map<std::uint64_t, RunDirectory> runs;
+    DIR* listing = ::opendir((task_dir + "/executor").c_str());
+    if (listing == nullptr) return runs;
+    while (const dirent* entry = ::readdir(listing)) {
+        const std::string name = entry->d_name;
+        const char* const end = name.data() + name.size();
+        std::uint64_t attempt = 0;
+        if (std::from_chars(name.data(), end, attempt).ptr == end)
+            runs.emplace(attempt, RunDirectory{task_dir + "/executor/" + name});
+    }
+    ::closedir(listing);
+    return runs;
 }
 
 Result<void> end_runs(const std::string& task_dir, const std::string& except) {

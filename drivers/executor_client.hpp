@@ -2,6 +2,8 @@
 // run is left. All calls block, with a limit.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -30,6 +32,12 @@ void kill_task(const RunDirectory& run);
 
 // Kills task and executor and returns when both are gone. Returns at once when they already are.
 [[nodiscard]] Result<void> end_run(const RunDirectory& run);
+
+// As end_run(), but the task first gets its own kill signal and a few seconds to end.
+[[nodiscard]] Result<void> shut_down_run(const RunDirectory& run);
+
+// The runs that a task directory knows of, by attempt.
+[[nodiscard]] std::map<std::uint64_t, RunDirectory> runs_in(const std::string& task_dir);
 
 // Ends every run that a task directory knows of, except one. For an allocation that is destroyed,
 // and before another attempt starts: a task directory holds at most one running task.

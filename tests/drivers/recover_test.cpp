@@ -195,6 +195,25 @@ TEST(Recover, a_killed_executor_takes_its_task_along_and_the_loss_is_told) {
     EXPECT_NE(found->reason.find("the executor was killed"), std::string::npos) << found->reason;
 }
 
+TEST(Recover, the_cleanup_of_a_lost_attempt_spares_the_next_one) {
+    TemporaryDirectory root;
+    ScriptTask task{root.path(), "exec sleep 1000"};
+    task.spec.environment.emplace_back("NOMAD_TASK_NAME", task.spec.task);
+    RawExec driver{raw_exec_options()};
+    ExitCatcher catcher;
+    const auto first = driver.start(task.spec, catcher.callback());
+    ASSERT_TRUE(first.has_value()) << first.error().message;
+    signal_process(*task.run().executor(), SIGKILL);
+    EXPECT_FALSE(catcher.wait().succeeded());
+    task.spec.attempt = 2;
+    ExitCatcher next;
+    const auto second = driver.start(task.spec, next.callback());
+    ASSERT_TRUE(second.has_value()) << second.error().message;
+    EXPECT_TRUE(driver.destroy(first->handle).has_value());
+    EXPECT_TRUE(driver.signal(second->handle, "SIGTERM").has_value());
+    EXPECT_EQ(next.wait().signal, SIGTERM);
+}
+
 TEST(Recover, a_task_does_not_outlive_its_executor_even_when_no_agent_is_there) {
     TemporaryDirectory root;
     ScriptTask task{root.path(), "trap '' INT TERM HUP; echo ready; while :; do sleep 0.01; done"};
