@@ -56,7 +56,7 @@ void ClientHost::act(const client::TaskKey& key, const TemplateWish& wish) {
 }
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {
-    work_.deliver([this, effect] {
+    work_.deliver(DriverThreads::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return;
         for (const client::ScriptPtr& script : effect.scripts) {
@@ -137,7 +137,8 @@ std::unique_ptr<RunningCommand> ClientHost::run(CommandWish wish, CommandReceive
 }
 
 void ClientHost::signal_tasks(const client::SignalTasks& effect) {
-    work_.deliver([this, effect] {
+    const std::string owner = effect.tasks.empty() ? "" : effect.tasks.front().second.driver;
+    work_.deliver(DriverThreads::Lane::urgent, owner, [this, effect] {
         std::optional<Error> refusal;
         for (const auto& [key, handle] : effect.tasks) {
             drivers::Driver* const driver = drivers_.find(handle.driver);

@@ -1,5 +1,6 @@
 // Work that hangs does not hold up the rest.
 #include "agent/driver_threads.hpp"
+#include "agent/starting_tasks.hpp"
 
 #include <gtest/gtest.h>
 
@@ -41,6 +42,46 @@ TEST(DriverThreads, others_join_where_all_hang_and_leave_when_they_are_done) {
     EXPECT_TRUE(eventually([&] { return threads.threads() == 2; }));
     threads.deliver([&] { ++done; });
     EXPECT_TRUE(eventually([&] { return done == 101; }));
+}
+
+TEST(DriverThreads, starts_that_hang_take_few_threads_and_hold_up_no_other_lane_or_owner) {
+    using Lane = DriverThreads::Lane;
+    std::atomic<int> hanging{0};
+    std::atomic<int> done{0};
+    DriverThreads threads{1, milliseconds{1}, {{{1, 1}, {1, 1}, {5, 3}}}};
+    std::promise<void> answer;
+    const auto hang = [&, hangs = answer.get_future().share()] {
+        ++hanging;
+        hangs.wait();
+    };
+    for (int i = 0; i < 100; ++i) threads.deliver(Lane::starts, "a", hang);
+    threads.deliver(Lane::starts, "b", [&] { ++done; });
+    EXPECT_TRUE(eventually([&] { return done == 1 && hanging == 3; }));
+    for (int i = 0; i < 100; ++i) threads.deliver(Lane::starts, "b", hang);
+    EXPECT_TRUE(eventually([&] { return hanging == 5; }));
+
+    std::stop_source unwanted;
+    threads.deliver(Lane::starts, "a", [&] { ++done; }, unwanted.get_token());
+    threads.deliver(Lane::urgent, "", [&] { ++done; });
+    threads.deliver([&] { ++done; });
+    EXPECT_TRUE(eventually([&] { return done == 3; }));
+    unwanted.request_stop();
+    EXPECT_TRUE(eventually([&] { return done == 4; }));
+    EXPECT_EQ(hanging, 5);
+    EXPECT_LE(threads.threads(), 8U);
+    answer.set_value();
+    EXPECT_TRUE(eventually([&] { return hanging == 200; }));
+}
+
+TEST(StartingTasks, a_start_waits_for_the_cleanup_of_its_own_task_only) {
+    StartingTasks tasks;
+    std::string started;
+    tasks.begin_cleanup({Uuid{}, "a", 1});
+    tasks.after_cleanup({Uuid{}, "a", 2}, [&] { started += 'a'; });
+    tasks.after_cleanup({Uuid{}, "b", 2}, [&] { started += 'b'; });
+    EXPECT_EQ(started, "b");
+    tasks.end_cleanup({Uuid{}, "a", 1});
+    EXPECT_EQ(started, "ba");
 }
 
 TEST(DriverThreads, what_has_begun_is_finished_and_the_rest_dropped) {
