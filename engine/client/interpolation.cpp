@@ -82,7 +82,8 @@ std::string Interpolation::text(std::string_view source) const {
         std::string_view name = source.substr(open + 2, close - open - 2);
         while (!name.empty() && name.front() == ' ') name.remove_prefix(1);
         while (!name.empty() && name.back() == ' ') name.remove_suffix(1);
-        if (const auto known = find(name)) {
+        if (const auto known = is_exhausted() ? std::nullopt : find(name)) {
+            inserted_bytes_ += known->size();
             result += *known;
         } else {
             result += source.substr(open, close + 1 - open);

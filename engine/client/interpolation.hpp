@@ -2,6 +2,7 @@
 // nobody knows stays as it stands, and "$${" stands for a literal "${".
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -36,12 +37,21 @@ public:
     // The configuration and the user; the environment is made elsewhere.
     void apply(schema::Task& task) const;
 
+    // A short text may name a long value any number of times. Once all calls together have put in
+    // this much, further names stay as they stand, and the task must not start.
+    static constexpr std::size_t inserted_bytes_max = std::size_t{32} << 20;
+    static constexpr const char* exhausted_text =
+        "the values of all ${...} in the task come to more than 32 MiB; name large values less "
+        "often, or put them into a file with a template";
+    [[nodiscard]] bool is_exhausted() const { return inserted_bytes_ > inserted_bytes_max; }
+
 private:
     [[nodiscard]] std::optional<std::string> find(std::string_view name) const;
 
     const schema::Node* node_;
     std::string region_;
     Variables environment_;
+    mutable std::size_t inserted_bytes_ = 0;
 };
 
 }  // namespace drover::client
