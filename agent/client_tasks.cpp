@@ -125,6 +125,12 @@ std::string user_refusal(const schema::Task& task) {
            "\": choose another user, or change \"user.denylist\" in the client's options";
 }
 
+// The children of a periodic or parameterized job share their parent's threads.
+std::string owner_of_start(const client::StartTask& start) {
+    const std::string& job = start.allocation->job_id();
+    return start.allocation->namespace_() + "/" + job.substr(0, job.find('/'));
+}
+
 }  // namespace
 
 void ClientHost::note_running(const client::TaskKey& key, const drivers::TaskHandle& handle) {
@@ -190,50 +196,34 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
 void ClientHost::start_task(client::StartTask&& asked) {
     const auto given_up = starting_.begin(asked.key);
     // Held once: an environment may be large.
-    work_.deliver(
-        [this, given_up, start = std::make_shared<const client::StartTask>(std::move(asked))] {
-            const client::StartTask& effect = *start;
-            drivers::Driver* const driver = drivers_.find(effect.task->driver());
-            if (driver == nullptr) {
-                return start_failed(
-                    effect.key, "this node has no driver \"" + effect.task->driver() + "\"", false);
-            }
-            if (attach_task(effect, *driver)) return;
-            if (!drivers_.is_offered(effect.task->driver())) {
-                return start_failed(
-                    effect.key,
-                    "the options of this node's client exclude the driver " + effect.task->driver(),
-                    false);
-            }
-            if (config_.client.denies_user(effect.task->driver(), effect.task->user()))
-                return start_failed(effect.key, user_refusal(*effect.task), false);
-            // Tokens and the data of templates may take any time to come. A start that waits for
-            // them holds no thread, or stops and signals would queue behind it.
-            using Outcome = tl::expected<PreparedTask, SetupFailure>;
-            const auto launch = [this, start, driver, given_up](const Outcome& filled) {
-                if (filled) return launch_task(*start, *filled, *driver, given_up);
-                setups_->ended(start->key);
-                start_failed(start->key, filled.error().reason, filled.error().recoverable);
-            };
-            const auto fill = [this, start, given_up, launch](Outcome given) {
-                if (!given || !TaskSetups::needs_filling(*start->task)) return launch(given);
-                setups_->fill(
-                    start, std::move(*given), progress_of(start->key, "Template"), given_up,
-                    [this, launch](Outcome outcome) {
-                        work_.deliver([launch, filled = std::move(outcome)] { launch(filled); });
-                    });
-            };
-            auto prepared = setups_->prepare(effect, progress_of(effect.key, ""), given_up);
-            if (!prepared || !setups_->needs_tokens(effect)) return fill(std::move(prepared));
-            const auto ready = std::make_shared<PreparedTask>(std::move(*prepared));
-            setups_->log_in(effect, progress_of(effect.key, ""), given_up,
-                            [this, start, ready, fill](const std::optional<SetupFailure>& failure) {
-                                work_.deliver([this, start, ready, fill, failure] {
-                                    if (failure) return fill(tl::unexpected{*failure});
-                                    fill(setups_->give_tokens(*start, std::move(*ready)));
-                                });
-                            });
-        });
+    const auto start = std::make_shared<const client::StartTask>(std::move(asked));
+    const auto run = [this, given_up, owner = owner_of_start(*start)](DriverThreads::Work work) {
+        work_.deliver(DriverThreads::Lane::starts, owner, std::move(work), given_up);
+    };
+    const auto begin = [this, start, given_up, run] {
+        const client::StartTask& effect = *start;
+        const std::string& name = effect.task->driver();
+        drivers::Driver* const driver = drivers_.find(name);
+        if (driver == nullptr)
+            return start_failed(effect.key, "this node has no driver \"" + name + "\"", false);
+        if (attach_task(effect, *driver)) return;
+        if (!drivers_.is_offered(name)) {
+            return start_failed(
+                effect.key, "the options of this node's client exclude the driver " + name, false);
+        }
+        if (config_.client.denies_user(name, effect.task->user())) {
+            return start_failed(
+                effect.key, setups_->redaction_of(effect).apply(user_refusal(*effect.task)), false);
+        }
+        const auto launch = [this, start, driver, given_up](const TaskSetups::Outcome& prepared) {
+            if (prepared) return launch_task(*start, *prepared, *driver, given_up);
+            setups_->ended(start->key);
+            start_failed(start->key, prepared.error().reason, prepared.error().recoverable);
+        };
+        setups_->prepare({start, given_up, run, progress_of(effect.key, ""),
+                          progress_of(effect.key, "Template"), launch});
+    };
+    starting_.after_cleanup(start->key, [run, begin] { run(begin); });
 }
 
 std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& key,
@@ -246,13 +236,17 @@ std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& 
 void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask& prepared,
                              drivers::Driver& driver, const std::stop_token& given_up) {
     drivers::TaskSpec spec = spec_of(effect, prepared);
-    spec.on_progress = progress_of(effect.key, "");
+    spec.on_progress = [report = progress_of(effect.key, ""), redaction = prepared.redaction](
+                           const std::string& message) { report(redaction.apply(message)); };
     spec.given_up = given_up;
     auto started = driver.start(
-        spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
+        spec, [this, key = effect.key, redaction = prepared.redaction](drivers::TaskExit exit) {
+            exit.error = redaction.apply(exit.error);
+            exited(key, exit);
+        });
     if (!started) {
         setups_->ended(effect.key);
-        return start_failed(effect.key, started.error().message,
+        return start_failed(effect.key, prepared.redaction.apply(started.error().message),
                             drivers::is_recoverable(started.error()));
     }
     starting_.end(effect.key);
@@ -265,7 +259,7 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
 }
 
 void ClientHost::recover_task(const client::RecoverTask& effect) {
-    work_.deliver([this, effect] {
+    work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) {
             engine_->deliver(client::TaskRecoveryFailed{
@@ -293,7 +287,7 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
 
 void ClientHost::stop_task(const client::StopTask& effect) {
     if (effect.handle.driver.empty()) return starting_.give_up(effect.key);
-    work_.deliver([this, effect] {
+    work_.deliver(DriverThreads::Lane::urgent, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return;
         auto stopped = driver->stop(to_driver(effect.handle), effect.signal, effect.kill_timeout);
@@ -303,9 +297,10 @@ void ClientHost::stop_task(const client::StopTask& effect) {
 }
 
 void ClientHost::destroy_task(const client::DestroyTask& effect) {
-    work_.deliver([this, effect] {
+    starting_.begin_cleanup(effect.key);
+    work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
-        if (driver == nullptr) return;
+        if (driver == nullptr) return starting_.end_cleanup(effect.key);
         {
             const std::lock_guard lock{running_mutex_};
             running_.erase(effect.key);
@@ -314,6 +309,7 @@ void ClientHost::destroy_task(const client::DestroyTask& effect) {
         if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
             log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);
         }
+        starting_.end_cleanup(effect.key);
     });
 }
 

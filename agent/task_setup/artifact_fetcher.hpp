@@ -24,6 +24,8 @@ public:
     ArtifactFetcher(const ArtifactFetcher&) = delete;
     ArtifactFetcher& operator=(const ArtifactFetcher&) = delete;
 
+    // Readable when wait() has something to do; negative where no process could be started.
+    [[nodiscard]] int descriptor() const { return answers_.get(); }
     // How it went; none where it still works after a moment.
     [[nodiscard]] std::optional<fetch::Outcome> wait(std::chrono::milliseconds moment);
 

@@ -1,17 +1,39 @@
 // See artifact_store.hpp.
 #include "agent/task_setup/artifact_store.hpp"
 
+#include <poll.h>
+
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "agent/log.hpp"
+#include "agent/task_setup/artifact_fetcher.hpp"
 
 namespace drover::agent {
+namespace {
 
-using drivers::UniqueFd;
+constexpr std::size_t fetchers_max = 256;  // further downloads wait for their turn
+constexpr int tending_pause_ms = 50;       // until new and abandoned downloads are noticed
+
+}  // namespace
+
+struct ArtifactStore::Download {
+    struct Waiter {
+        std::stop_token given_up;
+        OnFetched then;
+    };
+
+    std::string key;  // empty: it is not shared
+    DownloadRequest request;
+    Fetched folder;
+    std::vector<Waiter> waiters{};
+    // Only the thread in tend() uses these. The process ends before its folder is removed.
+    std::unique_ptr<ArtifactFetcher> fetcher{};
+    bool is_done{};
+};
 
 FetchedFolder::~FetchedFolder() {
-    fetcher.reset();
     if (auto removed = drivers::remove_tree(path_); !removed)
         log(LogLevel::warn, "client.artifact", removed.error().message);
 }
@@ -21,71 +43,86 @@ ArtifactStore::ArtifactStore(ArtifactRules rules, std::string folder)
     (void)drivers::remove_tree(folder_);
 }
 
-Fetched ArtifactStore::join(const std::string& key, bool shared) {
-    if (const auto known = shared_.find(key); shared && known != shared_.end())
-        return known->second;
-    auto fetched = std::make_shared<FetchedFolder>(folder_ + "/" + std::to_string(++count_));
-    if (shared) shared_[key] = fetched;
-    return fetched;
-}
+ArtifactStore::~ArtifactStore() = default;
 
-// The next task that asks for this artifact starts a download of its own: the source may have
-// changed.
-void ArtifactStore::finish(const std::string& key, const Fetched& fetched, fetch::Outcome outcome) {
-    fetched->outcome = std::move(outcome);
-    fetched->done = true;
-    if (const auto known = shared_.find(key); known != shared_.end() && known->second == fetched)
-        shared_.erase(known);
-}
-
-Fetched ArtifactStore::fetch(const fetch::Order& order, const UniqueFd& file,
-                             const std::stop_token& given_up) {
-    const std::string key = to_text(order);
-    std::unique_lock lock{mutex_};
-    const Fetched fetched = join(key, !file.valid());
-    ++fetched->wanted;
-    while (!fetched->done && !given_up.stop_requested()) {
-        if (fetched->tended) {
-            changed_.wait(lock, given_up, [&] { return fetched->done || !fetched->tended; });
-            continue;
-        }
-        fetched->tended = true;
-        lock.unlock();
-        auto outcome = tend(*fetched, order, file, given_up);
-        lock.lock();
-        fetched->tended = false;
-        if (outcome) finish(key, fetched, std::move(*outcome));
-        changed_.notify_all();
-    }
-    --fetched->wanted;
-    if (fetched->done) return fetched;
-    if (fetched->wanted == 0) finish(key, fetched, {"no task waits for it any more", true});
-    lock.unlock();
-    return {};  // and with its last owner the download ends
-}
-
-std::optional<fetch::Outcome> ArtifactStore::tend(FetchedFolder& fetched, const fetch::Order& order,
-                                                  const UniqueFd& file,
-                                                  const std::stop_token& given_up) {
-    if (!fetched.fetcher) {
-        if (auto made = drivers::make_directories(fetched.path()); !made)
-            return fetch::Outcome{made.error().message, true};
-        fetched.fetcher =
-            std::make_unique<ArtifactFetcher>(order, fetched.path(), rules_.environment, file);
-    }
-    while (!given_up.stop_requested()) {
-        if (stopping_) return fetch::Outcome{"the agent is ending", true};
-        auto outcome = fetched.fetcher->wait(std::chrono::milliseconds{100});
-        if (!outcome) continue;
-        fetched.fetcher.reset();
-        return outcome;
-    }
-    return std::nullopt;
-}
-
-bool ArtifactStore::is_last_user(const Fetched& fetched) {
+void ArtifactStore::fetch(DownloadRequest request, std::stop_token given_up, OnFetched then) {
+    std::string key = request.file.valid() ? "" : to_text(request.order);
     const std::lock_guard lock{mutex_};
-    return fetched.use_count() == 1;
+    auto download =
+        key.empty() ? downloads_.end() : std::ranges::find(downloads_, key, &Download::key);
+    if (download == downloads_.end()) {
+        auto folder = std::make_shared<FetchedFolder>(folder_ + "/" + std::to_string(++count_));
+        download = downloads_.insert(
+            downloads_.end(), Download{std::move(key), std::move(request), std::move(folder)});
+    }
+    download->waiters.push_back({std::move(given_up), std::move(then)});
+}
+
+void ArtifactStore::tend() {
+    {
+        const std::lock_guard lock{mutex_};
+        if (std::exchange(is_tended_, true)) return;
+    }
+    while (!stopping_) {
+        work_on(settle());
+        const std::lock_guard lock{mutex_};
+        if (!downloads_.empty()) continue;
+        is_tended_ = false;
+        return;
+    }
+}
+
+// A download that has ended is forgotten: the next task fetches anew, since the source may change.
+std::vector<ArtifactStore::Download*> ArtifactStore::settle() {
+    std::vector<Download*> active;
+    std::vector<std::pair<OnFetched, Fetched>> answers;
+    Downloads ended;
+    {
+        const std::lock_guard lock{mutex_};
+        for (auto next = downloads_.begin(); next != downloads_.end();) {
+            const auto one = next++;
+            for (Download::Waiter& waiter : one->waiters) {
+                if (!one->is_done && !waiter.given_up.stop_requested()) continue;
+                answers.emplace_back(std::exchange(waiter.then, nullptr),
+                                     one->is_done ? one->folder : nullptr);
+            }
+            std::erase_if(one->waiters, [](const auto& waiter) { return !waiter.then; });
+            if (one->waiters.empty())
+                ended.splice(ended.end(), downloads_, one);
+            else if (active.size() < fetchers_max)
+                active.push_back(&*one);
+        }
+    }
+    ended.clear();
+    for (auto& [then, fetched] : answers) then(std::move(fetched));
+    return active;
+}
+
+void ArtifactStore::work_on(const std::vector<Download*>& downloads) const {
+    if (downloads.empty()) return;
+    const auto finish = [](Download& download, fetch::Outcome outcome) {
+        download.fetcher.reset();
+        download.folder->outcome = std::move(outcome);
+        download.is_done = true;
+    };
+    std::vector<pollfd> answers;
+    for (Download* const one : downloads) {
+        if (!one->fetcher) {
+            if (auto made = drivers::make_directories(one->folder->path()); !made) {
+                finish(*one, {made.error().message, true});
+                continue;
+            }
+            one->fetcher = std::make_unique<ArtifactFetcher>(
+                one->request.order, one->folder->path(), rules_.environment, one->request.file);
+        }
+        answers.push_back({one->fetcher->descriptor(), POLLIN, 0});
+    }
+    (void)::poll(answers.data(), answers.size(), tending_pause_ms);
+    for (Download* const one : downloads) {
+        if (!one->fetcher) continue;
+        if (auto outcome = one->fetcher->wait(std::chrono::milliseconds{0}))
+            finish(*one, std::move(*outcome));
+    }
 }
 
 }  // namespace drover::agent

@@ -1,19 +1,19 @@
 // Fetches artifacts, each by a process of its own. Tasks of this node that want the same at the
-// same time share one download, which goes on for as long as one of them wants it.
+// same time share one download, which goes on for as long as one of them wants it. A task that
+// waits holds no thread: one caller of tend() looks after all downloads.
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
-#include <map>
+#include <functional>
+#include <list>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include "agent/fetch/order.hpp"
 #include "agent/file_rules.hpp"
-#include "agent/task_setup/artifact_fetcher.hpp"
 #include "drivers/posix.hpp"
 
 namespace drover::agent {
@@ -30,53 +30,51 @@ public:
     [[nodiscard]] std::string content() const { return path_ + "/out"; }
 
     fetch::Outcome outcome{};
-    bool done{};
-    // Until then. Whoever looks after the fetcher has it alone; the others wait for the end, or to
-    // take over.
-    std::unique_ptr<ArtifactFetcher> fetcher{};
-    bool tended{};
-    int wanted{};  // by so many
 
 private:
     std::string path_;
 };
+// Its last owner may move the files away instead of copying them.
 using Fetched = std::shared_ptr<FetchedFolder>;
+
+struct DownloadRequest {
+    fetch::Order order;
+    drivers::UniqueFd file;  // the source, where it is a local one
+};
 
 class ArtifactStore {
 public:
     // What an earlier agent left in `folder` is removed. The program is this one.
     ArtifactStore(ArtifactRules rules, std::string folder);
-    ~ArtifactStore() { stop(); }
+    ~ArtifactStore();
     ArtifactStore(const ArtifactStore&) = delete;
     ArtifactStore& operator=(const ArtifactStore&) = delete;
 
     [[nodiscard]] const ArtifactRules& rules() const { return rules_; }
-    // Takes as long as it takes; none where it was given up before. `file`: the source, where it is
-    // a local one.
-    [[nodiscard]] Fetched fetch(const fetch::Order& order, const drivers::UniqueFd& file = {},
-                                const std::stop_token& given_up = {});
-    // Whether nobody else uses it: its files may be moved away, not only copied.
-    [[nodiscard]] bool is_last_user(const Fetched& fetched);
-    // Ends what is being fetched, and refuses all that follows.
+    // Returns at once, and the caller must then call tend(). `then` is called once from there, with
+    // null where the task has given up, and must not block. After stop() it is never called.
+    using OnFetched = std::function<void(Fetched)>;
+    void fetch(DownloadRequest request, std::stop_token given_up, OnFetched then);
+    // Runs until no download is left. It returns at once where another thread does so already.
+    void tend();
+    // Ends what is being fetched, and all that follows.
     void stop() { stopping_ = true; }
 
 private:
-    // Both with the mutex held.
-    [[nodiscard]] Fetched join(const std::string& key, bool shared);
-    void finish(const std::string& key, const Fetched& fetched, fetch::Outcome outcome);
-    // None where it was given up, and others may go on.
-    [[nodiscard]] std::optional<fetch::Outcome> tend(FetchedFolder& fetched,
-                                                     const fetch::Order& order,
-                                                     const drivers::UniqueFd& file,
-                                                     const std::stop_token& given_up);
+    struct Download;
+    using Downloads = std::list<Download>;
+
+    // Answers the tasks that wait no longer. Returns the downloads that may have a process.
+    [[nodiscard]] std::vector<Download*> settle();
+    void work_on(const std::vector<Download*>& downloads) const;
 
     ArtifactRules rules_;
     std::string folder_;
-    std::mutex mutex_;
-    std::condition_variable_any changed_;
-    std::map<std::string, Fetched> shared_;  // by order, while somebody still joins
-    std::uint64_t count_{};
     std::atomic<bool> stopping_{false};
+    std::mutex mutex_;     // guards what follows, and the waiters of each download
+    Downloads downloads_;  // in the order of their requests
+    std::uint64_t count_{};
+    bool is_tended_{};
 };
 
 }  // namespace drover::agent

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <utility>
 
 #include "agent/task_setup/put_tree.hpp"
 #include "drivers/task_process.hpp"
@@ -96,16 +97,16 @@ std::int64_t seconds_for(const fetch::Source& source, const ArtifactRules& rules
 
 }  // namespace
 
-tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
-                                                 const drivers::AllocDir& directory, bool is_root,
-                                                 ArtifactStore& store,
-                                                 const std::function<void()>& on_fetching,
-                                                 const std::stop_token& given_up) {
+tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
+    const schema::Task& task, const drivers::AllocDir& directory, bool is_root,
+    const ArtifactRules& rules, ArtifactProgress& progress) {
+    if (task.artifacts().empty()) return std::nullopt;
     const Place notes = notes_of(directory, task.name());
     std::string done = read_place(notes).value_or("");
-    bool told = false;
-    for (const schema::TaskArtifact& artifact : task.artifacts()) {
-        fetch::Order order = order_of(artifact, store.rules());
+    for (; progress.next < task.artifacts_size(); ++progress.next) {
+        const schema::TaskArtifact& artifact = task.artifacts(progress.next);
+        const Fetched fetched = std::exchange(progress.arrived, nullptr);
+        fetch::Order order = order_of(artifact, rules);
         const std::string mark = mark_of(order, artifact.relative_dest());
         if (done.find(mark) != std::string::npos) continue;
         const auto source = fetch::parse_source(order.source, order.options);
@@ -117,16 +118,16 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
         if (!source) return refuse(source.error().message, false);
         const auto place = find_place(directory, task.name(), artifact.relative_dest(), is_root);
         if (!place) return refuse("destination " + place.error().message, false);
-        if (!std::exchange(told, true)) on_fetching();
-        order.seconds = seconds_for(*source, store.rules());
-        drivers::UniqueFd file;
-        if (source->kind == fetch::Source::Kind::local) {
-            auto opened = open_local(*source, directory, task.name(), is_root);
-            if (!opened) return refuse(opened.error().message, false);
-            file = std::move(*opened);
+        if (!fetched) {
+            order.seconds = seconds_for(*source, rules);
+            drivers::UniqueFd file;
+            if (source->kind == fetch::Source::Kind::local) {
+                auto opened = open_local(*source, directory, task.name(), is_root);
+                if (!opened) return refuse(opened.error().message, false);
+                file = std::move(*opened);
+            }
+            return std::optional{DownloadRequest{std::move(order), std::move(file)}};
         }
-        const Fetched fetched = store.fetch(order, file, given_up);
-        if (!fetched) return refuse("the task is no longer wanted", true);
         if (!fetched->outcome.error.empty())
             return refuse(fetched->outcome.error, fetched->outcome.recoverable);
         const bool at_top = place->whole() == directory.task(task.name());
@@ -136,13 +137,13 @@ tl::expected<void, SetupFailure> fetch_artifacts(const schema::Task& task,
                     "\", a folder that the agent reserves; choose a destination below local",
                 false);
         const auto owner = artifact.chown() ? user_of(task, is_root) : std::nullopt;
-        if (auto there = put(artifact, *place, fetched, store.is_last_user(fetched), owner); !there)
+        if (auto there = put(artifact, *place, fetched, fetched.use_count() == 1, owner); !there)
             return refuse(there.error().message, true);
         done += mark;
         if (auto noted = write_place(notes, done, {}); !noted)
             return refuse(noted.error().message, true);
     }
-    return {};
+    return std::nullopt;
 }
 
 Result<void> forget_artifacts_in_secrets(const schema::Task& task,

@@ -1,9 +1,8 @@
 // The `artifact` blocks of a task: fetched once for an allocation, however often its task starts.
 #pragma once
 
-#include <functional>
 #include <map>
-#include <stop_token>
+#include <optional>
 #include <string>
 
 #include "agent/task_setup/artifact_store.hpp"
@@ -18,12 +17,17 @@ struct SetupFailure {
     bool recoverable{};  // worth another attempt under the restart policy
 };
 
-// `on_fetching` is called before the first one that is not there yet. Once `given_up`, nothing more
-// is downloaded for the task, and that is a failure. `is_root` as for find_place().
-[[nodiscard]] tl::expected<void, SetupFailure> fetch_artifacts(
+// How far a start has come with the artifacts of its task.
+struct ArtifactProgress {
+    int next = 0;
+    Fetched arrived{};  // the download of that one
+};
+
+// Puts what has arrived in its place, and returns the next download that the task needs, if any.
+// `is_root` as for find_place().
+[[nodiscard]] tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
     const schema::Task& task, const drivers::AllocDir& directory, bool is_root,
-    ArtifactStore& store, const std::function<void()>& on_fetching,
-    const std::stop_token& given_up = {});
+    const ArtifactRules& rules, ArtifactProgress& progress);
 
 // The task's secrets are a new tmpfs, as after a reboot: what was fetched into them is fetched
 // again.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/quoted.hpp"
+#include "engine/client/interpolation.hpp"
 
 namespace drover::agent {
 namespace {
@@ -71,10 +72,11 @@ Result<void> check_secret_names(const TaskOrigin& origin, const SecretValues& va
     return {};
 }
 
-std::map<std::string, std::string> variables_with_secrets(
+Result<std::map<std::string, std::string>> variables_with_secrets(
     const std::map<std::string, std::string>& environment, const TaskOrigin& origin,
     const SecretValues& values) {
     std::map<std::string, std::string> changed;
+    std::size_t inserted = 0;
     for (const auto& written : origin.secrets_in_env) {
         const auto variable = environment.find(written.first);
         if (variable == environment.end()) continue;
@@ -84,11 +86,15 @@ std::map<std::string, std::string> variables_with_secrets(
         visit_secret_names(text, [&](const std::string& name, std::size_t begin, std::size_t end) {
             const auto value = values.find(name);
             if (value == values.end() || !written.second.contains(name)) return;
+            inserted += value->second.size();
+            if (inserted > client::Interpolation::inserted_bytes_max) return;
             out.append(text, done, begin - done).append(value->second);
             done = end;
         });
         out.append(text, done);
     }
+    if (inserted > client::Interpolation::inserted_bytes_max)
+        return fail(Errc::invalid_argument, client::Interpolation::exhausted_text);
     return changed;
 }
 

@@ -28,7 +28,7 @@ using SecretValues = std::map<std::string, std::string>;  // by "secret.NAME.KEY
 [[nodiscard]] Result<void> check_secret_names(const TaskOrigin& origin, const SecretValues& values);
 
 // Those variables of the environment that name secrets, with the values in place.
-[[nodiscard]] std::map<std::string, std::string> variables_with_secrets(
+[[nodiscard]] Result<std::map<std::string, std::string>> variables_with_secrets(
     const std::map<std::string, std::string>& environment, const TaskOrigin& origin,
     const SecretValues& values);
 

@@ -26,7 +26,8 @@ bool names_secrets(const std::string& path) {
 bool is_given_secrets(const schema::Task& task) {
     const auto as_file = [](const auto& one) { return one.file(); };
     return task.resources().secrets_mb() > 0 || task.has_vault() || task.has_consul() ||
-           as_file(task.identity()) || std::ranges::any_of(task.identities(), as_file) ||
+           !task.secrets().empty() || as_file(task.identity()) ||
+           std::ranges::any_of(task.identities(), as_file) ||
            std::ranges::any_of(task.templates(),
                                [](const auto& one) { return names_secrets(one.dest_path()); }) ||
            std::ranges::any_of(task.artifacts(),
@@ -54,25 +55,102 @@ TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
       watch_{act},
       identities_{rules_.alloc_dir, rules_.client_dir, std::move(call), std::move(act)} {}
 
-tl::expected<PreparedTask, SetupFailure> TaskSetups::prepare(
-    const client::StartTask& start, const std::function<void(std::string)>& on_progress,
-    const std::stop_token& given_up) {
-    const schema::Task& task = *start.task;
-    const drivers::AllocDir directory{rules_.alloc_dir, start.key.allocation.text()};
-    PreparedTask prepared{task, {start.environment.begin(), start.environment.end()}, {}};
+// One start. Only one thread at a time has it.
+struct TaskSetups::Preparing {
+    Request request;
+    PreparedTask prepared;
+    ArtifactProgress artifacts{};
+    bool has_downloaded{};
+
+    [[nodiscard]] std::function<void(std::string)> redacted(
+        const std::function<void(std::string)>& report) const {
+        return [report, redaction = prepared.redaction](const std::string& message) {
+            report(redaction.apply(message));
+        };
+    }
+    // Ends the start after a step that failed, and where its task is no longer wanted.
+    [[nodiscard]] bool ends_with(const Step& step) const {
+        if (step && !request.given_up.stop_requested()) return false;
+        SetupFailure failure = step ? SetupFailure{"the start was given up", true} : step.error();
+        // The engine knows a failed download by its first word, which a URL may hold too.
+        const std::string kind = failure.reason.starts_with("artifact ") ? "artifact " : "";
+        failure.reason = kind + prepared.redaction.apply(failure.reason.substr(kind.size()));
+        request.then(tl::unexpected{std::move(failure)});
+        return true;
+    }
+};
+
+Redaction TaskSetups::redaction_of(const client::StartTask& start) const {
+    Redaction redaction;
+    const auto group = start.job->group(start.allocation->task_group());
+    if (!group) return redaction;
+    const auto written = std::ranges::find(group->tasks(), start.key.task, &schema::Task::name);
+    if (written == group->tasks().end()) return redaction;
+    const auto node = node_();
+    std::optional<client::Interpolation> known;  // most tasks name no variable
+    redaction.hide_references(*written, [&](const std::string& reference) {
+        if (!known) {
+            known.emplace(*node, region_);
+            known->add_environment({start.environment.begin(), start.environment.end()});
+        }
+        return known->text(reference);
+    });
+    return redaction;
+}
+
+void TaskSetups::prepare(Request request) {
+    const auto start = request.start;
+    const schema::Task& task = *start->task;
+    const auto one = std::make_shared<Preparing>(
+        Preparing{std::move(request),
+                  {task,
+                   {start->environment.begin(), start->environment.end()},
+                   {},
+                   {},
+                   redaction_of(*start)}});
+    if (one->ends_with({})) return;
+    Step done;
     if (const auto usable = refuse_secrets_in_artifacts(task); !usable)
-        return tl::unexpected{SetupFailure{usable.error().message, false}};
-    auto done = mount_secrets(task, directory);
-    if (done) done = put_payload(start);
-    if (done) done = find_volumes(start, prepared);
-    if (done)
-        done = fetch_artifacts(
-            task, directory, isolation_of(task) == "chroot", artifacts_,
-            [&] { on_progress("Downloading Artifacts"); }, given_up);
-    // After downloads, which may take longer than an identity lives; templates may use it.
-    if (done) done = give_identities(start, prepared, on_progress, given_up);
-    if (!done) return tl::unexpected{done.error()};
-    return prepared;
+        done = tl::unexpected{SetupFailure{usable.error().message, false}};
+    if (done) done = mount_secrets(task, {rules_.alloc_dir, start->key.allocation.text()});
+    if (done) done = put_payload(*start);
+    if (done) done = find_volumes(*start, one->prepared);
+    if (!one->ends_with(done)) download(one);
+}
+
+void TaskSetups::download(const PreparingPtr& one) {
+    if (one->ends_with({})) return;
+    const client::StartTask& start = *one->request.start;
+    auto wanted = advance_artifacts(*start.task, {rules_.alloc_dir, start.key.allocation.text()},
+                                    isolation_of(*start.task) == "chroot", artifacts_.rules(),
+                                    one->artifacts);
+    if (!wanted) return (void)one->ends_with(tl::unexpected{wanted.error()});
+    if (!*wanted) return log_in(one);
+    if (!std::exchange(one->has_downloaded, true))
+        one->request.on_progress("Downloading Artifacts");
+    artifacts_.fetch(std::move(**wanted), one->request.given_up, [this, one](Fetched fetched) {
+        one->artifacts.arrived = std::move(fetched);
+        one->request.run([this, one] { download(one); });
+    });
+    artifacts_.tend();
+}
+
+// Identities come after downloads, which may take longer than one lives; templates may use them.
+void TaskSetups::log_in(const PreparingPtr& one) {
+    const Request& request = one->request;
+    const client::StartTask& start = *request.start;
+    const auto on_progress = one->redacted(request.on_progress);
+    if (one->ends_with(give_identities(start, one->prepared, on_progress, request.given_up)))
+        return;
+    if (rules_.external == nullptr || !rules_.external->needs_tokens(start)) return fill(one);
+    rules_.external->log_in(
+        start, on_progress, request.given_up,
+        [this, one](const std::optional<SetupFailure>& failure) {
+            one->request.run([this, one, failure] {
+                if (failure) return (void)one->ends_with(tl::unexpected{*failure});
+                if (!one->ends_with(give_tokens(*one->request.start, one->prepared))) fill(one);
+            });
+        });
 }
 
 // Root in a container may lack the right to mount. Its tasks still start, as under another user.
@@ -122,26 +200,13 @@ TaskSetups::Step TaskSetups::give_identities(const client::StartTask& start, Pre
     auto added = identities_.prepare(
         {start.key, *start.task, isolation_of(*start.task) == "chroot"}, on_progress, given_up);
     if (!added) return tl::unexpected{added.error()};
-    if (!added->empty()) add_variables(start, std::move(*added), prepared);
-    return {};
+    return add_variables(start, std::move(*added), prepared);
 }
 
-bool TaskSetups::needs_tokens(const client::StartTask& start) const {
-    return rules_.external != nullptr && rules_.external->needs_tokens(start);
-}
-
-void TaskSetups::log_in(const client::StartTask& start,
-                        std::function<void(std::string)> on_progress,
-                        const std::stop_token& given_up, External::OnLoggedIn then) {
-    rules_.external->log_in(start, std::move(on_progress), given_up, std::move(then));
-}
-
-tl::expected<PreparedTask, SetupFailure> TaskSetups::give_tokens(const client::StartTask& start,
-                                                                 PreparedTask prepared) {
+TaskSetups::Step TaskSetups::give_tokens(const client::StartTask& start, PreparedTask& prepared) {
     auto added = rules_.external->give_tokens(start, isolation_of(*start.task) == "chroot");
     if (!added) return tl::unexpected{SetupFailure{added.error().message, true}};
-    if (!added->empty()) add_variables(start, std::move(*added), prepared);
-    return prepared;
+    return add_variables(start, std::move(*added), prepared);
 }
 
 std::string_view TaskSetups::isolation_of(const schema::Task& task) const {
@@ -197,37 +262,42 @@ TemplateTask TaskSetups::templates_of(const client::TaskKey& key, const schema::
             std::move(view),
             std::move(origin),
             {task.templates().begin(), task.templates().end()},
-            std::move(secrets)};
+            std::move(secrets),
+            node_()->secret_id()};
 }
 
-bool TaskSetups::needs_filling(const schema::Task& task) {
-    return !task.templates().empty() || !task.secrets().empty();
-}
-
-void TaskSetups::fill(std::shared_ptr<const client::StartTask> start, PreparedTask prepared,
-                      std::function<void(std::string)> on_missing, std::stop_token given_up,
-                      OnPrepared on_prepared) {
+void TaskSetups::fill(const PreparingPtr& one) {
+    const Request& request = one->request;
+    const client::StartTask& start = *request.start;
+    if (start.task->templates().empty() && start.task->secrets().empty())
+        return request.then(std::move(one->prepared));
     TemplateTask task =
-        templates_of(start->key, *start->task, prepared.environment, origin_of(*start));
-    task.keeps = start->keeps_templates;
-    if (!task.templates.empty()) origins_.save(start->key, task.origin);
-    auto on_filled = [this, start = std::move(start), prepared = std::move(prepared),
-                      on_prepared = std::move(on_prepared)](FilledOrNot filled) mutable {
-        if (!filled) return on_prepared(tl::unexpected{filled.error()});
-        prepared.scripts = std::move(filled->scripts);
-        if (!filled->variables.empty() || !filled->secrets.empty())
-            add_variables(*start, std::move(filled->variables), prepared, filled->secrets);
-        on_prepared(std::move(prepared));
+        templates_of(start.key, *start.task, one->prepared.environment, origin_of(start));
+    task.keeps = start.keeps_templates;
+    if (!task.templates.empty()) origins_.save(start.key, task.origin);
+    auto on_filled = [this, one](FilledOrNot outcome) {
+        one->request.run([this, one, filled = std::move(outcome)]() mutable {
+            if (one->ends_with(filled ? Step{} : tl::unexpected{filled.error()})) return;
+            one->prepared.scripts = std::move(filled->scripts);
+            if (one->ends_with(add_variables(*one->request.start, std::move(filled->variables),
+                                             one->prepared, filled->secrets)))
+                return;
+            one->request.then(std::move(one->prepared));
+        });
     };
     watch_.fill(std::move(task),
-                {std::move(on_missing), std::move(given_up), std::move(on_filled)});
+                {one->redacted(request.on_missing), request.given_up, std::move(on_filled)});
 }
 
 // The config is interpolated anew from the job's own text: a template's variable wins over one of
 // the same name that the engine has put in already, and no value is expanded twice.
-void TaskSetups::add_variables(const client::StartTask& start,
-                               std::map<std::string, std::string> added, PreparedTask& prepared,
-                               const SecretValues& secrets) const {
+TaskSetups::Step TaskSetups::add_variables(const client::StartTask& start,
+                                           std::map<std::string, std::string> added,
+                                           PreparedTask& prepared,
+                                           const SecretValues& secrets) const {
+    if (added.empty() && secrets.empty()) return {};
+    for (const auto& [name, value] : secrets) prepared.redaction.hide_variable(name, value);
+    for (const auto& [name, value] : added) prepared.redaction.hide_variable(name, value);
     added.merge(prepared.environment);
     prepared.environment = std::move(added);
     const auto node = node_();
@@ -235,7 +305,7 @@ void TaskSetups::add_variables(const client::StartTask& start,
     interpolation.add_environment(prepared.environment);
     interpolation.add_environment(secrets);
     const auto group = start.job->group(start.allocation->task_group());
-    if (!group) return;
+    if (!group) return {};
     for (const schema::Task& written : group->tasks()) {
         if (written.name() != start.key.task) continue;
         // The job names its own variables as it wrote them, with any characters.
@@ -247,7 +317,11 @@ void TaskSetups::add_variables(const client::StartTask& start,
         *prepared.task.mutable_config() = written.config();
         for (auto& pair : *prepared.task.mutable_config())
             interpolation.apply(*pair.mutable_value());
+        prepared.redaction.hide_references(
+            written, [&](const std::string& reference) { return interpolation.text(reference); });
     }
+    if (!interpolation.is_exhausted()) return {};
+    return tl::unexpected{SetupFailure{client::Interpolation::exhausted_text, false}};
 }
 
 void TaskSetups::started(const client::StartTask& start) {

@@ -13,6 +13,7 @@
 
 #include "agent/lookups/cluster_reader.hpp"
 #include "agent/task_setup/artifacts.hpp"
+#include "agent/task_setup/redaction.hpp"
 #include "agent/task_setup/task_identities.hpp"
 #include "agent/task_setup/template_file.hpp"
 #include "agent/task_setup/template_watch.hpp"
@@ -33,6 +34,7 @@ struct PreparedTask {
     std::map<std::string, std::string> environment;
     std::vector<drivers::TaskMount> mounts;
     std::vector<client::ScriptPtr> scripts{};  // to run once it has started
+    Redaction redaction{};                     // for every message of its driver
 };
 
 struct SetupRules {
@@ -56,27 +58,21 @@ public:
     TaskSetups(SetupRules rules, CurrentNode node, std::string region, TemplateWatch::Act act,
                CallServer call);
 
-    // From any thread; may take as long as a download does, which `on_progress` is told of.
-    // Once `given_up`, it downloads no more.
-    [[nodiscard]] tl::expected<PreparedTask, SetupFailure> prepare(
-        const client::StartTask& start, const std::function<void(std::string)>& on_progress,
-        const std::stop_token& given_up = {});
-    // The next step, for Consul and Vault, in two halves: log_in() holds no thread while they are
-    // away (see External::log_in), and give_tokens() writes files.
-    [[nodiscard]] bool needs_tokens(const client::StartTask& start) const;
-    void log_in(const client::StartTask& start, std::function<void(std::string)> on_progress,
-                const std::stop_token& given_up,
-                std::function<void(const std::optional<SetupFailure>&)> then);
-    [[nodiscard]] tl::expected<PreparedTask, SetupFailure> give_tokens(
-        const client::StartTask& start, PreparedTask prepared);
-    // The last step, for secrets and templates. It returns at once, since their data may take any
-    // time to come; `on_missing` is told which. `on_prepared` is called once, from another thread,
-    // unless the agent stops before.
-    using OnPrepared = std::function<void(tl::expected<PreparedTask, SetupFailure>)>;
-    [[nodiscard]] static bool needs_filling(const schema::Task& task);
-    void fill(std::shared_ptr<const client::StartTask> start, PreparedTask prepared,
-              std::function<void(std::string)> on_missing, std::stop_token given_up,
-              OnPrepared on_prepared);
+    using Outcome = tl::expected<PreparedTask, SetupFailure>;
+    struct Request {
+        std::shared_ptr<const client::StartTask> start;
+        std::stop_token given_up;
+        // Hands the next step to a thread that may block.
+        std::function<void(std::function<void()>)> run;
+        std::function<void(std::string)> on_progress;
+        std::function<void(std::string)> on_missing;  // what templates and secrets wait for
+        std::function<void(const Outcome&)> then;     // once, unless the agent stops before
+    };
+    // Call it from a thread that may block; `then` comes on such a thread too. A start holds none
+    // while it waits for downloads, tokens or the data of templates.
+    void prepare(Request request);
+    // For messages about a task before its templates and secrets have added variables.
+    [[nodiscard]] Redaction redaction_of(const client::StartTask& start) const;
     // The task runs: its identities are kept up to date from now on.
     void started(const client::StartTask& start);
     // It ran already when this agent started.
@@ -89,6 +85,15 @@ public:
 
 private:
     using Step = tl::expected<void, SetupFailure>;
+    struct Preparing;
+    using PreparingPtr = std::shared_ptr<Preparing>;
+
+    // The stages of a start, in their order.
+    void download(const PreparingPtr& one);
+    void log_in(const PreparingPtr& one);
+    void fill(const PreparingPtr& one);
+
+    [[nodiscard]] Step give_tokens(const client::StartTask& start, PreparedTask& prepared);
     [[nodiscard]] Step mount_secrets(const schema::Task& task, const drivers::AllocDir& directory);
     [[nodiscard]] Step put_payload(const client::StartTask& start);
     [[nodiscard]] Step find_volumes(const client::StartTask& start, PreparedTask& prepared) const;
@@ -100,8 +105,10 @@ private:
     [[nodiscard]] TemplateTask templates_of(const client::TaskKey& key, const schema::Task& task,
                                             std::map<std::string, std::string> environment,
                                             TaskOrigin origin);
-    void add_variables(const client::StartTask& start, std::map<std::string, std::string> added,
-                       PreparedTask& prepared, const SecretValues& secrets = {}) const;
+    [[nodiscard]] Step add_variables(const client::StartTask& start,
+                                     std::map<std::string, std::string> added,
+                                     PreparedTask& prepared,
+                                     const SecretValues& secrets = {}) const;
     [[nodiscard]] std::string_view isolation_of(const schema::Task& task) const;
 
     SetupRules rules_;

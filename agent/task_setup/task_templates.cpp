@@ -17,6 +17,8 @@ constexpr Duration longest_look_pause = std::chrono::hours{24};
 // Between two events, and before one that names only answers that are on their way.
 constexpr Duration missing_message_pause = std::chrono::seconds{3};
 constexpr std::size_t missing_names_max = 3;
+// Texts that are followed stay in memory. A task with small ones is never refused.
+constexpr std::size_t held_by_node_max = 256UL << 20U, held_by_any_task = 256UL << 10U;
 
 bool is_answered(const lookups::Gap& gap) { return gap.known.is_answered; }
 
@@ -74,6 +76,7 @@ TaskTemplates::TaskTemplates(TemplateTask task, lookups::LookupHub& hub, std::ui
       number_{number},
       last_{std::move(last)},
       next_message_{Clock::now() + missing_message_pause} {
+    task_.view.is_cancelled = [this] { return has_ended_.load(); };
     for (schema::Template& block : std::exchange(task_.templates, {})) {
         Part& part = parts_.emplace_back(Part{std::move(block)});
         part.file_changes = GatheredChanges{wait_of(part.block, task_.view.rules)};
@@ -88,6 +91,59 @@ TaskTemplates::~TaskTemplates() {
 
 bool TaskTemplates::follows_anything() const {
     return !secrets_ || !std::ranges::all_of(parts_, &Part::is_retired);
+}
+
+KeptValuesFile TaskTemplates::kept_file() const {
+    return {task_.view.directory, task_.view.task, task_.node_secret};
+}
+
+void TaskTemplates::load_kept_values() {
+    if (last_->saved) return;
+    last_->saved = kept_file().load();
+    last_->secrets = last_->saved->secrets;
+    last_->texts = last_->saved->env_texts;
+}
+
+void TaskTemplates::save_kept_values() {
+    KeptValues values;
+    if (last_->secrets && !last_->secrets->empty()) values.secrets = last_->secrets;
+    for (const Part& part : parts_) {
+        const auto text = last_->texts.find(part.block.dest_path());
+        if (part.block.envvars() && text != last_->texts.end()) values.env_texts.insert(*text);
+    }
+    if (values == last_->saved) return;
+    if (const auto saved = kept_file().save(values); !saved) {
+        log(LogLevel::warn, "client.template",
+            task_.key.task +
+                ": its secrets and variables are not kept for a restart of the agent: " +
+                saved.error().message);
+    }
+    last_->saved = std::move(values);
+}
+
+Result<void> TaskTemplates::hold_text(std::size_t index, std::size_t bytes) {
+    std::size_t& size = last_->sizes[index];
+    const std::size_t held = last_->held - size + bytes;
+    if (bytes > size && held > held_by_any_task &&
+        *last_->held_by_node + (bytes - size) > held_by_node_max) {
+        return fail(Errc::overloaded,
+                    "the texts of the templates that this node keeps up to date come to more than "
+                    "256 MiB; make them shorter, or run fewer of them on one node");
+    }
+    *last_->held_by_node += bytes;
+    *last_->held_by_node -= std::exchange(size, bytes);
+    last_->held = held;
+    return {};
+}
+
+// After a restart of the agent only the file has it. The task may have edited that, so it never
+// stands in for variables.
+std::optional<std::string> TaskTemplates::last_text(const Part& part) const {
+    const auto before = last_->texts.find(part.block.dest_path());
+    if (before != last_->texts.end()) return before->second;
+    if (part.block.envvars()) return std::nullopt;
+    auto there = find_filled_in(part.block, task_.view);
+    return there ? std::optional{std::move(there->text)} : std::nullopt;
 }
 
 // A rendering that breaks off may not have come to lookups that the next whole one needs again.
@@ -105,6 +161,11 @@ TaskTemplates::Rendering TaskTemplates::render(std::size_t index, WallTime at) {
     hub_->keep_only({number_, index}, keys);
     part.has_lookups = !keys.empty();
     part.awaits_answers = !std::ranges::all_of(rendering.gaps, is_answered);
+    if (!rendering.filled || !rendering.gaps.empty()) return rendering;
+    const bool stays = part.has_lookups || !rendering.filled->files.empty() ||
+                       part.block.envvars() || part.block.once();
+    if (auto held = hold_text(index, stays ? rendering.filled->text.size() : 0); !held)
+        rendering.filled = tl::unexpected{held.error()};
     return rendering;
 }
 
@@ -112,6 +173,7 @@ void TaskTemplates::retire_if_constant(std::size_t index) {
     Part& part = parts_[index];
     part.is_retired = part.block.once() || (!part.has_lookups && part.last.files.empty());
     if (part.is_retired) hub_->keep_only({number_, index}, {});
+    if (part.is_retired && !part.block.envvars()) std::string{}.swap(part.last.text);
 }
 
 // ---- before the start
@@ -120,10 +182,19 @@ TaskTemplates::Progress TaskTemplates::fill(const News& news,
                                             const std::function<void(std::string)>& tell) {
     const std::lock_guard lock{last_->mutex};
     if (has_ended_) return {};
+    load_kept_values();
+    Progress progress = fill_all(news, tell);
+    if (has_ended_) return {};  // a cancelled rendering is no failure of the task
+    save_kept_values();
+    return progress;
+}
+
+TaskTemplates::Progress TaskTemplates::fill_all(const News& news,
+                                                const std::function<void(std::string)>& tell) {
     has_begun_ = true;
     Gaps gaps;
     Step done = find_secrets(gaps);
-    for (std::size_t i = 0; done && secrets_ && i < parts_.size(); ++i) {
+    for (std::size_t i = 0; done && secrets_ && !has_ended_ && i < parts_.size(); ++i) {
         const Part& part = parts_[i];
         if (part.is_retired || (part.is_filled && !news.contains(i))) continue;
         const bool one_waits = !gaps.empty();
@@ -131,6 +202,7 @@ TaskTemplates::Progress TaskTemplates::fill(const News& news,
         // It may read the file of the template that waits.
         if (!done && one_waits && done.error().recoverable) done = {};
     }
+    if (has_ended_) return {};
     if (!done) return {FilledOrNot{tl::unexpected{done.error()}}};
     if (!gaps.empty()) return wait_for(gaps, tell);
     if (!bridged_.empty()) tell(missing_text(bridged_) + "; the task restarts with what it had");
@@ -175,9 +247,11 @@ TaskTemplates::Step TaskTemplates::find_secrets(Gaps& gaps) {
     }
     if (const auto known = check_secret_names(task_.origin, *values); !known)
         return tl::unexpected{SetupFailure{known.error().message, true}};
+    auto variables = variables_with_secrets(task_.view.environment, task_.origin, *values);
+    if (!variables) return tl::unexpected{SetupFailure{variables.error().message, false}};
     hub_->keep_only(holder, {});
     last_->secrets = secrets_ = std::move(*values);
-    secret_variables_ = variables_with_secrets(task_.view.environment, task_.origin, *secrets_);
+    secret_variables_ = std::move(*variables);
     for (const auto& [name, value] : secret_variables_) task_.view.environment[name] = value;
     task_.view.has_secrets = !secret_variables_.empty();
     task_.view.unknown_variables.clear();
@@ -190,7 +264,7 @@ bool TaskTemplates::keep_once(Part& part) {
     const auto there = find_filled_in(part.block, task_.view);
     const auto before = last_->texts.find(part.block.dest_path());
     if (!there || (part.block.envvars() && before == last_->texts.end())) return false;
-    part.last.text = part.block.envvars() ? before->second : there->text;
+    if (part.block.envvars()) part.last.text = before->second;
     return part.is_filled = part.is_retired = true;
 }
 
@@ -201,12 +275,12 @@ TaskTemplates::Step TaskTemplates::fill_part(std::size_t index, Gaps& gaps) {
     auto [filled, own_gaps] = render(index, io::wall_now());
     if (!own_gaps.empty()) {
         // A running task would keep its file too.
-        const auto before = last_->texts.find(part.block.dest_path());
-        const bool is_bridged = task_.keeps && before != last_->texts.end() && !part.awaits_answers;
+        auto before = task_.keeps && !part.awaits_answers ? last_text(part) : std::nullopt;
+        const bool is_bridged = before.has_value();
         Gaps& noted = is_bridged ? bridged_ : gaps;
         noted.insert(noted.end(), own_gaps.begin(), own_gaps.end());
         if (!is_bridged) return {};
-        filled = RenderedTemplate{before->second, {}, io::wall_now()};
+        filled = RenderedTemplate{std::move(*before), {}, io::wall_now()};
     }
     // A file that is not there yet may come, as from a task that prepares it.
     if (!filled) {
@@ -258,18 +332,21 @@ FilledOrNot TaskTemplates::filled_task() const {
 TaskTemplates::Progress TaskTemplates::follow(const News& news) {
     const std::lock_guard lock{last_->mutex};
     if (has_ended_) return {};
+    load_kept_values();
     Progress progress;
     const bool looks_for_secrets = !secrets_ && (!has_begun_ || news.contains(parts_.size()));
     if (looks_for_secrets && find_secrets_again()) {
         has_begun_ = true;
-        for (std::size_t i = 0; i < parts_.size(); ++i) find_again(i);
+        for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) find_again(i);
     }
     if (!has_begun_) return {};
-    for (std::size_t i = 0; i < parts_.size(); ++i) {
+    for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) {
         Part& part = parts_[i];
         if (!part.is_retired && is_due(part, news.contains(i)) && fill_again(i))
             add_to_wish(progress.wish, part.block);
     }
+    if (has_ended_) return {};
+    save_kept_values();
     progress.again = next_look();
     return progress;
 }
@@ -346,7 +423,7 @@ bool TaskTemplates::fill_again(std::size_t index) {
                 "; the file stays as it is until this is mended");
         return false;
     };
-    if (part.awaits_answers) return false;
+    if (part.awaits_answers || has_ended_) return false;
     if (!rendering.gaps.empty()) return warn(missing_text(rendering.gaps));
     if (!rendering.filled) return warn(rendering.filled.error().message);
     const bool changed = is_another();

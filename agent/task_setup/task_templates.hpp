@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "agent/lookups/asking.hpp"
+#include "agent/task_setup/kept_values.hpp"
 #include "agent/task_setup/template_wait.hpp"
 #include "agent/task_setup/template_watch.hpp"
 
@@ -22,9 +23,20 @@ namespace drover::agent {
 
 // What the starts of one task have in common. With it a task can restart while no server answers.
 struct LastFilling {
+    explicit LastFilling(std::shared_ptr<std::atomic<std::size_t>> of_node)
+        : held_by_node{std::move(of_node)} {}
+    ~LastFilling() { *held_by_node -= held; }
+    LastFilling(const LastFilling&) = delete;
+    LastFilling& operator=(const LastFilling&) = delete;
+
     std::mutex mutex;  // held for a whole call, so that an old start writes no file after a new one
     std::map<std::string, std::string> texts;  // by destination
     std::optional<SecretValues> secrets;
+    std::optional<KeptValues> saved;  // none: their file has not been read yet
+    // The bytes of the texts that stay in memory: by template, of this task, and of all tasks.
+    std::map<std::size_t, std::size_t> sizes;
+    std::size_t held{};
+    const std::shared_ptr<std::atomic<std::size_t>> held_by_node;
 };
 
 class TaskTemplates {
@@ -48,7 +60,7 @@ public:
     // While it runs. Without an earlier fill() the task ran before this agent did.
     [[nodiscard]] Progress follow(const News& news);
     [[nodiscard]] bool follows_anything() const;
-    // From any thread: later calls do nothing.
+    // From any thread: a rendering that is under way ends, and later calls do nothing.
     void end() { has_ended_ = true; }
 
 private:
@@ -72,6 +84,12 @@ private:
         Gaps gaps;  // not empty: `filled` means nothing
     };
 
+    [[nodiscard]] Progress fill_all(const News& news, const std::function<void(std::string)>& tell);
+    [[nodiscard]] KeptValuesFile kept_file() const;
+    void load_kept_values();
+    void save_kept_values();
+    [[nodiscard]] Result<void> hold_text(std::size_t index, std::size_t bytes);
+    [[nodiscard]] std::optional<std::string> last_text(const Part& part) const;
     [[nodiscard]] Rendering render(std::size_t index, WallTime at);
     void retire_if_constant(std::size_t index);
     [[nodiscard]] Step find_secrets(Gaps& gaps);

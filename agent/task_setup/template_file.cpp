@@ -95,7 +95,13 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
     around.add_functions = [&](go_template::Functions& all) {
         for (const lookups::AddFunctions& add : view.sources.functions) add(all, asking);
     };
-    options.has_read_secrets = [&] { return view.has_secrets || asking.has_secrets(); };
+    options.has_read_secrets = [&] {
+        const std::string folder = view.directory.secrets(view.task) + "/";
+        const auto file = rendered.files.lower_bound(folder);
+        return view.has_secrets || asking.has_secrets() || rendered.has_token ||
+               (file != rendered.files.end() && file->first.starts_with(folder));
+    };
+    options.is_cancelled = view.is_cancelled;
     around.now = now;
     around.denied = {view.rules.denied.begin(), view.rules.denied.end()};
     const auto functions = go_template::task_functions(std::move(around), options.style);

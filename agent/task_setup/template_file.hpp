@@ -30,6 +30,7 @@ struct TemplateView {
     bool has_secrets{};  // in its environment
     // Variables whose secrets cannot be read now. A template that asks for one is not filled in.
     std::set<std::string> unknown_variables{};
+    std::function<bool()> is_cancelled{};  // ends a rendering that is under way
 };
 
 struct RenderedTemplate {

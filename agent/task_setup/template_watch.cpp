@@ -10,6 +10,9 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t template_workers = 2;
+// Each rendering may take all the memory of its budget, so few run at once. Half of them are
+// enough for one job. The urgent lane only answers starts that were given up.
+constexpr DriverThreads::Limits template_worker_limits{{{1, 1}, {4, 2}, {0, 0}}};
 constexpr Duration template_worker_patience = std::chrono::milliseconds{200};
 // After a look the next one waits as long as that took, up to this. A template with thousands of
 // lookups is then not filled in for each answer.
@@ -24,10 +27,12 @@ struct TemplateWatch::Entry {
           std::shared_ptr<LastFilling> last)
         : key{task.key},
           number{own_number},
+          job{task.origin.namespace_ + "/" + task.origin.job.substr(0, task.origin.job.find('/'))},
           templates{std::move(task), hub, own_number, std::move(last)} {}
 
     const client::TaskKey key;
     const std::uint64_t number;
+    const std::string job;  // of a child job, its parent
     TaskTemplates templates;
     Start start;
     std::optional<std::stop_callback<std::function<void()>>> on_given_up;
@@ -50,14 +55,15 @@ TemplateWatch::EntryPtr TemplateWatch::add(TemplateTask task, Start start) {
     const std::lock_guard lock{mutex_};
     if (stopping_) return nullptr;
     auto& last = last_[task.key.allocation.text()][task.key.task];
-    if (!last) last = std::make_shared<LastFilling>();
+    if (!last) last = std::make_shared<LastFilling>(held_bytes_);
     auto entry = std::make_shared<Entry>(std::move(task), hub_, ++last_number_, last);
     entry->stage = start.on_filled ? Entry::Stage::filling : Entry::Stage::filled;
     entry->start = std::move(start);
     entries_.emplace(entry->number, entry);
     numbers_[entry->key] = entry->number;
     if (!workers_) {
-        workers_ = std::make_unique<DriverThreads>(template_workers, template_worker_patience);
+        workers_ = std::make_unique<DriverThreads>(template_workers, template_worker_patience,
+                                                   template_worker_limits);
         thread_ = std::thread{[this] { run(); }};
     }
     return entry;
@@ -67,7 +73,10 @@ void TemplateWatch::fill(TemplateTask task, Start start) {
     const std::stop_token given_up = start.given_up;
     const EntryPtr entry = add(std::move(task), std::move(start));
     if (!entry) return;
-    entry->on_given_up.emplace(given_up, [this, number = entry->number] { wake(number); });
+    entry->on_given_up.emplace(given_up, [this, raw = entry.get()] {
+        raw->templates.end();
+        wake(raw->number);
+    });
     wake(entry->number);
 }
 
@@ -106,6 +115,7 @@ void TemplateWatch::stop() {
         numbers_.clear();
         agenda_.clear();
     }
+    for (const auto& [number, entry] : entries) entry->templates.end();
     woken_.notify_all();
     hub_.stop();
     if (thread_.joinable()) thread_.join();
@@ -154,7 +164,9 @@ void TemplateWatch::run() {
             Entry& entry = *entries_.at(first.second);
             entry.due.reset();
             entry.is_busy = true;
-            workers_->deliver([this, number = first.second] { look(number); });
+            workers_->deliver(
+                DriverThreads::Lane::general, entry.job,
+                [this, number = first.second] { look(number); }, entry.start.given_up);
         }
     }
 }

@@ -3,6 +3,7 @@
 // at once for all of them. A task that waits for data holds no thread.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <functional>
@@ -43,6 +44,7 @@ struct TemplateTask {
     TaskOrigin origin;
     std::vector<schema::Template> templates;
     std::vector<schema::Secret> secrets;  // with variables filled in
+    std::string node_secret;              // for kept_values.hpp
     bool keeps{};                         // as StartTask::keeps_templates
 };
 
@@ -98,6 +100,9 @@ private:
     std::map<client::TaskKey, std::uint64_t> numbers_;
     std::set<std::pair<Clock::time_point, std::uint64_t>> agenda_;
     std::map<std::string, std::map<std::string, std::shared_ptr<LastFilling>>> last_;
+    // The bytes of all texts in `last_`. A LastFilling may outlive its place there.
+    const std::shared_ptr<std::atomic<std::size_t>> held_bytes_ =
+        std::make_shared<std::atomic<std::size_t>>(0);
     std::uint64_t last_number_{};
     bool stopping_{};
     // Both begin with the first task that has a template. One that is slow holds up no other.
