@@ -17,7 +17,8 @@ std::string ClientHost::allocation_directory(const Uuid& allocation) const {
 }
 
 void ClientHost::prepare_ground(const client::PrepareGround& effect) {
-    work_.deliver([this, effect] {
+    const std::string owner = "network " + (effect.network ? effect.network->mode() : "");
+    work_.deliver(DriverThreads::Lane::starts, owner, [this, effect] {
         const drivers::AllocDir directory{config_.alloc_dir(), effect.allocation.text()};
         auto built = directory.build();
         for (const auto& task : effect.tasks) {

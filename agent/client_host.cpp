@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "agent/abandoned_tasks.hpp"
 #include "agent/checks/prober.hpp"
 #include "agent/client_identity.hpp"
 #include "agent/external/external.hpp"
@@ -144,6 +145,7 @@ Result<void> ClientHost::restore() {
     for (const auto& [key, value] : durable) {
         if (const auto id = client::records::allocation_of(key)) allocations.insert(id->text());
     }
+    end_abandoned_tasks(durable, config_.alloc_dir(), work_);
     end_forgotten_networks(allocations);
     // An agent that has lost its state cannot tell which folders are still wanted: it removes none.
     if (!durable.empty()) end_forgotten_directories(allocations);

@@ -167,6 +167,10 @@ void TaskRunner::start(const Assignment& assignment, Turn& turn) {
     const auto environment = task_environment(turn.config, assignment, name_);
     auto task = std::make_shared<schema::Task>(*assignment.task(name_));
     environment.interpolation.apply(*task);
+    if (environment.interpolation.is_exhausted()) {
+        phase_ = Starting{std::nullopt, 0};
+        return on(TaskStartFailed{key(), Interpolation::exhausted_text, false}, assignment, turn);
+    }
     std::optional<std::string> payload;
     if (task->has_dispatch_payload()) {
         const schema::Job job = assignment.job()->head();
