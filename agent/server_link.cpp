@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 
@@ -123,7 +124,7 @@ void ServerLink::try_next(Asked asked) {
 void ServerLink::heard(Asked asked, const std::string& server, io::RequestOutcome outcome) {
     if (!outcome) return not_heard(asked, server, outcome.error());
     auto response = std::make_shared<schema::Response>();
-    const bool readable = response->ParseFromString(*outcome);
+    const bool readable = schema::parse_repairing(*outcome, *response);
     Reply reply;
     {
         const std::lock_guard lock{mutex_};
@@ -202,7 +203,7 @@ void ServerLink::learn(const schema::Response& response) {
 
 void ServerLink::told(const std::string& bytes) {
     schema::Response response;
-    if (!response.ParseFromString(bytes)) return;
+    if (!schema::parse_repairing(bytes, response)) return;
     const std::lock_guard lock{mutex_};
     learn(response);
     tidy();

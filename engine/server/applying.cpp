@@ -2,6 +2,7 @@
 // core.hpp.
 #include <utility>
 
+#include "engine/schema/decoding.hpp"
 #include "engine/server/core.hpp"
 
 namespace drover::server {
@@ -10,12 +11,18 @@ namespace {
 // As when a log is replayed, or caught up with.
 constexpr std::size_t many_entries = 256;
 
-// Parsed once by whoever proposed it, and by everybody else here.
-control::EntryPtr command_of(const raft::Entry& entry, const Slots& slots) {
+// The proposer has decoded its own entry in propose(). Every other server decodes it here.
+control::EntryPtr command_of(Step& step, const raft::Entry& entry, const Slots& slots) {
     if (control::EntryPtr own = slots.entry_at(entry)) return own;
     auto parsed = std::make_shared<schema::Entry>();
     const std::string_view bytes = entry.payload();
-    if (!parsed->ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return nullptr;
+    const schema::Decoded decoded = schema::decode(bytes, *parsed);
+    if (decoded == schema::Decoded::malformed) return nullptr;
+    if (decoded == schema::Decoded::repaired) {
+        step.report(Severity::warning,
+                    "entry " + std::to_string(entry.index.value()) + " was repaired: " +
+                        schema::find_defect(bytes, *schema::Entry::descriptor()).value_or(""));
+    }
     return parsed;
 }
 
@@ -55,7 +62,7 @@ void Server::Core::apply_one(Step& step, const raft::Entry& entry) {
 
 void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
     const std::uint64_t index = entry.index.value();
-    const control::EntryPtr command = command_of(entry, slots_);
+    const control::EntryPtr command = command_of(step, entry, slots_);
     if (!command) {
         return halt(step, "entry " + std::to_string(index) +
                               " cannot be read; restore this server from its peers");

@@ -6,6 +6,7 @@
 
 #include "engine/raft/conf_change.hpp"
 #include "engine/raft/raft.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/server/snapshot.hpp"
@@ -66,8 +67,7 @@ Result<void> WholeLog::apply(const raft::Entry& entry) {
         return {};
     }
     schema::Entry command;
-    const std::string_view bytes = entry.payload();
-    if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+    if (!schema::parse_repairing(entry.payload(), command)) {
         return fail(Errc::corrupt, name + " cannot be read; recover from another server");
     }
     const auto result = state_.apply(entry.index.value(), command);

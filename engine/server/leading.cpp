@@ -1,8 +1,11 @@
 // Leadership as a server lives it: taking up and dropping the leader's work, and proposing. See
 // core.hpp.
+#include <google/protobuf/arena.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "engine/schema/decoding.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/feature_level.hpp"
 #include "engine/state/features.hpp"
@@ -28,6 +31,15 @@ control::EntryPtr with_settings(control::EntryPtr entry, const Config& config,
     told->set_tracked_job_versions(config.tracked_job_versions);
     control::seal(*told);
     return told;
+}
+
+// Decodes the payload as a follower will. Returns the defect where Protobuf refuses it.
+std::optional<std::string> decoding_defect(const std::string& payload) {
+    google::protobuf::Arena arena;
+    if (google::protobuf::Arena::CreateMessage<schema::Entry>(&arena)->ParseFromString(payload))
+        return std::nullopt;
+    return schema::find_defect(payload, *schema::Entry::descriptor())
+        .value_or("its bytes are malformed");
 }
 
 }  // namespace
@@ -89,11 +101,20 @@ void Server::Core::work_as_leader(Step& step) {
 
 Result<raft::Receipt> Server::Core::propose(Step& step, const control::EntryPtr& drafted,
                                             std::optional<RequestKey> request) {
-    const control::EntryPtr entry = with_settings(drafted, config_, view());
+    control::EntryPtr entry = with_settings(drafted, config_, view());
     if (auto allowed = check_level(view(), *entry); !allowed)
         return tl::unexpected{allowed.error()};
     auto payload = std::make_shared<std::string>();
     entry->SerializeToString(payload.get());
+    if (const auto defect = decoding_defect(*payload)) {
+        // The leader's own work has no caller who could correct it, and would be retried for ever.
+        auto repaired = std::make_shared<schema::Entry>();
+        if (request || !schema::parse_repairing(*payload, *repaired))
+            return fail(Errc::invalid_argument, "the write cannot be stored: " + *defect);
+        step.report(Severity::warning, "an entry of the leader was repaired: " + *defect);
+        repaired->SerializeToString(payload.get());
+        entry = std::move(repaired);
+    }
     const auto receipt = raft_.propose(step.now, raft::SharedBytes{std::move(payload)});
     if (!receipt) return receipt;
     slots_.put(*receipt, entry, request);

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
+#include "engine/base/text.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/feature_level.hpp"
 #include "engine/server/routing.hpp"
@@ -26,7 +28,7 @@ const std::string stays_a_member =
 
 void fill_failure(schema::Response& response, Error why) {
     response.mutable_failure()->set_code(static_cast<std::uint32_t>(why.code));
-    response.mutable_failure()->set_message(std::move(why.message));
+    response.mutable_failure()->set_message(repaired_utf8(why.message));
 }
 
 // `bytes`: of all requests that wait here, with this one.
@@ -36,6 +38,7 @@ Result<void> check_admission(const schema::Request& request, std::uint64_t bytes
         return fail(Errc::overloaded,
                     "too many requests are waiting on this server; try again later");
     }
+    if (auto valid = schema::check_request_text(request); !valid) return valid;
     const std::string& region = request.region();
     if (!region.empty() && region != config.self->region()) {
         return fail(Errc::unsupported, "No path to region \"" + region +
@@ -152,7 +155,8 @@ void Server::Core::execute(Step& step, RequestKey key) {
         requests_.move(key, Phase::proposed);
     } else if (receipt.error().code == Errc::unsupported && view().feature_level() == 0) {
         hold(step, key, receipt.error());  // a new cluster is about to agree on its level
-    } else if (receipt.error().code == Errc::unsupported) {
+    } else if (receipt.error().code == Errc::unsupported ||
+               receipt.error().code == Errc::invalid_argument) {
         refuse(step, key, receipt.error());
     } else if (receipt.error().code == Errc::overloaded) {
         refuse(step, key,

@@ -4,8 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/schema/entry.pb.h"
 #include "engine/storage/snapshot_file.hpp"
@@ -17,7 +19,8 @@ constexpr std::size_t restoration_piece_bytes = std::size_t{1} << 20;
 class RestorationCutter {
 public:
     // The reader, and the bytes that it reads, must outlive it. A record that is larger than
-    // `piece_bytes` has a piece of its own.
+    // `piece_bytes` has a piece of its own. Text that is not UTF-8 is repaired before it is cut, so
+    // that servers of every release can apply the pieces.
     RestorationCutter(const storage::SnapshotReader& reader, std::string restoration_id,
                       std::size_t piece_bytes = restoration_piece_bytes);
 
@@ -27,7 +30,8 @@ public:
     [[nodiscard]] std::uint32_t count() const { return count_; }
 
 private:
-    const storage::SnapshotReader& reader_;
+    std::shared_ptr<const void> repaired_;  // owns the records of a snapshot that was repaired
+    std::vector<storage::SnapshotSection> sections_;
     std::string restoration_id_;
     std::size_t piece_bytes_;
     std::size_t section_ = 0;

@@ -1,12 +1,12 @@
 // See wire.hpp.
 #include "engine/server/wire.hpp"
 
-#include <limits>
 #include <memory>
 #include <utility>
 
 #include "engine/base/match.hpp"
 #include "engine/raft/wire.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/peer.pb.h"
 
 namespace drover::server {
@@ -68,6 +68,15 @@ PeerMessage take(schema::PeerEnvelope::PlanRequest& in) {
         {in.part(), in.parts()}};
 }
 
+// A server of an earlier release sends invalid text as it has it. Its responses and plans are
+// repaired as its entries are. A request keeps its defect, and is rejected as any other would be.
+bool parse_envelope(std::string_view bytes, schema::PeerEnvelope& envelope) {
+    const schema::Decoded decoded = schema::decode(bytes, envelope);
+    if (decoded == schema::Decoded::repaired && envelope.has_request())
+        return schema::parse_keeping_defect(bytes, envelope);
+    return decoded != schema::Decoded::malformed;
+}
+
 }  // namespace
 
 std::string encode_peer_message(const PeerMessage& message) {
@@ -108,8 +117,7 @@ std::string encode_peer_message(const PeerMessage& message) {
 
 Result<PeerMessage> decode_peer_message(std::string_view bytes) {
     schema::PeerEnvelope envelope;
-    if (bytes.size() > static_cast<std::size_t>(std::numeric_limits<int>::max()) ||
-        !envelope.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+    if (!parse_envelope(bytes, envelope)) {
         return fail(Errc::corrupt, "a message of " + std::to_string(bytes.size()) +
                                        " bytes from another server cannot be decoded");
     }

@@ -12,10 +12,12 @@
 #include <type_traits>
 #include <vector>
 
+#include "engine/schema/decoding.hpp"
 #include "engine/state/apply.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/state/snapshot_records.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/writer.hpp"
 
@@ -130,6 +132,26 @@ private:
     std::vector<SnapshotSection> known_, unknown_;
 };
 
+// Servers of earlier releases refuse a restore whose records need repair. Below this level every
+// server must do the same, also when it replays their log.
+constexpr std::uint32_t repairing_restore_level = 4;
+
+Result<void> check_records_intact(const std::vector<SnapshotSection>& sections) {
+    for (const SnapshotSection& section : sections) {
+        const Message* const prototype = record_prototype(section.name);
+        if (prototype == nullptr) continue;
+        const std::unique_ptr<Message> row{prototype->New()};
+        for (std::size_t i = 0; i < section.records.size(); ++i) {
+            if (schema::decode(section.records[i], *row) != schema::Decoded::repaired) continue;
+            return fail(Errc::corrupt, "snapshot section \"" + section.name + "\": record " +
+                                           std::to_string(i) +
+                                           " needs a repair of feature level 4; run `operator "
+                                           "upgrade finalize`, and restore it again");
+        }
+    }
+    return {};
+}
+
 void drop_pieces(TableWriter& write) {
     std::vector<std::uint32_t> numbers;
     for (const auto& piece : write.tables().of<RestorationPieces>().all()) {
@@ -167,6 +189,9 @@ Result<void> State::restore(std::uint64_t index, const schema::StateRestoration&
     SectionCollector sections;
     sections.add(from);
     if (auto done = sections.add_pieces(tables_, from); !done) return done;
+    if (tables_.feature_level < repairing_restore_level) {
+        if (auto intact = check_records_intact(sections.known()); !intact) return intact;
+    }
     auto file = read_snapshot(sections.known(), config_);
     if (!file) return tl::unexpected{file.error()};
     Tables fresh;

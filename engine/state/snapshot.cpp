@@ -1,11 +1,16 @@
 // Snapshots: the replicated tables as named sections of records, and back. What comes back is
 // checked against the digests that were written with it.
 #include <map>
+#include <memory>
 #include <set>
 
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/snapshot.pb.h"
+#include "engine/schema/wire_fields.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/row_hash.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/state/snapshot_records.hpp"
 #include "engine/state/state.hpp"
 #include "engine/state/writer.hpp"
 
@@ -83,7 +88,11 @@ private:
 
 // ---- reading
 
-using Sections = std::map<std::string, const SnapshotSection*>;
+struct SectionRead {
+    const SnapshotSection* section;
+    bool was_repaired = false;  // an earlier release wrote a record that Protobuf does not read
+};
+using Sections = std::map<std::string, SectionRead>;
 
 tl::unexpected<Error> corrupt(const std::string& section, const std::string& what) {
     return fail(Errc::corrupt, "snapshot section \"" + section + "\": " + what);
@@ -99,7 +108,8 @@ Result<Sections> by_name(const std::vector<SnapshotSection>& sections) {
                                                "\" is not known to this release: restore it with "
                                                "the release that wrote it");
         }
-        if (!out.emplace(one.name, &one).second) return corrupt(one.name, "is there twice");
+        if (!out.emplace(one.name, SectionRead{&one}).second)
+            return corrupt(one.name, "is there twice");
     }
     for (std::size_t i = 0; i < table_count; ++i) {
         if (is_later(i)) known.erase(std::string{table_facts[i].name});
@@ -111,13 +121,15 @@ Result<Sections> by_name(const std::vector<SnapshotSection>& sections) {
 }
 
 template <class Message, class Take>
-Result<void> read_rows(const Sections& sections, std::string_view name, Take take) {
+Result<void> read_rows(Sections& sections, std::string_view name, Take take) {
     const auto found = sections.find(std::string{name});
     if (found == sections.end()) return {};  // by_name() has seen to those that must be there
-    const SnapshotSection& from = *found->second;
+    const SnapshotSection& from = *found->second.section;
     for (std::size_t i = 0; i < from.records.size(); ++i) {
         auto row = std::make_shared<Message>();
-        if (!row->ParseFromString(from.records[i]) || !take(std::move(row))) {
+        const schema::Decoded decoded = schema::decode(from.records[i], *row);
+        if (decoded == schema::Decoded::repaired) found->second.was_repaired = true;
+        if (decoded == schema::Decoded::malformed || !take(std::move(row))) {
             return corrupt(from.name, "record " + std::to_string(i) + " is malformed");
         }
     }
@@ -126,7 +138,7 @@ Result<void> read_rows(const Sections& sections, std::string_view name, Take tak
 
 using JobRecords = std::map<AllocationJobKey, JobPtr>;
 
-Result<void> read_allocations(const Sections& sections, TableWriter& write) {
+Result<void> read_allocations(Sections& sections, TableWriter& write) {
     JobRecords jobs;
     auto done = read_rows<schema::Job>(sections, AllocationJobs::name, [&jobs](JobPtr row) {
         AllocationJobKey key{key_of(*row), row->create_index(), row->version()};
@@ -142,7 +154,7 @@ Result<void> read_allocations(const Sections& sections, TableWriter& write) {
         });
 }
 
-Result<void> read_tables(const Sections& sections, TableWriter& write) {
+Result<void> read_tables(Sections& sections, TableWriter& write) {
     Result<void> done = read_allocations(sections, write);
     for_each_plain_kind([&]<class Kind>(Kind kind) {
         if (!done) return;
@@ -155,7 +167,35 @@ Result<void> read_tables(const Sections& sections, TableWriter& write) {
     return done;
 }
 
-Result<void> apply_meta(const schema::StateMeta& meta, Tables& tables) {
+// The writer of a repaired record hashed it with its invalid text, which only the bytes still hold.
+Digest digest_before_repair(Table table, const SnapshotSection& section) {
+    const std::unique_ptr<google::protobuf::Message> row{record_prototype(section.name)->New()};
+    Digest sum;
+    for (const std::string& record : section.records) {
+        const bool is_intact = schema::decode(record, *row) == schema::Decoded::intact;
+        sum += is_intact ? row_hash(table, *row) : row_hash(table, std::string_view{record});
+    }
+    return sum;
+}
+
+// The digest that the writer of the snapshot had for the rows that were read.
+Digest digest_as_written(std::size_t number, const Sections& sections, const Tables& tables) {
+    const auto table = static_cast<Table>(number);
+    const auto read =
+        sections.find(table == Table::settings ? meta_name : std::string{table_facts[number].name});
+    Digest digest = tables.digests[number];
+    if (read == sections.end() || !read->second.was_repaired) return digest;
+    if (table != Table::settings) return digest_before_repair(table, *read->second.section);
+    const auto stored = schema::find_field(read->second.section->records.front(),
+                                           schema::StateMeta::kSchedulerConfigurationFieldNumber);
+    if (stored && tables.scheduler_configuration) {
+        digest -= row_hash(table, *tables.scheduler_configuration);
+        digest += row_hash(table, stored->bytes);
+    }
+    return digest;
+}
+
+Result<void> apply_meta(const schema::StateMeta& meta, const Sections& sections, Tables& tables) {
     tables.applied_index = meta.applied_index();
     for (std::size_t i = 0; i < table_count; ++i) {
         const schema::TableMeta* known = nullptr;
@@ -165,7 +205,8 @@ Result<void> apply_meta(const schema::StateMeta& meta, Tables& tables) {
         if (known == nullptr && is_later(i)) continue;
         if (known == nullptr)
             return corrupt(std::string{table_facts[i].name}, "has no entry in the first section");
-        if (tables.digests[i] != Digest{known->digest_high(), known->digest_low()}) {
+        if (digest_as_written(i, sections, tables) !=
+            Digest{known->digest_high(), known->digest_low()}) {
             return corrupt(std::string{table_facts[i].name},
                            "does not have the digest that was written with it");
         }
@@ -175,6 +216,17 @@ Result<void> apply_meta(const schema::StateMeta& meta, Tables& tables) {
 }
 
 }  // namespace
+
+const google::protobuf::Message* record_prototype(std::string_view section) {
+    if (section == meta_name) return &schema::StateMeta::default_instance();
+    if (section == Allocations::name) return &schema::Allocation::default_instance();
+    if (section == AllocationJobs::name) return &schema::Job::default_instance();
+    const google::protobuf::Message* found = nullptr;
+    for_each_plain_kind([&]<class Kind>(Kind kind) {
+        if (kind.name == section) found = &Kind::Row::default_instance();
+    });
+    return found;
+}
 
 std::vector<std::string_view> snapshot_section_names() {
     std::vector<std::string_view> names{meta_name};
@@ -198,11 +250,15 @@ std::vector<SnapshotSection> write_snapshot(const StateView& view) {
 Result<State> read_snapshot(const std::vector<SnapshotSection>& sections, StateConfig config) {
     auto named = by_name(sections);
     if (!named) return tl::unexpected<Error>{named.error()};
-    const SnapshotSection& first = *named->at(meta_name);
+    const SnapshotSection& first = *named->at(meta_name).section;
     schema::StateMeta meta;
-    if (first.records.size() != 1 || !meta.ParseFromString(first.records[0])) {
+    const schema::Decoded decoded = first.records.size() == 1
+                                        ? schema::decode(first.records[0], meta)
+                                        : schema::Decoded::malformed;
+    if (decoded == schema::Decoded::malformed) {
         return corrupt(meta_name, "holds one record that describes the state; this is not it");
     }
+    named->at(meta_name).was_repaired = decoded == schema::Decoded::repaired;
     State state{config};
     Changes changes;
     TableWriter write{state.tables_, meta.applied_index(), changes};
@@ -220,7 +276,7 @@ Result<State> read_snapshot(const std::vector<SnapshotSection>& sections, StateC
     if (auto done = read_tables(*named, write); !done) {
         return tl::unexpected<Error>{done.error()};
     }
-    if (auto done = apply_meta(meta, state.tables_); !done) {
+    if (auto done = apply_meta(meta, *named, state.tables_); !done) {
         return tl::unexpected<Error>{done.error()};
     }
     return state;
