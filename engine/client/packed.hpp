@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/schema/decoding.hpp"
 
 namespace drover::client {
 
@@ -56,7 +57,7 @@ private:
     void unpack() const {
         if (whole_) return;
         whole_ = std::make_unique<Message>();
-        ENSURE(whole_->ParseFromArray(bytes_.data(), static_cast<int>(bytes_.size())));
+        ENSURE(schema::parse_repairing(bytes_, *whole_));
     }
 
     std::shared_ptr<const std::string> owner_;  // none where it was edited since

@@ -5,6 +5,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {
@@ -15,6 +16,7 @@ Ticket Post::send(schema::Request request, Duration timeout, Turn& turn) {
     request.mutable_authentication()->set_node_id(turn.config.node->id());
     request.mutable_authentication()->set_node_secret(turn.config.node->secret_id());
     request.set_timeout_ns(timeout.count());
+    schema::repair_text(request);  // a fingerprint holds whatever bytes the machine has
     const Ticket ticket{++last_};
     turn.ask(SendRequest{ticket, std::make_shared<const schema::Request>(std::move(request))});
     return ticket;

@@ -8,6 +8,8 @@
 #include <optional>
 #include <string_view>
 
+#include "engine/schema/decoding.hpp"
+
 namespace drover::client::records {
 namespace {
 
@@ -20,10 +22,18 @@ constexpr std::size_t uuid_length = 36;
 constexpr const char* remedy =
     "; restore the client's state directory from a copy, or move it away to begin anew";
 
-Written with_part(int field, const google::protobuf::MessageLite& part, const std::string& rest) {
+// No record is stored with text that Protobuf would refuse to read.
+std::string storable_bytes(const google::protobuf::Message& message) {
+    std::string bytes = message.SerializeAsString();
+    if (auto repaired = schema::repaired_wire(bytes, *message.GetDescriptor()))
+        bytes = std::move(*repaired);
+    return bytes;
+}
+
+Written with_part(int field, const std::string& part, const std::string& rest) {
     using Wire = google::protobuf::internal::WireFormatLite;
     using Out = google::protobuf::io::CodedOutputStream;
-    const std::size_t size = part.ByteSizeLong();
+    const std::size_t size = part.size();
     std::array<std::uint8_t, 16> head{};  // tag and length
     const std::uint8_t* const end = Out::WriteVarint64ToArray(
         size,
@@ -33,7 +43,7 @@ Written with_part(int field, const google::protobuf::MessageLite& part, const st
     bytes += rest;
     bytes.append(head.begin(), head.begin() + (end - head.data()));
     const std::size_t at = bytes.size();
-    part.AppendToString(&bytes);
+    bytes += part;
     auto shared = std::make_shared<const std::string>(std::move(bytes));
     const std::string_view view = std::string_view{*shared}.substr(at);
     return {std::move(shared), view};
@@ -73,7 +83,7 @@ void take_job(StoredAllocation& stored, std::map<std::string, SharedJobPtr>& job
 
 Result<void> read_job(const std::string& key, const std::string& value, Stored& stored) {
     schema::Job job;
-    if (!job.ParseFromString(value)) return damaged(key, "the value is damaged");
+    if (!schema::parse_repairing(value, job)) return damaged(key, "the value is damaged");
     const std::string name = key.substr(job_prefix.size());
     stored.jobs.insert_or_assign(name, std::make_shared<const SharedJob>(job, name));
     return {};
@@ -85,7 +95,8 @@ Result<void> read_allocation(const std::string& key, const std::string& value, S
     if (!id) return damaged(key, "no allocation id");
     if (rest.size() == uuid_length) {
         StoredAllocation& allocation = stored.allocations[*id];
-        if (!allocation.record.ParseFromString(value)) return damaged(key, "the value is damaged");
+        if (!schema::parse_repairing(value, allocation.record))
+            return damaged(key, "the value is damaged");
         if (allocation.record.allocation().has_job()) take_job(allocation, stored.jobs);
         return {};
     }
@@ -96,7 +107,7 @@ Result<void> read_allocation(const std::string& key, const std::string& value, S
     }
     if (tail.substr(0, task_infix.size()) != task_infix) return damaged(key, "unknown key");
     const std::string task{tail.substr(task_infix.size())};
-    if (!stored.allocations[*id].tasks[task].ParseFromString(value)) {
+    if (!schema::parse_repairing(value, stored.allocations[*id].tasks[task])) {
         return damaged(key, "the value is damaged");
     }
     return {};
@@ -124,12 +135,13 @@ std::string task_key(const Uuid& id, const std::string& task) {
 // One message's bytes after another's are those of both merged.
 Written with_allocation(const schema::Allocation& allocation,
                         const schema::ClientAllocationRecord& rest) {
-    return with_part(schema::ClientAllocationRecord::kAllocationFieldNumber, allocation,
-                     rest.SerializeAsString());
+    return with_part(schema::ClientAllocationRecord::kAllocationFieldNumber,
+                     storable_bytes(allocation), storable_bytes(rest));
 }
 
 Written with_state(const schema::TaskState& state, const schema::ClientTaskRecord& rest) {
-    return with_part(schema::ClientTaskRecord::kStateFieldNumber, state, rest.SerializeAsString());
+    return with_part(schema::ClientTaskRecord::kStateFieldNumber, storable_bytes(state),
+                     storable_bytes(rest));
 }
 
 Result<Stored> read(const std::vector<std::pair<std::string, std::string>>& durable,

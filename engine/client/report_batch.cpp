@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/client/instants.hpp"
+#include "engine/schema/decoding.hpp"
 
 namespace drover::client {
 namespace {
@@ -40,7 +41,7 @@ bool known(const schema::Allocation& report, const schema::Allocation& copy) {
 
 schema::Allocation ReportBatch::Report::message() const {
     schema::Allocation report;
-    ENSURE(report.ParseFromString(bytes));  // written here
+    ENSURE(schema::parse_repairing(bytes, report));  // written here
     return report;
 }
 

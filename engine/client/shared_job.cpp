@@ -9,6 +9,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/schema/canonical.hpp"
+#include "engine/schema/decoding.hpp"
 
 namespace drover::client {
 namespace {
@@ -16,7 +17,7 @@ namespace {
 template <class Message>
 Message parsed(std::string_view bytes) {
     Message message;
-    ENSURE(message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())));
+    ENSURE(schema::parse_repairing(bytes, message));
     return message;
 }
 

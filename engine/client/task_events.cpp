@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "engine/base/duration.hpp"
+#include "engine/base/text.hpp"
 #include "engine/schema/task_events.hpp"
 
 namespace drover::client::events {
@@ -31,6 +33,29 @@ schema::TaskEvent with_message(std::string type, const std::string& message) {
     made.set_message(message);
     detail(made, "message", message);
     return made;
+}
+
+// Events quote tasks, checks, drivers and other services. This is the one place where their text
+// becomes valid UTF-8 of a bounded length.
+void clean_event_text(google::protobuf::Message& message) {
+    using google::protobuf::FieldDescriptor;
+    constexpr std::size_t text_bytes_max = std::size_t{16} << 10;
+    const auto* reflection = message.GetReflection();
+    std::vector<const FieldDescriptor*> fields;
+    reflection->ListFields(message, &fields);
+    for (const FieldDescriptor* field : fields) {
+        if (field->type() == FieldDescriptor::TYPE_MESSAGE && field->is_repeated()) {
+            for (int i = 0; i < reflection->FieldSize(message, field); ++i)
+                clean_event_text(*reflection->MutableRepeatedMessage(&message, field, i));
+        }
+        if (field->type() != FieldDescriptor::TYPE_STRING || field->is_repeated()) continue;
+        std::string scratch;
+        const std::string& text = reflection->GetStringReference(message, field, &scratch);
+        if (text.size() <= text_bytes_max && is_utf8(text)) continue;
+        std::string clean = clean_text(text, text_bytes_max);
+        if (text.size() > text_bytes_max) clean += "...";
+        reflection->SetString(&message, field, std::move(clean));
+    }
 }
 
 }  // namespace
@@ -240,6 +265,7 @@ bool awaits_failure(const schema::TaskState& state) {
 }
 
 void append(schema::TaskState& state, schema::TaskEvent event, WallTime at, std::uint32_t kept) {
+    clean_event_text(event);
     event.set_time(at.value());
     *state.add_events() = std::move(event);
     const int limit = static_cast<int>(std::clamp<std::uint32_t>(kept, 1, 1000));
