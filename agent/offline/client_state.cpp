@@ -1,6 +1,8 @@
 // See client_state.hpp.
 #include "agent/offline/client_state.hpp"
 
+#include "agent/offline/parts.hpp"
+#include "agent/offline/record_check.hpp"
 #include "engine/client/records.hpp"
 #include "engine/schema/json.hpp"
 #include "io/store.hpp"
@@ -30,28 +32,86 @@ JsonValue allocation_json(const client::records::StoredAllocation& stored) {
         {"Tasks", std::move(tasks)}};
 }
 
-}  // namespace
+using ClientRecords = std::vector<std::pair<std::string, std::string>>;
 
-Result<JsonValue> client_state(const std::filesystem::path& directory) {
-    std::error_code error;
-    std::filesystem::path place = directory / "client" / "state";
-    if (!std::filesystem::is_directory(place, error)) place = directory / "state";
-    if (!std::filesystem::is_directory(place, error)) {
-        return fail(Errc::not_found,
-                    directory.string() + " holds no state of a client; give the agent's data_dir");
-    }
-    const auto store = io::RocksStore::open_read_only(place);
+Result<ClientRecords> read_client_records(const std::filesystem::path& directory) {
+    const auto store = io::RocksStore::open_read_only(directory);
     if (!store) return tl::unexpected{store.error()};
-    std::vector<std::pair<std::string, std::string>> durable;
-    schema::ClientAgentRecord owner;
+    ClientRecords durable;
     const auto read = (*store)->for_each("", "", [&](std::string_view key, std::string_view value) {
         durable.emplace_back(key, value);
-        // A damaged record is named by records::read.
-        if (key == client::records::agent_key()) owner.ParseFromString(durable.back().second);
         return true;
     });
     if (!read) return tl::unexpected{read.error()};
-    const auto stored = client::records::read(durable, owner.node_id());
+    return durable;
+}
+
+Result<client::records::Stored> read_as_owner(const ClientRecords& durable) {
+    schema::ClientAgentRecord owner;
+    for (const auto& [key, value] : durable) {
+        // A damaged record is named by records::read.
+        if (key == client::records::agent_key()) owner.ParseFromString(value);
+    }
+    return client::records::read(durable, owner.node_id());
+}
+
+// Null for a record that holds no text; records::read checks those.
+const google::protobuf::Message* client_record_prototype(const std::string& key) {
+    namespace records = client::records;
+    if (key.starts_with(records::job_key(""))) return &schema::Job::default_instance();
+    const auto id = records::allocation_of(key);
+    if (id && key == records::allocation_key(*id))
+        return &schema::ClientAllocationRecord::default_instance();
+    if (id && key.starts_with(records::task_key(*id, "")))
+        return &schema::ClientTaskRecord::default_instance();
+    return nullptr;
+}
+
+}  // namespace
+
+std::optional<std::filesystem::path> client_state_directory(
+    const std::filesystem::path& directory) {
+    std::error_code error;
+    for (const auto& one : {directory / "client" / "state", directory / "state"}) {
+        if (std::filesystem::is_directory(one, error)) return one;
+    }
+    return std::nullopt;
+}
+
+Result<void> examine_client(const std::filesystem::path& state_directory, Examination& examined) {
+    const std::string where = "client/state";
+    const auto durable = read_client_records(state_directory);
+    if (!durable && durable.error().code == Errc::not_found) return {};
+    if (!durable && durable.error().code != Errc::corrupt) return tl::unexpected{durable.error()};
+    if (!durable) {
+        examined.findings.push_back(finding_of(where, durable.error().message));
+        return {};
+    }
+    RecordCheck check;
+    for (const auto& [key, value] : *durable) {
+        if (const auto* const prototype = client_record_prototype(key))
+            check.decode(value, *prototype, "key \"" + key + "\"");
+    }
+    report_repairs(check, where, examined);
+    if (const auto stored = read_as_owner(*durable); !stored) {
+        const Finding refusal = finding_of(where, stored.error().message);
+        for (const std::string& problem : check.malformed())
+            examined.findings.push_back({where, problem, refusal.remedy});
+        examined.findings.push_back(
+            {where, "the client would refuse to start: " + refusal.problem, refusal.remedy});
+    }
+    return {};
+}
+
+Result<JsonValue> client_state(const std::filesystem::path& directory) {
+    const auto state_directory = client_state_directory(directory);
+    if (!state_directory) {
+        return fail(Errc::not_found,
+                    directory.string() + " holds no state of a client; give the agent's data_dir");
+    }
+    const auto durable = read_client_records(*state_directory);
+    if (!durable) return tl::unexpected{durable.error()};
+    const auto stored = read_as_owner(*durable);
     if (!stored) return tl::unexpected{stored.error()};
     JsonValue::Object allocations;
     for (const auto& [id, one] : stored->allocations)

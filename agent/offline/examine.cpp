@@ -53,9 +53,20 @@ Result<fs::path> raft_directory(const fs::path& data_dir) {
 }
 
 Result<Examination> examine(const fs::path& data_dir) {
-    if (const auto there = raft_directory(data_dir); !there) return tl::unexpected{there.error()};
+    const auto there = raft_directory(data_dir);
+    const auto client_dir = client_state_directory(data_dir);
+    if (!there && (!client_dir || there.error().code != Errc::not_found))
+        return tl::unexpected{there.error()};
     const fs::path server_dir = data_dir / "server";
     Examination examined;
+    if (client_dir) {
+        if (auto done = examine_client(*client_dir, examined); !done)
+            return tl::unexpected{done.error()};
+    }
+    if (!there) {
+        examined.notes.emplace_back("there is no server's data: only a client's state was checked");
+        return examined;
+    }
     // First: who uses the directory is told before anything else is looked at.
     if (auto done = examine_store(server_dir / "raft" / "store", examined); !done) {
         return tl::unexpected{done.error()};

@@ -1,4 +1,4 @@
-// Looks at the data directory of a server that does not run, and says what is there and what is
+// Looks at the data directory of an agent that does not run, and says what is there and what is
 // wrong with it. It never writes, and never asks a server.
 #pragma once
 
@@ -46,7 +46,7 @@ struct Examination {
     std::vector<Finding> findings;
 };
 
-// An error where nothing can be said: no server's data there, in use, or not readable. Damage is no
+// An error where nothing can be said: no agent's data there, in use, or not readable. Damage is no
 // error: it is found.
 [[nodiscard]] Result<Examination> examine(const std::filesystem::path& data_dir);
 

@@ -7,14 +7,16 @@
 #include <memory>
 #include <set>
 #include <system_error>
-#include <type_traits>
 #include <utility>
 
+#include "agent/offline/record_check.hpp"
 #include "engine/base/uuid.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/snapshot.pb.h"
-#include "engine/state/kinds.hpp"
+#include "engine/server/snapshot.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/state/snapshot_records.hpp"
 #include "engine/storage/snapshot_file.hpp"
 #include "io/durable_file.hpp"
 
@@ -25,26 +27,16 @@ namespace fs = std::filesystem;
 using google::protobuf::Message;
 using schema::JsonValue;
 
-// What the records of a section are; null for a section that this release does not know.
+// What the rows of a section are; null for a section without rows, or one that is unknown.
 const Message* prototype(std::string_view section) {
-    const Message* found = nullptr;
-    state::for_each_kind([&]<class Kind>(Kind kind) {
-        if (kind.name != section) return;
-        if constexpr (state::Plain<Kind>)
-            found = &Kind::Row::default_instance();
-        else if constexpr (std::is_same_v<Kind, state::Allocations>)
-            found = &schema::Allocation::default_instance();
-        else
-            found = &schema::Job::default_instance();
-    });
-    return found;
+    return section == "state" ? nullptr : state::record_prototype(section);
 }
 
 // The record about the whole: no message that the API shows.
 Result<JsonValue> meta_json(const storage::SnapshotSection& section) {
     schema::StateMeta meta;
     const std::string_view record = section.records.empty() ? "" : section.records.front();
-    if (!meta.ParseFromArray(record.data(), static_cast<int>(record.size()))) {
+    if (!schema::parse_repairing(record, meta)) {
         return fail(Errc::corrupt, "section \"state\" is malformed; take another snapshot");
     }
     JsonValue::Object tables;
@@ -61,7 +53,7 @@ Result<JsonValue> rows_json(const storage::SnapshotSection& section, const Messa
     const std::unique_ptr<Message> row{kind.New()};
     for (std::size_t i = 0; i < section.records.size(); ++i) {
         const auto record = section.records[i];
-        if (!row->ParseFromArray(record.data(), static_cast<int>(record.size()))) {
+        if (!schema::parse_repairing(record, *row)) {
             return fail(Errc::corrupt, "section \"" + std::string{section.name} + "\": record " +
                                            std::to_string(i) +
                                            " is malformed; take another snapshot");
@@ -100,7 +92,7 @@ std::map<std::uint64_t, schema::ServerInfo> server_rows(const storage::SnapshotR
     if (section == nullptr) return rows;
     for (const auto record : section->records) {
         schema::ServerInfo row;
-        if (!row.ParseFromArray(record.data(), static_cast<int>(record.size()))) continue;
+        if (!schema::parse_repairing(record, row)) continue;
         rows[row.raft_id()] = row;
     }
     return rows;
@@ -129,6 +121,12 @@ std::vector<InspectedServer> configuration(const storage::SnapshotReader& reader
 Result<InspectedSnapshot> inspect_snapshot(const fs::path& file) {
     const auto opened = open(file);
     if (!opened) return tl::unexpected{opened.error()};
+    RecordCheck check;
+    check.decode(opened->reader);
+    if (const auto malformed = check.malformed(); !malformed.empty()) {
+        return fail(Errc::corrupt,
+                    file.string() + ": " + malformed.front() + "; take another snapshot");
+    }
     const auto& header = opened->reader.header();
     InspectedSnapshot seen{header.release,
                            header.feature_level,
@@ -136,7 +134,8 @@ Result<InspectedSnapshot> inspect_snapshot(const fs::path& file) {
                            header.meta.term.value(),
                            opened->bytes->size(),
                            configuration(opened->reader),
-                           {}};
+                           {},
+                           check.repairable()};
     for (const auto& section : opened->reader.sections()) {
         InspectedSection one{std::string{section.name}, section.records.size(), 0,
                              section.ignorable};
@@ -144,6 +143,13 @@ Result<InspectedSnapshot> inspect_snapshot(const fs::path& file) {
         seen.sections.push_back(std::move(one));
     }
     return seen;
+}
+
+Result<void> check_loadable(std::string_view snapshot) {
+    const auto loaded = server::load_snapshot(snapshot, {});
+    // A later release's snapshot cannot be loaded here; inspect_snapshot() still decodes its rows.
+    if (loaded || loaded.error().code == Errc::unsupported) return {};
+    return tl::unexpected{loaded.error()};
 }
 
 Result<JsonValue> snapshot_state(const fs::path& file) {

@@ -31,10 +31,15 @@ struct InspectedSnapshot {
     std::uint64_t index{}, term{}, bytes{};
     std::vector<InspectedServer> configuration;
     std::vector<InspectedSection> sections;
+    std::vector<std::string> repairs;  // records that a restore repairs, each with its defect
 };
 
+// Decodes every record.
 // Errc::corrupt names the part that is damaged; Errc::not_found where there is no such file.
 [[nodiscard]] Result<InspectedSnapshot> inspect_snapshot(const std::filesystem::path& file);
+
+// Loads the state as a server would, which also verifies its digests.
+[[nodiscard]] Result<void> check_loadable(std::string_view snapshot);
 
 // The rows of every table as JSON, by the table's name.
 [[nodiscard]] Result<schema::JsonValue> snapshot_state(const std::filesystem::path& file);

@@ -14,6 +14,16 @@ using storage::start_afresh;
 // Errors of this project read "what; remedy".
 [[nodiscard]] Finding finding_of(std::string place, const std::string& message);
 
+class RecordCheck;
+// One finding for each record that needs repair.
+void report_repairs(const RecordCheck& check, const std::string& place, Examination& examined);
+
+// <directory>/client/state or <directory>/state; none where a client has no state there.
+[[nodiscard]] std::optional<std::filesystem::path> client_state_directory(
+    const std::filesystem::path& directory);
+[[nodiscard]] Result<void> examine_client(const std::filesystem::path& state_directory,
+                                          Examination& examined);
+
 void examine_identity(const std::filesystem::path& server_dir, Examination& examined);
 void examine_version(const std::filesystem::path& data_dir, Examination& examined);
 void examine_promise(const std::filesystem::path& server_dir, Examination& examined);

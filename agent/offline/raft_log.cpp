@@ -6,6 +6,7 @@
 #include "agent/offline/parts.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/raft/conf_change.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/json.hpp"
 #include "engine/storage/layout.hpp"
@@ -75,7 +76,7 @@ Result<LoggedEntry> logged(const raft::Entry& entry) {
     const std::string_view bytes = entry.payload();
     if (bytes.empty()) return shown;
     schema::Entry command;
-    if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+    if (!schema::parse_repairing(bytes, command)) {
         return fail(Errc::corrupt, "its " + std::to_string(bytes.size()) +
                                        " bytes are no entry of this release's schema");
     }

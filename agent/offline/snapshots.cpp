@@ -3,6 +3,7 @@
 #include <system_error>
 
 #include "agent/offline/parts.hpp"
+#include "agent/offline/record_check.hpp"
 #include "engine/server/snapshot.hpp"
 #include "engine/storage/snapshot_file.hpp"
 #include "io/durable_file.hpp"
@@ -13,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-Result<void> look_inside(const io::SnapshotFile& file, ExaminedSnapshot& seen) {
+Result<void> look_inside(const io::SnapshotFile& file, ExaminedSnapshot& seen, RecordCheck& check) {
     const auto bytes = io::SnapshotFiles::read(file, 0, static_cast<std::size_t>(file.size_bytes));
     if (!bytes) return tl::unexpected{bytes.error()};
     const auto reader = storage::SnapshotReader::parse(*bytes);
@@ -31,6 +32,7 @@ Result<void> look_inside(const io::SnapshotFile& file, ExaminedSnapshot& seen) {
                                        std::to_string(meta.term.value()) +
                                        "; give the file its old name again");
     }
+    check.decode(*reader);
     const auto loaded =
         server::load_snapshot({meta, std::make_shared<const std::string>(*bytes)}, {});
     return loaded ? Result<void>{} : Result<void>{tl::unexpected{loaded.error()}};
@@ -55,7 +57,8 @@ Result<void> examine_snapshots(const fs::path& directory, Examination& examined)
     for (const io::SnapshotFile& file : *files) {
         ExaminedSnapshot seen{
             file.path.filename().string(), file.index, file.term, file.size_bytes, {}, {}, {}};
-        if (const auto good = look_inside(file, seen); !good) {
+        RecordCheck check;
+        if (const auto good = look_inside(file, seen, check); !good) {
             Finding finding =
                 finding_of("server/raft/snapshots/" + seen.file, good.error().message);
             // A server takes the newest file that is sound, so that one bad file need not matter.
@@ -65,6 +68,8 @@ Result<void> examine_snapshots(const fs::path& directory, Examination& examined)
                 std::string{start_afresh};
             seen.unusable = finding.problem;
             examined.findings.push_back(std::move(finding));
+        } else {
+            report_repairs(check, "server/raft/snapshots/" + seen.file, examined);
         }
         examined.snapshots.push_back(std::move(seen));
     }

@@ -3,6 +3,9 @@
 
 #include "agent/offline/parts.hpp"
 #include "agent/offline/read_disk.hpp"
+#include "agent/offline/record_check.hpp"
+#include "engine/schema/entry.pb.h"
+#include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"
 #include "io/store.hpp"
 
@@ -29,6 +32,14 @@ void report_damage(const storage::Survey& store, Examination& examined) {
                                          std::to_string(to) + " are missing or damaged",
                                      start_afresh});
     }
+}
+
+void decode_command(std::string_view key, std::string_view value, RecordCheck& check) {
+    if (!key.starts_with(storage::log_prefix)) return;
+    const auto entry = storage::decode_entry(key, value);  // the survey reports its damage
+    if (!entry || entry->kind == raft::EntryKind::conf_change) return;
+    check.decode(entry->payload(), schema::Entry::default_instance(),
+                 "entry " + std::to_string(entry->index.value()));
 }
 
 void report_verdict(Result<storage::RecoveredState> recovered, Examination& examined) {
@@ -61,13 +72,18 @@ Result<void> examine_store(const std::filesystem::path& directory, Examination& 
     if (!store) return tl::unexpected{store.error()};
     storage::Survey survey;
     storage::Recovery recovery;
+    RecordCheck commands;
     Result<void> fed{};
     const auto visited = (*store)->for_each("", "", [&](auto key, auto value) {
         survey.note(key, value);
+        decode_command(key, value, commands);
         if (fed) fed = recovery.feed(key, value);
         return true;
     });
     report_damage(survey, examined);
+    for (const std::string& problem : commands.malformed())
+        examined.findings.push_back({place, problem, start_afresh});
+    report_repairs(commands, place, examined);
     if (!visited && visited.error().code != Errc::corrupt) return visited;
     if (!visited) {
         examined.findings.push_back(finding_of(place, visited.error().message));

@@ -154,10 +154,11 @@ std::vector<Command> operator_fsck_commands() {
     return {
         {.names = {"operator fsck"},
          .usage = "[options] <data_dir>",
-         .summary = "Check the files of a stopped server",
-         .help = "The command reads the log, the snapshots and the small files beside them, and "
-                 "says what is wrong and\nhow to repair it. It never writes. Stop the server "
-                 "first.",
+         .summary = "Check the files of a stopped agent",
+         .help =
+             "The command decodes every record of a server's log and snapshots and of a client's "
+             "state, and says\nwhat is wrong and how to repair it. It never writes. Stop the "
+             "agent first.",
          .exits = "0 nothing is wrong, 1 something is, 2 the files cannot be read",
          .flags = {json_flag},
          .arguments = {1, 1},
