@@ -5,6 +5,8 @@
 #include <array>
 #include <ctime>
 
+#include "engine/base/text.hpp"
+
 namespace drover::agent {
 namespace {
 
@@ -29,7 +31,7 @@ std::string time_text(std::chrono::system_clock::time_point time, bool for_json)
 
 std::string json_text(std::string_view text) {
     std::string quoted = "\"";
-    for (const char c : text) {
+    for (const char c : repaired_utf8(text)) {
         if (c == '"' || c == '\\' || c == '\n') quoted += '\\';
         quoted += c == '\n' ? 'n' : static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
     }
@@ -49,7 +51,7 @@ std::string text_without_time(const LogLine& line) {
     text.append(name_of(line.level)).append("]");
     text.resize(level_width + 1, ' ');
     if (!line.location.empty()) text.append(line.location).append(": ");
-    return text.append(line.part).append(": ").append(line.text);
+    return text.append(line.part).append(": ").append(escaped_for_terminal(line.text));
 }
 
 std::string text_of(const LogLine& line) {

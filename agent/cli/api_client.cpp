@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "agent/cli/input_text.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent::cli {
@@ -206,7 +207,8 @@ Result<Reply> ApiClient::get_despite(unsigned status, const std::string& path,
 
 Result<Reply> ApiClient::post(const std::string& path, const schema::JsonValue& body,
                               const Parameters& parameters) {
-    return send("POST", path, parameters, schema::print_json(body));
+    return request_body(body).and_then(
+        [&](std::string json) { return send("POST", path, parameters, std::move(json)); });
 }
 
 Result<Reply> ApiClient::list(const std::string& path, Parameters parameters) {
@@ -228,7 +230,8 @@ Result<Reply> ApiClient::list(const std::string& path, Parameters parameters) {
 
 Result<Reply> ApiClient::put(const std::string& path, const schema::JsonValue& body,
                              const Parameters& parameters) {
-    return send("PUT", path, parameters, schema::print_json(body));
+    return request_body(body).and_then(
+        [&](std::string json) { return send("PUT", path, parameters, std::move(json)); });
 }
 
 Result<Reply> ApiClient::put_file(const std::string& path, std::string bytes) {
@@ -237,7 +240,9 @@ Result<Reply> ApiClient::put_file(const std::string& path, std::string bytes) {
 
 Result<Reply> ApiClient::remove(const std::string& path, const Parameters& parameters,
                                 const schema::JsonValue& body) {
-    return send("DELETE", path, parameters, body.is_null() ? "" : schema::print_json(body));
+    if (body.is_null()) return send("DELETE", path, parameters, "");
+    return request_body(body).and_then(
+        [&](std::string json) { return send("DELETE", path, parameters, std::move(json)); });
 }
 
 Result<std::unique_ptr<io::WebSocketClient>> ApiClient::web_socket(const std::string& path,

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "engine/base/text.hpp"
+
 namespace drover::agent::cli {
 namespace {
 
@@ -23,15 +25,16 @@ bool uses_colours(const Flags& flags) {
 }  // namespace
 
 std::string painted(const Flags& flags, Colour colour, const std::string& words) {
-    if (!uses_colours(flags)) return words;
-    return "\033[" + std::to_string(static_cast<int>(colour)) + "m" + words + "\033[0m";
+    std::string escaped = escaped_for_terminal(words);
+    if (!uses_colours(flags)) return escaped;
+    return "\033[" + std::to_string(static_cast<int>(colour)) + "m" + escaped + "\033[0m";
 }
 
 std::string painted_diff(const Flags& flags, const std::string& diff) {
     std::string out;
     for (std::size_t at = 0; at < diff.size();) {
         const std::size_t end = std::min(diff.find('\n', at), diff.size() - 1) + 1;
-        std::string line = diff.substr(at, end - at);
+        std::string line = escaped_for_terminal(diff.substr(at, end - at), Lines::keep);
         const std::size_t first = std::min(line.find_first_not_of(' '), line.size());
         const std::string sign = line.substr(first, line.find(' ', first) - first);
         if (sign == "+" || sign == "-" || sign == "+/-") {

@@ -7,6 +7,8 @@
 #include "agent/cli/complete.hpp"
 #include "agent/cli/go_template.hpp"
 #include "agent/cli/help.hpp"
+#include "agent/cli/input_text.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/refusals.hpp"
 #include "agent/release.hpp"
 #include "engine/base/near.hpp"
@@ -110,6 +112,8 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
     const std::vector<FlagSpec> known = flags_of(command);
     const auto flags = Flags::parse(known, arguments);
     if (!flags) return usage_error(command, flags.error().message);
+    if (const auto valid = check_argument_text(command, *flags); !valid)
+        return usage_error(command, valid.error().message);
     for (const FlagSpec& flag : known) {
         if (flag.help.empty() && flags->value(flag.name) != nullptr)
             std::cerr << "Warning: -" << flag.name << " has no effect in this release\n";
@@ -132,6 +136,7 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
 }  // namespace
 
 int run_command_line(const std::vector<std::string>& arguments) {
+    const EscapedOutput escaped;
     if (arguments.empty()) {
         print_overview(std::cerr);
         return no_command;
@@ -180,7 +185,7 @@ bool confirms(const Invocation& invocation, const std::string& question) {
 }
 
 int print(const schema::JsonValue& json) {
-    std::cout << schema::print_json(json, true);
+    raw_output() << schema::print_json(json, true);
     return 0;
 }
 
@@ -191,7 +196,7 @@ std::optional<int> print_as_asked(const Invocation& invocation, const schema::Js
     if (plain) return report_error("-json and -t exclude each other; leave one of them out");
     const auto rendered = render_template(*text, json);
     if (!rendered) return report_error("-t: " + rendered.error().message);
-    std::cout << *rendered << "\n";
+    raw_output() << *rendered << "\n";
     return 0;
 }
 

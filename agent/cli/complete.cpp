@@ -6,6 +6,7 @@
 
 #include "agent/cli/api_client.hpp"
 #include "agent/cli/command.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 
 namespace drover::agent::cli {
@@ -75,7 +76,7 @@ int complete_ids(const std::vector<std::string>& words) {
     if (!reply) return 0;
     for (const auto& [kind, ids] : object(reply->json, "Matches")) {
         for (const JsonValue& id : elements(ids)) {
-            if (id.text() != nullptr) std::cout << *id.text() << "\n";
+            if (id.text() != nullptr) std::cout << on_one_line(*id.text()) << "\n";
         }
     }
     return 0;

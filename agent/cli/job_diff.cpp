@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 
 namespace drover::agent::cli {
@@ -53,7 +54,7 @@ struct Widths {
         widths.cover(list(diff, "Fields"));
         widths.cover(list(diff, "Objects"));
         for (const auto& field : list(diff, "Fields"))
-            widths.name = std::max(widths.name, text(field, "Name").size());
+            widths.name = std::max(widths.name, on_one_line(text(field, "Name")).size());
         return widths;
     }
     // The marker, and what fills its column.
@@ -64,7 +65,7 @@ struct Widths {
 };
 
 std::string field_line(const JsonValue& field, std::size_t indent, const Widths& widths) {
-    const std::string type = text(field, "Type"), name = text(field, "Name");
+    const std::string type = text(field, "Type"), name = on_one_line(text(field, "Name"));
     const std::string before = json_text(text(field, "Old")), after = json_text(text(field, "New"));
     return blanks(indent) + widths.mark(field) + name + ": " + blanks(widths.name - name.size()) +
            (type == "Edited"    ? before + " => " + after
@@ -79,7 +80,7 @@ std::string body(const JsonValue& diff, std::size_t indent, const Widths& widths
     for (const auto& one : list(diff, "Objects")) {
         const std::string mark = widths.mark(one);
         const std::size_t filling = mark.size() - marker_of(one).size();
-        out += blanks(indent) + mark + text(one, "Name") + " {\n" +
+        out += blanks(indent) + mark + on_one_line(text(one, "Name")) + " {\n" +
                body(one, indent + filling + 2, Widths::of(one)) + blanks(indent + mark.size()) +
                "}\n";
     }

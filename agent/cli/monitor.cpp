@@ -3,6 +3,7 @@
 #include <iostream>
 #include <set>
 
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 
 namespace drover::agent::cli {
@@ -36,10 +37,10 @@ public:
 
 private:
     static void title(const std::string& text) {
-        std::cout << "==> " << clock_text() << ": " << text << std::endl;
+        std::cout << "==> " << clock_text() << ": " << on_one_line(text) << std::endl;
     }
     static void line(const std::string& text) {
-        std::cout << "    " << clock_text() << ": " << text << std::endl;
+        std::cout << "    " << clock_text() << ": " << on_one_line(text) << std::endl;
     }
     static int report(const Error& error) {
         std::cerr << "Error reading evaluation: " << error.message << "\n";
@@ -100,8 +101,8 @@ private:
         const auto& failed = object(last_, "FailedTGAllocs");
         for (const auto& [group, metrics] : failed) {
             const std::int64_t more = integer(metrics, "CoalescedFailures");
-            std::cout << "    Task Group \"" << group << "\" (failed to place " << more + 1
-                      << (more == 0 ? " allocation" : " allocations") << "):\n"
+            std::cout << "    Task Group \"" << on_one_line(group) << "\" (failed to place "
+                      << more + 1 << (more == 0 ? " allocation" : " allocations") << "):\n"
                       << placement_metrics(metrics, "      * ");
         }
         const std::string blocked = text(last_, "BlockedEval");
@@ -161,7 +162,7 @@ std::string counted(const JsonValue& metrics, const char* name, const std::strin
                     const char* before, const char* after) {
     std::string out;
     for (const auto& [what, count] : object(metrics, name)) {
-        out += prefix + before + "\"" + what + "\"" + after +
+        out += prefix + before + "\"" + on_one_line(what) + "\"" + after +
                std::to_string(count.integer() == nullptr ? 0 : *count.integer()) + " nodes\n";
     }
     return out;
@@ -184,12 +185,13 @@ std::string placement_metrics(const JsonValue& metrics, const std::string& prefi
         out += prefix + "No nodes were eligible for evaluation\n";
     for (const auto& [datacenter, count] : object(metrics, "NodesAvailable")) {
         if (count.integer() != nullptr && *count.integer() == 0) {
-            out += prefix + "No nodes are available in datacenter \"" + datacenter + "\"\n";
+            out += prefix + "No nodes are available in datacenter \"" + on_one_line(datacenter) +
+                   "\"\n";
         }
     }
     out += counted(metrics, "ClassFiltered", prefix, "Class ", ": filtered ");
     for (const auto& [constraint, count] : object(metrics, "ConstraintFiltered")) {
-        out += prefix + "Constraint \"" + constraint +
+        out += prefix + "Constraint \"" + on_one_line(constraint) +
                "\": " + std::to_string(count.integer() == nullptr ? 0 : *count.integer()) +
                " nodes excluded by filter\n";
     }

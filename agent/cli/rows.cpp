@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 
 namespace drover::agent::cli {
@@ -55,7 +56,7 @@ std::optional<JsonValue> find_by_prefix(const Invocation& invocation, const std:
     if (listed->json.array()->size() > 1) {
         std::string ids;
         for (const auto& found : *listed->json.array())
-            ids += "\n" + text(found, "ID") + "  " + text(found, "Name");
+            ids += "\n" + on_one_line(text(found, "ID") + "  " + text(found, "Name"));
         report_error("Prefix matched multiple " + what + "s\n" + ids);
         return std::nullopt;
     }
@@ -113,7 +114,8 @@ std::optional<JsonValue> find_by_name(const Invocation& invocation, const std::s
     }
     if (elements(listed->json).size() == 1) return elements(listed->json).front();
     std::string names;
-    for (const auto& found : elements(listed->json)) names += "\n" + text(found, "Name");
+    for (const auto& found : elements(listed->json))
+        names += "\n" + on_one_line(text(found, "Name"));
     report_error("Prefix matched multiple " + what + "s\n" + names);
     return std::nullopt;
 }

@@ -2,6 +2,7 @@
 #include "agent/cli/streams.hpp"
 
 #include "agent/cli/text.hpp"
+#include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent::cli {
@@ -50,7 +51,7 @@ Result<void> stream_objects(ApiClient& api, const std::string& path, const Param
     // An agent whose answer has begun tells of an error in plain text.
     const bool has_rest = pending.find_first_not_of(" \r\n") != std::string::npos;
     if (read && has_rest && pending.find('{') == std::string::npos)
-        return fail(Errc::internal, pending.substr(0, 1000));
+        return fail(Errc::internal, clean_text(pending, 1000));
     return read ? streamed : read;
 }
 

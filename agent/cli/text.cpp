@@ -6,6 +6,9 @@
 #include <cstdio>
 #include <ctime>
 
+#include "agent/cli/output.hpp"
+#include "engine/base/text.hpp"
+
 namespace drover::agent::cli {
 namespace {
 
@@ -25,7 +28,9 @@ std::int64_t now_ns() {
 
 }  // namespace
 
-std::string columns(const std::vector<Row>& rows) {
+std::string columns(const std::vector<Row>& unescaped) {
+    std::vector<Row> rows = unescaped;
+    for (Row& row : rows) std::ranges::transform(row, row.begin(), on_one_line);
     std::vector<std::size_t> widths;
     for (const auto& row : rows) {
         widths.resize(std::max(widths.size(), row.size()));
@@ -47,16 +52,19 @@ std::string columns(const std::vector<Row>& rows) {
 
 std::string key_values(const std::vector<std::pair<std::string, std::string>>& pairs) {
     std::size_t widest = 0;
-    for (const auto& [name, value] : pairs) widest = std::max(widest, width(name));
+    for (const auto& [name, value] : pairs) widest = std::max(widest, width(on_one_line(name)));
     std::string out;
     for (const auto& [name, value] : pairs) {
-        out += name + std::string(widest - width(name) + 1, ' ') + "= " +
-               (value.empty() ? "<none>" : value) + "\n";
+        const std::string label = on_one_line(name);
+        out += label + std::string(widest - width(label) + 1, ' ') + "= " +
+               (value.empty() ? "<none>" : on_one_line(value)) + "\n";
     }
     return out;
 }
 
-std::string short_id(const std::string& id, bool verbose) { return verbose ? id : id.substr(0, 8); }
+std::string short_id(const std::string& id, bool verbose) {
+    return verbose ? id : std::string{cut_text(id, 8)};
+}
 
 std::string time_text(std::int64_t unix_ns) {
     if (unix_ns == 0) return "<none>";

@@ -1,4 +1,7 @@
 // The one binary: agent, command line, the executor that tasks run under, and the fetcher.
+#include <google/protobuf/stubs/logging.h>
+
+#include <cstdio>
 #include <string>
 #include <vector>
 
@@ -6,6 +9,17 @@
 #include "agent/fetch/order.hpp"
 #include "drivers/entrance.hpp"
 #include "drivers/executor.hpp"
+
+namespace {
+
+// Protobuf logs every text that is not UTF-8. Drover reports those itself, with their place.
+void log_for_protobuf(google::protobuf::LogLevel, const char* file, int line,
+                      const std::string& message) {
+    if (message.find("invalid UTF-8") != std::string::npos) return;
+    std::fprintf(stderr, "protobuf: %s:%d: %s\n", file, line, message.c_str());
+}
+
+}  // namespace
 
 int main(int argc, char** argv) {
     // Hidden: what a raw_exec task runs under. It never touches anything else of the agent.
@@ -19,5 +33,6 @@ int main(int argc, char** argv) {
     if (argc > 1 && std::string{argv[1]} == "entrance") {
         return drover::drivers::entrance_main(argc - 1, argv + 1);
     }
+    google::protobuf::SetLogHandler(log_for_protobuf);
     return drover::agent::cli::run_command_line({argv + 1, argv + argc});
 }

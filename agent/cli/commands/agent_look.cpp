@@ -5,6 +5,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/go_template.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/streams.hpp"
 #include "agent/cli/text.hpp"
@@ -35,7 +36,8 @@ int agent_info(const Invocation& invocation) {
         if (facts.object() == nullptr) continue;
         for (const auto& [name, value] : by_name(*facts.object())) {
             std::cout << "  " << name << " = "
-                      << (value.text() != nullptr ? *value.text() : schema::print_json(value))
+                      << (value.text() != nullptr ? on_one_line(*value.text())
+                                                  : schema::print_json(value))
                       << "\n";
         }
     }
@@ -91,8 +93,8 @@ int print_log(const Invocation& invocation, const std::string& path, Parameters 
         if (value != nullptr) parameters.emplace_back(name, *value);
     }
     const auto done = stream_objects(*invocation.api, path, parameters, [](const JsonValue& frame) {
-        std::cout << frame_data(frame) << std::flush;
-        return std::cout.good();
+        raw_output() << frame_data(frame) << std::flush;
+        return raw_output().good();
     });
     return done ? 0 : report_error("Error monitoring logs: " + done.error().message);
 }
@@ -112,8 +114,9 @@ Result<std::string> event_line(const Flags& flags, const JsonValue& event) {
     if (const std::string* const form = flags.value("t")) return render_template(*form, event);
     if (flags.on("json")) return schema::print_json(event);
     const std::string space = text(event, "Namespace");
-    return std::to_string(integer(event, "Index")) + "  " + text(event, "Topic") + "  " +
-           text(event, "Type") + "  " + (space.empty() ? "" : space + "/") + text(event, "Key");
+    return on_one_line(std::to_string(integer(event, "Index")) + "  " + text(event, "Topic") +
+                       "  " + text(event, "Type") + "  " + (space.empty() ? "" : space + "/") +
+                       text(event, "Key"));
 }
 
 int follow_events(const Invocation& invocation) {
@@ -132,14 +135,15 @@ int follow_events(const Invocation& invocation) {
             for (const JsonValue& event : list(told, "Events")) {
                 if (left == 0 || !problem.empty()) break;
                 const auto line = event_line(flags, event);
-                if (line) std::cout << *line << std::endl;
+                if (line) raw_output() << *line << std::endl;
                 if (!line) problem = "-t: " + line.error().message;
                 --left;
             }
-            return left > 0 && problem.empty() && std::cout.good();
+            return left > 0 && problem.empty() && raw_output().good();
         });
     if (problem.empty() && !done) problem = done.error().message;
-    if (problem.empty() && left > 0 && std::cout.good()) problem = "the agent has ended the stream";
+    if (problem.empty() && left > 0 && raw_output().good())
+        problem = "the agent has ended the stream";
     return problem.empty() ? 0 : report_error("Error following events: " + problem);
 }
 

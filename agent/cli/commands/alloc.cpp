@@ -9,6 +9,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
 #include "agent/cli/narrow_token.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -73,7 +74,7 @@ std::string task_resources(const JsonValue& allocation, const std::string& task,
 
 void print_task(const JsonValue& allocation, const std::string& name, const JsonValue& state,
                 const JsonValue& usage) {
-    std::cout << "\nTask \"" << name << "\" is \"" << text(state, "State") << "\""
+    std::cout << "\nTask \"" << on_one_line(name) << "\" is \"" << text(state, "State") << "\""
               << "\nTask Resources:\n"
               << task_resources(allocation, name, usage) << "\nTask Events:\n"
               << key_values({{"Started At", moment_text(state, "StartedAt")},
@@ -255,12 +256,13 @@ int alloc_logs(const Invocation& invocation) {
                                                  if (trims) {
                                                      kept += piece;
                                                  } else {
-                                                     std::cout << piece << std::flush;
+                                                     raw_output() << piece << std::flush;
                                                  }
-                                                 return std::cout.good();
+                                                 return raw_output().good();
                                              });
     if (!done) return report_error("Error reading logs: " + done.error().message);
-    if (trims) std::cout << last_lines(kept, static_cast<std::size_t>(std::max(1LL, wanted_lines)));
+    if (trims)
+        raw_output() << last_lines(kept, static_cast<std::size_t>(std::max(1LL, wanted_lines)));
     return 0;
 }
 

@@ -28,7 +28,8 @@ void print_check(const JsonValue& check, bool verbose) {
         pairs.emplace_back("StatusCode", std::to_string(code));
     pairs.emplace_back("Mode", text(check, "Mode"));
     pairs.emplace_back("Timestamp", time_text(integer(check, "Timestamp") * seconds));
-    pairs.emplace_back("Output", text(check, "Output"));
+    const std::string output = text(check, "Output");
+    pairs.emplace_back("Output", output.substr(0, output.find_last_not_of("\r\n") + 1));
     std::cout << "\n" << key_values(pairs);
 }
 

@@ -8,6 +8,7 @@
 #include "agent/cli/commands/alloc.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/narrow_token.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/schema/json_text.hpp"
 
@@ -108,8 +109,8 @@ int print_content(const Invocation& invocation, const std::string& allocation,
                                 {"offset", std::to_string(start)},
                                 {"follow", invocation.flags.on("f") ? "true" : "false"}},
                                [](std::string_view piece) {
-                                   std::cout << piece << std::flush;
-                                   return std::cout.good();
+                                   raw_output() << piece << std::flush;
+                                   return raw_output().good();
                                });
     return done ? 0 : report_error("Error reading file: " + done.error().message);
 }

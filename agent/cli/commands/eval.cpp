@@ -3,6 +3,7 @@
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 
@@ -125,7 +126,7 @@ int eval_status(const Invocation& invocation) {
     if (failed.empty()) return 0;
     std::cout << "\nFailed Placements\n";
     for (const auto& [group, metrics] : failed) {
-        std::cout << "Task Group \"" << group << "\" (failed to place "
+        std::cout << "Task Group \"" << on_one_line(group) << "\" (failed to place "
                   << integer(metrics, "CoalescedFailures") + 1 << "):\n"
                   << placement_metrics(metrics, "  * ");
     }

@@ -13,6 +13,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/hcl_layout.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/output.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -62,7 +63,7 @@ int format_file(const Flags& flags, const std::string& path) {
     const bool writes = flags.on("write", true) && !is_piped && !checks;
     const bool differs = *formatted != *source;
     if (differs && lists) std::cout << path << "\n";
-    if (!lists && !writes && (is_piped || !checks)) std::cout << *formatted;
+    if (!lists && !writes && (is_piped || !checks)) raw_output() << *formatted;
     if (differs && writes) {
         const auto written = replace_content(path, *formatted);
         if (!written) return report_error(written.error().message);

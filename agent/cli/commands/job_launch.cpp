@@ -8,6 +8,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
 #include "agent/cli/narrow_token.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/schema/json_text.hpp"
@@ -93,7 +94,7 @@ int await_end(ApiClient& api, const std::string& id) {
         if ((status == "failed" || status == "lost") && text(one, "NextAllocation").empty())
             return report_error("Job \"" + id + "\" has failed", 2);
     }
-    std::cout << "Job \"" << id << "\" has ended\n";
+    std::cout << "Job \"" << on_one_line(id) << "\" has ended\n";
     return 0;
 }
 
@@ -162,8 +163,8 @@ int job_tag_apply(const Invocation& invocation) {
     const auto reply =
         invocation.api->put(path_of(id) + "/versions/" + segment(*name) + "/tag", body);
     if (!reply) return report_error("Error tagging job version: " + reply.error().message);
-    std::cout << "Job version " << version << " of \"" << id << "\" is tagged \"" << *name
-              << "\"\n";
+    std::cout << "Job version " << version << " of \"" << on_one_line(id) << "\" is tagged \""
+              << on_one_line(*name) << "\"\n";
     return 0;
 }
 
@@ -176,7 +177,8 @@ int job_tag_unset(const Invocation& invocation) {
     const auto reply =
         invocation.api->remove(path_of(id) + "/versions/" + segment(*name) + "/tag", {});
     if (!reply) return report_error("Error taking the tag away: " + reply.error().message);
-    std::cout << "Tag \"" << *name << "\" is gone from job \"" << id << "\"\n";
+    std::cout << "Tag \"" << on_one_line(*name) << "\" is gone from job \"" << on_one_line(id)
+              << "\"\n";
     return 0;
 }
 

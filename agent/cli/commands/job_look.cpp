@@ -3,6 +3,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 
@@ -20,7 +21,7 @@ int print_source(const Invocation& invocation, const JsonValue& job) {
                                            {{"version", version}});
     if (!reply) return report_error("Error retrieving the job's source: " + reply.error().message);
     const std::string source = text(reply->json, "Source");
-    std::cout << source << (source.ends_with('\n') ? "" : "\n");
+    raw_output() << source << (source.ends_with('\n') ? "" : "\n");
     if (!invocation.flags.on("with-vars")) return 0;
     std::cerr << text(reply->json, "Variables");
     for (const auto& [name, value] : object(reply->json, "VariableFlags"))

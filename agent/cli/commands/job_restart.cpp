@@ -13,6 +13,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/monitor.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/duration.hpp"
@@ -180,15 +181,16 @@ public:
 private:
     // On a terminal the last line counts the allocations, and other lines appear above it.
     void say(const std::string& words) const {
-        std::cout << (is_on_terminal_ ? "\r\033[K" : "") << words << "\n";
+        raw_output() << (is_on_terminal_ ? "\r\033[K" : "") << words << "\n";
         if (is_on_terminal_) std::cout << "    " << done_ << " of " << total_ << " done";
         std::cout << std::flush;
     }
-    void clear_count() const { std::cout << (is_on_terminal_ ? "\r\033[K" : "") << std::flush; }
+    void clear_count() const { raw_output() << (is_on_terminal_ ? "\r\033[K" : "") << std::flush; }
     void title(const std::string& words) const {
         say(painted(flags_, Colour::bold, "==> " + clock_text() + ": " + words));
     }
-    void line(const std::string& words) const { say("    " + clock_text() + ": " + words); }
+    void line(const std::string& words) const { painted_line(on_one_line(words)); }
+    void painted_line(const std::string& words) const { say("    " + clock_text() + ": " + words); }
     [[nodiscard]] std::string name_of(const JsonValue& allocation) const {
         return "\"" + short_id(text(allocation, "ID"), flags_.on("verbose")) + "\"";
     }
@@ -198,7 +200,7 @@ private:
     }
     void note_error(const JsonValue& allocation, const std::string& reason) {
         errors_.push_back("Error restarting allocation " + name_of(allocation) + ": " + reason);
-        line(painted(flags_, Colour::red, errors_.back()));
+        painted_line(painted(flags_, Colour::red, errors_.back()));
     }
 
     void restart(JsonValue::Array batch) {
@@ -380,8 +382,8 @@ private:
                                 : "Job restart finished with errors");
         clear_count();
         if (errors_.empty() && done_ == total_)
-            std::cout << "\n"
-                      << painted(flags_, Colour::green, "Job restarted successfully!") << "\n";
+            raw_output() << "\n"
+                         << painted(flags_, Colour::green, "Job restarted successfully!") << "\n";
         for (const std::string& error : errors_) report_error(error);
         return errors_.empty() ? 0 : 1;
     }

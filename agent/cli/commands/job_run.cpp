@@ -13,6 +13,7 @@
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
 #include "agent/cli/narrow_token.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -177,7 +178,7 @@ void print_placements(const schema::Job& job, const JsonValue& plan) {
     }
     for (const auto& [group, metrics] : failed) {
         const std::int64_t count = integer(metrics, "CoalescedFailures") + 1;
-        std::cout << "  Task Group \"" << group << "\" (failed to place " << count
+        std::cout << "  Task Group \"" << on_one_line(group) << "\" (failed to place " << count
                   << (count == 1 ? " allocation" : " allocations") << "):\n"
                   << placement_metrics(metrics, "    * ");
     }
@@ -206,14 +207,15 @@ int job_plan(const Invocation& invocation) {
     if (const std::string* const form = invocation.flags.value("t")) {
         const auto rendered = render_template(*form, plan);
         if (!rendered) return report_error("-t: " + rendered.error().message, error_code);
-        std::cout << *rendered << "\n";
+        raw_output() << *rendered << "\n";
         return exit_code_of(plan);
     }
     if (invocation.flags.on("json-output")) return print(plan) + exit_code_of(plan);
     if (diff)
-        std::cout << painted_diff(invocation.flags,
-                                  job_diff_text(at(plan, "Diff"), invocation.flags.on("verbose")))
-                  << "\n";
+        raw_output() << painted_diff(
+                            invocation.flags,
+                            job_diff_text(at(plan, "Diff"), invocation.flags.on("verbose")))
+                     << "\n";
     std::cout << "Scheduler dry-run:\n";
     print_placements(job, plan);
     std::cout << "\n";

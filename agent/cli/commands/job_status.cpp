@@ -8,6 +8,7 @@
 #include "agent/cli/launch_times.hpp"
 #include "agent/cli/monitor.hpp"
 #include "agent/cli/narrow_token.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
@@ -88,7 +89,8 @@ void print_failures(const JsonValue& job, const JsonValue& evaluations, bool is_
         return;
     }
     for (const auto& [group, metrics] : object(*latest, "FailedTGAllocs")) {
-        std::cout << "Task Group \"" << group << "\":\n" << placement_metrics(metrics, "  * ");
+        std::cout << "Task Group \"" << on_one_line(group) << "\":\n"
+                  << placement_metrics(metrics, "  * ");
     }
 }
 

@@ -8,6 +8,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 
 namespace drover::agent::cli {
@@ -96,8 +97,8 @@ std::string for_shell(const std::string& word) {
 // Secrets appear as the names of their variables.
 int print_curl(const Invocation& invocation, const RawRequest& request) {
     const io::HttpClientOptions& options = invocation.api->options();
-    const auto option = [](const std::string& words) { std::cout << " \\\n  " << words; };
-    std::cout << "curl";
+    const auto option = [](const std::string& words) { raw_output() << " \\\n  " << words; };
+    raw_output() << "curl";
     if (invocation.flags.on("verbose")) option("--verbose");
     if (request.method != "GET") option("-X " + request.method);
     if (!request.body.empty()) option("--data-binary @-");
@@ -117,11 +118,11 @@ int print_curl(const Invocation& invocation, const RawRequest& request) {
     const bool is_socket = request.address.starts_with("unix://");
     if (is_socket) option("--unix-socket " + for_shell(request.address.substr(7)));
     option(for_shell((is_socket ? "http://localhost" : request.address) + request.target));
-    std::cout << "\n";
+    raw_output() << "\n";
     return 0;
 }
 
-bool print_piece(std::string_view piece) { return (std::cout << piece << std::flush).good(); }
+bool print_piece(std::string_view piece) { return (raw_output() << piece << std::flush).good(); }
 
 int operator_api(const Invocation& invocation) {
     auto request = read_request(invocation);
@@ -139,7 +140,7 @@ int operator_api(const Invocation& invocation) {
     const auto response = (*http)->stream(request->method, request->target,
                                           std::move(request->body), print_piece, request->headers);
     if (!response) return report_error("Error performing request: " + response.error().message);
-    std::cout << response->body << std::flush;
+    raw_output() << response->body << std::flush;
     if (!verbose) return 0;
     std::cerr << "\n< HTTP/1.1 " << response->status << "\n";
     for (const auto& [name, value] : response->headers)
@@ -162,7 +163,7 @@ int operator_metrics(const Invocation& invocation) {
     if (!reply) return report_error("Error getting metrics: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
     if (flags.on("pretty")) return print(reply->json);
-    std::cout << schema::print_json(reply->json) << "\n";
+    raw_output() << schema::print_json(reply->json) << "\n";
     return 0;
 }
 

@@ -3,6 +3,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/duration.hpp"
 
@@ -93,7 +94,7 @@ int autopilot_health(const Invocation& invocation) {
               << "\nFailureTolerance: " << integer(health, "FailureTolerance")
               << "\nLeader: " << text(health, "Leader") << "\nVoters:\n";
     for (const JsonValue& voter : list(health, "Voters")) {
-        if (voter.text() != nullptr) std::cout << "\t" << *voter.text() << "\n";
+        if (voter.text() != nullptr) std::cout << "\t" << on_one_line(*voter.text()) << "\n";
     }
     const Row heads{"ID",    "Name",    "Address",     "SerfStatus", "Version",   "Leader",
                     "Voter", "Healthy", "LastContact", "LastTerm",   "LastIndex", "StableSince"};

@@ -3,6 +3,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 #include "agent/offline/raft_log.hpp"
 
@@ -32,7 +33,7 @@ int raft_logs(const Invocation& invocation) {
     offline::LogVisitor visitor;
     visitor.on_entry = [&](const LoggedEntry& entry) {
         if (json) {
-            std::cout << schema::print_json(entry_json(entry), pretty) << (pretty ? "" : "\n");
+            raw_output() << schema::print_json(entry_json(entry), pretty) << (pretty ? "" : "\n");
         } else {
             std::cout << entry.index << " " << entry.term << " " << entry.type << " "
                       << schema::print_json(entry.body) << "\n";
@@ -40,8 +41,8 @@ int raft_logs(const Invocation& invocation) {
     };
     visitor.on_damage = [&](const std::string& problem) {
         if (json) {
-            std::cout << schema::print_json(JsonValue::Object{{"Damage", problem}}, pretty)
-                      << (pretty ? "" : "\n");
+            raw_output() << schema::print_json(JsonValue::Object{{"Damage", problem}}, pretty)
+                         << (pretty ? "" : "\n");
         } else {
             std::cout << "DAMAGED " << problem << "\n";
         }

@@ -9,6 +9,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/commands/var_text.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 
@@ -78,7 +79,7 @@ int var_get(const Invocation& invocation) {
     const JsonValue& item = at(at(reply->json, "Items"), *key);
     if (item.text() == nullptr)
         return report_error("Variable does not contain \"" + *key + "\" item");
-    std::cout << *item.text() << (::isatty(STDOUT_FILENO) != 0 ? "\n" : "");
+    raw_output() << *item.text() << (::isatty(STDOUT_FILENO) != 0 ? "\n" : "");
     return 0;
 }
 

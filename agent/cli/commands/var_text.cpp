@@ -12,6 +12,7 @@
 #include "agent/api/body.hpp"
 #include "agent/cli/go_template.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 #include "agent/config_block.hpp"
 
@@ -170,13 +171,13 @@ Result<std::string> variable_format(const Flags& flags, const std::vector<std::s
 }
 
 int print_variable(const Flags& flags, const std::string& format, const JsonValue& json) {
-    if (format == "json") std::cout << variable_as_json(json);
-    if (format == "hcl") std::cout << variable_as_hcl(json);
+    if (format == "json") raw_output() << variable_as_json(json);
+    if (format == "hcl") raw_output() << variable_as_hcl(json);
     if (format == "table") std::cout << variable_as_table(json);
     if (format != "go-template") return 0;
     const auto rendered = render_template(*flags.value("template"), json);
     if (!rendered) return report_error("-template: " + rendered.error().message);
-    std::cout << *rendered << "\n";
+    raw_output() << *rendered << "\n";
     return 0;
 }
 
