@@ -2,6 +2,7 @@
 // before they know anything of each other.
 #include <algorithm>
 
+#include "engine/base/text.hpp"
 #include "io/frame.hpp"
 
 namespace drover::io {
@@ -17,7 +18,7 @@ void append_number(std::string& out, std::uint32_t value, unsigned size) {
 }
 
 void append_text(std::string& out, std::string_view text) {
-    const std::string_view fitting = text.substr(0, text_size_max);
+    const std::string_view fitting = cut_text(text, text_size_max);
     append_number(out, static_cast<std::uint32_t>(fitting.size()), 2);
     out += fitting;
 }

@@ -1,5 +1,6 @@
 // Byte streams with credit: a sender may have no more on its way than the receiver has room for.
 // And the answering side of requests, which shares its rule: a handle refers to the core weakly.
+#include "engine/base/text.hpp"
 #include "io/transport_core.hpp"
 
 namespace drover::io {
@@ -86,7 +87,7 @@ void Stream::reset(std::string reason) const {
         if (state->over) return;
         if (const auto connection = state->connection.lock()) {
             connection->outbox.push_control(FrameKind::stream_reset, state->wire,
-                                            reason.substr(0, frame_payload_max));
+                                            std::string{cut_text(reason, frame_payload_max)});
             connection->flush();
         }
         state->finish(Error{Errc::internal, "reset by this side: " + reason});

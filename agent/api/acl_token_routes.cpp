@@ -6,6 +6,7 @@
 #include "agent/api/acl_routes.hpp"
 #include "agent/api/body.hpp"
 #include "agent/api/list_answer.hpp"
+#include "engine/base/text.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -87,7 +88,7 @@ void delete_acl_token(const ExchangePtr& exchange, const std::string& accessor) 
     const auto id = raw_id(accessor);
     if (!id) {
         return exchange->require("management", [accessor](Exchange& one) {
-            one.fail(400, "Cannot delete nonexistent tokens: " + accessor.substr(0, 80));
+            one.fail(400, "Cannot delete nonexistent tokens: " + clean_text(accessor, 80));
         });
     }
     auto request = exchange->envelope();

@@ -8,6 +8,7 @@
 
 #include "agent/metrics/telemetry.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent {
@@ -149,8 +150,7 @@ void inspect_agent(const ExchangePtr& exchange, Inspection asked, InspectionForm
                    const std::string& node) {
     const bool is_of_meta =
         asked.kind == Inspection::Kind::read_meta || asked.kind == Inspection::Kind::change_meta;
-    if (!is_of_meta)
-        asked.server = schema::as_utf8(exchange->text("server_id").substr(0, inspected_name_max));
+    if (!is_of_meta) asked.server = clean_text(exchange->text("server_id"), inspected_name_max);
     if (!node.empty() && !asked.server.empty()) {
         return exchange->fail(400, asked.kind == Inspection::Kind::host
                                        ? "Can only forward to either client node or server"
@@ -265,7 +265,7 @@ void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
         const auto as_json = option_of(*exchange, "log_json", "option for log json");
         if (!as_json) return;
         asked.other_form = *as_json;
-        asked.subject = exchange->text("log_level").substr(0, inspected_name_max);
+        asked.subject = clean_text(exchange->text("log_level"), inspected_name_max);
         if (asked.subject.empty()) asked.subject = "INFO";
     }
     inspect_agent(exchange, std::move(asked),
@@ -290,7 +290,7 @@ void route_profile(const ExchangePtr& exchange, const Rest& rest) {
     if (seconds > profile_seconds_max)
         return exchange->fail(400, "seconds: a profile takes at most 600; ask for several");
     Inspection asked{Inspection::Kind::profile};
-    asked.subject = rest[0].substr(0, inspected_name_max);
+    asked.subject = clean_text(rest[0], inspected_name_max);
     asked.seconds = static_cast<std::uint32_t>(seconds);
     asked.other_form = number("debug") != 0;
     inspect_agent(exchange, std::move(asked), InspectionForm::bytes, exchange->text("node_id"));

@@ -8,7 +8,7 @@
 #include <cctype>
 #include <cerrno>
 
-#include "engine/schema/json_text.hpp"
+#include "engine/base/text.hpp"
 #include "io/address.hpp"
 
 namespace drover::agent {
@@ -22,14 +22,7 @@ std::string endpoint_of(const client::CheckTarget& target) {
     return io::join_address(target.address, static_cast<std::uint16_t>(target.port));
 }
 
-std::string as_probe_output(std::string text) {
-    text = schema::as_utf8(std::move(text));
-    if (text.size() <= probe_output_bytes_max) return text;
-    std::size_t end = probe_output_bytes_max;
-    while ((static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;  // inside a character
-    text.resize(end);
-    return text;
-}
+std::string as_probe_output(std::string text) { return clean_text(text, probe_output_bytes_max); }
 
 client::ProbeResult failed_connection(const client::CheckTarget& target, int error) {
     using Outcome = client::ProbeResult::Outcome;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/fetch/steps.hpp"
+#include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
 extern char** environ;
@@ -25,7 +26,7 @@ std::string last_line() {
     for (std::string line; std::getline(in, line);) {
         if (!line.empty() && !line.starts_with("hint:")) last = line;
     }
-    return last.substr(0, 300);
+    return clean_text(last, 300);
 }
 
 void git(std::vector<std::string> arguments, const Source& source) {

@@ -4,6 +4,7 @@
 
 #include "drivers/container/frames.hpp"
 #include "drivers/process.hpp"
+#include "engine/base/text.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -68,7 +69,7 @@ Result<void> EngineExec::connect() {
     const bool accepted = answer.starts_with("HTTP/1.1 101") || answer.starts_with("HTTP/1.1 200");
     if (head_end == std::string::npos || !accepted) {
         return fail(Errc::invalid_argument,
-                    "the container engine refuses the command: " + answer.substr(0, 1000));
+                    "the container engine refuses the command: " + clean_text(answer, 1000));
     }
     thread_ = std::thread{[this, begun = answer.substr(head_end + 4)] { run(begun); }};
     return {};

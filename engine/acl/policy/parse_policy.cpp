@@ -11,6 +11,7 @@
 #include "engine/acl/policy/vocabulary.hpp"
 #include "engine/base/near.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 
 namespace drover::acl {
@@ -125,7 +126,7 @@ private:
                 for (const Entry& one : body.entries) found.push_back(&one);
             } else {
                 report(entry.name_range, quoted(entry.name) + " must be a block",
-                       "write " + entry.name.substr(0, 40) + " { ... }");
+                       "write " + clean_text(entry.name, 40) + " { ... }");
             }
         }
         return found;

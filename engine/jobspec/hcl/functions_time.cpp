@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "engine/base/duration.hpp"
+#include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/function.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -205,7 +206,7 @@ Value formatdate(Arguments& arguments) {
             const std::string field = pattern.substr(at, end - at);
             const std::optional<std::string> text = date_field(*moment, field);
             if (!text)
-                return arguments.fail(0, "has an unknown field \"" + field.substr(0, 20) + "\"");
+                return arguments.fail(0, "has an unknown field \"" + clean_text(field, 20) + "\"");
             result += *text;
             at = end;
         }
