@@ -16,6 +16,7 @@
 #include "agent/shutdown_drain.hpp"
 #include "agent/tls_settings.hpp"
 #include "drivers/posix.hpp"
+#include "engine/base/text.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/clock.hpp"
 #include "io/durable_file.hpp"
@@ -137,7 +138,7 @@ Result<void> Agent::Impl::prepare_directories() {
         std::string host(256, '\0');
         if (::gethostname(host.data(), host.size() - 1) != 0)
             return fail(Errc::internal, "the host has no name; set `name`");
-        config_.name = host.c_str();
+        config_.name = repaired_utf8(host.c_str());
     }
     if (config_.dev_mode) {
         auto directory = make_dev_directory(config_.data_dir.empty() ? fs::temp_directory_path()

@@ -5,6 +5,7 @@
 #include "agent/agent_impl.hpp"
 #include "agent/log.hpp"
 #include "agent/tls_settings.hpp"
+#include "engine/base/text.hpp"
 
 namespace drover::agent {
 namespace {
@@ -16,7 +17,7 @@ void log_request(const io::HttpRequest& request) {
     const std::string path =
         parts.size() > 3 && parts[1] == "acl" ? "/v1/acl/" + parts[2] + "/..." : request.path;
     std::string text =
-        "request: method=" + request.method + " path=" + path.substr(0, path_size_max);
+        "request: method=" + request.method + " path=" + clean_text(path, path_size_max);
     std::ranges::replace_if(text, [](unsigned char c) { return c < 0x20 || c > 0x7e; }, '?');
     log(LogLevel::debug, "http", text);
 }

@@ -14,6 +14,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/request.pb.h"
@@ -326,7 +327,18 @@ void ServerHost::show_state(std::function<void(state::StateView)> then) {
 
 void ServerHost::request(const io::Peer& from, std::string bytes, const io::Responder& responder) {
     auto request = std::make_shared<schema::Request>();
-    if (!request->ParseFromString(bytes)) {
+    const schema::Decoded decoded = schema::decode(bytes, *request);
+    // One invalid text in a report of an earlier release's node must not block all of its reports.
+    if (decoded == schema::Decoded::repaired && !request->has_update_allocations() &&
+        schema::parse_keeping_defect(bytes, *request)) {
+        if (const auto valid = schema::check_request_text(*request); !valid) {
+            meter_.malformed_requests.add(io::now());
+            responder.respond(failure(*request, Errc::invalid_argument, valid.error().message)
+                                  ->SerializeAsString());
+            return;
+        }
+    }
+    if (decoded == schema::Decoded::malformed) {
         meter_.malformed_requests.add(io::now());
         responder.respond(failure(*request, Errc::invalid_argument, "the request cannot be decoded")
                               ->SerializeAsString());

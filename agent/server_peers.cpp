@@ -8,6 +8,7 @@
 #include "agent/server_host.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/membership.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/wire.hpp"
 #include "io/clock.hpp"
@@ -119,7 +120,8 @@ void ServerHost::ask_others_where(Instant now) {
         transport_->request(address_of(place), bytes, ask_others_patience,
                             [this](const io::RequestOutcome& outcome) {
                                 schema::Response response;
-                                if (!outcome || !response.ParseFromString(*outcome)) return;
+                                if (!outcome || !schema::parse_repairing(*outcome, response))
+                                    return;
                                 if (!response.has_members()) return;
                                 learn([&](membership::AddressBook& book, Instant) {
                                     book.heard_of(response.members());

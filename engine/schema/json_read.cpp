@@ -91,7 +91,7 @@ private:
     bool expected(const char* what, const JsonValue& json) {
         std::string got = json.kind();
         if (const std::string* text = json.text()) {
-            got += " (\"" + std::string{cut_text(*text, 40)} + "\")";
+            got += " (\"" + clean_text(*text, 40) + "\")";
         } else if (json.boolean() != nullptr || json.integer() != nullptr ||
                    json.real() != nullptr) {
             got += " (" + print_json(json) + ")";
@@ -290,7 +290,7 @@ private:
         if (json.text() == nullptr) return expected("a string", json);
         const auto* value = plan.field->enum_type()->FindValueByName(*json.text());
         if (value == nullptr)
-            return refuse("\"" + std::string{cut_text(*json.text(), 40)} + "\" is not known");
+            return refuse("\"" + clean_text(*json.text(), 40) + "\" is not known");
         const pb::Reflection* r = into.GetReflection();
         if (plan.field->is_repeated()) r->AddEnum(&into, plan.field, value);
         else r->SetEnum(&into, plan.field, value);

@@ -8,6 +8,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
+#include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/duration.hpp"
@@ -74,7 +75,7 @@ public:
 
 private:
     static void line(const std::string& what) {
-        std::cout << clock_text() << ": " << what << std::endl;
+        std::cout << clock_text() << ": " << on_one_line(what) << std::endl;
     }
 
     void tell_node(const JsonValue& node) {

@@ -17,7 +17,8 @@ using offline::InspectedSnapshot;
 using schema::JsonValue;
 
 JsonValue inspected_json(const InspectedSnapshot& seen) {
-    JsonValue::Array servers, sections;
+    JsonValue::Array servers, sections, repairs;
+    for (const std::string& one : seen.repairs) repairs.emplace_back(one);
     for (const auto& one : seen.configuration) {
         servers.emplace_back(JsonValue::Object{{"RaftID", std::to_string(one.raft_id)},
                                                {"ID", one.id},
@@ -35,7 +36,14 @@ JsonValue inspected_json(const InspectedSnapshot& seen) {
         {"Release", seen.release}, {"FeatureLevel", std::uint64_t{seen.feature_level}},
         {"Index", seen.index},     {"Term", seen.term},
         {"Bytes", seen.bytes},     {"Configuration", servers},
-        {"Sections", sections}};
+        {"Sections", sections},    {"Repairs", repairs}};
+}
+
+void warn_of_repairs(const InspectedSnapshot& seen) {
+    if (seen.repairs.empty()) return;
+    std::cerr << "Warning: these records need repair. A restore through servers of this release "
+                 "repairs them; 0.3.0 and earlier cannot read them.\n";
+    for (const std::string& one : seen.repairs) std::cerr << "  " << one << "\n";
 }
 
 void show(const InspectedSnapshot& seen) {
@@ -81,6 +89,8 @@ int snapshot_save(const Invocation& invocation) {
             return true;
         });
     if (!got) return report_error("Error saving snapshot: " + got.error().message);
+    if (const auto loadable = offline::check_loadable(bytes); !loadable)
+        return report_error("Error saving snapshot: " + loadable.error().message);
     if (invocation.flags.on("redact")) {
         auto redacted = offline::without_root_keys(bytes);
         if (!redacted) return report_error("Error saving snapshot: " + redacted.error().message);
@@ -100,6 +110,7 @@ int snapshot_save(const Invocation& invocation) {
         return report_error("Error saving snapshot: " +
                             (seen ? name + ": " + failed.message() : seen.error().message));
     }
+    warn_of_repairs(*seen);
     if (invocation.flags.on("json")) return print(inspected_json(*seen));
     std::cout << "State file written to " << name << ": index " << seen->index << ", "
               << seen->bytes << " bytes, verified\n";
@@ -111,6 +122,7 @@ int snapshot_restore(const Invocation& invocation) {
     // Refused here where it is damaged, so that a cluster is not asked for nothing.
     const auto seen = offline::inspect_snapshot(name);
     if (!seen) return report_error("Error restoring snapshot: " + seen.error().message);
+    warn_of_repairs(*seen);
     auto bytes = io::read_file(name, 0, file_bytes_max);
     if (!bytes) return report_error("Error restoring snapshot: " + bytes.error().message);
     if (bytes->size() != seen->bytes) {
@@ -132,6 +144,7 @@ int snapshot_restore(const Invocation& invocation) {
 int snapshot_inspect(const Invocation& invocation) {
     const auto seen = offline::inspect_snapshot(invocation.arguments().front());
     if (!seen) return report_error("Error reading snapshot: " + seen.error().message);
+    warn_of_repairs(*seen);
     if (invocation.flags.on("json")) return print(inspected_json(*seen));
     show(*seen);
     return 0;

@@ -2,6 +2,7 @@
 #include "engine/jobspec/hcl/evaluator.hpp"
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/function.hpp"
 #include "engine/jobspec/hcl/type.hpp"
 
@@ -78,7 +79,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const SplatElement&) {
 }
 
 Evaluator::Maybe Evaluator::undeclared(const Value& known, const Traversal& node) {
-    const std::string name = node.steps[0].key.as_string().substr(0, 80);
+    const std::string name = clean_text(node.steps[0].key.as_string(), 80);
     const std::string guess = suggestion(name, keys_of(known.as_object()));
     const bool variable = node.root == "var";
     const std::string declaration =
@@ -113,7 +114,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Traversal& node) {
 
 Evaluator::Maybe Evaluator::member(const Value& from, const std::string& name, const Range& range) {
     if (const Value* found = from.get(name)) return *found;
-    return fail(range, "there is no \"" + name.substr(0, 80) + "\" here",
+    return fail(range, "there is no \"" + clean_text(name, 80) + "\" here",
                 suggestion(name, keys_of(from.as_object())));
 }
 

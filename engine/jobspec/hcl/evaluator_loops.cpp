@@ -1,4 +1,5 @@
 // `for` expressions and templates.
+#include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/evaluator.hpp"
 
 namespace drover::hcl {
@@ -91,7 +92,7 @@ bool Evaluator::add_member(const Frame&, const ForExpression& node, std::string 
                            Object& members) {
     const auto [place, is_new] = members.emplace(std::move(key), std::move(value));
     if (!is_new) {
-        fail(node.key->range, "two elements have the key \"" + place->first.substr(0, 80) + "\"",
+        fail(node.key->range, "two elements have the key \"" + clean_text(place->first, 80) + "\"",
              "add \"...\" after the value to collect them in a list");
     }
     return is_new;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 
 namespace drover::hcl {
@@ -89,7 +90,7 @@ void Parser::fail(const Range& range, std::string summary, std::string detail) {
 void Parser::fail_unexpected(std::string_view wanted) {
     if (error_) return;
     const Token token = peek();
-    std::string found = "\"" + std::string{token.text.substr(0, 40)} + "\"";
+    std::string found = "\"" + clean_text(token.text, 40) + "\"";
     if (token.kind == TokenKind::end) found = "end of text";
     if (token.kind == TokenKind::newline) found = "end of line";
     std::string detail;
@@ -182,9 +183,9 @@ void Parser::fail_quoted_name() {
     const Token start = Lexer{name->text}.next();
     const bool plain = start.kind == TokenKind::identifier && start.text == name->text;
     fail(name->range, "the names in a block are not quoted",
-         plain
-             ? "write " + name->text + " = ..."
-             : "make the block a map, as in env = { \"" + name->text.substr(0, 40) + "\" = ... }");
+         plain ? "write " + name->text + " = ..."
+               : "make the block a map, as in env = { \"" + clean_text(name->text, 40) +
+                     "\" = ... }");
 }
 
 void Parser::attribute(Body& into, std::string name, const Range& name_range, SeenNames& seen) {
