@@ -40,6 +40,11 @@ bool Server::Core::admit_write(Step& step, RequestKey key) {
 }
 
 bool Server::Core::admit_read(Step& step, RequestKey key) {
+    const std::string& node = requests_.at(key).request->for_node();
+    if (!node.empty() && !view().node(state::to_uuid(node))) {
+        refuse(step, key, {Errc::conflict, "the servers do not know this node"});
+        return false;
+    }
     auto allowed = authorise(step, requests_.at(key));
     if (!allowed) refuse(step, key, std::move(allowed.error()));
     return allowed.has_value();

@@ -1,10 +1,12 @@
 // Requests of nodes about themselves, and about nodes. See draft.hpp.
+#include <algorithm>
 #include <set>
 #include <tuple>
 #include <utility>
 
 #include "engine/control/node_changes.hpp"
 #include "engine/scheduler/feasible/node_class.hpp"
+#include "engine/schema/disk_problem.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/server/draft.hpp"
 #include "engine/state/features.hpp"
@@ -71,6 +73,37 @@ bool looks_different(const schema::Node& a, const schema::Node& b) {
            instances_of(a) != instances_of(b) || cores_of(a) != cores_of(b);
 }
 
+bool has_one_of(const state::StateView& view, const schema::ServerIds& servers) {
+    return std::ranges::any_of(servers.raft_ids(),
+                               [&](std::uint64_t id) { return view.server(id) != nullptr; });
+}
+
+constexpr const char* disk_subsystem = "Storage";
+constexpr const char* disk_recovered = "Node has disk space again";
+
+bool last_disk_event_is_a_problem(const schema::Node& node) {
+    for (auto event = node.events().rbegin(); event != node.events().rend(); ++event) {
+        if (event->subsystem() == disk_subsystem) return event->message() != disk_recovered;
+    }
+    return false;
+}
+
+// A registration cannot add an event, so the heartbeat that follows it does. The status stays.
+Draft draft_disk_event(const DraftContext& context, const schema::Node& node) {
+    const std::string problem{schema::disk_problem(node)};
+    if (problem.empty() != last_disk_event_is_a_problem(node)) return Draft{nullptr};
+    auto entry = entry_for(context);
+    auto& body = *entry->mutable_change_node_status();
+    body.set_node_id(node.id());
+    body.set_status(node.status());
+    body.set_updated_at_s(node.status_updated_at());
+    control::add_node_event(
+        *body.mutable_event(), disk_subsystem,
+        problem.empty() ? disk_recovered : "Node takes no new allocations: " + problem,
+        context.mint.wall);
+    return Draft{sealed(std::move(entry))};
+}
+
 bool known_status(const std::string& status) {
     return status == "initializing" || status == "ready" || status == "down" ||
            status == "disconnected";
@@ -96,6 +129,12 @@ Result<Draft> draft_register_node(const DraftContext& context) {
     node.set_status_updated_at(context.mint.wall.value() / 1'000'000'000);
     node.set_computed_class(scheduler::computed_class(node));
     const state::NodePtr stored = context.view.node(state::to_uuid(node.id()));
+    if (!stored && request.has_owner() && !has_one_of(context.view, request.owner())) {
+        return fail(Errc::conflict,
+                    "node " + state::to_uuid(node.id()).text() +
+                        " holds allocations of a cluster that these servers do not know; restore "
+                        "its snapshot, or run `drover node abandon-cluster` on the node");
+    }
     if (!stored) {
         // Only a heartbeat makes a node ready.
         node.set_status("initializing");
@@ -108,7 +147,9 @@ Result<Draft> draft_register_node(const DraftContext& context) {
                         "; a copied data_dir needs an id of its own");
     }
     node.set_status(stored->status());
-    if (stored->status() == "down" || looks_different(*stored, node)) {
+    const bool has_space_again =
+        !schema::disk_problem(*stored).empty() && schema::disk_problem(node).empty();
+    if (stored->status() == "down" || has_space_again || looks_different(*stored, node)) {
         copy_evaluations(control::node_evaluations(context.view, node, context.mint),
                          *body.mutable_evaluations());
     }
@@ -151,7 +192,7 @@ Result<Draft> draft_node_status(const DraftContext& context) {
         return Draft{sealed(std::move(entry))};
     }
     const std::string status = control::granted_status(context.view, *node, request.status());
-    if (status == node->status()) return Draft{nullptr};
+    if (status == node->status()) return draft_disk_event(context, *node);
     auto entry = entry_for(context);
     auto& body = *entry->mutable_change_node_status();
     body.set_node_id(node->id());

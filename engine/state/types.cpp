@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/disk_problem.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/row_hash.hpp"
@@ -58,7 +59,7 @@ Capacity capacity_of(const schema::Node& node) {
 
 bool ready_for_placement(const schema::Node& node) {
     return node.status() == "ready" && !node.has_drain_strategy() &&
-           node.scheduling_eligibility() != "ineligible";
+           node.scheduling_eligibility() != "ineligible" && schema::disk_problem(node).empty();
 }
 
 // Tasks that run before the main ones and end, those beside them, and those after them never hold

@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 
+#include "engine/schema/server.pb.h"
 #include "engine/state/node_work.hpp"
 #include "engine/state/query/job_stub.hpp"
 #include "engine/state/query/listing.hpp"
@@ -92,10 +93,19 @@ std::vector<AllocationPtr> of_deployment(const StateView& view, const Query& que
     return view.allocations_by_deployment(to_uuid(query.deployment_allocations()));
 }
 
+// Only a restore, and the staging of one, changes the index of the table of its pieces.
+void fill_origin(const StateView& view, schema::StateOrigin& origin) {
+    for (const auto& server : view.tables().of<Servers>().all())
+        origin.mutable_servers()->add_raft_ids(server->raft_id());
+    origin.set_restore_index(view.table_index(Table::restoration_pieces));
+    origin.set_applied_index(view.applied_index());
+}
+
 // What a node has to do. It may hold all but the latest changes.
 void list_work(const Asked& asked) {
     const Uuid id = to_uuid(asked.query.node_work().node_id());
     if (!asked.view.node(id)) return refuse(asked.response, Errc::not_found, "node not found");
+    fill_origin(asked.view, *asked.response.mutable_allocations()->mutable_origin());
     // Below that level a restored snapshot leaves the indexes of what it brings back.
     const std::uint64_t known =
         asked.view.feature_level() >= 2 ? asked.query.node_work().known_index() : 0;
