@@ -60,7 +60,9 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
                                    Instant now)
     : assignment_{std::move(assignment)},
       ground_{was_built(stored) ? Ground::built : Ground::waiting},
-      directory_built_{was_built(stored)} {
+      directory_built_{was_built(stored)},
+      orphaned_{stored.record.orphaned()},
+      quarantine_reason_{stored.record.quarantine_reason()} {
     for (auto& name : assignment_.task_names()) {
         const auto found = stored.tasks.find(name);
         const auto record =
@@ -77,6 +79,7 @@ AllocationRunner::AllocationRunner(Assignment assignment, const records::StoredA
 
 void AllocationRunner::recover(Turn& turn) {
     for (auto& [name, task] : tasks_) task.recover(assignment_, turn);
+    if (orphaned_ || is_quarantined()) return resume_set_aside(turn);
     if (!assignment_.wants_run()) begin_stop(turn);
     if (ground_ != Ground::built || all_tasks_dead() || !has_own_network(assignment_)) return;
     ground_ = Ground::renewing;
@@ -215,6 +218,8 @@ std::vector<TaskFacts> AllocationRunner::facts() const {
 StateWriteId AllocationRunner::save(Turn& turn) {
     schema::ClientAllocationRecord record;
     record.set_directory_built(directory_built_);
+    record.set_orphaned(orphaned_);
+    record.set_quarantine_reason(quarantine_reason_);
     if (verdict_) {
         *record.mutable_deployment_status() = *verdict_;
         record.set_deployment_id(verdict_deployment_);
@@ -310,7 +315,7 @@ void AllocationRunner::end_network(Turn& turn) {
     const bool asked = ground_ == Ground::building || ground_ == Ground::renewing;
     if (network_ended_ || asked || !all_tasks_dead()) return;
     network_ended_ = true;
-    if (has_own_network(assignment_)) turn.ask(EndNetwork{assignment_.id()});
+    if (is_quarantined() || has_own_network(assignment_)) turn.ask(EndNetwork{assignment_.id()});
 }
 
 // Every change of one task may concern the others, so everything is looked at until nothing moves.
@@ -407,7 +412,7 @@ void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks, Turn& turn)
                               duration_text(Duration{assignment_.group().max_run_duration()});
     } else if (failed && !working) {
         client_status_ = "failed";
-        client_description_ = "Failed tasks";
+        client_description_ = is_quarantined() ? "Failed: " + quarantine_reason_ : "Failed tasks";
     } else if (running) {
         client_status_ = "running";
         client_description_ = "Tasks are running";

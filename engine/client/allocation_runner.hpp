@@ -36,6 +36,10 @@ public:
     // The servers changed their mind about it, or no longer know it.
     void update(Assignment assignment, Turn& turn);
     void remove(Turn& turn);
+    // A replaced state of the cluster lacks it: its tasks end, and its files stay.
+    void orphan(Turn& turn);
+    // The servers list it, so they decide about its files.
+    void adopt(Turn& turn);
     // No server was heard of for longer than the group bears.
     void stop_out_of_reach(Turn& turn);
 
@@ -87,6 +91,11 @@ public:
     [[nodiscard]] bool awaits_disk() const;
     [[nodiscard]] bool is_stopping() const { return stopping_; }
     [[nodiscard]] bool is_removed() const { return removed_; }
+    [[nodiscard]] bool is_orphaned() const { return orphaned_; }
+    [[nodiscard]] bool is_quarantined() const { return !quarantine_reason_.empty(); }
+    [[nodiscard]] bool may_have_files() const {
+        return ground_ != Ground::recording && ground_ != Ground::waiting;
+    }
     // It is being ended a second time, and nobody is to hear that it lives.
     [[nodiscard]] bool lives_by_mistake() const { return is_forgotten_end_ && !all_tasks_dead(); }
     // The allocation whose data it is still to take over.
@@ -136,6 +145,9 @@ private:
     void conclude(const std::vector<TaskFacts>& tasks, Turn& turn);
     void decide_health(bool healthy, Turn& turn);
     void dismantle(Turn& turn);
+    // set_aside.cpp
+    void fail_all(const std::string& reason, Turn& turn);
+    void resume_set_aside(Turn& turn);
     // allocation_services.cpp
     void prepare_offer(bool is_resumed);
     void restart_for_checks(Turn& turn);
@@ -164,6 +176,8 @@ private:
     bool ran_too_long_{};
     bool is_forgotten_end_{};  // the servers know that it has ended, and our disk does not
     bool disk_use_noted_{};
+    bool orphaned_{};
+    std::string quarantine_reason_;  // not empty: the assignment is a stand-in (quarantine.hpp)
 
     std::optional<HealthTracker> health_;
     std::optional<schema::AllocDeploymentStatus> verdict_;

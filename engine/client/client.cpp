@@ -1,7 +1,7 @@
 #include "engine/client/client.hpp"
 
 #include "engine/client/core.hpp"
-#include "engine/client/records.hpp"
+#include "engine/client/quarantine.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {
@@ -13,12 +13,10 @@ Result<Client> Client::restore(Config config,
         return fail(Errc::invalid_argument,
                     "the agent's configuration lacks a node with an id of 16 bytes");
     }
-    const auto stored = records::read(durable, config.node->id());
+    const auto stored = quarantine::read(durable, config);
     if (!stored) return tl::unexpected<Error>{stored.error()};
     auto core = std::make_unique<Core>(std::make_shared<const Config>(std::move(config)), durable,
-                                       stored->format, now, prng);
-    const auto restored = core->restore(*stored, now);
-    if (!restored) return tl::unexpected<Error>{restored.error()};
+                                       *stored, now, prng);
     return Client{std::move(core)};
 }
 
@@ -43,6 +41,7 @@ std::optional<std::vector<CheckSummary>> Client::checks(const Uuid& allocation) 
     return core_->checks(allocation);
 }
 bool Client::registered() const { return core_->registered(); }
+Conditions Client::conditions() const { return core_->conditions(); }
 bool Client::refuses_starts() const { return core_->refuses_starts(); }
 
 }  // namespace drover::client

@@ -116,7 +116,8 @@ struct Conditions {
 class Client {
 public:
     // `durable` is every key that WriteState ever stored and did not erase, in key order. Fails
-    // where it does not belong to this release or to this node, or is damaged.
+    // where it does not belong to this release or to this node, or is damaged outside the records
+    // of allocations. An allocation whose records are damaged fails.
     [[nodiscard]] static Result<Client> restore(
         Config config, std::vector<std::pair<std::string, std::string>> durable, Instant now,
         Prng prng);
@@ -142,7 +143,7 @@ public:
     [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;
     [[nodiscard]] bool registered() const;
     [[nodiscard]] Conditions conditions() const;
-    // A failed write of its state: no further task is started until the agent starts anew.
+    // A failed write of its state: no further task is started until a write has succeeded.
     [[nodiscard]] bool refuses_starts() const;
 
 private:

@@ -1,9 +1,12 @@
 #include "engine/client/core.hpp"
 
+#include <algorithm>
 #include <tuple>
 
+#include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
 #include "engine/client/instants.hpp"
+#include "engine/client/quarantine.hpp"
 #include "engine/client/records.hpp"
 #include "engine/schema/disconnect.hpp"
 #include "engine/schema/node.pb.h"
@@ -59,32 +62,57 @@ bool is_changed(const schema::Allocation& allocation, const AllocationRunner& ru
            (allocation.desired_status() == "run") != known.wants_run();
 }
 
+// quarantine::read() has checked the record.
+schema::ClientAgentRecord agent_record_in(const quarantine::Durable& durable) {
+    schema::ClientAgentRecord record;
+    const auto found =
+        std::ranges::find(durable, records::agent_key(), &quarantine::Durable::value_type::first);
+    if (found != durable.end()) (void)record.ParseFromString(found->second);
+    return record;
+}
+
+template <class News>
+std::optional<Uuid> allocation_in(const News& news) {
+    if constexpr (requires { news.key.allocation; }) {
+        return news.key.allocation;
+    } else if constexpr (requires { news.allocation; }) {
+        return news.allocation;
+    } else {
+        return std::nullopt;
+    }
+}
+
 }  // namespace
 
 Client::Core::Core(std::shared_ptr<const Config> config,
                    const std::vector<std::pair<std::string, std::string>>& durable,
-                   std::uint32_t format, Instant now, Prng prng)
+                   const records::Stored& stored, Instant now, Prng prng)
     : config_{std::move(config)},
       prng_{prng},
       now_{now},
       journal_{durable},
       registration_{now},
-      levels_{format > records::format_without_jobs},
+      ownership_{agent_record_in(durable)},
+      levels_{stored.format > records::format_without_jobs},
       watch_{now},
       reports_{now},
-      jobs_apart_{levels_.jobs_apart()} {}
-
-Result<void> Client::Core::restore(const records::Stored& stored, Instant now) {
+      jobs_apart_{levels_.jobs_apart()},
+      repairs_{quarantine::repairs(durable, stored)} {
     for (const auto& [id, kept] : stored.allocations) {
-        auto assignment = Assignment::check(
-            std::make_shared<const schema::Allocation>(kept.record.allocation()), kept.job);
-        if (!assignment) {
-            return fail(Errc::corrupt, "client state: " + assignment.error().message);
-        }
+        const CrashScope scope{*config_, id};
         jobs_.restore(kept.job);
-        runners_.emplace(id, AllocationRunner{std::move(*assignment), kept, now});
+        if (restore_runner(kept, now).is_quarantined()) quarantined_.insert(id);
     }
-    return {};
+}
+
+AllocationRunner& Client::Core::restore_runner(const records::StoredAllocation& stored,
+                                               Instant now) {
+    auto assignment = Assignment::check(
+        std::make_shared<const schema::Allocation>(stored.record.allocation()), stored.job);
+    ENSURE(assignment.has_value());  // what is not valid was replaced by a stand-in
+    const Uuid id = assignment->id();
+    return runners_.emplace(id, AllocationRunner{std::move(*assignment), stored, now})
+        .first->second;
 }
 
 void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& inputs,
@@ -104,10 +132,14 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
               jobs_apart_,
               registration_.catalog_epoch()};
     if (!begun_) begin(turn);
-    for (const auto& input : inputs) {
-        std::visit([&](const auto& news) { on(news, turn); }, input);
-    }
-    registration_.advance(post_, turn);
+    const auto take = [&](const auto& news) {
+        const CrashScope scope{*config_, allocation_in(news)};
+        on(news, turn);
+    };
+    for (const auto& input : inputs) std::visit(take, input);
+    if (ownership_.take_change()) store_agent(turn);
+    registration_.advance(registered() ? NodeRegistration::Facts{} : registration_facts(), post_,
+                          turn);
     if (registration_.registered()) {
         watch_.advance(post_, turn);
         levels_.advance(post_, turn);
@@ -136,6 +168,7 @@ void Client::Core::store_agent(Turn& turn) {
     schema::ClientAgentRecord agent;
     agent.set_format(turn.jobs_apart ? records::format : records::format_without_jobs);
     agent.set_node_id(config_->node->id());
+    ownership_.store(agent);
     journal_.put(records::agent_key(),
                  std::make_shared<const std::string>(agent.SerializeAsString()));
 }
@@ -152,7 +185,19 @@ void Client::Core::store_jobs_apart(Turn& turn) {
 void Client::Core::begin(Turn& turn) {
     begun_ = true;
     store_agent(turn);
-    for (auto& [id, runner] : runners_) runner.recover(turn);
+    for (auto& [key, value] : std::exchange(repairs_, {})) {
+        if (value) {
+            journal_.put(key, std::move(value));
+        } else {
+            journal_.erase(key);
+        }
+    }
+    if (jobs_apart_ && !quarantined_.empty()) jobs_.store(turn);
+    for (auto& [id, runner] : runners_) {
+        const CrashScope scope{*config_, id};
+        runner.recover(turn);
+        if (runner.is_orphaned()) orphaned_.insert(id);
+    }
     touch_all();
 }
 
@@ -194,15 +239,22 @@ void Client::Core::on(const NodeChanged&, Turn& turn) {
     touch_offers();
 }
 
-void Client::Core::on(const ResponseReceived& news, Turn& turn) {
+bool Client::Core::on_registration(const ResponseReceived& news, Turn& turn) {
     const bool was_registered = registration_.registered();
-    if (registration_.on(news, post_, turn)) {
-        if (was_registered && !registration_.registered()) watch_.forget_index();
-        if (registration_.take_wish_for_reports()) reports_.repeat(turn.now);
-        const std::uint64_t epoch = registration_.catalog_epoch();
-        if (std::exchange(turn.catalog_epoch, epoch) != epoch) touch_offers();
-        return;
-    }
+    const bool was_rejected = !registration_.rejection().empty();
+    if (!registration_.on(news, post_, turn)) return false;
+    if (was_registered && !registration_.registered()) watch_.forget_index();
+    if (registration_.take_wish_for_reports()) reports_.repeat(turn.now);
+    const std::uint64_t epoch = registration_.catalog_epoch();
+    if (std::exchange(turn.catalog_epoch, epoch) != epoch) touch_offers();
+    if (was_rejected && registration_.rejection().empty()) ownership_.note_state_replaced();
+    ownership_.learn(news.response->node_written());
+    if (ownership_.state_replaced()) watch_.ask_anew(turn.now);
+    return true;
+}
+
+void Client::Core::on(const ResponseReceived& news, Turn& turn) {
+    if (on_registration(news, turn)) return;
     if (levels_.on(news, turn)) {
         if (levels_.jobs_apart()) store_jobs_apart(turn);
         return;
@@ -295,15 +347,22 @@ void Client::Core::on(const HoursAsked& news, Turn& turn) {
 }
 
 // Those that wait for the end of another allocation go on when that end is on disk.
-void Client::Core::on(const StateWritten& news, Turn&) {
+void Client::Core::on(const StateWritten& news, Turn& turn) {
+    const bool had_failed = journal_.failure().has_value();
     if (!journal_.written(news.write)) return;
+    if (had_failed) {
+        turn.report(Severity::info, "the agent can store its state again");
+        publish_disk_problem(turn);
+        touch_all();
+    }
     touched_.insert(awaiting_disk_.begin(), awaiting_disk_.end());
 }
 
 void Client::Core::on(const StateWriteFailed& news, Turn& turn) {
-    if (!journal_.write_failed(news.write, news.reason)) return;
+    const bool had_failed = journal_.failure().has_value();
+    if (!journal_.write_failed(news.write, news.reason) || had_failed) return;
     turn.report(Severity::error, "the agent cannot store its state (" + news.reason +
-                                     "): it starts no task until it is restarted; what runs "
+                                     "): it starts no task until it can; what runs "
                                      "keeps running");
     touch_all();
 }
@@ -315,20 +374,28 @@ void Client::Core::node_unknown(Turn& turn) {
 
 // ---- what the servers want
 
-void Client::Core::drop_unlisted(Turn& turn) {
+void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn) {
     for (auto& [id, runner] : runners_) {
         if (listed_.contains(id)) continue;
-        runner.remove(turn);
+        const CrashScope scope{*config_, id};
+        drop(runner, list, turn);
         touched_.insert(id);
     }
     for (auto id = refused_.begin(); id != refused_.end();) {
         if (!listed_.contains(*id)) reports_.withdraw(*id);
         id = listed_.contains(*id) ? std::next(id) : refused_.erase(id);
     }
+    if (ownership_.state_replaced()) {
+        // The state may lack what was acknowledged, and its indexes are those of another log.
+        reports_.count_anew();
+        reports_.repeat(turn.now);
+    }
+    ownership_.note_complete_list();
 }
 
 void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     ListedJobs jobs{list, jobs_};
+    if (list.has_origin()) ownership_.learn(list.origin());
     if (!list.changes_only()) listed_.clear();
     std::map<Uuid, const schema::Allocation*> told;
     for (const auto& allocation : list.allocations()) {
@@ -336,16 +403,19 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     }
     for (const auto& [id, allocation] : told) listed_.insert(id);
     // Whatever must end comes first, so that what replaces it finds room.
-    if (!list.changes_only()) drop_unlisted(turn);
+    if (!list.changes_only()) drop_unlisted(list, turn);
     // Then they count on something that this agent never heard of, or not on what it runs.
-    if (list.changes_only() && listed_.size() != list.total()) watch_.forget_index();
+    if (list.changes_only() && (listed_.size() != list.total() || ownership_.state_replaced()))
+        watch_.forget_index();
     for (const auto& [id, allocation] : told) {
         const auto known = runners_.find(id);
         if (known == runners_.end()) continue;
+        const CrashScope scope{*config_, id};
+        if (known->second.is_orphaned()) touch(id)->adopt(turn);
         // Most have not changed: they are not worth a copy.
         if (allocation->alloc_modify_index() < known->second.assignment().modify_index())
             reports_.count_anew();
-        if (is_changed(*allocation, known->second))
+        if (!known->second.is_quarantined() && is_changed(*allocation, known->second))
             update(known->second, *allocation, jobs.of(*allocation), turn);
         if (known->second.servers_reached(allocation->client_status(), turn)) touched_.insert(id);
         if (known->second.servers_have_sequence(allocation->service_sequence()))
@@ -356,10 +426,12 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (runners_.contains(id) || refused_.contains(id)) continue;
         // Its end is known to the servers, and nothing of it is left here.
         if (is_terminal_client_status(allocation->client_status())) continue;
+        const CrashScope scope{*config_, id};
         add(*allocation, jobs.of(*allocation), turn);
     }
     bound_ended(turn);
     for (const auto& [id, allocation] : told) {
+        const CrashScope scope{*config_, id};
         reports_.servers_believe(*allocation, watch_.index(), turn.now);
     }
     reports_.allow();
@@ -381,10 +453,12 @@ void Client::Core::update(AllocationRunner& runner, const schema::Allocation& al
 }
 
 void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn) {
-    if (journal_.failure() && allocation.desired_status() == "run") {
-        refuse(allocation, "the agent cannot store its state: " + *journal_.failure(), turn);
-        return;
+    if (const std::string problem = disk_problem();
+        !problem.empty() && allocation.desired_status() == "run") {
+        return refuse(allocation, problem, turn);
     }
+    if (const auto crashed = quarantine::crash_reason(*config_, *Uuid::from_raw(allocation.id())))
+        return add_stand_in(allocation, std::move(job), *crashed, turn);
     auto assignment =
         Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
     if (!assignment) {
@@ -437,6 +511,7 @@ void Client::Core::touch_offers() {
 void Client::Core::probe_due(Turn& turn) {
     for (const Uuid& id : probes_.due(turn.now)) {
         AllocationRunner& runner = runners_.at(id);
+        const CrashScope scope{*config_, id};
         if (runner.probe_due(turn)) touched_.insert(id);
         probes_.set(id, runner.probe_deadline());
     }
@@ -499,13 +574,18 @@ void Client::Core::tell_of_data_moves(Turn& turn) {
 }
 
 void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
+    const CrashScope scope{*config_, runner->first};
     const bool has_data = has_its_data(runner->second, turn);
     runner->second.settle(has_data && is_clear(runner->second), turn);
     deadlines_.set(runner->first, runner->second.deadline());
     probes_.set(runner->first, runner->second.probe_deadline());
     bounded_.erase(runner->first);
     awaiting_disk_.erase(runner->first);
+    orphaned_.erase(runner->first);
+    quarantined_.erase(runner->first);
     if (!runner->second.gone()) {
+        if (runner->second.is_orphaned()) orphaned_.insert(runner->first);
+        if (runner->second.is_quarantined()) quarantined_.insert(runner->first);
         if (runner->second.is_bounded()) bounded_.insert(runner->first);
         if (runner->second.awaits_disk()) awaiting_disk_.insert(runner->first);
         if (runner->second.take_news()) {

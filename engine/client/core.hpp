@@ -17,6 +17,7 @@
 #include "engine/client/job_shelf.hpp"
 #include "engine/client/level_watch.hpp"
 #include "engine/client/node_registration.hpp"
+#include "engine/client/ownership.hpp"
 #include "engine/client/report_batch.hpp"
 
 namespace drover::client {
@@ -24,9 +25,8 @@ namespace drover::client {
 class Client::Core {
 public:
     Core(std::shared_ptr<const Config> config,
-         const std::vector<std::pair<std::string, std::string>>& durable, std::uint32_t format,
-         Instant now, Prng prng);
-    [[nodiscard]] Result<void> restore(const records::Stored& stored, Instant now);
+         const std::vector<std::pair<std::string, std::string>>& durable,
+         const records::Stored& stored, Instant now, Prng prng);
 
     void step(Instant now, WallTime wall, const std::vector<Input>& inputs,
               std::vector<Effect>& effects);
@@ -35,6 +35,7 @@ public:
     [[nodiscard]] std::vector<AllocationSummary> allocations() const;
     [[nodiscard]] std::optional<std::vector<CheckSummary>> checks(const Uuid& allocation) const;
     [[nodiscard]] bool registered() const { return registration_.registered(); }
+    [[nodiscard]] Conditions conditions() const;
     [[nodiscard]] bool refuses_starts() const { return journal_.failure().has_value(); }
 
 private:
@@ -42,6 +43,7 @@ private:
 
     void take_over(const NodeChanged& news);
     void begin(Turn& turn);
+    AllocationRunner& restore_runner(const records::StoredAllocation& stored, Instant now);
     void on(const TimePassed& news, Turn& turn);
     void on(const ResponseReceived& news, Turn& turn);
     void on(const RequestFailed& news, Turn& turn);
@@ -64,8 +66,8 @@ private:
     void on(const DisksMeasured& news, Turn& turn);
     void on(const GarbageAsked& news, Turn& turn);
     void on(const HoursAsked& news, Turn& turn);
-    void on(const DiskSpaceMeasured&, Turn&) {}
-    void on(const AbandonClusterAsked&, Turn&) {}
+    void on(const DiskSpaceMeasured& news, Turn& turn);
+    void on(const AbandonClusterAsked& news, Turn& turn);
     void on(const DataFetched& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataFetchFailed& news, Turn& turn) { data_moves_.on(news, turn); }
     void on(const DataProgress& news, Turn& turn) { data_moves_.on(news, turn); }
@@ -78,8 +80,18 @@ private:
     void bound_ended(Turn& turn);
 
     void node_unknown(Turn& turn);
+    bool on_registration(const ResponseReceived& news, Turn& turn);
     void take_list(const schema::AllocationList& list, Turn& turn);
-    void drop_unlisted(Turn& turn);
+    void drop_unlisted(const schema::AllocationList& list, Turn& turn);
+    // set_aside.cpp
+    void drop(AllocationRunner& runner, const schema::AllocationList& list, Turn& turn);
+    void add_stand_in(const schema::Allocation& allocation, SharedJobPtr job,
+                      const std::string& reason, Turn& turn);
+    // conditions.cpp
+    [[nodiscard]] std::string disk_problem() const;
+    void publish_disk_problem(Turn& turn);
+    [[nodiscard]] NodeRegistration::Facts registration_facts() const;
+
     void update(AllocationRunner& runner, const schema::Allocation& allocation, SharedJobPtr job,
                 Turn& turn);
     void add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn);
@@ -108,6 +120,7 @@ private:
     StateJournal journal_;
     Post post_;
     NodeRegistration registration_;
+    Ownership ownership_;
     LevelWatch levels_;
     AllocationWatch watch_;
     ReportBatch reports_;
@@ -122,6 +135,10 @@ private:
     std::set<Uuid> refused_;  // told to have failed; never tried again
     std::set<Uuid> listed_;   // what the servers have for this node
     std::set<Uuid> awaiting_disk_;
+    std::set<Uuid> orphaned_, quarantined_;  // runners, as of when each was last settled
+    std::vector<std::pair<std::string, StoredBytes>> repairs_;  // of the state, for the first step
+    std::string disk_shortage_;           // as last measured; empty: none
+    std::string published_disk_problem_;  // what registrations say
     std::set<Uuid> touched_;  // something happened to them in this step
 };
 

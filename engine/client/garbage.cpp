@@ -33,7 +33,7 @@ std::vector<Uuid> Client::Core::ended() const {
     std::vector<std::pair<std::int64_t, Uuid>> found;
     for (const auto& [id, runner] : runners_) {
         if (!runner.all_tasks_dead() || runner.is_removed() || !reports_.is_told(id)) continue;
-        if (needed.contains(id)) continue;
+        if (needed.contains(id) || runner.is_orphaned()) continue;
         found.emplace_back(runner.finished_at(), id);
     }
     std::ranges::sort(found);
@@ -71,6 +71,7 @@ void Client::Core::on(const GarbageAsked& news, Turn& turn) {
     std::optional<Error> refusal;
     if (!news.allocation) {
         remove_ended(runners_.size(), turn);
+        for (const Uuid& id : orphaned_) touch(id)->remove(turn);
     } else if (auto* runner = touch(*news.allocation); runner == nullptr) {
         refusal = Error{Errc::not_found,
                         "allocation " + news.allocation->text() + " is not on this node"};

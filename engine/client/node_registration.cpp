@@ -6,6 +6,7 @@
 #include "engine/base/match.hpp"
 #include "engine/base/result.hpp"
 #include "engine/client/instants.hpp"
+#include "engine/schema/disk_problem.hpp"
 #include "engine/schema/node.pb.h"
 
 namespace drover::client {
@@ -20,6 +21,29 @@ constexpr Duration heartbeat_timeout = seconds{4};
 constexpr Duration least_ttl = milliseconds{10};
 constexpr std::uint32_t resting_step = 3;  // of the growing pause: about a second
 constexpr std::uint32_t rests = 5;
+// After a restore the node must be back well within the servers' failover_heartbeat_ttl.
+constexpr Duration rejection_retry = seconds{4};
+// A rejection is logged again about every five minutes.
+constexpr std::uint32_t rejections_per_log_line = 64;
+
+constexpr const char* unknown_cluster =
+    "the servers do not know this node's cluster: they were started empty, or belong to another "
+    "cluster. The node keeps its tasks and their data. Restore a snapshot that has this node, or "
+    "give the old cluster up with `drover node abandon-cluster` on this machine";
+
+bool failed_with(const schema::Response& response, Errc code) {
+    return response.failure().code() == static_cast<std::uint32_t>(code);
+}
+
+// Attributes are sorted by key.
+void add_disk_problem(schema::Node& node, const std::string& problem) {
+    auto& pair = *node.add_attributes();
+    pair.set_key(std::string{schema::disk_problem_attribute});
+    pair.set_value(problem);
+    auto& all = *node.mutable_attributes();
+    for (int at = all.size() - 1; at > 0 && all[at - 1].key() > all[at].key(); --at)
+        all.SwapElements(at - 1, at);
+}
 
 }  // namespace
 
@@ -74,7 +98,7 @@ void NodeRegistration::beat(Post& post, Turn& turn) {
     phase_ = Beating{post.send(std::move(request), heartbeat_timeout, turn)};
 }
 
-void NodeRegistration::advance(Post& post, Turn& turn) {
+void NodeRegistration::advance(const Facts& facts, Post& post, Turn& turn) {
     if (const auto* resting = std::get_if<Resting>(&phase_)) {
         if (turn.now >= resting->next_at) beat(post, turn);
         return;
@@ -85,6 +109,9 @@ void NodeRegistration::advance(Post& post, Turn& turn) {
     auto* node = request.mutable_register_node()->mutable_node();
     *node = *turn.config.node;
     node->set_status("initializing");
+    if (!facts.disk_problem.empty()) add_disk_problem(*node, facts.disk_problem);
+    has_owner_ = facts.owner.has_value();
+    if (has_owner_) *request.mutable_register_node()->mutable_owner() = *facts.owner;
     // A node that the servers have known runs out of time like one that beats.
     const Duration timeout = ever_beaten_ ? heartbeat_timeout : request_timeout;
     phase_ = Registering{post.send(std::move(request), timeout, turn)};
@@ -104,7 +131,14 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
         const auto code = response.failure().code();
         const bool no_leader = code == static_cast<std::uint32_t>(Errc::no_leader) ||
                                code == static_cast<std::uint32_t>(Errc::not_leader);
-        if (was_registering) {
+        const bool is_at_stake = was_registering && has_owner_;
+        if (is_at_stake && failed_with(response, Errc::conflict)) {
+            rejected(unknown_cluster, turn);
+        } else if (is_at_stake && failed_with(response, Errc::permission_denied)) {
+            rejected("the servers refuse this node, which keeps its tasks and their data: " +
+                         response.failure().message(),
+                     turn);
+        } else if (was_registering) {
             registration_failed(response.failure().message(), turn);
         } else if (says_node_unknown(response)) {
             forgotten(turn);
@@ -117,6 +151,7 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
     last_success_ = turn.now;
     if (was_registering) {
         turn.report(Severity::info, "node registered");
+        rejection_.clear();
         beat(post, turn);
         return true;
     }
@@ -151,6 +186,15 @@ void NodeRegistration::registration_failed(const std::string& reason, Turn& turn
         retry_delay(turn.config.retry_first, turn.config.registration_retry, steps, turn.prng);
     turn.report(Severity::warning, "registration of the node failed: " + reason);
     phase_ = Unregistered{after(turn.now, delay)};
+}
+
+void NodeRegistration::rejected(std::string why, Turn& turn) {
+    const bool is_reminder_due = ++failures_ % rejections_per_log_line == 0;
+    if (is_reminder_due || why != rejection_) turn.report(Severity::error, why);
+    rejection_ = std::move(why);
+    const Duration bound = std::min(rejection_retry, turn.config.registration_retry);
+    phase_ = Unregistered{
+        after(turn.now, retry_delay(turn.config.retry_first, bound, failures_, turn.prng))};
 }
 
 void NodeRegistration::heartbeat_failed(const std::string& reason, bool no_leader, Turn& turn) {

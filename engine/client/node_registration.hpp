@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <variant>
 
@@ -14,9 +15,17 @@ namespace drover::client {
 
 class NodeRegistration {
 public:
+    // What a registration says beside the host's description of the node.
+    struct Facts {
+        std::optional<schema::ServerIds> owner;  // none: the node has nothing to lose
+        std::string disk_problem;
+    };
+
     explicit NodeRegistration(Instant now) : last_success_{now}, phase_{Unregistered{now}} {}
 
     [[nodiscard]] bool registered() const;
+    // Not empty from when servers refuse the node, which holds allocations, until some accept it.
+    [[nodiscard]] const std::string& rejection() const { return rejection_; }
     // When no heartbeat will have reached the servers for so long; before the first one, from the
     // start of the agent. Never before the next has had its time to fail: between two of them
     // silence means nothing.
@@ -35,7 +44,8 @@ public:
     void renew(Instant now) { phase_ = Unregistered{now}; }
     // Another part was told that the node is unknown.
     void forgotten(Turn& turn);
-    void advance(Post& post, Turn& turn);
+    // `facts` count only while the node is not registered.
+    void advance(const Facts& facts, Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
 
     // True where the answer was for this part.
@@ -59,6 +69,7 @@ private:
     [[nodiscard]] bool awaits(Ticket ticket) const;
     void beat(Post& post, Turn& turn);
     void registration_failed(const std::string& reason, Turn& turn);
+    void rejected(std::string why, Turn& turn);
     void heartbeat_failed(const std::string& reason, bool no_leader, Turn& turn);
 
     std::uint32_t failures_{};  // in a row
@@ -66,6 +77,8 @@ private:
     bool ready_ = true;       // as far as we know
     bool hurried_{};          // this heartbeat came early, for the sake of readiness
     bool reports_wanted_{};
+    bool has_owner_{};  // in the latest registration
+    std::string rejection_;
     Instant last_success_;
     Duration ttl_{};
     std::uint64_t catalog_epoch_{};

@@ -1,6 +1,6 @@
 #include "engine/client/state_journal.hpp"
 
-#include <iterator>
+#include <utility>
 
 namespace drover::client {
 
@@ -14,18 +14,20 @@ StateWriteId StateJournal::put(const std::string& key, StoredBytes value) {
     const auto [known, added] = stored_.try_emplace(key, Stored{hash, collecting_});
     if (!added && known->second.value == hash) return known->second.since;
     known->second = {hash, collecting_};
-    if (!failure_) collected_[key] = std::move(value);
+    collected_[key] = std::move(value);
     return collecting_;
 }
 
 void StateJournal::erase(const std::string& key) {
-    if (stored_.erase(key) == 0 || failure_) return;
+    if (stored_.erase(key) == 0) return;
     collected_[key] = nullptr;
 }
 
 bool StateJournal::written(StateWriteId write) {
     if (in_flight_ != write) return false;
     in_flight_.reset();
+    in_flight_changes_.clear();
+    failure_.reset();
     completed_ = write;
     return true;
 }
@@ -34,18 +36,18 @@ bool StateJournal::write_failed(StateWriteId write, const std::string& reason) {
     if (in_flight_ != write) return false;
     in_flight_.reset();
     failure_ = reason;
-    collected_.clear();
+    collected_.merge(in_flight_changes_);  // a later change of a key wins
+    in_flight_changes_.clear();
     return true;
 }
 
 void StateJournal::flush(std::vector<Effect>& effects) {
-    if (in_flight_ || collected_.empty() || failure_) return;
-    WriteState write{
-        collecting_,
-        {std::make_move_iterator(collected_.begin()), std::make_move_iterator(collected_.end())}};
+    if (in_flight_ || collected_.empty() || (failure_ && !retries_)) return;
+    retries_ = false;
+    WriteState write{collecting_, {collected_.begin(), collected_.end()}};
     in_flight_ = collecting_;
     collecting_ = StateWriteId{collecting_.value() + 1};
-    collected_.clear();
+    in_flight_changes_ = std::exchange(collected_, {});
     effects.emplace_back(std::move(write));
 }
 

@@ -1,8 +1,8 @@
 // The agent's way to its durable state: collects the changes of a step into one write, keeps at
 // most one write in flight, and says which changes have reached the disk.
 //
-// After a failed write nothing is known about the disk any more: nothing further is written, and
-// nothing that rests on a write ever becomes durable.
+// After a failed write nothing is known about its changes. They are kept with all later ones, and
+// nothing becomes durable until retry() has written them all in one batch.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +32,8 @@ public:
     // True where the news is about the write in flight.
     bool written(StateWriteId write);
     bool write_failed(StateWriteId write, const std::string& reason);
+    // After a failure, allows one more write. Its success ends the failure.
+    void retry() { retries_ = failure_ && !in_flight_; }
 
     // Begins the next write if there is something to write and none is in flight.
     void flush(std::vector<Effect>& effects);
@@ -48,6 +50,8 @@ private:
     StateWriteId collecting_{1};
     StateWriteId completed_{0};
     std::optional<StateWriteId> in_flight_;
+    std::map<std::string, StoredBytes> in_flight_changes_;
+    bool retries_{};
     std::optional<std::string> failure_;
 };
 

@@ -151,7 +151,7 @@ void TaskRunner::servers_reached(const Assignment& assignment, Turn& turn) {
 
 void TaskRunner::announce(const Assignment& assignment, Turn& turn) {
     if (turn.journal.failure()) {
-        fail_setup("the agent cannot store its state and starts no task until it is restarted: " +
+        fail_setup("the agent cannot store its state and starts no task until it can: " +
                        *turn.journal.failure(),
                    assignment, turn);
         return;

@@ -307,7 +307,6 @@ TEST(AgentRestart, state_that_cannot_be_used_is_refused_with_a_remedy) {
     ScriptedHost host;
     host.place_and_run(1, {});
     const auto& durable = host.durable;
-    const std::string allocation = records::allocation_key(id_of(1));
     schema::ClientAgentRecord other_node, later;
     other_node.set_format(1);
     other_node.set_node_id(id_of(99).raw());
@@ -320,8 +319,7 @@ TEST(AgentRestart, state_that_cannot_be_used_is_refused_with_a_remedy) {
         const char* says;
     };
     const Row rows[]{
-        {"a damaged allocation", allocation, "\xff\xff", "damaged"},
-        {"a damaged task", allocation + "/task/web", "\x08", "damaged"},
+        {"a damaged record of the agent", "agent", "\xff\xff", "damaged"},
         {"a key of nobody", "allotment/1", "", "unknown key"},
         {"no id in the key", "allocation/one", "", "no allocation id"},
         {"the state of another node", "agent", other_node.SerializeAsString(), "belongs to node"},
