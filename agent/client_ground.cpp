@@ -3,8 +3,10 @@
 
 #include "agent/client_host.hpp"
 #include "agent/client_network.hpp"
+#include "agent/crash_log.hpp"
 #include "agent/log.hpp"
 #include "agent/task_setup/task_setups.hpp"
+#include "agent/unclaimed_folders.hpp"
 #include "drivers/alloc_dir.hpp"
 
 namespace drover::agent {
@@ -20,6 +22,8 @@ void ClientHost::prepare_ground(const client::PrepareGround& effect) {
     const std::string owner = "network " + (effect.network ? effect.network->mode() : "");
     work_.deliver(DriverThreads::Lane::starts, owner, [this, effect] {
         const drivers::AllocDir directory{config_.alloc_dir(), effect.allocation.text()};
+        const WorkingOn working{effect.allocation};
+        claim_folder(directory.path());
         auto built = directory.build();
         for (const auto& task : effect.tasks) {
             if (built) built = directory.build_task(task, "");
@@ -82,6 +86,9 @@ void ClientHost::end_forgotten_directories(const std::set<std::string>& known) {
     for (const auto& entry : std::filesystem::directory_iterator{config_.alloc_dir(), error}) {
         const std::string name = entry.path().filename().string();
         if (!Uuid::from_text(name) || known.contains(name)) continue;
+        if (is_unclaimed_folder(entry.path())) continue;
+        log(LogLevel::info, "client.alloc_dir",
+            "removing " + entry.path().string() + ", whose allocation was collected");
         setups_->remove_allocation(name);
         work_.deliver([directory = drivers::AllocDir{config_.alloc_dir(), name}] {
             if (auto destroyed = directory.destroy(); !destroyed)

@@ -7,12 +7,14 @@
 #include "agent/abandoned_tasks.hpp"
 #include "agent/checks/prober.hpp"
 #include "agent/client_identity.hpp"
+#include "agent/crash_log.hpp"
 #include "agent/external/external.hpp"
 #include "agent/log.hpp"
 #include "agent/node.hpp"
 #include "agent/node_engines.hpp"
 #include "agent/node_questions.hpp"
 #include "agent/task_setup/task_setups.hpp"
+#include "agent/unclaimed_folders.hpp"
 #include "drivers/control_group.hpp"
 #include "drivers/driver_kind.hpp"
 #include "drivers/host_environment.hpp"
@@ -115,7 +117,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     prepare_prober();
     if (auto found = prepare_external(); !found) return found;
     SetupRules rules;
-    rules.ask_server = ask_;
+    rules.ask_server = ask_own_cluster();
     rules.external = external_.get();
     rules.alloc_dir = config_.alloc_dir();
     rules.client_dir = config_.client_dir();
@@ -129,7 +131,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     setups_ = std::make_unique<TaskSetups>(
         std::move(rules), [this] { return this->node(); }, config_.region,
         [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); },
-        calls_as_node(ask_, *node_, config_.region));
+        calls_as_node(ask_own_cluster(), *node_, config_.region));
     return {};
 }
 
@@ -148,6 +150,7 @@ Result<void> ClientHost::restore() {
     end_abandoned_tasks(durable, config_.alloc_dir(), work_);
     end_forgotten_networks(allocations);
     // An agent that has lost its state cannot tell which folders are still wanted: it removes none.
+    if (durable.empty()) mark_unclaimed_folders(config_.alloc_dir());
     if (!durable.empty()) end_forgotten_directories(allocations);
     const auto seed = io::entropy_seed();
     if (!seed) return tl::unexpected{seed.error()};
@@ -173,6 +176,8 @@ Result<void> ClientHost::restore() {
     engine.zones = io::time_zones();
     engine.kill_timeout_max = config_.client.max_kill_timeout;
     engine.registration_retry = config_.client.join.retry_interval;
+    engine.crashes = open_crash_log(config_.client_dir());
+    engine.on_allocation = attribute_crashes_to;
     auto restored =
         client::Client::restore(std::move(engine), std::move(durable), io::now(), Prng{*seed});
     if (!restored) return tl::unexpected{restored.error()};
@@ -181,13 +186,18 @@ Result<void> ClientHost::restore() {
             perform(one, effects);
         });
     begin_external(std::move(allocations));
+    // Before the first step, so that the first registration says whether a disk is full.
+    disk_watch_ = std::make_unique<DiskWatch>(
+        config_.alloc_dir(), config_.client.gc_interval,
+        [this](client::DisksMeasured measured) {
+            engine_->deliver(std::move(measured));
+            work_.deliver([this] { follow_engines(); });
+        },
+        DiskWatch::Space{
+            {config_.client_dir(), config_.alloc_dir()},
+            [this](client::DiskSpaceMeasured measured) { engine_->deliver(std::move(measured)); }});
     engine_->start();
     engine_->deliver(client::TimePassed{});
-    disk_watch_ = std::make_unique<DiskWatch>(config_.alloc_dir(), config_.client.gc_interval,
-                                              [this](client::DisksMeasured measured) {
-                                                  engine_->deliver(std::move(measured));
-                                                  work_.deliver([this] { follow_engines(); });
-                                              });
     identity_ = std::make_unique<NodeIdentity>(config_.client_dir() + "/node_identity.jwt",
                                                calls_as_node(ask_, *node(), config_.region));
     return {};
@@ -239,6 +249,8 @@ Result<void> ClientHost::change_meta(const std::string& changes) {
 
 std::vector<std::pair<std::string, std::string>> ClientHost::stored_records() const {
     std::vector<std::pair<std::string, std::string>> records;
+    const std::lock_guard lock{store_mutex_};
+    if (!store_) return records;
     const auto read = store_->for_each("", "", [&](std::string_view key, std::string_view value) {
         records.emplace_back(key, value);
         return true;
@@ -261,6 +273,10 @@ std::shared_ptr<const schema::Node> ClientHost::node() const {
 
 void ClientHost::perform(client::Client& engine, std::vector<client::Effect>& effects) {
     registered_ = engine.registered();
+    {
+        const std::lock_guard lock{conditions_mutex_};
+        conditions_ = engine.conditions();
+    }
     if (registered_ && !std::exchange(is_complete_, true)) {
         work_.deliver([this] { complete_node(); });
     }
@@ -312,6 +328,19 @@ void ClientHost::send_request(const client::SendRequest& effect) {
          });
 }
 
+ClientHost::AskServer ClientHost::ask_own_cluster() {
+    return [this](const client::RequestPtr& request, Duration timeout,
+                  Reply reply) -> std::function<void()> {
+        if (!conditions().cluster_problem.empty()) {
+            reply(nullptr, "the servers do not accept this node");
+            return [] {};
+        }
+        auto for_node = std::make_shared<schema::Request>(*request);
+        for_node->set_for_node(node_id_.raw());
+        return ask_(std::move(for_node), timeout, std::move(reply));
+    };
+}
+
 void ClientHost::write_state(const client::WriteState& effect) {
     io::KvBatch batch;
     for (const auto& [key, value] : effect.changes) {
@@ -322,12 +351,33 @@ void ClientHost::write_state(const client::WriteState& effect) {
             batch.erase(key);
         }
     }
-    const client::StateWriteId write = effect.write;
+    if (!store_failed_) return submit_state(std::move(batch), effect.write);
+    work_.deliver([this, batch = std::move(batch), write = effect.write] {
+        if (auto opened = reopen_store(); !opened)
+            return engine_->deliver(client::StateWriteFailed{write, opened.error().message});
+        submit_state(batch, write);
+    });
+}
+
+// A store that has failed refuses every batch until it is opened again. The engine has one write in
+// flight at a time, so its thread does not use the store meanwhile.
+Result<void> ClientHost::reopen_store() {
+    const std::lock_guard lock{store_mutex_};
+    store_.reset();
+    auto store = io::RocksStore::open(config_.client_dir() + "/state");
+    if (!store) return tl::unexpected{store.error()};
+    store_ = std::move(*store);
+    store_failed_ = false;
+    return {};
+}
+
+void ClientHost::submit_state(io::KvBatch batch, client::StateWriteId write) {
     auto submitted =
         store_->submit(std::move(batch), io::Durability::synced, [this, write](Result<void> done) {
             if (done) {
                 engine_->deliver(client::StateWritten{write});
             } else {
+                store_failed_ = true;
                 engine_->deliver(client::StateWriteFailed{write, done.error().message});
             }
         });

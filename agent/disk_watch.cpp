@@ -2,7 +2,11 @@
 
 #include <sys/statvfs.h>
 
+#include <algorithm>
 #include <filesystem>
+
+#include "engine/base/saturating.hpp"
+#include "io/clock.hpp"
 
 namespace drover::agent {
 namespace {
@@ -10,6 +14,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr Duration pause_when_full = std::chrono::seconds{5};
+constexpr Duration space_interval = std::chrono::seconds{5};
 // Of more allocations each look goes on where the last one left off, so that a full node rests too.
 constexpr std::size_t walked_at_once = 64;
 // Less is no news.
@@ -36,6 +41,19 @@ std::uint64_t bytes_below(const fs::path& folder) {
     return bytes;
 }
 
+// Blocks that only root may use do not count as free: tasks cannot have them.
+void report_space(const DiskWatch::Space& space) {
+    if (!space.report) return;
+    client::DiskSpaceMeasured measured;
+    for (const std::string& path : space.paths) {
+        struct statvfs info{};
+        if (::statvfs(path.c_str(), &info) != 0) continue;
+        measured.disks.push_back({path, info.f_bavail * info.f_frsize,
+                                  info.f_blocks * info.f_frsize, info.f_favail, info.f_files});
+    }
+    space.report(std::move(measured));
+}
+
 }  // namespace
 
 DiskWatch::DiskWatch(std::string directory, Duration interval, Tell tell, Space space)
@@ -43,6 +61,7 @@ DiskWatch::DiskWatch(std::string directory, Duration interval, Tell tell, Space 
       interval_{interval},
       tell_{std::move(tell)},
       space_{std::move(space)} {
+    report_space(space_);
     thread_ = std::thread{[this] { run(); }};
 }
 
@@ -57,13 +76,18 @@ DiskWatch::~DiskWatch() {
 
 void DiskWatch::run() {
     std::unique_lock lock{mutex_};
-    Duration pause = interval_;
-    while (!over_.wait_for(lock, pause, [this] { return stopping_; })) {
+    Instant next_scan = saturating_add(io::now(), interval_);
+    const auto pause = [&] { return std::min<Duration>(next_scan - io::now(), space_interval); };
+    while (!over_.wait_for(lock, pause(), [this] { return stopping_; })) {
         lock.unlock();
-        auto measured = measure();
-        const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
-        pause = nearly_full ? std::min(interval_, pause_when_full) : interval_;
-        tell_(std::move(measured));
+        report_space(space_);
+        if (io::now() >= next_scan) {
+            auto measured = measure();
+            const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
+            next_scan = saturating_add(
+                io::now(), nearly_full ? std::min(interval_, pause_when_full) : interval_);
+            tell_(std::move(measured));
+        }
         lock.lock();
     }
 }

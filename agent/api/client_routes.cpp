@@ -33,6 +33,20 @@ void ask_node(const ExchangePtr& exchange, Kind kind) {
     });
 }
 
+// The servers do not know such a node, so they cannot pass the request on to it.
+void abandon_cluster(const ExchangePtr& exchange) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const auto node = Uuid::from_text(exchange->backend().facts().node_id);
+    if (!node) return exchange->fail(400, "This agent is no node; ask the node's own agent");
+    const std::string named = exchange->text("node_id");
+    if (!named.empty() && named != node->text())
+        return exchange->fail(400, "node_id names another node; ask that node's own agent");
+    const TaskWish wish{{}, Kind::abandon_cluster};
+    exchange->require(need_for(wish), [exchange, id = *node, wish](Exchange&) {
+        answer_when_done(exchange, id, wish);
+    });
+}
+
 void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind kind) {
     const auto id = Uuid::from_text(text);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + text + "\"");
@@ -68,6 +82,7 @@ void route_client(const ExchangePtr& exchange, const Rest& rest) {
         if (rest[2] == "checks") return route_checks(exchange, rest[1]);
         if (rest[2] == "snapshot") return route_client_snapshot(exchange, rest[1]);
     }
+    if (rest.size() == 1 && rest[0] == "abandon-cluster") return abandon_cluster(exchange);
     const std::string what = rest.empty() ? "" : rest.back();
     const bool node = rest.size() == 1;
     const bool allocation = rest.size() == 3 && rest[0] == "allocation";

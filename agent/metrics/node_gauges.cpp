@@ -355,6 +355,11 @@ void NodeGauges::gather(Report& to) {
     const auto& cpu = node->node_resources().cpu();
     pass.core_mhz = static_cast<double>(cpu.cpu_shares()) / std::max(cpu.total_cpu_cores(), 1U);
     if (*telemetry_.publish_node_metrics) gather_host(pass);
+    const client::Conditions conditions = client_.conditions();
+    pass.add("cluster_unknown", conditions.cluster_problem.empty() ? 0 : 1, pass.of_node);
+    pass.add("disk_full", conditions.disk_problem.empty() ? 0 : 1, pass.of_node);
+    pass.add("allocations.orphaned", conditions.orphaned_allocations, pass.of_node);
+    pass.add("allocations.quarantined", conditions.quarantined_allocations, pass.of_node);
     if (const auto stored = client::records::read(client_.stored_records(), node->id())) {
         pass.stored = &*stored;
         for (const auto& [id, allocation] : stored->allocations)

@@ -247,6 +247,14 @@ int node_gc(const Invocation& invocation) {
     return done ? 0 : report_error("Error collecting garbage: " + done.error().message);
 }
 
+int node_abandon_cluster(const Invocation& invocation) {
+    const auto done = invocation.api->put("/v1/client/abandon-cluster", JsonValue::Object{});
+    if (!done) return report_error("Error abandoning the cluster: " + done.error().message);
+    std::cout << "The node joins the servers that it reaches, and stops the allocations that they "
+                 "do not have.\nTheir files stay until `drover node gc -self` removes them.\n";
+    return 0;
+}
+
 }  // namespace
 
 std::vector<Command> node_change_commands() {
@@ -281,6 +289,14 @@ std::vector<Command> node_change_commands() {
                    this_node_flag},
          .arguments = {0, 1},
          .run = node_eligibility},
+        {.names = {"node abandon-cluster"},
+         .usage = "[options]",
+         .summary = "Let a node give up its lost cluster and join other servers",
+         .help = "A node with allocations waits while its servers do not know its cluster. This "
+                 "command ends the wait:\nthe node joins them and stops its tasks. Run it against "
+                 "the node's own agent.",
+         .arguments = {0, 0},
+         .run = node_abandon_cluster},
         {.names = {"node gc"},
          .usage = "[options] [node]",
          .summary = "Remove the files of all allocations on a node that have ended",

@@ -1,0 +1,97 @@
+// Which deaths of a process count against an allocation.
+#include "agent/crash_log.hpp"
+
+#include <gtest/gtest.h>
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <thread>
+
+namespace drover::agent {
+namespace {
+
+namespace fs = std::filesystem;
+
+const Uuid allocation = *Uuid::from_text("11111111-2222-3333-4444-555555555555");
+
+class CrashLog : public testing::Test {
+protected:
+    void SetUp() override { fs::create_directories(folder_); }
+    void TearDown() override { fs::remove_all(folder_); }
+
+    // Runs `work` in a process that has opened the log, and that must not survive it.
+    void die_of(void (*work)()) const {
+        const pid_t child = ::fork();
+        if (child == 0) {
+            const rlimit no_core{0, 0};
+            ::setrlimit(RLIMIT_CORE, &no_core);
+            (void)open_crash_log(folder_, {"boot", 7});
+            work();
+            ::_exit(0);
+        }
+        int status = 0;
+        ASSERT_EQ(::waitpid(child, &status, 0), child);
+        ASSERT_NE(status, 0);
+    }
+    [[nodiscard]] std::vector<Uuid> crashes(const OomCount& now = {"boot", 7}) const {
+        return open_crash_log(folder_, now);
+    }
+
+private:
+    fs::path folder_ = fs::temp_directory_path() / ("drover-crashes-" + std::to_string(::getpid()));
+};
+
+int recurse(const volatile char* outer, int left) {
+    volatile char frame[512] = {};
+    frame[0] = *outer;
+    return left == 0 ? 0 : recurse(frame, left - 1) + frame[0];
+}
+
+TEST_F(CrashLog, an_abort_and_a_stack_overflow_count) {
+    die_of([] {
+        const WorkingOn working{allocation, WorkingOn::Memory::large};
+        std::abort();
+    });
+    EXPECT_EQ(crashes({"boot", 8}), std::vector{allocation});
+    die_of([] {
+        std::thread{[] {
+            const WorkingOn working{allocation};
+            const char first = 1;
+            ::_exit(recurse(&first, INT32_MAX) == -1 ? 1 : 0);
+        }}.join();
+    });
+    EXPECT_EQ(crashes(), (std::vector{allocation, allocation}));
+}
+
+TEST_F(CrashLog, a_crash_of_other_work_does_not_count) {
+    die_of([] {
+        const WorkingOn working{allocation};
+        std::thread{[] { std::abort(); }}.join();
+    });
+    die_of([] {
+        {
+            const WorkingOn done{allocation, WorkingOn::Memory::large};
+        }
+        std::abort();
+    });
+    EXPECT_TRUE(crashes({"boot", 8}).empty());
+}
+
+TEST_F(CrashLog, a_kill_counts_only_if_the_kernel_ran_out_of_memory) {
+    const auto killed = [] {
+        const WorkingOn working{allocation, WorkingOn::Memory::large};
+        ::raise(SIGKILL);
+    };
+    die_of(killed);
+    EXPECT_TRUE(crashes().empty());
+    die_of(killed);
+    EXPECT_TRUE(crashes({"next-boot", 8}).empty());
+    die_of(killed);
+    EXPECT_EQ(crashes({"boot", 8}), std::vector{allocation});
+    EXPECT_EQ(crashes({"boot", 9}), std::vector{allocation});
+}
+
+}  // namespace
+}  // namespace drover::agent
