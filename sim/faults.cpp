@@ -94,6 +94,18 @@ void Faults::perform(World& world, std::size_t number) {
                                       step.broken);
             }
             break;
+        case Verb::save_snapshot:
+            world.backups.save(world);
+            break;
+        case Verb::replace_servers:
+            world.backups.replace_servers(world);
+            break;
+        case Verb::restore_snapshot:
+            world.backups.restore(world);
+            break;
+        case Verb::poison_job:
+            for (NodeProcess& node : world.nodes) node.poison(step.job);
+            break;
         case Verb::stop_job:
             world.workload.stop_job(world, step.job);
             break;
@@ -261,6 +273,9 @@ void Faults::perform_on_node(World& world, const Step& step, std::uint32_t node,
             break;
         case Verb::fail_checks:
             world.nodes[node].fail_checks(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::abandon_cluster:
+            world.nodes[node].abandon_cluster(world);
             break;
         case Verb::fill_disk:
             world.nodes[node].fill_disk(world, step.lasting.value_or(default_absence));

@@ -48,6 +48,7 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     config.node = node_;
     config.alloc_dir = "/var/lib/drover/alloc";
     config.runs_checks = true;
+    config.crashes = crashes_;
     has_services_ = std::ranges::any_of(world.scenario.jobs,
                                         [](const JobLoad& job) { return job.service.has_value(); });
     std::vector<std::pair<std::string, std::string>> durable;
@@ -166,7 +167,10 @@ void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
 }
 
 void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects) {
-    for (auto& effect : effects) carry_out(world, effect);
+    for (auto& effect : effects) {
+        carry_out(world, effect);
+        if (!agent_runs()) return;  // it has crashed on this one
+    }
     if (waiting_.empty()) return wake_later(world);
     step(world, std::exchange(waiting_, {}));
 }
@@ -191,12 +195,15 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               [&](client::PrepareGround& one) { prepare_ground(world, one); },
               [&](client::EndNetwork& one) { end_network(world, one.allocation); },
               [&](client::DestroyGround& one) {
+                  world.backups.check_removal(world, one.allocation);
                   end_network(world, one.allocation);
                   forget_data(one.allocation);
               },
               [&](client::FetchData& one) { fetch_data(world, one); },
               [&](client::AbandonData& one) { data_.fetching.erase(one.allocation); },
-              [&](client::StartTask& one) { start_task(world, one); },
+              [&](client::StartTask& one) {
+                  if (!crashes_on(world, one)) start_task(world, one);
+              },
               [&](client::RecoverTask& one) { recover_task(world, one); },
               [&](client::StopTask& one) { stop_task(world, one); },
               [&](client::DestroyTask& one) {
@@ -221,7 +228,8 @@ void NodeProcess::send_request(World& world, const client::SendRequest& effect) 
         world, world.endpoint_of_node(number_), server_, effect.request,
         Duration{effect.request->timeout_ns()},
         [number = number_, agent = agent_incarnation_, ticket = effect.ticket, asked = server_,
-         known = known_with(*effect.request)](World& later, const Answer& answer) {
+         known = known_with(*effect.request),
+         has_owner = effect.request->register_node().has_owner()](World& later, const Answer& answer) {
             NodeProcess& node = later.nodes[number];
             if (node.agent_incarnation_ != agent) return;
             // The next question goes to another server.
@@ -229,6 +237,8 @@ void NodeProcess::send_request(World& world, const client::SendRequest& effect) 
                 node.server_ = static_cast<std::uint32_t>((asked + 1) % later.servers.size());
             }
             if (answer.response) {
+                const auto code = static_cast<Errc>(answer.response->failure().code());
+                if (has_owner && code == Errc::conflict) later.marks.add("node.unknown_cluster");
                 if (known && !answer.response->has_failure()) {
                     node.confirmed_ = *known;
                     node.confirmed_.index = answer.response->index();

@@ -223,6 +223,7 @@ void NodeProcess::restart_engine(World& world, Duration away) {
 void NodeProcess::fill_disk(World& world, Duration lasting) {
     disk_full_until_ = std::max(disk_full_until_, world.now() + lasting);
     world.trace.event(world.now(), "node.disk_full", number_ + 1, running_);
+    measure_disk(world);
 }
 
 void NodeProcess::change_templates(World& world, const std::string& job, Duration splay,

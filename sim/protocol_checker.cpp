@@ -54,7 +54,7 @@ bool has_gap(const raft::MsgApp& append) {
 
 // A server starts with the members of its snapshot, which may be older than those it knew before.
 void ProtocolChecker::server_started(World& world, const ServerProcess& server) {
-    peers_.resize(world.servers.size());
+    peers_.resize(world.servers.back().raft_id().value());
     if (const raft::Raft* const member = server.consensus())
         peer(member->id()).members = member->conf();
 }

@@ -179,6 +179,15 @@ void ServerProcess::crash(World& world, Persist persist) {
     world.requests.server_crashed(world, number_);
 }
 
+void ServerProcess::replace(World& world, std::vector<server::ServerInfoPtr> all) {
+    crash(world, Persist::none);
+    self_ = all[number_];
+    all_ = std::move(all);
+    disk_ = Disk{};
+    version_file_.reset();
+    ++moves_;  // messages to the former server are lost
+}
+
 void ServerProcess::pause(World& world, Duration time) {
     if (!runs()) return;
     paused_until_ = std::max(paused_until_, world.now() + time);
@@ -386,7 +395,7 @@ void ServerProcess::save_snapshot(World& world, const server::SaveSnapshot& effe
 }
 
 void ServerProcess::send(World& world, server::SendMessage& effect) {
-    const auto to = static_cast<std::uint32_t>(effect.to.value() - 1);
+    const auto to = static_cast<std::uint32_t>(effect.to.value() % raft_id_stride - 1);
     ENSURE(to < world.servers.size());
     world.checkers.message_sent(world, *this, effect.message);
     const membership::Place* const place = book_.place(effect.to.value());

@@ -1,0 +1,33 @@
+# All servers are lost and start empty. For ten minutes the nodes keep their tasks, also across a restart of an agent.
+# Then a snapshot is restored, and nothing has been restarted.
+format: sim/1
+name: all-servers-are-lost-and-restored
+
+cluster:
+  servers: {count: 3}
+  nodes:
+    - {count: 3, cpu: 4, mem: 8GiB}
+
+load:
+  - job: {id: web, type: service, count: 6, at: 3s}
+
+timeline:
+  - {id: save, at: 40s, do: save-snapshot}
+  - {id: loss, at: 60s, do: replace-servers}
+  - {id: agent, at: 3m, do: restart, target: node(1), restart: 1s}
+  - {id: restore, at: 11m, do: restore-snapshot}
+
+phases:
+  - {name: chaos, for: 12m}
+  - {name: liveness, converge: 2m}
+
+check:
+  always:
+    - "mark(step.save) -> tasks.running(web) == 6"
+    - "count(task.started) <= 6"
+    - "mark(cluster.replaced) && !mark(step.restore) -> nodes.ready == 0"
+  sometimes:
+    - "mark(node.unknown_cluster)"
+  eventually:
+    - "mark(cluster.restored) && nodes.ready == 3"
+    - "alloc.running(web) == 6 && alloc.total(web) == 6"
