@@ -218,7 +218,7 @@ TEST_F(Survival, an_agent_without_its_state_never_removes_the_folders_that_it_fo
 TEST_F(Survival, a_full_disk_gets_no_work_until_it_has_space_again) {
     if (!SmallDisk::refusal().empty()) GTEST_SKIP() << SmallDisk::refusal();
     SmallDisk disk;
-    disk.mount(root / "node/data", 96 << 10);
+    disk.mount(root / "node/data", 32 << 10);
     start();
     const std::string kept = run_job("kept");
     const std::string stopped = run_job("stopped");
@@ -226,8 +226,6 @@ TEST_F(Survival, a_full_disk_gets_no_work_until_it_has_space_again) {
     EXPECT_TRUE(prints(*node, {"node", "status", "-self"}, "Node takes no new allocations"));
     EXPECT_TRUE(has_metric("client.disk_full", 1));
     EXPECT_FALSE(is_healthy());
-    // The records of this fill the last page of the store's log.
-    submit("stopped", "meta {\n text = \"" + std::string(8192, 'x') + "\"\n}\n");
     ASSERT_TRUE(succeeds({"job", "stop", "-detach", "stopped"}));
     EXPECT_TRUE(eventually([&] { return !lives(stopped); }));
     submit("waits");
@@ -238,6 +236,26 @@ TEST_F(Survival, a_full_disk_gets_no_work_until_it_has_space_again) {
     EXPECT_TRUE(prints(*node, {"node", "status", "-self"}, "Node has disk space again"));
     EXPECT_TRUE(lives(kept));
     EXPECT_EQ(starts("kept"), kept);
+}
+
+TEST_F(Survival, a_node_whose_state_could_not_be_written_recovers_by_itself) {
+    start();
+    const std::string kept = run_job("kept");
+    const std::string stopped = run_job("stopped");
+    node->kill();
+    ::setenv("LD_PRELOAD", DROVER_FAILING_SYNC, 1);
+    ::setenv("DROVER_FAIL_SYNC", (root / "order").c_str(), 1);
+    node->start();
+    ::unsetenv("LD_PRELOAD");
+    ::unsetenv("DROVER_FAIL_SYNC");
+    ASSERT_TRUE(eventually([&] { return is_healthy(); }));
+    std::ofstream{root / "order"} << ".log";
+    ASSERT_TRUE(succeeds({"job", "stop", "-detach", "stopped"}));
+    EXPECT_TRUE(logs("the agent cannot store its state"));
+    ASSERT_TRUE(logs("the agent can store its state again"));
+    EXPECT_FALSE(run_job("next").empty());
+    EXPECT_TRUE(lives(kept));
+    EXPECT_TRUE(eventually([&] { return !lives(stopped); }));
 }
 
 TEST_F(Survival, an_allocation_that_crashes_its_agent_twice_fails_alone) {
