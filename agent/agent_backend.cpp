@@ -164,6 +164,7 @@ AgentFacts Agent::Impl::facts() const {
     if (config_.client.enabled) facts.node_id = node_id.text();
     facts.http_address = addressing().http.advertised;
     facts.client_healthy = client && client->registered();
+    if (client) facts.client_problem = client->health_problem().value_or("");
     if (!server) return facts;
     facts.server_id = Uuid::from_raw(self()->id())->text();
     facts.server_healthy = server->leader() != 0;

@@ -4,6 +4,7 @@
 
 #include "agent/client_host.hpp"
 #include "agent/client_network.hpp"
+#include "agent/crash_log.hpp"
 #include "agent/log.hpp"
 #include "agent/node_devices.hpp"
 #include "agent/task_setup/task_setups.hpp"
@@ -197,8 +198,13 @@ void ClientHost::start_task(client::StartTask&& asked) {
     const auto given_up = starting_.begin(asked.key);
     // Held once: an environment may be large.
     const auto start = std::make_shared<const client::StartTask>(std::move(asked));
-    const auto run = [this, given_up, owner = owner_of_start(*start)](DriverThreads::Work work) {
-        work_.deliver(DriverThreads::Lane::starts, owner, std::move(work), given_up);
+    const auto run = [this, given_up, owner = owner_of_start(*start),
+                      allocation = start->key.allocation](DriverThreads::Work work) {
+        auto attributed = [allocation, work = std::move(work)] {
+            const WorkingOn working{allocation};
+            work();
+        };
+        work_.deliver(DriverThreads::Lane::starts, owner, std::move(attributed), given_up);
     };
     const auto begin = [this, start, given_up, run] {
         const client::StartTask& effect = *start;
@@ -260,6 +266,7 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
 
 void ClientHost::recover_task(const client::RecoverTask& effect) {
     work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
+        const WorkingOn working{effect.key.allocation};
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) {
             engine_->deliver(client::TaskRecoveryFailed{

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/crash_log.hpp"
 #include "agent/log.hpp"
 #include "agent/task_setup/env_file.hpp"
 #include "io/clock.hpp"
@@ -148,6 +149,7 @@ std::optional<std::string> TaskTemplates::last_text(const Part& part) const {
 
 // A rendering that breaks off may not have come to lookups that the next whole one needs again.
 TaskTemplates::Rendering TaskTemplates::render(std::size_t index, WallTime at) {
+    const WorkingOn working{task_.key.allocation, WorkingOn::Memory::large};
     Part& part = parts_[index];
     lookups::Asking asking{*hub_, {number_, index}};
     Rendering rendering{fill_in(part.block, task_.view, at, asking), {}};

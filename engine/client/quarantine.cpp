@@ -7,6 +7,7 @@
 
 #include "engine/base/text.hpp"
 #include "engine/client/assignment.hpp"
+#include "engine/schema/decoding.hpp"
 
 namespace drover::client::quarantine {
 namespace {
@@ -108,10 +109,10 @@ struct Parts {
 records::StoredAllocation salvage(const Uuid& id, const Parts& parts) {
     records::StoredAllocation rest;
     const std::string* const record = parts.find(records::allocation_key(id));
-    if (record != nullptr && !rest.record.ParseFromString(*record)) rest.record.Clear();
+    if (record != nullptr && !schema::parse_repairing(*record, rest.record)) rest.record.Clear();
     schema::Job job = rest.record.allocation().job();
     const auto* const apart = parts.job_of(id);
-    if (apart != nullptr && !job.ParseFromString(*apart->second)) job.Clear();
+    if (apart != nullptr && !schema::parse_repairing(*apart->second, job)) job.Clear();
     rest.job = std::make_shared<const SharedJob>(job);
     const std::string task_prefix = records::task_key(id, "");
     for (const auto& [key, value] : parts.own) {

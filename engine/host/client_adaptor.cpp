@@ -80,6 +80,15 @@ client::DisksMeasured to_disk_use(const wire::ClientInput::DisksMeasured& from) 
     return measured;
 }
 
+client::DiskSpaceMeasured to_disk_space(const wire::ClientInput::DiskSpaceMeasured& from) {
+    client::DiskSpaceMeasured measured;
+    for (const auto& disk : from.disks()) {
+        measured.disks.push_back({disk.path(), disk.free_bytes(), disk.total_bytes(),
+                                  disk.free_inodes(), disk.total_inodes()});
+    }
+    return measured;
+}
+
 client::GarbageAsked to_garbage_request(const wire::ClientInput::GarbageAsked& from) {
     client::GarbageAsked request{client::AskId{from.ask()}};
     if (from.has_allocation()) request.allocation = to_uuid(from.allocation());
@@ -165,6 +174,10 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
                 from.script_ended().failure()};
         case Kind::kDisksMeasured:
             return to_disk_use(from.disks_measured());
+        case Kind::kDiskSpaceMeasured:
+            return to_disk_space(from.disk_space_measured());
+        case Kind::kAbandonClusterAsked:
+            return client::AbandonClusterAsked{client::AskId{from.abandon_cluster_asked()}};
         case Kind::kGarbageAsked:
             return to_garbage_request(from.garbage_asked());
         case Kind::kPauseAsked:

@@ -184,6 +184,8 @@ Result<void> read_settings(const wire::ServerConfig& from, server::Config& confi
 
 Result<void> read_settings(const wire::ClientConfig& from, client::Config& config) {
     config.own_root_drivers = {from.own_root_drivers().begin(), from.own_root_drivers().end()};
+    for (const std::string& raw : from.crashes())
+        config.crashes.push_back(Uuid::from_raw(raw).value_or(Uuid{}));
     if (auto done = read_all(from.settings(), config); !done) return done;
     return read_zones(from.time_zones(), config.zones);
 }
@@ -199,6 +201,7 @@ void write_settings(const server::Config& config, wire::ServerConfig& out) {
 
 void write_settings(const client::Config& config, wire::ClientConfig& out) {
     for (const std::string& driver : config.own_root_drivers) out.add_own_root_drivers(driver);
+    for (const Uuid& allocation : config.crashes) out.add_crashes(allocation.raw());
     write_changed(config, *out.mutable_settings());
     write_zones(config.zones.get(), *out.mutable_time_zones());
 }

@@ -6,6 +6,7 @@
 
 #include "engine/base/match.hpp"
 #include "engine/server/feature_level.hpp"
+#include "engine/server/own_region.hpp"
 #include "engine/server/snapshot.hpp"
 
 namespace drover::server {
@@ -69,6 +70,8 @@ Result<std::unique_ptr<Server::Core>> Server::Core::recover(Config config, Durab
         state = std::move(loaded->state);
         kept = std::move(loaded->kept);
     }
+    if (auto same = check_own_region(*config.self, state.view(), durable.raft); !same)
+        return tl::unexpected{same.error()};
     raft::Raft raft{config.raft, durable.raft, now, prng.stream("raft")};
     if (durable.raft.snapshot) {
         raft.snapshot_saved({*durable.raft.snapshot, durable.snapshot_bytes});

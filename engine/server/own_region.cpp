@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/base/quoted.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/server.pb.h"
 
@@ -19,7 +20,7 @@ std::string stored_region(const schema::ServerInfo& self, const state::StateView
         const std::string_view bytes = entry.payload();
         if (entry.kind != raft::EntryKind::normal || bytes.find(self.id()) == bytes.npos) continue;
         schema::Entry command;
-        if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) continue;
+        if (!schema::parse_repairing(bytes, command)) continue;
         const schema::ServerInfo& registered = command.register_server().server();
         if (registered.raft_id() == self.raft_id() && !registered.region().empty())
             return registered.region();

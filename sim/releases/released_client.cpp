@@ -89,6 +89,17 @@ void fill(wire::ClientInput::DisksMeasured& out, const client::DisksMeasured& di
     }
 }
 
+void fill(wire::ClientInput::DiskSpaceMeasured& out, const client::DiskSpaceMeasured& measured) {
+    for (const client::DiskSpace& disk : measured.disks) {
+        auto& one = *out.add_disks();
+        one.set_path(disk.path);
+        one.set_free_bytes(disk.free_bytes);
+        one.set_total_bytes(disk.total_bytes);
+        one.set_free_inodes(disk.free_inodes);
+        one.set_total_inodes(disk.total_inodes);
+    }
+}
+
 // What has no field there reaches no agent behind the boundary: the input stays empty, and is
 // passed over.
 void fill(wire::ClientInput& out, const client::Input& input) {
@@ -155,6 +166,12 @@ void fill(wire::ClientInput& out, const client::Input& input) {
             },
             [&](const client::ProbeEnded& one) { fill(*out.mutable_probe_ended(), one); },
             [&](const client::DisksMeasured& one) { fill(*out.mutable_disks_measured(), one); },
+            [&](const client::DiskSpaceMeasured& one) {
+                fill(*out.mutable_disk_space_measured(), one);
+            },
+            [&](const client::AbandonClusterAsked& one) {
+                out.set_abandon_cluster_asked(one.ask.value());
+            },
             [&](const auto&) { fill_data_news(out, input); }},
         input);
 }
