@@ -35,7 +35,8 @@ constexpr std::uint32_t system_jobs_level = 2;  // releases of the first level s
 // For releases with access control and the catalogue. A way that never uses them proves nothing.
 constexpr const char* secured_cluster = R"yaml(
 load:
-  - job: {id: shop, count: 4, at: 2s, rolling: true, service: {check: 1s}, update: {max_parallel: 2}}
+  - job: {id: shop, count: 4, at: 2s, rolling: true, service: {check: 1s},
+          update: {max_parallel: 2}}
   - client: {kind: token-holder, count: 2, rate: 4/s}
   - client: {kind: lock-holder, count: 2, rate: 2/s}
 check:

@@ -234,7 +234,7 @@ struct DiskSpace {
     std::uint64_t free_inodes{};
     std::uint64_t total_inodes{};  // 0: the file system has no fixed number
 };
-// The file systems of the agent's state and of the allocations. The host sends it every few seconds.
+// The file systems of the agent's state and of the allocations, measured every few seconds.
 struct DiskSpaceMeasured {
     std::vector<DiskSpace> disks;
 };

@@ -102,6 +102,39 @@ client::HoursAsked to_pause_request(const wire::ClientInput::PauseAsked& from) {
             static_cast<State>(state)};
 }
 
+client::TaskExited to_exit(const wire::ClientInput::TaskExited& from) {
+    return {to_key(from.key()),
+            {from.exit_code(), from.signal(), from.out_of_memory(), from.error()}};
+}
+
+client::ScriptEnded to_script_end(const wire::ClientInput::ScriptEnded& from) {
+    return {to_key(from.key()), std::make_shared<const schema::ChangeScript>(from.script()),
+            from.failure()};
+}
+
+std::optional<client::Input> to_operator_request(const wire::ClientInput& from) {
+    using Kind = wire::ClientInput;
+    switch (from.kind_case()) {
+        case Kind::kRestartAsked:
+            return client::RestartAsked{client::AskId{from.restart_asked().ask()},
+                                        to_uuid(from.restart_asked().allocation()),
+                                        from.restart_asked().task(),
+                                        from.restart_asked().all_tasks()};
+        case Kind::kSignalAsked:
+            return client::SignalAsked{client::AskId{from.signal_asked().ask()},
+                                       to_uuid(from.signal_asked().allocation()),
+                                       from.signal_asked().task(), from.signal_asked().signal()};
+        case Kind::kAbandonClusterAsked:
+            return client::AbandonClusterAsked{client::AskId{from.abandon_cluster_asked()}};
+        case Kind::kGarbageAsked:
+            return to_garbage_request(from.garbage_asked());
+        case Kind::kPauseAsked:
+            return to_pause_request(from.pause_asked());
+        default:
+            return std::nullopt;
+    }
+}
+
 std::optional<client::Input> to_input(const wire::ClientInput& from) {
     using Kind = wire::ClientInput;
     switch (from.kind_case()) {
@@ -136,10 +169,7 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
                                            from.task_start_failed().reason(),
                                            from.task_start_failed().recoverable()};
         case Kind::kTaskExited:
-            return client::TaskExited{
-                to_key(from.task_exited().key()),
-                {from.task_exited().exit_code(), from.task_exited().signal(),
-                 from.task_exited().out_of_memory(), from.task_exited().error()}};
+            return to_exit(from.task_exited());
         case Kind::kTaskRecovered:
             return client::TaskRecovered{to_key(from.task_recovered())};
         case Kind::kTaskRecoveryFailed:
@@ -152,15 +182,6 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
                                             from.state_write_failed().reason()};
         case Kind::kNodeChanged:
             return client::NodeChanged{std::make_shared<const schema::Node>(from.node_changed())};
-        case Kind::kRestartAsked:
-            return client::RestartAsked{client::AskId{from.restart_asked().ask()},
-                                        to_uuid(from.restart_asked().allocation()),
-                                        from.restart_asked().task(),
-                                        from.restart_asked().all_tasks()};
-        case Kind::kSignalAsked:
-            return client::SignalAsked{client::AskId{from.signal_asked().ask()},
-                                       to_uuid(from.signal_asked().allocation()),
-                                       from.signal_asked().task(), from.signal_asked().signal()};
         case Kind::kDataFetched:
         case Kind::kDataFetchFailed:
         case Kind::kDataProgress:
@@ -168,20 +189,17 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
         case Kind::kTaskFilesChanged:
             return to_files_change(from.task_files_changed());
         case Kind::kScriptEnded:
-            return client::ScriptEnded{
-                to_key(from.script_ended().key()),
-                std::make_shared<const schema::ChangeScript>(from.script_ended().script()),
-                from.script_ended().failure()};
+            return to_script_end(from.script_ended());
         case Kind::kDisksMeasured:
             return to_disk_use(from.disks_measured());
         case Kind::kDiskSpaceMeasured:
             return to_disk_space(from.disk_space_measured());
+        case Kind::kRestartAsked:
+        case Kind::kSignalAsked:
         case Kind::kAbandonClusterAsked:
-            return client::AbandonClusterAsked{client::AskId{from.abandon_cluster_asked()}};
         case Kind::kGarbageAsked:
-            return to_garbage_request(from.garbage_asked());
         case Kind::kPauseAsked:
-            return to_pause_request(from.pause_asked());
+            return to_operator_request(from);
         case Kind::KIND_NOT_SET:
             break;
     }
@@ -374,7 +392,9 @@ Result<ClientAdaptor> ClientAdaptor::create(const wire::Create& from, wire::Crea
     }
     const Instant now{Duration{from.now()}};
     client::Config config = to_config(from.client());
-    if (auto done = read_settings(from.client(), config); !done) return tl::unexpected{done.error()};
+    if (auto done = read_settings(from.client(), config); !done) {
+        return tl::unexpected{done.error()};
+    }
     auto engine =
         client::Client::restore(std::move(config), std::move(durable), now, Prng{from.seed()});
     if (!engine) return tl::unexpected{engine.error()};
