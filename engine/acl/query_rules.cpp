@@ -133,10 +133,13 @@ std::optional<Lack> for_reading_jobs(const Case& asked) {
     }
 }
 
-// Every task may look for services, in every namespace.
+// Every task may look for services, in every namespace that its policies do not deny.
 std::optional<Lack> for_reading_services(const Case& asked) {
     constexpr auto capability = NamespaceCapability::read_job;
-    const bool is_task = asked.caller.kind == Caller::Kind::workload;
+    // A list of all namespaces leaves out the denied ones row by row.
+    const std::string_view space = asked.own_namespace();
+    const bool is_task = asked.caller.kind == Caller::Kind::workload &&
+                         (space == "*" || !asked.caller.permissions->denies(space));
     const Query& query = asked.request.query();
     switch (query.kind_case()) {
         case Query::kListServices:

@@ -82,9 +82,14 @@ bool Permissions::allows_anything_in(std::string_view namespace_) const {
     return found != nullptr && found->allows_anything();
 }
 
+bool Permissions::denies(std::string_view namespace_) const {
+    const auto* found = namespaces_.find(namespace_);
+    return found != nullptr && found->is_denied();
+}
+
 bool Permissions::allows_variable(std::string_view namespace_, std::string_view path,
                                   VariableCapability capability) const {
-    return management_ || of_variable(namespace_, path).allows(capability);
+    return management_ || (of_variable(namespace_, path).allows(capability) && !denies(namespace_));
 }
 
 bool Permissions::allows_node_pool(std::string_view pool, NodePoolCapability capability) const {

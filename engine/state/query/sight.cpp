@@ -54,8 +54,9 @@ bool Sight::allows(const schema::Variable& row) const {
 }
 
 bool Sight::allows(const schema::ServiceRegistration& row) const {
-    return limited_->kind == acl::Caller::Kind::workload ||
-           limited_->permissions->allows(row.namespace_(), Capability::read_job);
+    if (limited_->kind == acl::Caller::Kind::workload)
+        return !limited_->permissions->denies(row.namespace_());
+    return limited_->permissions->allows(row.namespace_(), Capability::read_job);
 }
 
 bool Sight::allows(const schema::AclPolicy& row) const {

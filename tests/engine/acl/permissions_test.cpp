@@ -300,6 +300,31 @@ TEST(Permissions, denial_of_a_variable_wins_over_other_policies) {
     EXPECT_FALSE(with({denies, reads}).allows_variable("a", "x", Variable::read));
 }
 
+TEST(Permissions, denial_of_a_namespace_takes_away_its_variables) {
+    const std::string everywhere = R"(namespace "*" {
+      variables { path "*" { capabilities = ["read", "write", "destroy"] } }
+    })";
+    const std::string exactly =
+        R"(namespace "b" { variables { path "x" { capabilities = ["read"] } } })";
+    const Workload task{"b", "shop", "front", "web"};
+    for (const std::string denial :
+         {R"(namespace "b" { policy = "deny" })", R"(namespace "b" { capabilities = ["deny"] })",
+          R"(namespace "b*" { policy = "deny" })"}) {
+        const Permissions permissions = with({everywhere, denial}, task);
+        for (const auto one :
+             {Variable::list, Variable::read, Variable::write, Variable::destroy}) {
+            EXPECT_FALSE(permissions.allows_variable("b", "x", one)) << denial;
+            EXPECT_FALSE(permissions.allows_variable("b", "nomad/jobs/shop", one)) << denial;
+            EXPECT_TRUE(permissions.allows_variable("a", "x", one)) << denial;
+        }
+    }
+    EXPECT_FALSE(with({exactly, R"(namespace "b" { policy = "deny" })"})
+                     .allows_variable("b", "x", Variable::read));
+    EXPECT_TRUE(with({exactly, R"(namespace "*" { policy = "deny" })"})
+                    .allows_variable("b", "x", Variable::read))
+        << "the closer rule decides for the namespace";
+}
+
 TEST(Permissions, management_may_do_everything) {
     const Permissions all = Permissions::management();
     EXPECT_TRUE(all.is_management());

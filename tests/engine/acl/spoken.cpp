@@ -227,6 +227,11 @@ bool Twin::allows_somewhere(const std::string& word) const {
 // path.
 bool Twin::allows_variable(const std::string& space, const std::string& path,
                            const std::string& word) const {
+    const std::vector<Named> spaces = rules_of("namespace");
+    const auto deciding =
+        is_there(space, spaces) ? std::optional{space} : closest_pattern(space, spaces);
+    if (deciding && said_of(*deciding, spaces).contains("deny")) return false;
+
     std::vector<Named> rules;
     for (const auto& policy : policies_) {
         for (const auto& rule : policy.rules) {

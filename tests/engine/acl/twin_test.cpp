@@ -164,6 +164,7 @@ RC_GTEST_PROP(Twin, says_the_same_of_variables, ()) {
     for (SpokenPolicy& policy : spoken) {
         for (int i = *rc::gen::inRange(1, 4); i > 0; --i) {
             SpokenRule& rule = policy.rules.emplace_back(SpokenRule{"namespace", *space_patterns});
+            if (*rc::gen::inRange(0, 8) == 7) rule.policy = "deny";
             for (int j = *rc::gen::inRange(1, 4); j > 0; --j) {
                 rule.variables.emplace_back(*path_patterns, any_words<VariableCapability>());
             }
