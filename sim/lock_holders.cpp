@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/state/sealed_secrets.hpp"
 #include "sim/world.hpp"
 
 namespace drover::sim {
@@ -14,6 +15,11 @@ using LockChange = schema::VariableChange;
 constexpr Duration lock_patience = std::chrono::seconds{8};
 constexpr Duration lock_ttl = std::chrono::seconds{10};
 constexpr Duration lock_delay = std::chrono::seconds{1};
+
+bool is_refused_for_its_key(const schema::Response* response) {
+    return response != nullptr &&
+           state::asks_to_seal_again(response->failure().code(), response->failure().message());
+}
 
 }  // namespace
 
@@ -55,6 +61,17 @@ void LockHolders::send(World& world, std::size_t holder, schema::Request request
         lock_patience,
         [holder, on_answer = std::move(on_answer)](World& later, const Answer& answer) {
             if (answer.response && !answer.response->has_failure()) on_answer(later, answer);
+            if (is_refused_for_its_key(answer.response.get())) {
+                // Several holders have each added a key. A host would look for the active one.
+                schema::Request list;
+                list.mutable_query()->mutable_list_root_keys();
+                return later.lock_holders.send(
+                    later, holder, std::move(list), [](World& last, const Answer& listed) {
+                        for (const schema::RootKey& key : listed.response->root_keys().keys()) {
+                            if (key.state() == "active") last.lock_holders.key_id_ = key.id();
+                        }
+                    });
+            }
             later.lock_holders.act_later(later, holder);
         });
 }

@@ -54,8 +54,15 @@ Result<void> check_claim_mappings(const char* field, const Mappings& mappings) {
     return {};
 }
 
-Result<void> check_assertion_key(const schema::OidcClientAssertionKey& key) {
-    if (key.pem_key().empty() == key.pem_key_file().empty())
+std::size_t client_secret_size(const MethodConfig& config) {
+    return config.has_sealed_client_secret() ? config.sealed_client_secret().plain_size()
+                                             : config.oidc_client_secret().size();
+}
+
+Result<void> check_assertion_key(const MethodConfig& config) {
+    const schema::OidcClientAssertionKey& key = config.oidc_client_assertion().private_key();
+    const bool has_pem_key = !key.pem_key().empty() || config.has_sealed_pem_key();
+    if (has_pem_key != key.pem_key_file().empty())
         return bad_method("PrivateKey needs exactly one of PemKey and PemKeyFile");
     const int ids = int{!key.key_id().empty()} + int{!key.pem_cert().empty()} +
                     int{!key.pem_cert_file().empty()};
@@ -81,7 +88,7 @@ Result<void> check_client_assertion(const MethodConfig& config) {
     if (assertion.key_source() == "private_key") {
         if (auto good = check_key_algorithm("KeyAlgorithm", assertion.key_algorithm()); !good)
             return good;
-        return check_assertion_key(assertion.private_key());
+        return check_assertion_key(config);
     }
     if (!is_among(assertion.key_source(), {"client_secret", "nomad"})) {
         return bad_method("KeySource " + drover::quoted(assertion.key_source()) +
@@ -98,7 +105,7 @@ Result<void> check_client_assertion(const MethodConfig& config) {
         return bad_method("KeyAlgorithm " + drover::quoted(assertion.key_algorithm()) +
                           " does not fit KeySource client_secret; write HS256, HS384 or HS512");
     }
-    if (config.oidc_client_secret().size() >= hmac_secret_bytes_min) return {};
+    if (client_secret_size(config) >= hmac_secret_bytes_min) return {};
     return bad_method("KeySource client_secret needs an OIDCClientSecret of 32 bytes or more");
 }
 
@@ -190,7 +197,7 @@ std::vector<std::string> unused_settings(const schema::AclAuthMethod& method) {
     note("DiscoveryCaPem", !config.discovery_ca_pem().empty(),
          !config.oidc_discovery_url().empty());
     note("OIDCClientID", !config.oidc_client_id().empty(), is_oidc);
-    note("OIDCClientSecret", !config.oidc_client_secret().empty(),
+    note("OIDCClientSecret", client_secret_size(config) != 0,
          is_oidc && is_among(config.oidc_client_assertion().key_source(), {"", "client_secret"}));
     note("OIDCClientAssertion", config.has_oidc_client_assertion(), is_oidc);
     note("OIDCEnablePKCE", config.oidc_enable_pkce(), is_oidc);

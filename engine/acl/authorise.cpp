@@ -27,7 +27,8 @@ Decision Authoriser::authorise(const schema::Request& request, const state::Stat
     const schema::Authentication& who = request.authentication();
     if (!config_.enabled) {
         const CallerPtr& caller = who.vouched().server() ? server_caller() : unchecked_caller();
-        if (!needs_access_control(request)) return {caller, {}};
+        // Servers still seal and re-key the secrets of stored auth methods.
+        if (!needs_access_control(request) || who.vouched().server()) return {caller, {}};
         return {caller, fail(Errc::invalid_argument, "ACL support disabled")};
     }
     const auto caller = callers_.identify(

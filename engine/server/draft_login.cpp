@@ -1,6 +1,7 @@
 // Auth methods and binding rules, from a request to the log. See draft.hpp.
 #include "engine/acl/auth_method.hpp"
 #include "engine/acl/binding.hpp"
+#include "engine/server/active_key.hpp"
 #include "engine/server/draft.hpp"
 #include "engine/state/query/shown_acl.hpp"
 
@@ -26,14 +27,20 @@ Result<void> restore_redacted(schema::AclAuthMethod& method,
                         "write the secret itself");
     };
     if (method.config().oidc_client_secret() == state::redacted_text) {
-        if (stored.oidc_client_secret().empty()) return nothing_stored("OIDCClientSecret");
+        if (stored.oidc_client_secret().empty() && !stored.has_sealed_client_secret())
+            return nothing_stored("OIDCClientSecret");
         method.mutable_config()->set_oidc_client_secret(stored.oidc_client_secret());
+        if (stored.has_sealed_client_secret())
+            *method.mutable_config()->mutable_sealed_client_secret() =
+                stored.sealed_client_secret();
     }
     if (method.config().oidc_client_assertion().private_key().pem_key() == state::redacted_text) {
         const std::string& key = stored.oidc_client_assertion().private_key().pem_key();
-        if (key.empty()) return nothing_stored("PemKey");
+        if (key.empty() && !stored.has_sealed_pem_key()) return nothing_stored("PemKey");
         auto& assertion = *method.mutable_config()->mutable_oidc_client_assertion();
         assertion.mutable_private_key()->set_pem_key(key);
+        if (stored.has_sealed_pem_key())
+            *method.mutable_config()->mutable_sealed_pem_key() = stored.sealed_pem_key();
     }
     return {};
 }
@@ -63,6 +70,12 @@ void stamp_login_row(const DraftContext& context, Row& row, const Row* stored) {
 }  // namespace
 
 Result<void> complete_auth_method(const DraftContext& context, schema::AclAuthMethod& method) {
+    for (const schema::SealedSecret* secret : state::sealed_secrets_of(method)) {
+        if (auto good = check_sealed_by_active_key(context.view, secret->key_id()); !good)
+            return good;
+    }
+    // Only the form of the secrets changes, and apply() compares the modify index.
+    if (context.request.change_acl().reseal()) return {};
     const auto stored = context.view.find<state::AuthMethods>(method.name());
     const auto& before = stored ? *stored : schema::AclAuthMethod::default_instance();
     merge_auth_method(method, before);

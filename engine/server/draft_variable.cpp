@@ -3,6 +3,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/server/active_key.hpp"
 #include "engine/server/writes.hpp"
 
 namespace drover::server {
@@ -81,6 +82,13 @@ Result<void> check_variable_change(const VariableChange& change) {
                                                : check_variable_path(variable.path());
 }
 
+bool brings_sealed_items(const VariableChange& change) {
+    const auto operation = change.operation();
+    return !change.variable().key_id().empty() &&
+           (operation == VariableChange::SET || operation == VariableChange::ACQUIRE ||
+            operation == VariableChange::REKEY);
+}
+
 }  // namespace
 
 Result<Draft> draft_change_variable(const DraftContext& context) {
@@ -90,6 +98,10 @@ Result<Draft> draft_change_variable(const DraftContext& context) {
     if (variable.namespace_().empty()) variable.set_namespace_(namespace_of(context.request));
     if (auto good = check_variable_change(change); !good) return tl::unexpected{good.error()};
     if (change.operation() == VariableChange::RENEW) return Draft{};
+    if (brings_sealed_items(change)) {
+        if (auto good = check_sealed_by_active_key(context.view, variable.key_id()); !good)
+            return tl::unexpected{good.error()};
+    }
     if (change.operation() == VariableChange::ACQUIRE) {
         if (auto good = complete_lock(context, *variable.mutable_lock()); !good)
             return tl::unexpected{good.error()};
@@ -138,6 +150,8 @@ Result<Draft> draft_change_root_key(const DraftContext& context) {
         key.set_create_time(context.mint.wall.value());
         key.clear_create_index();
     }
+    if (change.has_rewrap() && change.rewrap().material().empty())
+        return fail(Errc::internal, "the server's host has wrapped no key");
     return Draft{sealed(std::move(entry))};
 }
 

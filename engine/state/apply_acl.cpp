@@ -5,6 +5,7 @@
 #include "engine/schema/acl.pb.h"
 #include "engine/state/apply.hpp"
 #include "engine/state/bootstrap.hpp"
+#include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {
 namespace {
@@ -91,7 +92,35 @@ Result<void> exchange(Context& context, const schema::OneTimeToken& token) {
     return fail(Errc::permission_denied, "Permission denied");
 }
 
+// An operator may have removed the key since the proposal. A stored secret whose key was removed
+// by force does not prevent other changes of its method.
+Result<void> check_sealing_keys(const Tables& tables, const schema::AclAuthMethod& method) {
+    const auto* const stored = tables.of<AuthMethods>().find(AuthMethods::key(method));
+    for (const schema::SealedSecret* secret : sealed_secrets_of(method)) {
+        const auto is_same = [&](const auto* old) { return old->sealed() == secret->sealed(); };
+        if (tables.of<RootKeys>().contains(to_uuid(secret->key_id())) ||
+            (stored != nullptr && std::ranges::any_of(sealed_secrets_of(*stored->row), is_same)))
+            continue;
+        return fail(Errc::overloaded, "the root key that sealed the auth method's secret is gone" +
+                                          std::string{seal_again_text});
+    }
+    return {};
+}
+
+// The modify index stays, so that logins under way go on and no event is sent.
+Result<void> reseal_auth_method(Context& context, const schema::AclAuthMethod& method) {
+    const auto* const stored = context.tables().of<AuthMethods>().find(AuthMethods::key(method));
+    if (stored == nullptr || stored->row->modify_index() != method.modify_index())
+        return fail(Errc::conflict, "the auth method has changed since it was read");
+    if (auto known = check_sealing_keys(context.tables(), method); !known) return known;
+    auto row = std::make_shared<schema::AclAuthMethod>(*stored->row);
+    *row->mutable_config() = method.config();
+    context.write.put<AuthMethods>(std::move(row));
+    return {};
+}
+
 Result<void> put_auth_method(Context& context, const schema::AclAuthMethod& method) {
+    if (auto known = check_sealing_keys(context.tables(), method); !known) return known;
     for (const auto& other : context.tables().of<AuthMethods>().all()) {
         if (method.is_default() && other->is_default() && other->name() != method.name())
             return fail(Errc::invalid_argument, "default method already exists: " + other->name());
@@ -142,7 +171,8 @@ Result<void> apply_body(Context& context, const schema::AclChange& body) {
         case Change::kExchangeOneTimeToken:
             return exchange(context, body.exchange_one_time_token());
         case Change::kPutAuthMethod:
-            return put_auth_method(context, body.put_auth_method());
+            return body.reseal() ? reseal_auth_method(context, body.put_auth_method())
+                                 : put_auth_method(context, body.put_auth_method());
         case Change::kRemoveAuthMethod:
             return remove_auth_method(context, body.remove_auth_method());
         case Change::kPutBindingRule:

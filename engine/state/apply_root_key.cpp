@@ -1,10 +1,12 @@
-// Root keys: at most one is active, and none goes while a variable or a task needs it.
+// Root keys: at most one is active, and none goes while a variable, an auth method or a task needs
+// it.
 #include <algorithm>
 #include <vector>
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/variable.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {
 namespace {
@@ -59,6 +61,15 @@ bool seals_a_variable(const Tables& tables, const schema::RootKey& key) {
     return false;
 }
 
+AuthMethods::Pointer method_sealed_by(const Tables& tables, const schema::RootKey& key) {
+    for (const AuthMethods::Pointer& method : tables.of<AuthMethods>().all()) {
+        for (const schema::SealedSecret* secret : sealed_secrets_of(*method)) {
+            if (secret->key_id() == key.id()) return method;
+        }
+    }
+    return nullptr;
+}
+
 bool is_given_an_identity(const schema::Task& task) {
     const auto is_given = [](const auto& identity) { return identity.env() || identity.file(); };
     return is_given(task.identity()) || std::ranges::any_of(task.identities(), is_given);
@@ -89,6 +100,13 @@ Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
                     "root key in use, cannot delete; rotate with -full and wait until it is "
                     "inactive, or lose its variables with -force");
     }
+    if (const auto method = force ? nullptr : method_sealed_by(context.tables(), key)) {
+        return fail(Errc::conflict,
+                    "root key in use, cannot delete; it seals a secret of auth method " +
+                        method->name() +
+                        ": rotate with -full and wait until it is inactive, or lose the secret "
+                        "with -force");
+    }
     if (const auto user = force ? nullptr : maybe_signed_for(context.tables(), key)) {
         return fail(
             Errc::conflict,
@@ -103,8 +121,8 @@ Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
 
 Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
     if (body.has_add()) return add(context, body);
-    // One of the three is set.
-    const Uuid id = to_uuid(body.activate() + body.retire() + body.remove());
+    // One of the four is set.
+    const Uuid id = to_uuid(body.activate() + body.retire() + body.remove() + body.rewrap().id());
     const auto* const found = context.tables().of<RootKeys>().find(id);
     if (found == nullptr) return fail(Errc::not_found, "root key not found: " + id.text());
     const RootKeys::Pointer key = found->row;
@@ -117,8 +135,16 @@ Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
         return {};
     }
     if (body.has_retire() && key->state() == "rekeying" &&
-        !seals_a_variable(context.tables(), *key)) {
+        !seals_a_variable(context.tables(), *key) && !method_sealed_by(context.tables(), *key)) {
         put_with_state(context, *key, "inactive");
+        return {};
+    }
+    // Older log entries hold the former material, so only a key that seals nothing new is wrapped.
+    // Its modify index stays: that says for which allocations it may have signed.
+    if (body.has_rewrap() && key->state() == "inactive") {
+        auto row = std::make_shared<schema::RootKey>(*key);
+        row->set_material(body.rewrap().material());
+        context.write.put<RootKeys>(std::move(row));
         return {};
     }
     return fail(Errc::conflict, "root key " + id.text() + " is " + key->state() + " and stays so");

@@ -9,6 +9,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/schema/services.hpp"
+#include "engine/state/sealed_secrets.hpp"
 
 namespace drover::state {
 
@@ -42,7 +43,11 @@ constexpr std::array<FeatureLevel, 5> levels{
                  "catalogue of services, rolling restarts, purges of nodes, and the autopilot's "
                  "configuration",
                  third_types},
-    FeatureLevel{4, "0.4.0", "sealed secrets of auth methods", {}},
+    FeatureLevel{4,
+                 "0.4.0",
+                 "the secrets of auth methods are encrypted, and a key file also wraps the root "
+                 "keys that were made before it was set",
+                 {}},
     FeatureLevel{rehearsal_level, "after 0.4.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};
 
@@ -73,6 +78,11 @@ bool has_parts_of_third_level(const schema::Entry& entry) {
            !entry.change_node_pool().pool().node_identity_ttl().empty() ||
            std::ranges::any_of(entry.register_job().job().task_groups(),
                                schema::has_rolling_templates);
+}
+
+bool has_parts_of_fourth_level(const schema::Entry& entry) {
+    return entry.change_root_key().has_rewrap() || entry.change_acl().reseal() ||
+           !sealed_secrets_of(entry.change_acl().put_auth_method()).empty();
 }
 
 static_assert(levels.back().level == rehearsal_level && rehearsal_level == newest_level + 1);
@@ -106,6 +116,7 @@ std::uint32_t level_of_entry_type(std::uint32_t type) {
 std::uint32_t level_of_contents(const schema::Entry& entry) {
     if (entry.rehearse().level() != 0) return entry.rehearse().level();
     const std::uint32_t by_type = level_of_entry_type(entry.type());
+    if (has_parts_of_fourth_level(entry)) return std::max(by_type, 4U);
     if (has_parts_of_third_level(entry)) return std::max(by_type, 3U);
     return has_parts_of_second_level(entry) ? std::max(by_type, 2U) : by_type;
 }

@@ -34,9 +34,14 @@ schema::AclRole shown(const StateView& view, const schema::AclRole& role) {
 
 schema::AclAuthMethod redacted(const schema::AclAuthMethod& method) {
     schema::AclAuthMethod out = method;
-    if (!method.config().oidc_client_secret().empty())
+    if (!method.has_config()) return out;
+    const schema::AclAuthMethodConfig& config = method.config();
+    out.mutable_config()->clear_sealed_client_secret();
+    out.mutable_config()->clear_sealed_pem_key();
+    if (!config.oidc_client_secret().empty() || config.has_sealed_client_secret())
         out.mutable_config()->set_oidc_client_secret(std::string{redacted_text});
-    if (!method.config().oidc_client_assertion().private_key().pem_key().empty()) {
+    if (!config.oidc_client_assertion().private_key().pem_key().empty() ||
+        config.has_sealed_pem_key()) {
         out.mutable_config()->mutable_oidc_client_assertion()->mutable_private_key()->set_pem_key(
             std::string{redacted_text});
     }

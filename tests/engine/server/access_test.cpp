@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "engine/state/features.hpp"
+#include "engine/state/sealed_secrets.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 
@@ -40,8 +42,8 @@ class Access : public testing::Test {
 protected:
     void SetUp() override {
         leader = cluster.elect();
-        ASSERT_TRUE(
-            cluster.run_until([&] { return cluster.server(leader).view().feature_level() == 3; }));
+        ASSERT_TRUE(cluster.run_until(
+            [&] { return cluster.server(leader).view().feature_level() == state::newest_level; }));
         Request request;
         request.mutable_change_acl()->mutable_bootstrap();
         root = call("", request).acl().tokens(0).secret_id();
@@ -94,6 +96,36 @@ protected:
         schema::Job job = service_job(id, 1);
         job.set_namespace_(space);
         ASSERT_EQ(call(root, register_job(job)).failure().message(), "");
+    }
+    void add_root_key(std::uint8_t number, bool full = false) {
+        Request request;
+        request.mutable_change_root_key()->mutable_add()->set_id(node_id(number).raw());
+        request.mutable_change_root_key()->mutable_add()->set_material("for the host");
+        request.mutable_change_root_key()->set_full(full);
+        ASSERT_EQ(call(root, request).failure().message(), "");
+    }
+    static Request variable_sealed_by(std::uint8_t key, const std::string& space = "default") {
+        Request request;
+        schema::Variable& variable = *request.mutable_change_variable()->mutable_variable();
+        variable.set_namespace_(space);
+        variable.set_path("db");
+        variable.set_sealed("sealed");
+        variable.set_key_id(node_id(key).raw());
+        return request;
+    }
+    static Request method_sealed_by(std::uint8_t key) {
+        Request request;
+        schema::AclAuthMethod& method = *request.mutable_change_acl()->mutable_put_auth_method();
+        method.set_name("idp");
+        method.set_type("OIDC");
+        method.set_token_locality("local");
+        method.set_max_token_ttl(Duration{10min}.count());
+        method.mutable_config()->set_oidc_discovery_url("https://idp.example.com");
+        method.mutable_config()->set_oidc_client_id("drover");
+        schema::SealedSecret& secret = *method.mutable_config()->mutable_sealed_client_secret();
+        secret.set_key_id(node_id(key).raw());
+        secret.set_sealed("sealed by " + std::to_string(key));
+        return request;
     }
     // The names of the kinds that are not refused.
     template <class Dress>
@@ -341,6 +373,13 @@ TEST_F(Access, a_workload_has_the_policies_of_exactly_its_job_until_it_ends) {
     put_policy("tasks", R"(namespace "default" { policy = "read" })", &to);
     EXPECT_EQ(cluster.call(leader, read).failure().message(), "");
 
+    Request services = read;
+    services.set_namespace_("closed");
+    services.mutable_query()->mutable_list_services();
+    EXPECT_EQ(cluster.call(leader, services).failure().message(), "");
+    put_policy("closed", R"(namespace "closed" { policy = "deny" })", &to);
+    EXPECT_EQ(failure_of(cluster.call(leader, services)), Errc::permission_denied);
+
     ASSERT_FALSE(cluster.call(leader, as_node(1, report(allocation, "failed"))).has_failure());
     EXPECT_EQ(failure_of(cluster.call(leader, read)), Errc::permission_denied);
 }
@@ -391,6 +430,96 @@ TEST_F(Access, a_lock_that_is_acquired_again_during_its_delay_has_its_whole_time
     EXPECT_TRUE(is_refused(schema::VariableChange::ACQUIRE, "second"));
     cluster.run_for(40s);
     EXPECT_FALSE(is_refused(schema::VariableChange::ACQUIRE, "second"));
+}
+
+TEST_F(Access, a_write_that_an_outdated_key_sealed_never_reaches_the_log) {
+    add_root_key(200);
+    add_root_key(201, true);
+    Request lock = variable_sealed_by(200);
+    lock.mutable_change_variable()->set_operation(schema::VariableChange::ACQUIRE);
+    const auto expect_refusals = [&] {
+        const std::uint64_t before = cluster.server(leader).view().applied_index();
+        for (const Request& stale : {variable_sealed_by(200), lock, method_sealed_by(200)}) {
+            const schema::Failure failure = call(root, stale).failure();
+            EXPECT_TRUE(state::asks_to_seal_again(failure.code(), failure.message()))
+                << failure.message();
+        }
+        EXPECT_EQ(cluster.server(leader).view().applied_index(), before);
+    };
+    expect_refusals();
+    Request retire;
+    retire.mutable_change_root_key()->set_retire(node_id(200).raw());
+    ASSERT_EQ(call(root, retire).failure().message(), "");
+    expect_refusals();
+    EXPECT_EQ(call(root, variable_sealed_by(201)).failure().message(), "");
+}
+
+TEST_F(Access, a_root_key_stays_until_the_secrets_of_auth_methods_are_sealed_anew) {
+    add_root_key(200);
+    const schema::Response written = call(root, method_sealed_by(200));
+    ASSERT_EQ(written.failure().message(), "");
+    const schema::AclAuthMethod& shown = written.acl().auth_methods(0);
+    EXPECT_EQ(shown.config().oidc_client_secret(), "redacted");
+    EXPECT_FALSE(shown.config().has_sealed_client_secret());
+    add_root_key(201, true);
+    Request retire, remove;
+    retire.mutable_change_root_key()->set_retire(node_id(200).raw());
+    remove.mutable_change_root_key()->set_remove(node_id(200).raw());
+    EXPECT_EQ(failure_of(call(root, retire)), Errc::conflict);
+    EXPECT_NE(call(root, remove).failure().message().find("auth method idp"), std::string::npos);
+
+    Request reseal = method_sealed_by(201);
+    reseal.mutable_change_acl()->set_reseal(true);
+    EXPECT_EQ(failure_of(call(root, reseal)), Errc::conflict) << "it names another modify index";
+    reseal.mutable_change_acl()->mutable_put_auth_method()->set_modify_index(shown.modify_index());
+    EXPECT_EQ(call(root, reseal).acl().auth_methods(0).modify_index(), shown.modify_index());
+    EXPECT_EQ(call(root, retire).failure().message(), "");
+    EXPECT_EQ(call(root, remove).failure().message(), "");
+}
+
+TEST_F(Access, a_denied_namespace_shows_no_variable_in_any_way) {
+    make_job_in("b", "web");
+    add_root_key(200);
+    for (const char* space : {"default", "b"})
+        ASSERT_EQ(call(root, variable_sealed_by(200, space)).failure().message(), "");
+    const std::string token = token_with(R"(
+        namespace "*" { variables { path "*" { capabilities = ["read", "write", "destroy"] } } }
+        namespace "b" { policy = "deny" })")
+                                  .secret_id();
+    using Change = schema::VariableChange;
+    for (const auto operation :
+         {Change::SET, Change::REMOVE, Change::ACQUIRE, Change::RENEW, Change::RELEASE}) {
+        Request write = variable_sealed_by(200, "b");
+        write.mutable_change_variable()->set_operation(operation);
+        EXPECT_EQ(failure_of(call(token, write)), Errc::permission_denied) << operation;
+    }
+    Request read;
+    read.set_namespace_("b");
+    read.mutable_query()->set_variable("db");
+    EXPECT_EQ(failure_of(call(token, read)), Errc::permission_denied);
+
+    read.set_namespace_("*");
+    read.mutable_query()->mutable_list_variables();
+    const schema::VariableList listed = call(token, read).variables();
+    ASSERT_EQ(listed.variables_size(), 1);
+    EXPECT_EQ(listed.variables(0).namespace_(), "default");
+
+    schema::FuzzySearch& search = *read.mutable_query()->mutable_fuzzy_search();
+    search.set_text("db");
+    search.add_contexts("vars");
+    search.set_limit_query(10);
+    search.set_limit_results(10);
+    const schema::FuzzyMatches found = call(token, read).fuzzy_matches();
+    ASSERT_EQ(found.contexts(0).matches_size(), 1);
+    EXPECT_EQ(found.contexts(0).matches(0).scope(0), "default");
+
+    auto& topic = *read.mutable_query()->mutable_events()->add_topics();
+    topic.set_key("*");
+    topic.set_name("Variable");
+    cluster.run_for(1s);
+    const schema::EventList events = call(token, read).events();
+    ASSERT_EQ(events.events_size(), 1);
+    EXPECT_EQ(events.events(0).namespace_(), "default");
 }
 
 TEST_F(Access, an_expired_token_is_removed_after_an_hour) {

@@ -1,0 +1,35 @@
+// What the engine and a server's host both know about data that a root key seals: variables, and
+// the secrets of auth methods.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "engine/base/result.hpp"
+#include "engine/schema/acl.pb.h"
+
+namespace drover::state {
+
+// From this feature level on, auth methods hold sealed secrets and root keys can be wrapped anew.
+inline constexpr std::uint32_t sealed_secrets_level = 4;
+
+[[nodiscard]] inline std::vector<const schema::SealedSecret*> sealed_secrets_of(
+    const schema::AclAuthMethod& method) {
+    const schema::AclAuthMethodConfig& config = method.config();
+    std::vector<const schema::SealedSecret*> found;
+    if (config.has_sealed_client_secret()) found.push_back(&config.sealed_client_secret());
+    if (config.has_sealed_pem_key()) found.push_back(&config.sealed_pem_key());
+    return found;
+}
+
+// A write that was sealed with an outdated key is refused with Errc::overloaded, and its message
+// ends with this text. The write had no effect, so the host seals it again.
+inline constexpr std::string_view seal_again_text = "; write it again";
+
+[[nodiscard]] inline bool asks_to_seal_again(std::uint32_t code, std::string_view message) {
+    return code == static_cast<std::uint32_t>(Errc::overloaded) &&
+           message.ends_with(seal_again_text);
+}
+
+}  // namespace drover::state
