@@ -8,6 +8,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text.hpp"
 #include "agent/offline/inspect.hpp"
+#include "agent/offline/redact.hpp"
 #include "io/durable_file.hpp"
 
 namespace drover::agent::cli {
@@ -92,7 +93,7 @@ int snapshot_save(const Invocation& invocation) {
     if (const auto loadable = offline::check_loadable(bytes); !loadable)
         return report_error("Error saving snapshot: " + loadable.error().message);
     if (invocation.flags.on("redact")) {
-        auto redacted = offline::without_root_keys(bytes);
+        auto redacted = offline::without_secrets(bytes);
         if (!redacted) return report_error("Error saving snapshot: " + redacted.error().message);
         bytes = std::move(*redacted);
     }
@@ -159,7 +160,7 @@ int snapshot_redact(const Invocation& invocation) {
     if (!seen) return failed(seen.error());
     const auto bytes = io::read_file(name, 0, static_cast<std::size_t>(seen->bytes));
     if (!bytes) return failed(bytes.error());
-    const auto redacted = offline::without_root_keys(*bytes);
+    const auto redacted = offline::without_secrets(*bytes);
     if (!redacted) return failed(redacted.error());
     if (const auto written = io::write_file_durably(name, *redacted); !written)
         return failed(written.error());
@@ -184,7 +185,7 @@ std::vector<Command> operator_snapshot_commands() {
                  "is verified before it\ngets its name; `operator snapshot inspect` shows its "
                  "contents.",
          .flags = {{"stale", false, "save what the asked server has, even without a leader"},
-                   {"redact", false, "leave the root keys out, as `operator snapshot redact` does"},
+                   {"redact", false, "leave the secrets out, as `operator snapshot redact` does"},
                    json_flag},
          .arguments = {0, 1},
          .run = snapshot_save},
@@ -214,10 +215,10 @@ std::vector<Command> operator_snapshot_commands() {
          .uses_api = false},
         {.names = {"operator snapshot redact"},
          .usage = "<file>",
-         .summary = "Remove the root keys from a snapshot file",
+         .summary = "Remove the root keys and other secrets from a snapshot file",
          .help = "The file is overwritten. It can then be inspected, but not restored, and its "
-                 "variables cannot be decrypted: redact a copy. Jobs and the secrets of ACL tokens "
-                 "stay in it.",
+                 "variables cannot be decrypted: redact a copy. The secrets of ACL tokens, nodes "
+                 "and auth methods are removed too. Jobs stay as they were written.",
          .arguments = {1, 1},
          .run = snapshot_redact,
          .uses_api = false},

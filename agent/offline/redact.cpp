@@ -1,0 +1,91 @@
+// See redact.hpp.
+#include "agent/offline/redact.hpp"
+
+#include <google/protobuf/message.h>
+
+#include <memory>
+
+#include "engine/base/quoted.hpp"
+#include "engine/schema/field_plan.hpp"
+#include "engine/state/kinds.hpp"
+#include "engine/state/rows.hpp"
+#include "engine/storage/snapshot_file.hpp"
+
+namespace drover::agent::offline {
+namespace {
+
+// Returns whether it cleared anything.
+bool clear_secret_fields(google::protobuf::Message& row) {
+    const auto& reflection = *row.GetReflection();
+    bool has_cleared = false;
+    for (const schema::FieldPlan& plan : schema::plan_of(*row.GetDescriptor()).fields) {
+        const auto* const field = plan.field;
+        const int count = field->is_repeated() ? reflection.FieldSize(row, field)
+                                               : int{reflection.HasField(row, field)};
+        if (plan.secret && count != 0) {
+            reflection.ClearField(&row, field);
+            has_cleared = true;
+        } else if (field->message_type() != nullptr) {
+            for (int i = 0; i < count; ++i) {
+                has_cleared |= clear_secret_fields(
+                    field->is_repeated() ? *reflection.MutableRepeatedMessage(&row, field, i)
+                                         : *reflection.MutableMessage(&row, field));
+            }
+        }
+    }
+    return has_cleared;
+}
+
+// Null for jobs and allocations, which have no secret field, and for sections that are no table.
+const google::protobuf::Message* plain_row_of(std::string_view section) {
+    const google::protobuf::Message* found = nullptr;
+    state::for_each_kind([&]<class Kind>(Kind kind) {
+        if constexpr (state::Plain<Kind>) {
+            if (kind.name == section) found = &Kind::Row::default_instance();
+        }
+    });
+    return found;
+}
+
+// The pieces of a restore hold the raw records of another snapshot, and the fields of a later
+// release's section are not known.
+bool is_opaque(std::string_view section) {
+    bool is_known = section == "state";
+    state::for_each_kind([&](auto kind) { is_known = is_known || kind.name == section; });
+    return !is_known || section == state::RestorationPieces::name;
+}
+
+}  // namespace
+
+Result<std::string> without_secrets(std::string_view snapshot) {
+    const auto reader = storage::SnapshotReader::parse(snapshot);
+    if (!reader) return tl::unexpected{reader.error()};
+    storage::SnapshotWriter writer{reader->header()};
+    for (const auto& section : reader->sections()) {
+        if (is_opaque(section.name)) {
+            writer.begin_section(section.name, section.ignorable);
+            continue;
+        }
+        const auto* const kind = plain_row_of(section.name);
+        if (kind == nullptr) {
+            writer.keep(section);
+            continue;
+        }
+        writer.begin_section(section.name, section.ignorable);
+        const std::unique_ptr<google::protobuf::Message> row{kind->New()};
+        for (const std::string_view record : section.records) {
+            if (!row->ParseFromArray(record.data(), static_cast<int>(record.size()))) {
+                return fail(Errc::corrupt, "section " + drover::quoted(section.name) +
+                                               " has a malformed record; take another snapshot");
+            }
+            if (clear_secret_fields(*row)) {
+                writer.add(row->SerializeAsString());
+            } else {
+                writer.add(record);
+            }
+        }
+    }
+    return writer.finish();
+}
+
+}  // namespace drover::agent::offline
