@@ -149,7 +149,8 @@ Result<std::string> issue_token(const AskEngine& ask, const Method& method, Json
 }  // namespace
 
 Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
-                            const AskEngine& ask, const FetchRootKey& root_key) {
+                            const AskEngine& ask, const FetchRootKey& root_key,
+                            const OpenSecrets& open_secrets) {
     const auto body = schema::parse_json(call.payload(), {.depth = 8, .bytes = call_bytes_max});
     if (!body) return fail(Errc::invalid_argument, "the body is not a flat JSON object");
     if (auto good = check_fields(call.name(), *body); !good) return tl::unexpected{good.error()};
@@ -166,8 +167,10 @@ Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
         if (!url) return url;
         return answer_with("AuthURL", *url);
     }
+    const auto opened = is_jwt ? method : open_secrets(*method);
+    if (!opened) return tl::unexpected{opened.error()};
     auto claims = is_jwt ? verify_login_token(providers, *method, field_of(*body, "LoginToken"))
-                         : complete_auth(providers, *method, oidc, root_key, io::wall_now());
+                         : complete_auth(providers, *opened, oidc, root_key, io::wall_now());
     if (claims) return issue_token(ask, *method, std::move(*claims));
     // Anybody can cause these lines, so they are not shown by default.
     log(method->config().verbose_logging() ? LogLevel::info : LogLevel::debug, log_part,

@@ -6,10 +6,13 @@
 #include <future>
 #include <utility>
 
+#include "agent/log.hpp"
 #include "agent/login/attempt.hpp"
 #include "agent/login/calls.hpp"
 #include "agent/secrets/call_names.hpp"
+#include "agent/secrets/method_secrets.hpp"
 #include "agent/secrets/reception.hpp"
+#include "engine/state/sealed_secrets.hpp"
 #include "io/clock.hpp"
 #include "io/worker_pool.hpp"
 
@@ -58,8 +61,9 @@ public:
                     return response->acl();
                 });
             };
-            answer->give(attempt(call->host_call(), providers_, ask_engine,
-                                 [this] { return active_root_key(); }));
+            answer->give(attempt(
+                call->host_call(), providers_, ask_engine, [this] { return active_root_key(); },
+                [this](schema::AclAuthMethod method) { return opened(std::move(method)); }));
         };
         (void)pool_.offer(work, call->ByteSizeLong() + bytes_per_call);
     }
@@ -86,6 +90,28 @@ private:
         return fail(Errc::internal, "this server cannot use the active root key; its log says why");
     }
 
+    Result<schema::AclAuthMethod> opened(schema::AclAuthMethod method) {
+        if (state::sealed_secrets_of(method).empty()) return method;
+        schema::Request request;
+        request.mutable_query()->mutable_list_root_keys();
+        const auto listed = ask(std::move(request));
+        if (!listed) return tl::unexpected{listed.error()};
+        secrets::KeySet keys;
+        for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
+            if (secrets::has_secret_sealed_by(method, stored.id()))
+                keys.unwrapped.emplace(stored.id(), secrets::unwrap_root_key(stored, key_file_));
+        }
+        const auto done = secrets::open_secrets(keys, method);
+        if (done) return method;
+        // The cause may name a file. Callers without a token read the answer, and can cause the
+        // log line, so it is written once.
+        if (!has_logged_sealed_secret_.exchange(true))
+            log(LogLevel::error, "server.login", done.error().message);
+        return fail(Errc::internal,
+                    "this server cannot decrypt the auth method's secret; give it the key file, or "
+                    "write the secret again with `drover acl auth-method update -config`");
+    }
+
     // The engine answers every request by its own time limit, unless it is stopped.
     Result<server::ResponsePtr> ask(schema::Request request) {
         const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
@@ -109,6 +135,7 @@ private:
     Reception& reception_;
     const std::string key_file_;
     std::atomic<bool> stopping_{false};
+    std::atomic<bool> has_logged_sealed_secret_{false};
     Providers providers_{stopping_};
     io::WorkerPool pool_{{.threads = worker_count, .queue_bytes_max = queue_bytes}};
 };

@@ -5,8 +5,10 @@
 
 #include "agent/log.hpp"
 #include "agent/secrets/identity_claims.hpp"
+#include "agent/secrets/method_secrets.hpp"
 #include "agent/secrets/sealed_items.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/state/sealed_secrets.hpp"
 #include "io/clock.hpp"
 
 namespace drover::agent::secrets {
@@ -60,22 +62,31 @@ bool Admission::believes_jwt(const schema::Request& request) const {
 
 bool Admission::concerns(const schema::Request& request) const {
     return request.has_change_variable() || request.has_change_root_key() ||
+           request.change_acl().has_put_auth_method() || request.change_acl().reseal() ||
            request.query().has_variable() || request.query().has_list_root_keys() ||
            request.has_restore_snapshot() || request.has_register_node() || believes_jwt(request);
+}
+
+bool Admission::holds_secrets(const schema::Request& request) {
+    return writes_items(request) || has_plain_secrets(request.change_acl().put_auth_method());
 }
 
 // ---- the way in
 
 Result<Admission::Admitted> Admission::admit(schema::Request& request, Patience patience) {
+    if (request.change_root_key().has_rewrap() || request.change_acl().reseal())
+        return fail(Errc::permission_denied, "Permission denied: only servers re-key secrets");
     const KeySetPtr keys = keyring_.known();
     const bool needs_keyring = request.change_root_key().has_add() ||
                                (request.query().has_list_root_keys() && keys->active_id.empty());
-    if (patience == Patience::none && (needs_keyring || (writes_items(request) && !keys->active())))
-        return Admitted{.must_wait = true};
+    const bool waits = needs_keyring || (writes_items(request) && !keys->is_ready_to_seal()) ||
+                       has_plain_secrets(request.change_acl().put_auth_method());
+    if (patience == Patience::none && waits) return Admitted{.must_wait = true};
     const Admitted admitted = vouch(request, patience);
     if (admitted.must_wait) return admitted;
     Result<void> prepared;
     if (request.has_change_variable()) prepared = prepare_variable(request, keys);
+    if (request.change_acl().has_put_auth_method()) prepared = prepare_auth_method(request);
     if (needs_keyring) prepared = prepare_keyring(request);
     if (!prepared) return tl::unexpected{prepared.error()};
     return admitted;
@@ -118,13 +129,32 @@ Result<void> Admission::prepare_variable(schema::Request& request, KeySetPtr key
         variable.clear_items();
         return {};
     }
-    if (!keys->active()) {
+    if (!keys->is_ready_to_seal()) {
         if (auto may = require_variable_write(inquiries_, request); !may) return may;
-        auto made = keyring_.with_active_key();
+        auto made = keyring_.with_sealing_key();
         if (!made) return tl::unexpected{made.error()};
         keys = std::move(*made);
     }
     return seal_items(*keys, variable);
+}
+
+// Below the feature level a secret stays plain, because the release before must be able to use it.
+// The key keeper seals it later.
+Result<void> Admission::prepare_auth_method(schema::Request& request) {
+    schema::AclAuthMethod& method = *request.mutable_change_acl()->mutable_put_auth_method();
+    if (method.has_config()) {
+        method.mutable_config()->clear_sealed_client_secret();
+        method.mutable_config()->clear_sealed_pem_key();
+    }
+    // Without access control the engine refuses the request.
+    if (!has_plain_secrets(method) || !config_.protection.acl.enabled) return {};
+    if (auto may = inquiries_.require(request, "management"); !may) return may;
+    const auto level = inquiries_.feature_level(schema::DEFAULT);
+    if (!level) return tl::unexpected{level.error()};
+    if (*level < state::sealed_secrets_level) return {};
+    const auto keys = keyring_.with_sealing_key();
+    if (!keys) return tl::unexpected{keys.error()};
+    return seal_secrets(**keys, method);
 }
 
 Result<void> Admission::prepare_keyring(schema::Request& request) {

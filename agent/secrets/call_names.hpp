@@ -1,4 +1,4 @@
-// The host calls about identities, for those who make them and the server that answers them.
+// The host calls about identities and keys, for their callers and the server that answers them.
 #pragma once
 
 namespace drover::agent::secrets {
@@ -14,5 +14,7 @@ constexpr const char* workload_identity_call = "workload-identity";
 constexpr const char* node_identity_call = "node-identity";
 // Whoever has node:write, with {NodeName, NodePool, TTL in nanoseconds}: a JWT.
 constexpr const char* introduction_call = "introduction";
+// Anybody, without a payload: the fingerprint of this server's key file, or nothing without one.
+constexpr const char* key_file_call = "key-file";
 
 }  // namespace drover::agent::secrets

@@ -25,19 +25,49 @@ Result<void> Inquiries::require(const schema::Request& received, const std::stri
     return {};
 }
 
+std::vector<Inquiries::Answer> Inquiries::of_servers(const std::vector<std::uint64_t>& raft_ids,
+                                                     schema::Request question) {
+    question.set_request_id(random_id().raw());
+    const auto request = std::make_shared<const schema::Request>(std::move(question));
+    std::vector<Slot> slots;
+    for (const std::uint64_t raft_id : raft_ids) {
+        slots.push_back(std::make_shared<server::ResponsePtr>());
+        if (rest(Duration{})) engine_.ask_server(raft_id, request, filling(slots.back()));
+    }
+    std::vector<Answer> answers;
+    for (const Slot& slot : slots) answers.push_back(await_filled(slot));
+    return answers;
+}
+
+Result<std::uint32_t> Inquiries::feature_level(schema::Consistency consistency) {
+    schema::Request question;
+    question.set_consistency(consistency);
+    question.mutable_query()->mutable_upgrade_status();
+    const auto answer = as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    return (*answer)->upgrade_status().level();
+}
+
 Inquiries::Answer Inquiries::await(schema::Request question) {
-    const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
-    if (!rest(Duration{})) return tl::unexpected{stopped};
     question.set_request_id(random_id().raw());
     const auto answer = std::make_shared<server::ResponsePtr>();
-    engine_.ask(
-        std::make_shared<const schema::Request>(std::move(question)),
-        [shared = shared_, answer](server::ResponsePtr response) {
-            const std::lock_guard lock{shared->mutex};
-            *answer = std::move(response);
-            shared->changed.notify_all();
-        },
-        io::Wake::now);
+    if (rest(Duration{})) {
+        engine_.ask(std::make_shared<const schema::Request>(std::move(question)), filling(answer),
+                    io::Wake::now);
+    }
+    return await_filled(answer);
+}
+
+Reception::OnResponse Inquiries::filling(const Slot& slot) const {
+    return [shared = shared_, slot](server::ResponsePtr response) {
+        const std::lock_guard lock{shared->mutex};
+        *slot = std::move(response);
+        shared->changed.notify_all();
+    };
+}
+
+Inquiries::Answer Inquiries::await_filled(const Slot& answer) {
+    const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
     std::unique_lock lock{shared_->mutex};
     shared_->changed.wait(lock, [&] { return *answer != nullptr || shared_->is_stopped; });
     if (*answer == nullptr) return tl::unexpected{stopped};

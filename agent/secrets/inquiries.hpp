@@ -4,6 +4,7 @@
 #include <condition_variable>
 #include <memory>
 #include <mutex>
+#include <vector>
 
 #include "agent/secrets/reception.hpp"
 
@@ -20,6 +21,10 @@ public:
     [[nodiscard]] Answer on_behalf(const schema::Request& received, schema::Request question);
     // `need` as in schema::AccessCheck.
     [[nodiscard]] Result<void> require(const schema::Request& received, const std::string& need);
+    // Asks the hosts of these servers at the same time. The answers are in the order of the ids.
+    [[nodiscard]] std::vector<Answer> of_servers(const std::vector<std::uint64_t>& raft_ids,
+                                                 schema::Request question);
+    [[nodiscard]] Result<std::uint32_t> feature_level(schema::Consistency consistency);
 
     // False once it is stopped.
     bool rest(Duration time);
@@ -27,7 +32,10 @@ public:
     void stop();
 
 private:
+    using Slot = std::shared_ptr<server::ResponsePtr>;
     [[nodiscard]] Answer await(schema::Request question);
+    [[nodiscard]] Reception::OnResponse filling(const Slot& slot) const;
+    [[nodiscard]] Answer await_filled(const Slot& answer);
 
     struct Shared {
         std::mutex mutex;

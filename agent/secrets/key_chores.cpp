@@ -67,6 +67,21 @@ std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
     return chores;
 }
 
+// Until the active key is replaced, a prepublished one is no worse, and there is no key to re-key
+// with. A key that is being re-keyed becomes inactive by its own chore.
+std::vector<KeyChore> due_protection_chores(std::span<const schema::RootKey> keys,
+                                            const std::set<std::string>& unprotected) {
+    std::vector<KeyChore> chores;
+    for (const schema::RootKey& key : keys) {
+        if (!unprotected.contains(key.id())) continue;
+        if (key.state() == "active") return {KeyChore{KeyChore::Kind::replace, key.id()}};
+        if (key.state() == "inactive") chores.push_back({KeyChore::Kind::wrap, key.id()});
+        if (key.state() == "prepublished")
+            chores.insert(chores.begin(), KeyChore{KeyChore::Kind::discard, key.id()});
+    }
+    return chores;
+}
+
 Duration pause_of_key_chores(std::span<const schema::RootKey> keys, const KeyringBlock& rules,
                              WallTime now) {
     Duration pause = rules.gc_interval;

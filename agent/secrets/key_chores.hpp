@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -17,6 +18,10 @@ struct KeyChore {
         prepublish,  // a new key
         rekey,       // its variables, and then retire it
         collect,     // unless a variable, a task or a node may still need it
+        // For keys that the key file does not wrap:
+        discard,  // a prepublished one, before it seals anything
+        replace,  // the active one
+        wrap,     // an inactive one: re-key what it seals, and wrap it with the file
     };
     Kind kind{};
     std::string key_id{};     // raw; empty for a new key
@@ -31,6 +36,9 @@ struct KeyChore {
 
 [[nodiscard]] std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
                                                    const KeyringBlock& rules, WallTime now);
+// `unprotected` holds the ids of the keys that the key file should wrap and does not.
+[[nodiscard]] std::vector<KeyChore> due_protection_chores(std::span<const schema::RootKey> keys,
+                                                          const std::set<std::string>& unprotected);
 // How long nothing becomes due while the keys stay as they are.
 [[nodiscard]] Duration pause_of_key_chores(std::span<const schema::RootKey> keys,
                                            const KeyringBlock& rules, WallTime now);

@@ -6,13 +6,17 @@
 
 #include "agent/log.hpp"
 #include "agent/secrets/identity_claims.hpp"
+#include "agent/secrets/method_secrets.hpp"
 #include "agent/secrets/sealed_items.hpp"
+#include "engine/state/sealed_secrets.hpp"
 #include "io/clock.hpp"
 
 namespace drover::agent::secrets {
 namespace {
 
 constexpr Duration keeper_retry = std::chrono::seconds{1};
+// While work waits for other servers, for an election or for the feature level.
+constexpr Duration keeper_poll = std::chrono::seconds{1};
 constexpr Duration rekey_gap = std::chrono::milliseconds{10};  // at most 100 variables a second
 constexpr int keeper_page_size = 500;
 
@@ -44,26 +48,81 @@ KeyKeeper::KeyKeeper(Inquiries& inquiries, Keyring& keyring, KeyringBlock rules,
       thread_{[this] { run(); }} {}
 
 void KeyKeeper::run() {
+    bool has_waiting_work = true;
     while (inquiries_.rest(Duration{})) {
-        const auto followed =
-            keyring_.follow(pause_of_key_chores(keyring_.known()->listed, rules_, io::wall_now()));
-        if (!followed) inquiries_.rest(keeper_retry);
-        if (!followed || (*followed)->listed.empty() || !leads_()) continue;
+        const Duration pause =
+            pause_of_key_chores(keyring_.known()->listed, rules_, io::wall_now());
+        const bool polls = has_waiting_work && pause > keeper_poll;
+        const auto followed = keyring_.follow(polls ? keeper_poll : pause);
+        if (!followed) {
+            inquiries_.rest(keeper_retry);
+            continue;
+        }
+        has_waiting_work = protect_keys(**followed);
+        has_waiting_work = seal_plain_secrets() || has_waiting_work;
+        // A poll is no reason to look for keys to collect, which reads all allocations.
+        const bool is_due =
+            !polls || (*followed)->index != chores_index_ || io::now() >= next_chores_;
+        if (!is_due || (*followed)->listed.empty() || !leads_()) continue;
         // A new leader may not have applied what the last one did.
         const auto keys = keyring_.refresh();
         if (!keys) continue;
-        for (const KeyChore& chore : due_key_chores((*keys)->listed, rules_, io::wall_now())) {
-            const auto done = carry_out(chore, **keys);
-            if (done || !inquiries_.rest(Duration{})) continue;
-            if (std::exchange(last_trouble_, done.error().message) != done.error().message)
-                log(LogLevel::warn, "server.keyring", last_trouble_ + "; it is tried again later");
-        }
+        chores_index_ = (*keys)->index;
+        next_chores_ = io::now() + pause_of_key_chores((*keys)->listed, rules_, io::wall_now());
+        carry_out_all(due_key_chores((*keys)->listed, rules_, io::wall_now()), **keys);
     }
+}
+
+void KeyKeeper::carry_out_all(const std::vector<KeyChore>& chores, const KeySet& keys) {
+    for (const KeyChore& chore : chores) note_trouble(carry_out(chore, keys));
+}
+
+void KeyKeeper::note_trouble(const Result<void>& done) {
+    if (done || !inquiries_.rest(Duration{})) return;
+    if (std::exchange(last_trouble_, done.error().message) != done.error().message)
+        log(LogLevel::warn, "server.keyring", last_trouble_ + "; it is tried again later");
+}
+
+// A follower with the key file only warns: the leader may lack the file, and then knows of nothing.
+bool KeyKeeper::protect_keys(const KeySet& keys) {
+    // A restored snapshot may bring variables back under a key that had been emptied.
+    if (std::exchange(emptied_index_, keys.index) != keys.index) emptied_.clear();
+    if (keys.unprotected.empty()) return false;
+    const auto chores = due_protection_chores(keys.listed, keys.unprotected);
+    if (leads_()) {
+        carry_out_all(chores, keys);
+    } else if (keys.unprotected.contains(keys.active_id)) {
+        (void)keyring_.all_have_key_file();
+    }
+    return true;
+}
+
+bool KeyKeeper::seal_plain_secrets() {
+    const auto level = inquiries_.feature_level(schema::STALE);
+    if (!level || *level < state::sealed_secrets_level) return true;
+    const auto methods = auth_methods(schema::STALE);
+    if (!methods) return true;
+    bool has_found_some = false;
+    for (const schema::AclAuthMethod& method : *methods) {
+        if (!has_plain_secrets(method)) continue;
+        has_found_some = true;
+        if (!leads_()) continue;
+        const auto done = reseal(method);
+        note_trouble(done);
+        if (!done) continue;
+        log(LogLevel::warn, "server.keyring",
+            "the secrets of auth method " + method.name() +
+                " are sealed now; older log entries and snapshots hold them in plain text, so "
+                "replace them at the provider");
+    }
+    return has_found_some;
 }
 
 Result<void> KeyKeeper::carry_out(const KeyChore& chore, const KeySet& keys) {
     using Kind = KeyChore::Kind;
     if (chore.kind == Kind::rekey) return rekey(chore.key_id);
+    if (chore.kind == Kind::wrap) return wrap(chore.key_id);
+    if (chore.kind == Kind::replace) return keyring_.protect().map([](const KeySetPtr&) {});
     if (chore.kind == Kind::collect) {
         const schema::RootKey& old = *std::ranges::find_if(
             keys.listed, [&](const schema::RootKey& one) { return one.id() == chore.key_id; });
@@ -73,6 +132,11 @@ Result<void> KeyKeeper::carry_out(const KeyChore& chore, const KeySet& keys) {
     if (chore.kind == Kind::activate) {
         wanted.set_activate(chore.key_id);
         return change(std::move(wanted), key_name(chore.key_id) + " is active now");
+    }
+    if (chore.kind == Kind::discard) {
+        wanted.set_remove(chore.key_id);
+        return change(std::move(wanted),
+                      key_name(chore.key_id) + " is removed unused: the key file did not wrap it");
     }
     auto key = keyring_.generate({});
     if (!key) return tl::unexpected{key.error()};
@@ -104,18 +168,89 @@ Result<std::vector<schema::Variable>> KeyKeeper::sealed_by(const std::string& ke
     return found;
 }
 
-Result<void> KeyKeeper::rekey(const std::string& key_id) {
+// The list holds no configurations, so each method is read by itself.
+Result<std::vector<schema::AclAuthMethod>> KeyKeeper::auth_methods(
+    schema::Consistency consistency) {
+    schema::Request question;
+    question.set_consistency(consistency);
+    question.mutable_query()->mutable_list_auth_methods();
+    const auto listed = inquiries_.as_server(question);
+    if (!listed) return tl::unexpected{listed.error()};
+    std::vector<schema::AclAuthMethod> methods;
+    for (const schema::AclAuthMethod& stub : (*listed)->acl().auth_methods()) {
+        question.mutable_query()->set_auth_method(stub.name());
+        const auto read = inquiries_.as_server(question);
+        if (!read && read.error().code == Errc::not_found) continue;
+        if (!read) return tl::unexpected{read.error()};
+        methods.push_back((*read)->acl().auth_methods(0));
+    }
+    return methods;
+}
+
+// Seals all secrets of the method with the active key. A change in the meantime is a conflict.
+Result<void> KeyKeeper::reseal(schema::AclAuthMethod method) {
+    if (const auto fresh = keyring_.refresh(); !fresh) return tl::unexpected{fresh.error()};
+    const auto keys = keyring_.with_sealing_key();
+    if (!keys) return tl::unexpected{keys.error()};
+    if (auto opened = open_secrets(**keys, method); !opened) return opened;
+    if (auto closed = seal_secrets(**keys, method); !closed) return closed;
+    schema::Request request;
+    request.mutable_change_acl()->set_reseal(true);
+    *request.mutable_change_acl()->mutable_put_auth_method() = std::move(method);
+    const auto written = inquiries_.as_server(std::move(request));
+    if (!written) return tl::unexpected{written.error()};
+    return {};
+}
+
+Result<bool> KeyKeeper::rekey_all(const std::string& key_id) {
+    const auto methods = auth_methods(schema::DEFAULT);
+    if (!methods) return tl::unexpected{methods.error()};
     const auto variables = sealed_by(key_id);
     if (!variables) return tl::unexpected{variables.error()};
     Result<void> all;
+    for (const schema::AclAuthMethod& method : *methods) {
+        if (!has_secret_sealed_by(method, key_id)) continue;
+        if (auto done = reseal(method); !done) all = std::move(done);
+    }
     for (const schema::Variable& variable : *variables) {
-        if (!leads_() || !inquiries_.rest(rekey_gap)) return {};
+        if (!leads_() || !inquiries_.rest(rekey_gap)) return false;
         if (auto done = rekey_one(variable); !done) all = std::move(done);
     }
-    if (!all) return all;
+    if (!all) return tl::unexpected{all.error()};
+    return true;
+}
+
+Result<void> KeyKeeper::rekey(const std::string& key_id) {
+    const auto is_done = rekey_all(key_id);
+    if (!is_done) return tl::unexpected{is_done.error()};
+    if (!*is_done) return {};
     schema::RootKeyChange wanted;
     wanted.set_retire(key_id);
     return change(std::move(wanted), key_name(key_id) + " encrypts no variable any more");
+}
+
+// Older snapshots hold the key unwrapped, so it must first stop sealing anything.
+Result<void> KeyKeeper::wrap(const std::string& key_id) {
+    if (!emptied_.contains(key_id)) {
+        const auto is_done = rekey_all(key_id);
+        if (!is_done) return tl::unexpected{is_done.error()};
+        if (!*is_done) return {};
+        emptied_.insert(key_id);
+    }
+    const auto level = inquiries_.feature_level(schema::STALE);
+    if (!level) return tl::unexpected{level.error()};
+    if (*level < state::sealed_secrets_level) {
+        keyring_.warn_of_unprotected_keys(
+            "inactive keys encrypt nothing any more, but identities that they sign are still "
+            "accepted; they are wrapped after `drover operator upgrade finalize`");
+        return {};
+    }
+    auto key = keyring_.rewrapped(key_id);
+    if (!key) return tl::unexpected{key.error()};
+    if (!*key) return {};
+    schema::RootKeyChange wanted;
+    *wanted.mutable_rewrap() = std::move(**key);
+    return change(std::move(wanted), key_name(key_id) + " is wrapped by the key file now");
 }
 
 // A variable that is written or removed meanwhile needs nothing more.
@@ -188,6 +323,12 @@ Result<void> KeyKeeper::collect(const schema::RootKey& key, WallTime retired) {
     const auto variables = sealed_by(key.id());
     if (!variables) return tl::unexpected{variables.error()};
     if (!variables->empty()) return {};
+    const auto methods = auth_methods(schema::DEFAULT);
+    if (!methods) return tl::unexpected{methods.error()};
+    const auto needs_it = [&](const auto& method) {
+        return has_secret_sealed_by(method, key.id());
+    };
+    if (std::ranges::any_of(*methods, needs_it)) return {};
     schema::RootKeyChange wanted;
     wanted.set_remove(key.id());
     return change(std::move(wanted), key_name(key.id()) + " is removed: nothing needs it");

@@ -57,6 +57,7 @@ Result<KeySetPtr> Keyring::load(schema::Request question) {
             log(LogLevel::error, "server.keyring", key.error().message);
         keys->unwrapped.emplace(stored.id(), std::move(key));
         keys->listed.emplace_back(stored).clear_material();
+        if (!key_file_.empty() && is_unprotected(stored)) keys->unprotected.insert(stored.id());
         if (stored.state() != "active") continue;
         keys->active_id = stored.id();
         keys->active_algorithm = stored.algorithm();
@@ -71,11 +72,9 @@ Result<void> Keyring::check_feature_level() {
     std::uint32_t level = 0;
     for (int look = 0; look < new_cluster_looks && level <= state::oldest_level; ++look) {
         if (look != 0) inquiries_.rest(new_cluster_pause);
-        schema::Request question;
-        question.mutable_query()->mutable_upgrade_status();
-        const auto answer = inquiries_.as_server(std::move(question));
+        const auto answer = inquiries_.feature_level(schema::DEFAULT);
         if (!answer) return tl::unexpected{answer.error()};
-        level = (*answer)->upgrade_status().level();
+        level = *answer;
     }
     if (level >= state::access_level) return {};
     return fail(Errc::unsupported,
@@ -107,6 +106,74 @@ Result<KeySetPtr> Keyring::with_active_key() {
     return refresh();
 }
 
+Result<KeySetPtr> Keyring::with_sealing_key() {
+    auto keys = with_active_key();
+    if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
+    return protect();
+}
+
+void Keyring::warn_of_unprotected_keys(const std::string& why) {
+    {
+        const std::lock_guard lock{mutex_};
+        if (std::exchange(last_warning_, why) == why) return;
+    }
+    log(LogLevel::warn, "server.keyring",
+        "keyring.key_file does not protect all root keys yet, so a snapshot is enough to use "
+        "them: " +
+            why);
+}
+
+Result<bool> Keyring::all_have_key_file() {
+    const auto report = survey_.run();
+    if (!report) return tl::unexpected{report.error()};
+    if (report->obstacles.empty()) return true;
+    warn_of_unprotected_keys(report->obstacles +
+                             "; they are replaced as soon as every server runs with the same file");
+    return false;
+}
+
+// Wrapping the active key in place would protect nothing: older log entries and snapshots hold it
+// unwrapped, and it would go on sealing.
+Result<KeySetPtr> Keyring::protect() {
+    const auto is_possible = all_have_key_file();
+    if (!is_possible) return tl::unexpected{is_possible.error()};
+    if (!*is_possible) return refresh();
+
+    const std::lock_guard lock{protect_mutex_};
+    auto keys = refresh();
+    if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
+    warn_of_unprotected_keys("the active key is older than the setting, and is replaced now");
+    auto made = generate_root_key((*keys)->active_algorithm, key_file_);
+    if (!made) return tl::unexpected{made.error()};
+    // Generating takes up to a second, in which another server may have done the same.
+    keys = refresh();
+    if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
+    schema::Request change;
+    *change.mutable_change_root_key()->mutable_add() = std::move(*made);
+    change.mutable_change_root_key()->set_full(true);
+    if (const auto added = inquiries_.as_server(std::move(change)); !added)
+        return tl::unexpected{added.error()};
+    return refresh();
+}
+
+Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw_id) {
+    const auto is_possible = all_have_key_file();
+    if (!is_possible) return tl::unexpected{is_possible.error()};
+    if (!*is_possible) return std::optional<schema::RootKey>{};
+    if (const auto fits = check_key_file(); !fits) return tl::unexpected{fits.error()};
+    schema::Request question;
+    question.mutable_query()->mutable_list_root_keys();
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
+        if (stored.id() != raw_id) continue;
+        auto key = rewrap_root_key(stored, key_file_);
+        if (!key) return tl::unexpected{key.error()};
+        return std::optional{std::move(*key)};
+    }
+    return std::optional<schema::RootKey>{};
+}
+
 // The active key is unwrapped anew: the file may have been replaced since this server read it.
 Result<void> Keyring::check_key_file() {
     schema::Request question;
@@ -126,6 +193,18 @@ Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_
     if (!keys) return tl::unexpected{keys.error()};
     if (const auto fits = is_forced ? Result<void>{} : check_key_file(); !fits)
         return tl::unexpected{fits.error()};
+    // A server that is down or older does not prevent it: the operator may know that it has the
+    // file.
+    if (!is_forced && (*keys)->unprotected.contains((*keys)->active_id)) {
+        const auto report = survey_.run();
+        if (!report) return tl::unexpected{report.error()};
+        if (report->is_lacking) {
+            return fail(Errc::conflict,
+                        "not every server could use a key that keyring.key_file "
+                        "wraps: " +
+                            report->obstacles + "; give every server the same file first");
+        }
+    }
     return generate_root_key(algorithm.empty() ? (*keys)->active_algorithm : algorithm, key_file_);
 }
 

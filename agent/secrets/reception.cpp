@@ -10,8 +10,10 @@
 
 #include "agent/login/logins.hpp"
 #include "agent/secrets/admission.hpp"
+#include "agent/secrets/call_names.hpp"
 #include "agent/secrets/identity_calls.hpp"
 #include "agent/secrets/key_keeper.hpp"
+#include "engine/state/sealed_secrets.hpp"
 #include "io/worker_pool.hpp"
 
 namespace drover::agent {
@@ -24,6 +26,8 @@ constexpr Reception::Asked held_ticket_bit = Reception::Asked{1} << 63U;
 constexpr unsigned key_work_threads = 4;
 // What a waiting request holds beside its own bytes. It limits their number to some thousands.
 constexpr std::size_t key_work_overhead = 8192;
+// How often a write is sealed again. Each time takes another rotation in the meantime.
+constexpr int reseal_attempts = 5;
 
 server::ResponsePtr response_to(const schema::Request& request, Result<std::string> outcome) {
     if (!outcome) return secrets::refusal_of(request.request_id(), outcome.error());
@@ -136,6 +140,24 @@ struct Reception::Impl {
                         : response);
     }
 
+    // Where the leader refuses the write because this server's keys were outdated, it is sealed
+    // again with the current ones. `plain` is the request before admit().
+    OnResponse resealing(server::RequestPtr plain, OnResponse on_response, int attempts) {
+        return [this, plain, on_response, attempts](server::ResponsePtr response) {
+            const schema::Failure& failure = response->failure();
+            if (attempts == 0 || !state::asks_to_seal_again(failure.code(), failure.message()))
+                return on_response(std::move(response));
+            const auto work = [this, plain, on_response, attempts] {
+                if (const auto keys = keyring.refresh(); !keys)
+                    return on_response(secrets::refusal_of(plain->request_id(), keys.error()));
+                (void)admit(std::make_shared<schema::Request>(*plain),
+                            resealing(plain, on_response, attempts - 1), io::Wake::now,
+                            Patience::waits);
+            };
+            if (!offer(held_work, work, plain->ByteSizeLong())) on_response(std::move(response));
+        };
+    }
+
     Asked hold(const Received& request, OnResponse on_response) {
         Asked ticket = 0;
         {
@@ -185,6 +207,18 @@ Reception::Reception(const Config& config, Engine engine)
                 reply(tl::unexpected{too_much_key_work()});
         });
     }
+    on_call(secrets::key_file_call, [this](const server::RequestPtr&,
+                                           const std::function<void(Result<std::string>)>& reply) {
+        const std::string& file = impl_->config.protection.keyring.key_file;
+        if (file.empty()) return reply(std::string{});
+        const auto work = [file, reply] {
+            // The cause names a file, and anybody may ask.
+            const auto fingerprint = secrets::key_file_fingerprint(file);
+            if (!fingerprint) return reply(fail(Errc::internal, "the key file cannot be read"));
+            reply(*fingerprint);
+        };
+        if (!impl_->offer(impl_->key_work, work, 0)) reply(tl::unexpected{too_much_key_work()});
+    });
 }
 
 Reception::~Reception() { stop(); }
@@ -235,6 +269,10 @@ Reception::Asked Reception::ask(server::RequestPtr request, OnResponse on_respon
     if (request->change_acl().has_bootstrap())
         vouched.set_bootstrap_reset_index(bootstrap_reset_index(impl_->config));
     if (!needs_keys) return impl_->pass_on(received, std::move(on_response), wake);
+    if (secrets::Admission::holds_secrets(*received)) {
+        on_response = impl_->resealing(std::make_shared<const schema::Request>(*received),
+                                       std::move(on_response), reseal_attempts);
+    }
     if (const auto asked = impl_->admit(received, on_response, wake, Patience::none)) return *asked;
     return impl_->hold(received, std::move(on_response));
 }

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/login/digests.hpp"
 #include "agent/secrets/json_members.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
@@ -63,6 +64,19 @@ Result<SecretBytes> unwrap_material(const schema::RootKey& stored, const std::st
                                     "original there");
 }
 
+// `key_file` is empty where the wrapping key is stored beside the wrapped ones.
+std::string wrapped_material(const SecretBytes& both, const SecretBytes& wrapping,
+                             const std::string& id, const std::string& key_file) {
+    schema::JsonValue material{schema::JsonValue::Object{}};
+    material.set("Wrapped", hcl::base64_encoded(encrypt_bytes(wrapping, both.reveal(), id)));
+    if (key_file.empty()) {
+        material.set("Key", hcl::base64_encoded(wrapping.reveal()));
+    } else {
+        material.set("KeyFile", key_file);
+    }
+    return schema::print_json(material);
+}
+
 }  // namespace
 
 Result<SecretBytes> read_key_file(const std::string& key_file) {
@@ -97,15 +111,7 @@ Result<schema::RootKey> generate_root_key(std::string_view algorithm, const std:
     schema::RootKey key;
     key.set_id(random_id().raw());
     key.set_algorithm(std::string{algorithm});
-    schema::JsonValue material{schema::JsonValue::Object{}};
-    material.set("Wrapped",
-                 hcl::base64_encoded(encrypt_bytes(*wrapping, both->reveal(), key.id())));
-    if (key_file.empty()) {
-        material.set("Key", hcl::base64_encoded(wrapping->reveal()));
-    } else {
-        material.set("KeyFile", key_file);
-    }
-    key.set_material(schema::print_json(material));
+    key.set_material(wrapped_material(*both, *wrapping, key.id(), key_file));
     return key;
 }
 
@@ -127,6 +133,31 @@ Result<UsableKeyPtr> unwrap_root_key(const schema::RootKey& stored, const std::s
     return std::make_shared<const UsableKey>(
         UsableKey{id, SecretBytes::copy_of(bytes.substr(0, cipher_key_size)), std::move(signing),
                   is_eddsa ? "EdDSA" : "RS256"});
+}
+
+bool is_unprotected(const schema::RootKey& stored) {
+    const auto material = schema::parse_json(stored.material());
+    return material && !text_member(*material, "Key").empty();
+}
+
+Result<schema::RootKey> rewrap_root_key(const schema::RootKey& stored,
+                                        const std::string& key_file) {
+    const auto wrapping = read_key_file(key_file);
+    if (!wrapping) return tl::unexpected{wrapping.error()};
+    const auto both = unwrap_material(stored, key_file);
+    if (!both) return tl::unexpected{both.error()};
+    schema::RootKey key;
+    key.set_id(stored.id());
+    key.set_material(wrapped_material(*both, *wrapping, key.id(), key_file));
+    return key;
+}
+
+Result<std::string> key_file_fingerprint(const std::string& key_file) {
+    const auto key = read_key_file(key_file);
+    if (!key) return tl::unexpected{key.error()};
+    std::string marked = "Drover key file fingerprint\n";
+    marked += key->reveal();
+    return login::sha256_of(SecretBytes::take(marked).reveal());
 }
 
 }  // namespace drover::agent::secrets

@@ -34,4 +34,12 @@ using UsableKeyPtr = std::shared_ptr<const UsableKey>;
 [[nodiscard]] Result<UsableKeyPtr> unwrap_root_key(const schema::RootKey& stored,
                                                    const std::string& key_file);
 
+// Whether the material holds its own wrapping key, so that a snapshot is enough to use it.
+[[nodiscard]] bool is_unprotected(const schema::RootKey& stored);
+// The id, and the same keys in material that `key_file` wraps.
+[[nodiscard]] Result<schema::RootKey> rewrap_root_key(const schema::RootKey& stored,
+                                                      const std::string& key_file);
+// A hash by which servers compare their key files. It does not reveal the key.
+[[nodiscard]] Result<std::string> key_file_fingerprint(const std::string& key_file);
+
 }  // namespace drover::agent::secrets

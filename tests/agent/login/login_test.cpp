@@ -186,6 +186,25 @@ TEST_F(Login, oidc_takes_groups_from_the_user_info_and_logs_no_secret) {
     EXPECT_TRUE(says(complete(begin()), 400, "no role or policy bindings matched"));
 }
 
+TEST_F(Login, oidc_works_after_the_key_that_sealed_the_client_secret_is_gone) {
+    use(oidc_method(provider));
+    io::HttpClientOptions options;
+    options.address = server.address();
+    options.headers.emplace_back("X-Nomad-Token", LoginServer::root);
+    const auto client = io::HttpClient::create(options).value();
+    const auto keyring = [&](const char* method, const std::string& path) {
+        return client->request(method, "/v1/operator/keyring/" + path).value();
+    };
+    const std::string first =
+        "key/" + string_in(json_of(keyring("GET", "keys").body).array()->at(0), "KeyID");
+    ASSERT_EQ(keyring("PUT", "rotate?full&algo=aes256-gcm-eddsa").status, 200U);
+    for (int tries = 0; keyring("DELETE", first).status != 200; ++tries) {
+        ASSERT_LT(tries, 1200);
+        std::this_thread::sleep_for(std::chrono::milliseconds{50});
+    }
+    EXPECT_TRUE(says(complete(begin()), 200, "SecretID"));
+}
+
 TEST_F(Login, oidc_refuses_a_second_step_that_does_not_fit_the_first) {
     use(oidc_method(provider));
     const auto with = [&](const char* name, const std::string& value) {
