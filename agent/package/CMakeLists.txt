@@ -4,6 +4,7 @@ install(TARGETS drover sim DESTINATION bin)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION share/drover FILES_MATCHING PATTERN *.yaml)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION share/doc/drover FILES_MATCHING PATTERN *.md
         PATTERN writer EXCLUDE)
+install(SCRIPT pages.cmake)
 install(DIRECTORY ${CMAKE_BINARY_DIR}/manual/man1 DESTINATION share/man)
 install(DIRECTORY ${CMAKE_BINARY_DIR}/manual/bash-completion/ DESTINATION share/bash-completion/completions)
 install(CODE "set(package_source \"${CMAKE_CURRENT_SOURCE_DIR}\")

@@ -3,4 +3,4 @@ drover_test(docs_test agent_hosts)
 target_sources(docs_test PRIVATE answer.cpp machine.cpp page.cpp)
 add_dependencies(docs_test deb)
 target_compile_definitions(docs_test PRIVATE DROVER_SOURCE="${PROJECT_SOURCE_DIR}"
-  DROVER_PACKAGE="${PROJECT_BINARY_DIR}/package/drover.deb")
+  DROVER_PACKAGE="${PROJECT_BINARY_DIR}/package/drover.deb" DROVER_ENGINES="${PROJECT_BINARY_DIR}/engines")

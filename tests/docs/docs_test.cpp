@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -43,6 +44,19 @@ bool is_installed(const std::string& program) {
     constexpr std::array folders{"/usr/sbin/", "/usr/bin/", "/sbin/", "/bin/"};
     return std::ranges::any_of(folders,
                                [&](const char* folder) { return fs::exists(folder + program); });
+}
+
+// Empty where the machines have it. "drover-0.3.0" is the program of that release.
+std::string why_missing(const std::string& program) {
+    constexpr std::string_view earlier = "drover-";
+    if (!program.starts_with(earlier)) {
+        return is_installed(program) ? ""
+                                     : "needs " + program + "; `make deps-engines` installs it";
+    }
+    const std::string release = program.substr(earlier.size());
+    if (fs::exists(fs::path{DROVER_ENGINES} / release / "drover")) return {};
+    return "skipped: it needs the program of release " + release +
+           "; `make engine RELEASE=" + release + "` builds it";
 }
 
 std::string name_of(const testing::TestParamInfo<fs::path>& page) {
@@ -111,8 +125,7 @@ TEST_P(Page, does_what_it_shows) {
     std::ifstream stream{GetParam()};
     const std::string text{std::istreambuf_iterator<char>{stream}, {}};
     for (const std::string& program : needs_of(text)) {
-        if (!is_installed(program))
-            GTEST_SKIP() << "needs " << program << "; `make deps-engines` installs it";
+        if (const std::string why = why_missing(program); !why.empty()) GTEST_SKIP() << why;
     }
     const auto actions = actions_of(text);
     // All at first, so that they are furnished at the same time.
@@ -130,6 +143,21 @@ TEST_P(Page, does_what_it_shows) {
                    << failure;
         }
     }
+}
+
+// Hidden blocks set up the test's machines, and some delete data. A reader of plain text would see
+// them as steps to follow.
+TEST(InstalledPages, hold_no_hidden_blocks) {
+    const std::unique_ptr<FILE, int (*)(FILE*)> pipe{
+        ::popen("dpkg-deb --fsys-tarfile '" DROVER_PACKAGE "' | tar -xO --wildcards '*/doc/*.md'",
+                "r"),
+        ::pclose};
+    ASSERT_NE(pipe, nullptr);
+    std::string text;
+    for (int c = 0; (c = std::fgetc(pipe.get())) != EOF;) text += static_cast<char>(c);
+    EXPECT_NE(text.find("$ drover operator upgrade finalize\n"), std::string::npos);
+    for (const char* hidden : {"<!--", "\n-->", "begin-with-release", "rm -rf /var/lib/drover/*"})
+        EXPECT_EQ(text.find(hidden), std::string::npos) << hidden;
 }
 
 INSTANTIATE_TEST_SUITE_P(Manual, Page, testing::ValuesIn(pages()), name_of);
