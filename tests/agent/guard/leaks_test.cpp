@@ -46,8 +46,7 @@ const std::map<std::string, std::string> marks_of_keys{
     {"telemetry.circonus_api_token", "other systems token"},
     {"vault.token", "other systems token"}};
 // The replicated state holds these as they are, and so do a snapshot and a server's data_dir.
-const Names in_the_state{"management token", "client token",  "one-time token",
-                         "node secret",      "client secret", "assertion key"};
+const Names in_the_state{"management token", "client token", "one-time token", "node secret"};
 
 bool is_secret(const pb::FieldDescriptor& field) {
     return field.options().GetExtension(schema::secret);
