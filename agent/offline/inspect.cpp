@@ -166,25 +166,4 @@ Result<JsonValue> snapshot_state(const fs::path& file) {
     return JsonValue{std::move(tables)};
 }
 
-Result<std::string> without_root_keys(std::string_view snapshot) {
-    const auto reader = storage::SnapshotReader::parse(snapshot);
-    if (!reader) return tl::unexpected{reader.error()};
-    storage::SnapshotWriter writer{reader->header()};
-    for (const auto& section : reader->sections()) {
-        if (prototype(section.name) != &schema::RootKey::default_instance()) {
-            writer.keep(section);
-            continue;
-        }
-        writer.begin_section(section.name, section.ignorable);
-        for (const auto record : section.records) {
-            schema::RootKey key;
-            if (!key.ParseFromArray(record.data(), static_cast<int>(record.size())))
-                return fail(Errc::corrupt, "a root key is malformed; take another snapshot");
-            key.clear_material();
-            writer.add(key.SerializeAsString());
-        }
-    }
-    return writer.finish();
-}
-
 }  // namespace drover::agent::offline

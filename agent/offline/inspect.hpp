@@ -44,7 +44,4 @@ struct InspectedSnapshot {
 // The rows of every table as JSON, by the table's name.
 [[nodiscard]] Result<schema::JsonValue> snapshot_state(const std::filesystem::path& file);
 
-// The same snapshot without the material of its root keys.
-[[nodiscard]] Result<std::string> without_root_keys(std::string_view snapshot);
-
 }  // namespace drover::agent::offline

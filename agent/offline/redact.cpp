@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "engine/base/quoted.hpp"
+#include "engine/schema/decoding.hpp"
 #include "engine/schema/field_plan.hpp"
 #include "engine/state/kinds.hpp"
 #include "engine/state/rows.hpp"
@@ -74,7 +75,7 @@ Result<std::string> without_secrets(std::string_view snapshot) {
         writer.begin_section(section.name, section.ignorable);
         const std::unique_ptr<google::protobuf::Message> row{kind->New()};
         for (const std::string_view record : section.records) {
-            if (!row->ParseFromArray(record.data(), static_cast<int>(record.size()))) {
+            if (!schema::parse_repairing(record, *row)) {
                 return fail(Errc::corrupt, "section " + drover::quoted(section.name) +
                                                " has a malformed record; take another snapshot");
             }
