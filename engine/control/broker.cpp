@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/saturating.hpp"
 #include "engine/schema/evaluation.pb.h"
 
 namespace drover::control {
@@ -41,10 +42,10 @@ void Broker::enqueue(EvaluationPtr evaluation, Instant now, WallTime wall) {
     const Duration delay = delay_of(*evaluation, wall);
     Known& known = known_[id];
     known.evaluation = std::move(evaluation);
-    known.due = now + std::max(delay, Duration::zero());
+    known.due = saturating_add(now, std::max(delay, Duration::zero()));
     if (delay <= Duration::zero()) return admit(known);
     known.place = Place::waiting;
-    set_timer(known, now + delay);
+    set_timer(known, saturating_add(now, delay));
 }
 
 // Into its job's place, or behind whoever holds it.

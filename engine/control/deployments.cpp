@@ -6,12 +6,14 @@
 #include <set>
 #include <utility>
 
+#include "engine/base/saturating.hpp"
 #include "engine/control/rescheduling.hpp"
 #include "engine/control/rollback.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::control {
 namespace {
@@ -49,10 +51,7 @@ bool is_unhealthy(const state::AllocationRow& row) {
 
 const schema::DeploymentState* group_of(const schema::Deployment& deployment,
                                         std::string_view name) {
-    for (const auto& group : deployment.task_groups()) {
-        if (group.group() == name) return &group;
-    }
-    return nullptr;
+    return state::row_of_group(deployment.task_groups(), name);
 }
 
 bool awaits_promotion(const schema::DeploymentState& group) {
@@ -114,7 +113,7 @@ Verdict judge_allocations(const schema::Deployment& deployment, const Rows& rows
         if (!is_unhealthy(*row)) continue;
         const auto* group = group_of(deployment, row->body.task_group());
         if (group == nullptr) continue;
-        const auto* placed_for = control::group_of(*row->job, row->body.task_group());
+        const auto* placed_for = state::indexed_group(row->job, row->body.task_group());
         if (group->progress_deadline() > 0 && may_be_rescheduled(*row, placed_for, wall)) continue;
         verdict.fails = true;
         verdict.roll_back = verdict.roll_back || group->auto_revert();
@@ -161,10 +160,10 @@ bool may_be_promoted(const schema::Deployment& deployment, const RowsByGroup& ro
         if (group.desired_canaries() == 0) continue;
         if (!group.auto_promote()) return false;
         if (group.placed_canaries_size() < group.desired_canaries()) return false;
+        const std::set<std::string_view> canaries{group.placed_canaries().begin(),
+                                                  group.placed_canaries().end()};
         const int healthy = healthy_names(rows, group.group(), [&](const auto& row) {
-            const auto& canaries = group.placed_canaries();
-            return !row.terminal() &&
-                   std::find(canaries.begin(), canaries.end(), row.body.id()) != canaries.end();
+            return !row.terminal() && canaries.contains(row.body.id());
         });
         if (healthy < group.desired_canaries()) return false;
         needed = needed || !group.promoted();
@@ -328,7 +327,7 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
     Verdict verdict;
     if (const auto deadline = progress_deadline(deployment, groups); deadline && !paused) {
         if (*deadline > moment.wall) {
-            look_again(id, moment.now + (*deadline - moment.wall));
+            look_again(id, saturating_add(moment.now, *deadline - moment.wall));
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
             verdict = judge_progress(deployment, groups);

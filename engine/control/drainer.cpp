@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "engine/base/saturating.hpp"
 #include "engine/control/node_changes.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -60,16 +61,23 @@ Remaining remaining_on(const state::StateView& view, const schema::Node& node) {
 // Those of one job that are still where they must not stay, by group.
 using Leaving = std::map<std::string, std::vector<state::AllocationPtr>>;
 
-// How many of the group may go now, so that at least count - max_parallel stay that have proved
-// themselves. One that turned out unhealthy counts as well: else a broken job would never move.
-std::int64_t may_go(const state::StateView& view, const state::JobKey& key,
-                    const schema::TaskGroup& group, const Marks& marks) {
-    std::vector<state::AllocationPtr> judged;
+// The allocations of a job that stay and have a health verdict, by group. One that turned out
+// unhealthy counts as well: else a broken job would never move.
+Leaving judged_by_group(const state::StateView& view, const state::JobKey& key,
+                        const Marks& marks) {
+    Leaving judged;
     for (const state::AllocationPtr& row : view.allocations_of(key)) {
-        if (row->terminal() || row->body.task_group() != group.name()) continue;
-        if (is_marked(*row) || marks.contains(row->id)) continue;
-        if (row->body.deployment_status().has_healthy()) judged.push_back(row);
+        if (row->terminal() || is_marked(*row) || marks.contains(row->id)) continue;
+        if (!row->body.deployment_status().has_healthy()) continue;
+        judged[std::string{row->body.task_group()}].push_back(row);
     }
+    return judged;
+}
+
+// How many of the group may go now, so that at least count - max_parallel stay that have proved
+// themselves.
+std::int64_t may_go(const schema::TaskGroup& group,
+                    const std::vector<state::AllocationPtr>& judged) {
     // One that is out of reach and the one that stands in for it are one.
     const auto staying = static_cast<std::int64_t>(scheduler::count_names(judged));
     return staying - (group.count() - group.migrate().max_parallel());
@@ -79,10 +87,11 @@ void mark_by_group(const state::StateView& view, const state::JobKey& key, const
                    Marks& marks) {
     const state::JobPtr job = view.job(key);
     if (!job || job->stop()) return;  // all of it is stopped anyway
+    Leaving judged = judged_by_group(view, key, marks);
     for (const auto& group : job->task_groups()) {
         const auto here = leaving.find(group.name());
         if (here == leaving.end() || !group.has_migrate()) continue;
-        std::int64_t left = may_go(view, key, group, marks);
+        std::int64_t left = may_go(group, judged[group.name()]);
         for (const state::AllocationPtr& row : here->second) {
             if (is_marked(*row) || marks.contains(row->id)) continue;
             if (left-- <= 0) break;
@@ -219,7 +228,9 @@ std::vector<EntryPtr> Drainer::work(const state::StateView& applied, Moment mome
         if (!round.emptied.empty()) look_at(moment.now);
     }
     for (const EntryPtr& entry : entries) in_flight_.insert(state::to_uuid(entry->request_id()));
-    if (round.next_deadline) look_at(moment.now + (*round.next_deadline - moment.wall));
+    if (round.next_deadline) {
+        look_at(saturating_add(moment.now, *round.next_deadline - moment.wall));
+    }
     return entries;
 }
 

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/base/saturating.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/schema/allocation.pb.h"
@@ -17,6 +18,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/state/features.hpp"
+#include "engine/state/group_index.hpp"
 
 namespace drover::control {
 namespace {
@@ -41,12 +43,9 @@ bool job_is_over(const schema::Job* job) {
 }
 
 const schema::ReschedulePolicy* reschedule_policy_of(const state::AllocationRow& row) {
-    for (const auto& group : row.job->task_groups()) {
-        if (group.name() == row.body.task_group() && group.has_reschedule_policy()) {
-            return &group.reschedule_policy();
-        }
-    }
-    return nullptr;
+    const auto* group = state::indexed_group(row.job, row.body.task_group());
+    return group != nullptr && group->has_reschedule_policy() ? &group->reschedule_policy()
+                                                              : nullptr;
 }
 
 bool may_be_forgotten(const state::AllocationRow& row, const schema::Job* job, Duration age,
@@ -179,7 +178,7 @@ private:
         const auto rows = view_.allocations_by_evaluation(state::to_uuid(evaluation.id()));
         count(rows.size());
         for (const auto& row : rows) {
-            const bool counts = (may_run_again && is_work_of(*row, *job)) ||
+            const bool counts = (may_run_again && is_work_of(*row, job)) ||
                                 (job && !job_is_over(job.get()) && is_owed(*row));
             if (!counts && may_be_forgotten(*row, job.get(), age, wall_)) {
                 reaping_.add_allocation_ids(row->id.raw());
@@ -199,13 +198,14 @@ private:
     }
 
     // Of this version, or of an earlier one that did the same: what it has done is not done again.
-    bool is_work_of(const state::AllocationRow& row, const schema::Job& job) {
+    bool is_work_of(const state::AllocationRow& row, const state::JobPtr& stored) {
+        const schema::Job& job = *stored;
         if (row.body.job_create_index() != job.create_index()) return false;
         if (row.body.job_version() == job.version()) return true;
         const std::string group{row.body.task_group()};
         const auto [known, first] =
             same_work_.try_emplace({state::key_of(job), row.body.job_version(), group});
-        if (first) known->second = !scheduler::needs_replacement(*row.job, job, group);
+        if (first) known->second = !scheduler::needs_replacement(row.job, stored, group);
         return known->second;
     }
 
@@ -274,7 +274,9 @@ EntryPtr collect_everything(const state::StateView& view, const Mint& mint,
 }
 
 GarbageCollector::GarbageCollector(const Config& config, Instant now)
-    : interval_{config.garbage_interval}, ages_{ages_of(config)}, next_look_{now + interval_} {}
+    : interval_{config.garbage_interval},
+      ages_{ages_of(config)},
+      next_look_{saturating_add(now, interval_)} {}
 
 void GarbageCollector::applied(const schema::Entry& entry, Instant now) {
     if (in_flight_ == state::to_uuid(entry.request_id())) in_flight_.reset();
@@ -288,7 +290,7 @@ void GarbageCollector::refused(const Uuid& request, Instant now) {
     if (in_flight_ != request) return;
     in_flight_.reset();
     walk_ = {};  // what it would have taken is behind the walk by now
-    next_look_ = now + interval_;
+    next_look_ = saturating_add(now, interval_);
 }
 
 EntryPtr GarbageCollector::work(const state::StateView& view, Moment moment, Prng& prng) {
@@ -300,7 +302,7 @@ EntryPtr GarbageCollector::work(const state::StateView& view, Moment moment, Prn
     if (walk_.stage == GarbageWalk::Stage::over) {
         walk_ = {};
         everything_ = false;
-        next_look_ = moment.now + interval_;
+        next_look_ = saturating_add(moment.now, interval_);
     }
     if (reaping.ByteSizeLong() == 0) return nullptr;
     auto entry = new_entry(Mint{moment.wall, prng});

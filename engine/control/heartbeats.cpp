@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "engine/base/saturating.hpp"
+
 namespace drover::control {
 
 void Heartbeats::set(const Uuid& node, Instant at) {
@@ -19,7 +21,7 @@ void Heartbeats::forget(const Uuid& node) {
 }
 
 void Heartbeats::take_over(const Uuid& node, Instant now) {
-    set(node, now + config_.heartbeat_failover_ttl);
+    set(node, saturating_add(now, config_.heartbeat_failover_ttl));
 }
 
 Duration Heartbeats::heard_of(const Uuid& node, Instant now) {
@@ -29,7 +31,7 @@ Duration Heartbeats::heard_of(const Uuid& node, Instant now) {
     const Duration least =
         std::max<Duration>(config_.heartbeat_ttl_min, std::chrono::seconds{1} * nodes / rate);
     const Duration ttl = least + prng_.between(Duration{0}, least);
-    set(node, now + ttl + config_.heartbeat_grace);
+    set(node, saturating_add(now, saturating_add(ttl, config_.heartbeat_grace)));
     return ttl;
 }
 

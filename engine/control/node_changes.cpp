@@ -5,11 +5,11 @@
 #include <map>
 #include <utility>
 
-#include "engine/control/rescheduling.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::control {
 namespace {
@@ -67,7 +67,7 @@ std::optional<WallTime> unknown_since(const state::AllocationRow& row) {
 
 bool may_be_awaited(const state::AllocationRow& row, WallTime wall) {
     if (row.terminal()) return false;
-    const schema::TaskGroup* group = group_of(*row.job, row.body.task_group());
+    const schema::TaskGroup* group = state::indexed_group(row.job, row.body.task_group());
     if (group == nullptr) return false;
     const Duration limit = schema::lost_after(*group);
     if (limit <= Duration::zero()) return false;

@@ -3,24 +3,18 @@
 
 #include <algorithm>
 
+#include "engine/base/saturating.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 
 namespace drover::control {
-
-const schema::TaskGroup* group_of(const schema::Job& job, std::string_view name) {
-    for (const auto& group : job.task_groups()) {
-        if (group.name() == name) return &group;
-    }
-    return nullptr;
-}
 
 bool may_be_rescheduled(const state::AllocationRow& row, const schema::TaskGroup* group,
                         WallTime wall) {
     if (group == nullptr || !group->has_reschedule_policy()) return false;
     const schema::ReschedulePolicy& policy = group->reschedule_policy();
     if (policy.unlimited()) return true;
-    const std::int64_t since = wall.value() - policy.interval();
+    const std::int64_t since = saturating_sub(wall.value(), policy.interval());
     const auto tracker = row.body.reschedule_tracker();
     const auto& events = tracker.events();
     const auto used = std::count_if(events.begin(), events.end(), [&](const auto& event) {

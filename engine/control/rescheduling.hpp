@@ -5,14 +5,10 @@
 #include "engine/state/types.hpp"
 
 namespace drover::schema {
-class Job;
 class TaskGroup;
 }  // namespace drover::schema
 
 namespace drover::control {
-
-// Null where the job has no such group (any more).
-[[nodiscard]] const schema::TaskGroup* group_of(const schema::Job& job, std::string_view name);
 
 // By the policy of this group: that of the job as it is registered, or as the allocation knows it.
 [[nodiscard]] bool may_be_rescheduled(const state::AllocationRow& row,

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <limits>
 
-#include "engine/control/rescheduling.hpp"
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::control {
 namespace {
@@ -43,7 +43,7 @@ state::Usage least_ask(const state::StateView& view, const schema::Job& job,
     const auto* state = deployment ? scheduler::find_state(*deployment, group.name()) : nullptr;
     if (state == nullptr || !scheduler::awaits_promotion(*state)) return least;
     for (const state::JobPtr& version : view.job_versions(key)) {
-        if (const auto* before = group_of(*version, group.name())) {
+        if (const auto* before = state::indexed_group(version, group.name())) {
             lower(least, scheduler::ask_of(*before));
         }
     }

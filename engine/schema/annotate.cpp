@@ -1,5 +1,7 @@
 // What a change does to running allocations, in words beside the diff.
 #include <charconv>
+#include <map>
+#include <string_view>
 
 #include "engine/schema/diff.hpp"
 #include "engine/schema/entry.pb.h"
@@ -79,10 +81,13 @@ void annotate_updates(TaskGroupDiff& group, const DesiredUpdates& updates) {
 }  // namespace
 
 void annotate(JobDiff& diff, const PlanAnnotations& annotations) {
+    std::map<std::string_view, const DesiredUpdates*> by_group;
+    for (const DesiredUpdates& updates : annotations.desired_tg_updates()) {
+        by_group.emplace(updates.group(), &updates);
+    }
     for (TaskGroupDiff& group : *diff.mutable_task_groups()) {
-        for (const DesiredUpdates& updates : annotations.desired_tg_updates()) {
-            if (updates.group() == group.name()) annotate_updates(group, updates);
-        }
+        const auto updates = by_group.find(group.name());
+        if (updates != by_group.end()) annotate_updates(group, *updates->second);
         annotate_count(group);
         for (TaskDiff& task : *group.mutable_tasks()) annotate_task(group, task);
     }

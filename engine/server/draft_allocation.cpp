@@ -10,6 +10,7 @@
 #include "engine/schema/task_events.hpp"
 #include "engine/server/draft.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/packed_allocation.hpp"
 
 namespace drover::server {
@@ -36,7 +37,7 @@ const char* trigger_of(const state::StateView& view, const state::AllocationRow&
     const state::JobPtr job = view.job(state::key_of(*row.job));
     if (!job) return "job-deregister";
     if (returned) return "reconnect";
-    const schema::TaskGroup* group = control::group_of(*job, row.body.task_group());
+    const schema::TaskGroup* group = state::indexed_group(job, row.body.task_group());
     if (group == nullptr) return nullptr;
     // A service has no end of its own: its client has stopped this one for want of servers.
     const bool is_missed =

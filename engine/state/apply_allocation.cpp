@@ -5,6 +5,7 @@
 #include "engine/state/apply.hpp"
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/group_index.hpp"
 
 namespace drover::state {
 
@@ -40,19 +41,12 @@ Counter counter_of(ClientStatus status) {
     return nullptr;
 }
 
-schema::TaskGroupSummary* group_of(schema::JobSummary& summary, std::string_view name) {
-    for (schema::TaskGroupSummary& group : *summary.mutable_summary()) {
-        if (group.group() == name) return &group;
-    }
-    return nullptr;
-}
-
 // Null where the allocation's job or group is gone.
 Group* counters_of(Context& context, const AllocationRow& row) {
     schema::JobSummary* summary = context.edit_summary(job_of(row));
     if (summary == nullptr || summary->create_index() != row.body.job_create_index())
         return nullptr;
-    return group_of(*summary, row.body.task_group());
+    return row_of_group(*summary->mutable_summary(), row.body.task_group());
 }
 
 // Health is the client's to tell; whether it is a canary is not. None where there is no news.

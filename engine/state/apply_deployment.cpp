@@ -1,8 +1,10 @@
 // Deployments: counters moved by their allocations, health told from outside, promotion, status.
+#include "engine/base/saturating.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/names.hpp"
 
 namespace drover::state {
@@ -10,10 +12,7 @@ namespace drover::state {
 namespace {
 
 schema::DeploymentState* group_of(schema::Deployment& row, std::string_view group) {
-    for (schema::DeploymentState& state : *row.mutable_task_groups()) {
-        if (state.group() == group) return &state;
-    }
-    return nullptr;
+    return row_of_group(*row.mutable_task_groups(), group);
 }
 
 bool contains(const google::protobuf::RepeatedPtrField<std::string>& ids, const std::string& id) {
@@ -38,8 +37,21 @@ HealthMove health_move(const HealthNote& now, const HealthNote& before) {
     return {};
 }
 
-void move_progress_deadline(schema::DeploymentState& state, std::int64_t begins) {
-    const std::int64_t until = begins + state.progress_deadline();
+// The sum saturates from feature level 4 on. Below it, it wraps around as it does on servers of
+// release 0.3.0, because all servers must reach the same state.
+std::int64_t progress_due(const Context& context, const schema::DeploymentState& state,
+                          std::int64_t begins) {
+    constexpr std::uint32_t saturating_level = 4;
+    if (context.tables().feature_level >= saturating_level) {
+        return saturating_add(begins, state.progress_deadline());
+    }
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(begins) +
+                                     static_cast<std::uint64_t>(state.progress_deadline()));
+}
+
+void move_progress_deadline(const Context& context, schema::DeploymentState& state,
+                            std::int64_t begins) {
+    const std::int64_t until = progress_due(context, state, begins);
     if (state.progress_deadline() > 0 && until > state.require_progress_by()) {
         state.set_require_progress_by(until);
     }
@@ -133,7 +145,7 @@ void promote(Context& context, const schema::DeploymentChange& body) {
         if (!selected(body, state.group())) continue;
         state.set_promoted(true);
         if (state.progress_deadline() > 0 && state.require_progress_by() != 0) {
-            state.set_require_progress_by(context.wall_ns + state.progress_deadline());
+            state.set_require_progress_by(progress_due(context, state, context.wall_ns));
         }
         if (state.desired_canaries() == 0) continue;
         for (const std::string& raw : state.placed_canaries()) release_canary(context, raw);
@@ -211,9 +223,9 @@ bool count_in_deployment(Context& context, const AllocationRow& now, const Alloc
         state->add_placed_canaries(raw_id);
     }
     if (placed && state->require_progress_by() == 0) {
-        move_progress_deadline(*state, now.body.modify_time());
+        move_progress_deadline(context, *state, now.body.modify_time());
     } else if (!placed && move.healthy != 0) {
-        move_progress_deadline(*state, note.timestamp());
+        move_progress_deadline(context, *state, note.timestamp());
     }
     return !placed;
 }
@@ -227,7 +239,9 @@ void count_placed_in_deployment(Context& context, const AllocationRow& like, std
     row->set_modify_index(context.index());
     row->set_modify_time(like.body.modify_time());
     state->set_placed_allocs(state->placed_allocs() + static_cast<std::int32_t>(count));
-    if (state->require_progress_by() == 0) move_progress_deadline(*state, like.body.modify_time());
+    if (state->require_progress_by() == 0) {
+        move_progress_deadline(context, *state, like.body.modify_time());
+    }
 }
 
 // The scheduler computes a deployment from a view that may be old: what allocations have reported
@@ -280,7 +294,7 @@ void apply_deployment_status(Context& context, const schema::DeploymentStatusUpd
     if (update.status() == "running" || update.status() == "paused") {
         for (schema::DeploymentState& state : *row.mutable_task_groups()) {
             if (state.progress_deadline() > 0 && state.require_progress_by() != 0) {
-                state.set_require_progress_by(context.wall_ns + state.progress_deadline());
+                state.set_require_progress_by(progress_due(context, state, context.wall_ns));
             }
         }
     }

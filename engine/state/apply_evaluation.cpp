@@ -4,6 +4,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/group_index.hpp"
 
 namespace drover::state {
 
@@ -15,10 +16,8 @@ void set_queued(Context& context, const schema::Evaluation& evaluation) {
         context.edit_summary(JobKey{evaluation.namespace_(), evaluation.job_id()});
     if (summary == nullptr) return;
     for (const schema::IntPair& pair : evaluation.queued_allocations()) {
-        for (schema::TaskGroupSummary& group : *summary->mutable_summary()) {
-            if (group.group() == pair.key()) {
-                group.set_queued(static_cast<std::int32_t>(pair.value()));
-            }
+        if (auto* const group = row_of_group(*summary->mutable_summary(), pair.key())) {
+            group->set_queued(static_cast<std::int32_t>(pair.value()));
         }
     }
 }

@@ -1,4 +1,6 @@
 // Jobs: registration with check-and-set, versions, stopping, purging, stability.
+#include <algorithm>
+#include <set>
 #include <span>
 
 #include "engine/schema/canonical.hpp"
@@ -9,6 +11,7 @@
 #include "engine/state/apply.hpp"
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/names.hpp"
 
 namespace drover::state {
@@ -36,10 +39,10 @@ Result<void> check_evaluation(const Body& body) {
     return check_id("an evaluation", body.evaluation().id());
 }
 
-void preserve_counts(schema::Job& job, const schema::Job& stored) {
+void preserve_counts(schema::Job& job, const JobPtr& stored) {
     for (schema::TaskGroup& group : *job.mutable_task_groups()) {
-        for (const schema::TaskGroup& before : stored.task_groups()) {
-            if (before.name() == group.name()) group.set_count(before.count());
+        if (const auto* before = indexed_group(stored, group.name())) {
+            group.set_count(before->count());
         }
     }
 }
@@ -71,15 +74,14 @@ void ensure_summary(Context& context, const schema::Job& job) {
         summary = context.edit_summary(key);
     }
     if (job.has_periodic() || job.has_parameterized_job()) summary->mutable_children();
-    for (const schema::TaskGroup& group : job.task_groups()) {
-        auto& rows = *summary->mutable_summary();
-        auto at = rows.begin();
-        while (at != rows.end() && at->group() < group.name()) ++at;
-        if (at != rows.end() && at->group() == group.name()) continue;
-        auto where = static_cast<int>(at - rows.begin());
-        rows.Add()->set_group(group.name());
-        for (int slot = rows.size() - 1; slot > where; --slot) rows.SwapElements(slot, slot - 1);
-    }
+    auto& rows = *summary->mutable_summary();
+    std::set<std::string_view> missing;
+    for (const schema::TaskGroup& group : job.task_groups()) missing.insert(group.name());
+    for (const schema::TaskGroupSummary& row : rows) missing.erase(row.group());
+    if (missing.empty()) return;
+    for (const std::string_view name : missing) rows.Add()->set_group(std::string{name});
+    std::sort(rows.pointer_begin(), rows.pointer_end(),
+              [](const auto* a, const auto* b) { return a->group() < b->group(); });
 }
 
 void erase_version(Context& context, const JobVersionKey& key) {
@@ -141,7 +143,8 @@ void upsert_job(Context& context, schema::Job job) {
         job.set_status(stored->status());
     else
         context.begin_status(job);
-    context.write.put_newest_version(std::make_shared<schema::Job>(std::move(job)));
+    context.write.put_newest_version(
+        with_group_index(std::make_shared<schema::Job>(std::move(job))));
     prune_versions(context, key);
     context.touch_job(key);
 }
@@ -176,8 +179,9 @@ void set_job_stability(Context& context, const JobVersionKey& key, bool stable) 
     row->set_stable(stable);
     row->set_modify_index(context.index());
     JobPtr current = context.job(key.job);
-    context.write.put<JobVersions>(row);
-    if (current && current->version() == key.version) context.write.put<Jobs>(std::move(row));
+    const JobPtr indexed = with_group_index(std::move(row));
+    context.write.put<JobVersions>(indexed);
+    if (current && current->version() == key.version) context.write.put<Jobs>(indexed);
 }
 
 namespace {
@@ -188,8 +192,9 @@ void set_version_tag(Context& context, const JobVersionKey& key, const schema::J
     if (tag != nullptr) *row->mutable_version_tag() = *tag;
     row->set_modify_index(context.index());
     const JobPtr current = context.job(key.job);
-    context.write.put<JobVersions>(row);
-    if (current && current->version() == key.version) context.write.put<Jobs>(std::move(row));
+    const JobPtr indexed = with_group_index(std::move(row));
+    context.write.put<JobVersions>(indexed);
+    if (current && current->version() == key.version) context.write.put<Jobs>(indexed);
 }
 
 // Of the periodic job: the parent of a launch, or else the one registered. Launches move forward
@@ -225,7 +230,7 @@ Result<void> apply_body(Context& context, const schema::JobRegistration& body) {
     if (dispatched_with_token(context.tables(), body.job())) return {};
     if (stored && body.has_scaling()) add_scaling_event(context, *stored, body.scaling());
     schema::Job job = body.job();
-    if (stored && body.preserve_counts()) preserve_counts(job, *stored);
+    if (stored && body.preserve_counts()) preserve_counts(job, stored);
     if (!stored || !same_specification(*stored, job)) {
         upsert_job(context, std::move(job));
         if (body.has_submission()) keep_submission(context, body.submission(), key);

@@ -7,6 +7,7 @@
 #include "engine/schema/services.hpp"
 #include "engine/state/apply.hpp"
 #include "engine/state/catalog.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::state {
@@ -15,7 +16,7 @@ namespace {
 using Instance = schema::ServiceRegistration;
 
 bool may_offer_services(const AllocationRow& row) {
-    const schema::TaskGroup* const group = group_named(*row.job, row.body.task_group());
+    const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
     return !row.terminal() && group != nullptr && schema::has_native_services(*group);
 }
 

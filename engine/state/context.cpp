@@ -3,6 +3,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::state {
@@ -121,7 +122,7 @@ void Context::update_job_status(const JobKey& key) {
     row->set_status(status);
     row->set_modify_index(index());
     move_in_parent(*row, stored->status());
-    write.put_newest_version(row);
+    write.put_newest_version(with_group_index(std::move(row)));
 }
 
 void Context::leave_parent(const schema::Job& child) {

@@ -8,6 +8,7 @@
 #include "engine/schema/services.hpp"
 #include "engine/state/apply.hpp"
 #include "engine/state/catalog.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::state {
@@ -56,7 +57,7 @@ void grant_turn(Context& context, const AllocationRow& row) {
 bool concerns_turns(const AllocationRow& row) {
     if (row.body.restart_wish() != 0) return true;
     if (row.body.previous_allocation().empty()) return false;
-    const schema::TaskGroup* const group = group_named(*row.job, row.body.task_group());
+    const schema::TaskGroup* const group = indexed_group(row.job, row.body.task_group());
     return group != nullptr && schema::has_rolling_templates(*group);
 }
 
@@ -76,7 +77,7 @@ void grant_turns(Context& context, const JobKey& key) {
         }
     }
     for (auto& [name, turns] : groups) {
-        const schema::TaskGroup* const group = group_named(*job, name);
+        const schema::TaskGroup* const group = indexed_group(job, name);
         const std::int32_t most =
             std::max(group != nullptr ? group->update().max_parallel() : 1, 1);
         std::ranges::sort(turns.waiting, {}, [](const AllocationPtr& row) {

@@ -7,6 +7,8 @@
 
 #include "engine/scheduler/reconcile/field_changes.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/state/catalog.hpp"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -73,13 +75,6 @@ private:
     MessageDifferencer differencer_;
 };
 
-const schema::TaskGroup* find_group(const schema::Job& job, const std::string& name) {
-    for (const auto& group : job.task_groups()) {
-        if (group.name() == name) return &group;
-    }
-    return nullptr;
-}
-
 // What the task sees of the meta of its job, its group and itself.
 std::map<std::string, std::string> meta_of(const schema::Job& job, const schema::TaskGroup& group,
                                            const schema::Task& task) {
@@ -113,12 +108,8 @@ bool same_consul(const schema::TaskGroup& old_group, const schema::TaskGroup& ne
     return before.namespace_() == after.namespace_();
 }
 
-}  // namespace
-
-bool needs_replacement(const schema::Job& old_job, const schema::Job& new_job,
-                       const std::string& group) {
-    const auto* before = find_group(old_job, group);
-    const auto* after = find_group(new_job, group);
+bool groups_differ(const schema::Job& old_job, const schema::TaskGroup* before,
+                   const schema::Job& new_job, const schema::TaskGroup* after) {
     if (before == nullptr || after == nullptr) return true;
     Comparison comparison;
     if (!comparison.same_job(old_job, new_job) || !comparison.same(*before, *after)) return true;
@@ -130,6 +121,20 @@ bool needs_replacement(const schema::Job& old_job, const schema::Job& new_job,
         }
     }
     return false;
+}
+
+}  // namespace
+
+bool needs_replacement(const schema::Job& old_job, const schema::Job& new_job,
+                       const std::string& group) {
+    return groups_differ(old_job, state::group_named(old_job, group), new_job,
+                         state::group_named(new_job, group));
+}
+
+bool needs_replacement(const state::JobPtr& old_job, const state::JobPtr& new_job,
+                       const std::string& group) {
+    return groups_differ(*old_job, state::indexed_group(old_job, group), *new_job,
+                         state::indexed_group(new_job, group));
 }
 
 }  // namespace drover::scheduler

@@ -2,6 +2,7 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/job.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 
@@ -21,10 +22,7 @@ bool awaits_promotion(const schema::DeploymentState& state) {
 
 const schema::DeploymentState* find_state(const schema::Deployment& deployment,
                                           const std::string& group) {
-    for (const auto& state : deployment.task_groups()) {
-        if (state.group() == group) return &state;
-    }
-    return nullptr;
+    return state::row_of_group(deployment.task_groups(), group);
 }
 
 schema::Deployment new_deployment(const schema::Job& job, const state::JobKey& key,

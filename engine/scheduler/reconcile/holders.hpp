@@ -32,7 +32,7 @@ struct Contest {
     std::string strategy;
     // Canaries on trial have the names of others on purpose, and compete among themselves.
     AllocationSet trials;
-    // All of the job, also those that have ended: who replaced whom.
+    // All of the group, also those that have ended: who replaced whom.
     const std::vector<state::AllocationPtr>& known;
 };
 

@@ -5,6 +5,7 @@
 
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -48,13 +49,6 @@ std::map<std::string, AllocationSet> by_group(const ReconcileInputs& inputs) {
         groups[std::string{row->body.task_group()}].emplace(row->id, row);
     }
     return groups;
-}
-
-const schema::TaskGroup* find_group(const ReconcileInputs& inputs, const std::string& name) {
-    for (const auto& group : inputs.job->task_groups()) {
-        if (group.name() == name) return &group;
-    }
-    return nullptr;
 }
 
 AllocationSet not_terminal(const AllocationSet& set) {
@@ -159,11 +153,14 @@ Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng) {
         for (const auto& [name, set] : groups) run.stop_all(name, set);
         return result;
     }
+    for (const auto& row : inputs.allocations) {
+        run.rows_by_group[std::string{row->body.task_group()}].push_back(row);
+    }
     bool complete = true;
     for (const auto& [name, set] : groups) {
         result.desired[name].set_group(name);
         auto considered = relevant(set, inputs.batch);
-        const auto* group = find_group(inputs, name);
+        const auto* group = state::indexed_group(inputs.job, name);
         if (group == nullptr || (group->has_count() && group->count() <= 0)) {
             run.stop_all(name, considered);
             continue;

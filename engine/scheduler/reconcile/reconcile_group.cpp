@@ -52,7 +52,7 @@ GroupRun::GroupRun(JobRun& job, const schema::TaskGroup& group, AllocationSet al
       names_{job.inputs.key.id, name_, count_},
       all_{std::move(all)} {
     state_ = new_state(group_);
-    if (!job_.result.current) return;
+    if (!job_.result.current || job_.result.create) return;
     if (const auto* known = find_state(*job_.result.current, name_)) {
         state_ = *known;
         existing_ = true;
@@ -114,8 +114,7 @@ bool GroupRun::of_this_version(const state::AllocationRow& row) const {
 // the same: then it is done.
 void GroupRun::drop_old_batch() {
     std::map<std::uint64_t, std::uint64_t> newest;  // version that each index was last placed for
-    for (const auto& row : job_.inputs.allocations) {
-        if (row->body.task_group() != name_) continue;
+    for (const auto& row : job_.rows_by_group[name_]) {
         auto& version = newest[index_of(row->body.name())];
         version = std::max(version, row->body.job_version());
     }
@@ -160,7 +159,7 @@ void GroupRun::stop_superseded_canaries() {
 
 void GroupRun::settle_names() {
     const Contest contest{job_.inputs.batch, group_.disconnect().reconcile(), trials_,
-                          job_.inputs.allocations};
+                          job_.rows_by_group[name_]};
     // Their clients cannot say that they are gone.
     const AllocationSet disconnecting = classes_.disconnecting;
     for (const auto& rival : scheduler::settle_names(classes_, contest)) {
@@ -415,9 +414,9 @@ Placement GroupRun::replacement_of(const state::AllocationPtr& allocation) const
 // Those that are missed, by index: there was no room for another one at that moment.
 std::map<std::uint64_t, state::AllocationPtr> GroupRun::forgotten() const {
     std::map<std::uint64_t, state::AllocationPtr> last;
-    for (const auto& row : job_.inputs.allocations) {
+    for (const auto& row : job_.rows_by_group[name_]) {
         // A canary had the name of another on purpose, and is asked for anew by itself.
-        if (row->body.task_group() != name_ || is_canary(*row)) continue;
+        if (is_canary(*row)) continue;
         auto& newest = last[index_of(row->body.name())];
         if (!newest || newest->body.create_index() <= row->body.create_index()) newest = row;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/saturating.hpp"
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
 
@@ -89,7 +90,8 @@ void GroupRun::create_deployment() {
     }
     // Where others run already, time counts from now on, also where nothing new finds a place.
     if (!destructive_.empty() && state_.progress_deadline() > 0) {
-        state_.set_require_progress_by(job_.inputs.now.value() + state_.progress_deadline());
+        state_.set_require_progress_by(
+            saturating_add(job_.inputs.now.value(), state_.progress_deadline()));
     }
     *result.current->add_task_groups() = state_;
 }

@@ -22,6 +22,8 @@ struct JobRun {
     std::optional<schema::Deployment> old_deployment;
     bool paused = false;
     bool failed = false;
+    // All allocations of the inputs, in their order.
+    std::map<std::string, std::vector<state::AllocationPtr>> rows_by_group{};
 
     void stop(const AllocationSet& set, const char* description, const char* client_status = "");
     // Stops what was classified, as it is right for a group that is gone.

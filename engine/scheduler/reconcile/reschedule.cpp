@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <string>
 
+#include "engine/base/saturating.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -27,13 +29,15 @@ std::int64_t grown_delay(const schema::ReschedulePolicy& policy,
                          const schema::RescheduleTracker& tracker) {
     const auto& events = tracker.events();
     const int size = events.size();
-    if (policy.delay_function() == "exponential") return events[size - 1].delay() * 2;
+    if (policy.delay_function() == "exponential") {
+        return saturating_mul(events[size - 1].delay(), 2);
+    }
     if (policy.delay_function() == "fibonacci" && size >= 2) {
         const std::int64_t last = events[size - 1].delay();
         const std::int64_t before = events[size - 2].delay();
         // The cap was reached and the delay started over: go on from there.
         if (before == policy.max_delay() && last == policy.delay()) return last;
-        return last + before;
+        return saturating_add(last, before);
     }
     return policy.delay();
 }
@@ -42,6 +46,7 @@ std::int64_t next_delay(const state::AllocationRow& row, const schema::Reschedul
     const auto tracker = row.body.reschedule_tracker();
     if (tracker.events().empty()) return policy.delay();
     const std::int64_t delay = grown_delay(policy, tracker);
+    if (delay < 0) return policy.delay();  // an earlier release stored a delay that had overflowed
     if (policy.max_delay() <= 0 || delay <= policy.max_delay()) return delay;
     // An allocation that lived longer than the cap has earned a fresh start.
     const std::int64_t rescheduled = tracker.events(tracker.events_size() - 1).reschedule_time();
@@ -66,11 +71,7 @@ bool has_attempt_left(const state::AllocationRow& row, const schema::RescheduleP
 }  // namespace
 
 const schema::TaskGroup* group_of(const state::AllocationRow& row) {
-    if (row.job == nullptr) return nullptr;
-    for (const auto& group : row.job->task_groups()) {
-        if (group.name() == row.body.task_group()) return &group;
-    }
-    return nullptr;
+    return state::indexed_group(row.job, row.body.task_group());
 }
 
 const schema::ReschedulePolicy* reschedule_policy_of(const state::AllocationRow& row) {

@@ -74,7 +74,7 @@ std::map<Uuid, Update> UpdateDecisions::decide() {
         if (row->job->job_modify_index() == job.job_modify_index()) continue;
         const auto [at, added] =
             replaced.try_emplace({row->job->create_index(), row->job->version(), shape->first});
-        if (added) at->second = needs_replacement(*row->job, job, shape->first);
+        if (added) at->second = needs_replacement(row->job, shape->second.job, shape->first);
         updates.emplace(row->id, decide(*row, at->second, shape->second));
     }
     return updates;
