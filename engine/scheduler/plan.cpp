@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/scheduler/placement/annotations.hpp"
+#include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/placement/placer.hpp"
 #include "engine/scheduler/reconcile/reconcile.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
@@ -64,6 +65,7 @@ private:
     PlanWriter writer_;
     schema::SchedulerOutput output_;
     GroupShapes shapes_;
+    std::string failure_;  // why placing was given up; empty if it was not
 };
 
 ReconcileInputs Run::reconcile_inputs() {
@@ -154,6 +156,7 @@ void Run::place(Reconciliation& result) {
         const Placer::Inputs inputs{view_, evaluation_, inputs_, job_};
         Placer placer{inputs, result, writer_, ids_, memory_};
         placer.place_all();
+        failure_ = placer.budget().failure();
         for (const auto& [group, count] : placer.queued()) queued[group] = count;
         for (const auto& [group, count] : placer.preempted()) {
             result.desired[group].set_preemptions(count);
@@ -224,19 +227,9 @@ schema::SchedulerOutput Run::run() {
     write_stops(inputs, result);
     write_updates(result);
     place(result);
+    if (!failure_.empty()) return failed_plan(evaluation_, inputs_.wall, failure_);
     finish(result);
     return std::move(output_);
-}
-
-schema::SchedulerOutput refuse(const schema::Evaluation& evaluation, const PlanInputs& inputs,
-                               std::string why) {
-    schema::SchedulerOutput output;
-    *output.mutable_evaluation() = evaluation;
-    output.mutable_evaluation()->set_status("failed");
-    output.mutable_evaluation()->set_status_description(std::move(why));
-    output.mutable_evaluation()->set_modify_time(inputs.wall.value());
-    output.mutable_plan()->set_evaluation_id(evaluation.id());
-    return output;
 }
 
 }  // namespace
@@ -272,13 +265,13 @@ schema::SchedulerOutput plan(const state::StateView& view, const schema::Evaluat
                              const PlanInputs& inputs, PlanMemory& memory) {
     const bool per_node = evaluation.type() == "system" || evaluation.type() == "sysbatch";
     if (!per_node && evaluation.type() != "service" && evaluation.type() != "batch") {
-        return refuse(evaluation, inputs,
-                      "evaluation.type is \"" + evaluation.type() +
-                          "\"; this release schedules service, batch, system and sysbatch");
+        return failed_plan(evaluation, inputs.wall,
+                           "evaluation.type is \"" + evaluation.type() +
+                               "\"; this release schedules service, batch, system and sysbatch");
     }
     if (!is_known_trigger(evaluation.triggered_by())) {
-        return refuse(
-            evaluation, inputs,
+        return failed_plan(
+            evaluation, inputs.wall,
             "scheduler cannot handle '" + evaluation.triggered_by() + "' evaluation reason");
     }
     if (per_node) return plan_system_job(view, evaluation, inputs);

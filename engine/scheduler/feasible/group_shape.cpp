@@ -373,6 +373,7 @@ schema::AllocatedResources with_ports(const GroupShape& shape,
     };
     for (auto& network : *resources.mutable_shared()->mutable_networks()) fill(network, true);
     for (const auto& task : shape.group->tasks()) {
+        if (task.resources().networks().empty()) continue;
         for (auto& given : *resources.mutable_tasks()) {
             if (given.task() != task.name()) continue;
             for (auto& network : *given.mutable_networks()) fill(network, false);

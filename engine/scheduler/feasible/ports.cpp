@@ -49,16 +49,21 @@ bool contains(const std::vector<std::int32_t>& ports, std::int32_t port) {
 }  // namespace
 
 std::vector<std::int32_t> parse_port_list(std::string_view list) {
-    // A set: a long list of wide ranges must not take more room than there are ports.
-    std::set<std::int32_t> ports;
+    std::vector<std::pair<std::int32_t, std::int32_t>> ranges;
     for (const auto part : split(list, ',')) {
         const auto dash = part.find('-');
         const auto first = to_port(part.substr(0, dash));
         const auto last = dash == part.npos ? first : to_port(part.substr(dash + 1));
-        if (!first || !last) continue;
-        for (std::int32_t port = *first; port <= *last; ++port) ports.insert(port);
+        if (first && last) ranges.emplace_back(*first, *last);
     }
-    return {ports.begin(), ports.end()};
+    // Each port is visited once, however many of the ranges overlap.
+    std::ranges::sort(ranges);
+    std::vector<std::int32_t> ports;
+    for (const auto& [first, last] : ranges) {
+        const std::int32_t from = ports.empty() ? first : std::max(first, ports.back() + 1);
+        for (std::int32_t port = from; port <= last; ++port) ports.push_back(port);
+    }
+    return ports;
 }
 
 bool holds_ports(const schema::AllocatedResources& resources) {

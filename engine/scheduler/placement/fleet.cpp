@@ -53,6 +53,17 @@ void Fleet::note_live_allocations() {
     }
 }
 
+const Fleet::EventIndex& Fleet::event_index() {
+    EventIndex& index = event_index_;
+    if (index.first != first_event_) index = {first_event_, first_event_, {}, {}};
+    for (; index.end < events_.size(); ++index.end) {
+        const Event& event = events_[index.end];
+        if (event.node != elsewhere) index.allocations[event.node] += event.delta;
+        index.by_group[event.group].push_back(index.end);
+    }
+    return index;
+}
+
 bool Fleet::can_go_on_with(const state::StateView& view) const {
     return view.node_facts().same_as(facts_table_) && events_.size() <= facts_.size();
 }

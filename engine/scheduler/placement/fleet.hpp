@@ -85,6 +85,13 @@ public:
     [[nodiscard]] const std::vector<Event>& events() const { return events_; }
     // The first one of this run.
     [[nodiscard]] std::size_t first_event() const { return first_event_; }
+    // Sums up the events of this run, so that a group need not replay those of all other groups.
+    struct EventIndex {
+        std::size_t first = 0, end = 0;                            // the events that it covers
+        std::map<std::uint32_t, std::int32_t> allocations;         // of the job, by node
+        std::map<std::string, std::vector<std::size_t>> by_group;  // positions in events()
+    };
+    [[nodiscard]] const EventIndex& event_index();
 
     // A stored allocation of the job stops (or is put back, where no better place was found).
     void stop(const state::AllocationRow& row);
@@ -154,6 +161,7 @@ private:
         placed_;  // with ports, devices or cores
     std::vector<Event> events_;
     std::size_t first_event_ = 0;
+    EventIndex event_index_;
 };
 
 }  // namespace drover::scheduler

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
 #include <utility>
 
 #include "engine/base/ensure.hpp"
@@ -10,17 +11,17 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/placement_scores.hpp"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {
 
 Prng stream(const PlanInputs& inputs, const char* name) { return Prng{inputs.seed}.stream(name); }
 
-const schema::TaskGroup* find_group(const schema::Job& job, const std::string& name) {
-    for (const auto& group : job.task_groups()) {
-        if (group.name() == name) return &group;
-    }
-    return nullptr;
+// A sum in an explanation stops at the largest number that its field holds.
+std::int32_t capped_sum(std::int32_t sum, std::int64_t more) {
+    return static_cast<std::int32_t>(
+        std::min<std::int64_t>(sum + more, std::numeric_limits<std::int32_t>::max()));
 }
 
 bool keeps_disk(const schema::TaskGroup& group) {
@@ -66,6 +67,17 @@ Placer::Placer(const Inputs& inputs, const Reconciliation& wanted, PlanWriter& w
     for (const auto& stop : wanted_.stops) fleet_.stop(*stop.allocation);
 }
 
+template <class Unneeded>
+void Placer::release_rankings(Unneeded unneeded) {
+    budget_.spend(rankings_.size());
+    std::erase_if(rankings_, [&](const auto& entry) {
+        if (!unneeded(entry.first)) return false;
+        full_.erase(entry.second);
+        memory_.let_go_of(*entry.second);
+        return true;
+    });
+}
+
 void Placer::place_all() {
     for (const auto* list : {&wanted_.destructive, &wanted_.place}) {
         for (const auto& placement : *list) ++queued_[placement.group];
@@ -74,7 +86,10 @@ void Placer::place_all() {
     mint_ids(wanted_.destructive.size() + wanted_.place.size());
     replace_all();
     for (const auto& placement : wanted_.place) {
+        if (budget_.is_spent()) return;
         if (!place(placement)) refuse(placement);
+        // The ranking for an allocation with volumes of its own serves no other allocation.
+        release_rankings([](const RankingKey& key) { return !std::get<3>(key).empty(); });
     }
 }
 
@@ -82,12 +97,7 @@ void Placer::place_all() {
 void Placer::decided(const std::string& group) {
     ENSURE(undecided_[group] > 0);
     if (--undecided_[group] > 0) return;
-    std::erase_if(rankings_, [&](const auto& entry) {
-        if (std::get<2>(entry.first) != group) return false;
-        full_.erase(entry.second);
-        memory_.let_go_of(*entry.second);
-        return true;
-    });
+    release_rankings([&](const RankingKey& key) { return std::get<2>(key) == group; });
 }
 
 // What one of them leaves free may be what another one lacks: they take turns as long as that
@@ -158,8 +168,23 @@ state::JobPtr Placer::version_before(const Placement& placement) const {
     return own != nullptr && own->version() < inputs_.job->version() ? own : nullptr;
 }
 
+bool Placer::may_rank(const GroupShape& shape) {
+    const std::uint64_t past_events = fleet_.events().size() - fleet_.first_event();
+    const auto job_wide =
+        std::ranges::count(shape.distinct_properties, Scope::job, &DistinctProperty::scope);
+    // A ranking for one allocation replays the events of its whole group.
+    const auto replays =
+        static_cast<std::uint64_t>(job_wide) + (shape.volume_suffix.empty() ? 0 : 1);
+    return budget_.spend(fleet_.size() * steps_per_node(shape) +
+                         fleet_.classes().size() * steps_per_class(shape) +
+                         past_events * replays / 4) &&
+           budget_.may_rank((rankings_.size() + 1) * fleet_.size());
+}
+
+// Null if the job has no such group, or if the budget is spent.
 Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement) {
-    const auto* group = find_group(*job, placement.group);
+    if (budget_.is_spent()) return nullptr;
+    const auto* group = state::indexed_group(job, placement.group);
     if (group == nullptr) return nullptr;
     const RankingKey key{job->create_index(), job->version(), placement.group,
                          volume_suffix_of(*group, placement.name)};
@@ -167,6 +192,7 @@ Ranking* Placer::ranking_of(const state::JobPtr& job, const Placement& placement
     if (known != rankings_.end()) return known->second;
     GroupShape shape = shape_of(job, *group, inputs_.plan);
     shape.volume_suffix = std::get<3>(key);
+    if (!may_rank(shape)) return nullptr;
     Ranking& ranking = memory_.ranking(std::move(shape), inputs_.plan);
     rankings_.emplace(key, &ranking);
     escaped_ = escaped_ || !ranking.shape().escaped.empty();
@@ -187,7 +213,7 @@ Wish Placer::wish_of(const Placement& placement, const Source& source) const {
     for (const auto& event : tracker.events()) {
         wish.penalised.push_back(state::to_uuid(event.prev_node_id()));
     }
-    const auto* group = find_group(*source.job, placement.group);
+    const auto* group = state::indexed_group(source.job, placement.group);
     const bool stays = group != nullptr && keeps_disk(*group) && previous.job != nullptr &&
                        same_reach(*previous.job, *source.job);
     if (stays) wish.preferred = previous.node_id;
@@ -209,7 +235,7 @@ bool Placer::place(const Placement& placement) {
     ENSURE(!placement.destructive || placement.previous != nullptr);
     const Source source = source_of(placement);
     Ranking* ranking = ranking_of(source.job, placement);
-    if (ranking == nullptr) return true;
+    if (ranking == nullptr || !budget_.spend(steps_per_placement(ranking->shape()))) return true;
     // What another version asks for, or what a replacement leaves free, is another question.
     if (full_.contains(ranking) && !placement.destructive) return false;
     // A replacement may use the room of what it replaces.
@@ -246,6 +272,8 @@ std::optional<Choice> Placer::make_room(Ranking& ranking, Wish wish) {
     };
     std::optional<Option> best;
     for (const std::uint32_t node : ranking.exhausted_nodes()) {
+        constexpr std::uint64_t steps_for_victims = 20;
+        if (!budget_.spend(steps_for_victims)) return std::nullopt;
         auto victims = preemption_.victims_on(node, ranking.shape());
         if (victims.empty()) continue;
         std::vector<std::int32_t> priorities;
@@ -286,7 +314,9 @@ std::optional<Choice> Placer::make_room(Ranking& ranking, Wish wish) {
 
 // The group's explanation is that of the first one that found no place.
 void Placer::refuse(const Placement& placement) {
-    Ranking& ranking = *ranking_of(source_of(placement).job, placement);
+    Ranking* const found = ranking_of(source_of(placement).job, placement);
+    if (found == nullptr) return;
+    Ranking& ranking = *found;
     full_.insert(&ranking);
     const auto [failed, first] = failed_.try_emplace(placement.group);
     if (first) {
@@ -306,18 +336,17 @@ void Placer::add_exhausted(schema::AllocMetric& metrics, const GroupShape& shape
     if (count_of(metrics.dimension_exhausted(), "cores") > 0) {
         for (const auto& request : shape.units.cores) {
             auto& resources = resources_of(metrics, request.task);
-            resources.set_cores(resources.cores() + static_cast<std::int32_t>(request.count));
+            resources.set_cores(capped_sum(resources.cores(), request.count));
         }
     }
     if (!cpu && !memory) return;
     for (const auto& task : shape.resources.tasks()) {
         auto& resources = resources_of(metrics, task.task());
         if (cpu) {
-            resources.set_cpu(resources.cpu() + static_cast<std::int32_t>(task.cpu().cpu_shares()));
+            resources.set_cpu(capped_sum(resources.cpu(), task.cpu().cpu_shares()));
         }
         if (memory) {
-            resources.set_memory_mb(resources.memory_mb() +
-                                    static_cast<std::int32_t>(task.memory().memory_mb()));
+            resources.set_memory_mb(capped_sum(resources.memory_mb(), task.memory().memory_mb()));
         }
     }
 }

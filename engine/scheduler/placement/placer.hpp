@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
+#include "engine/scheduler/feasible/plan_budget.hpp"
 #include "engine/scheduler/placement/plan_memory.hpp"
 #include "engine/scheduler/placement/plan_writer.hpp"
 #include "engine/scheduler/placement/preemption.hpp"
@@ -32,7 +33,9 @@ public:
     Placer& operator=(const Placer&) = delete;
     ~Placer() { memory_.end(); }
 
+    // Stops early if the budget is spent. The plan must then be discarded.
     void place_all();
+    [[nodiscard]] const PlanBudget& budget() const { return budget_; }
 
     // What is left over, by group.
     [[nodiscard]] const std::map<std::string, schema::AllocMetric>& failed() const {
@@ -71,6 +74,9 @@ private:
     [[nodiscard]] std::string next_id();
     void replace_all();
     void decided(const std::string& group);
+    template <class Unneeded>
+    void release_rankings(Unneeded unneeded);
+    [[nodiscard]] bool may_rank(const GroupShape& shape);
     [[nodiscard]] bool place(const Placement& placement);
     [[nodiscard]] std::optional<Choice> make_room(Ranking& ranking, Wish wish);
     void refuse(const Placement& placement);
@@ -103,6 +109,7 @@ private:
     PlanMemory& memory_;
     Fleet& fleet_;
     Preemption preemption_;
+    PlanBudget budget_{inputs_.plan};
     std::map<RankingKey, Ranking*> rankings_;   // in the memory; of the groups in hand
     std::map<std::string, OpenBatch> batches_;  // by group
     std::map<std::string, std::uint64_t> preempted_;

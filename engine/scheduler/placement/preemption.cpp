@@ -7,6 +7,7 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/group_index.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -210,8 +211,8 @@ Preemption::OnNode Preemption::look_at(std::uint32_t node) const {
         }
         PreemptionCandidate candidate{row->job->priority(), row->usage, 0, 0};
         const std::string group{row->body.task_group()};
-        for (const auto& one : row->job->task_groups()) {
-            if (one.name() == group) candidate.max_parallel = one.migrate().max_parallel();
+        if (const auto* spec = state::indexed_group(row->job, group)) {
+            candidate.max_parallel = spec->migrate().max_parallel();
         }
         const auto taken = taken_.find({state::job_of(*row), group});
         if (taken != taken_.end()) candidate.taken = taken->second;

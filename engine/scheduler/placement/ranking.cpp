@@ -57,12 +57,28 @@ Ranking::Ranking(Fleet& fleet, GroupShape shape, Algorithm algorithm)
     }
     look_at_nodes();
     // Events before now only count: nobody is seated yet.
-    seen_events_ = fleet_.first_event();
-    for (; seen_events_ < fleet_.events().size(); ++seen_events_) {
-        apply(fleet_.events()[seen_events_]);
-    }
+    count_past_events();
     heaps_.emplace(fleet_.size(), spreads_.bucket_count() * component_counts);
     seat_all();
+}
+
+// The events of other groups only add to the job's count on a node, unless a distinct_property
+// counts them too. A job with many groups takes that count from the index.
+void Ranking::count_past_events() {
+    constexpr int replaying_groups_max = 16;
+    const auto& events = fleet_.events();
+    seen_events_ = events.size();
+    const bool counts_other_groups = std::ranges::any_of(
+        shape_.distinct_properties, [](const auto& one) { return one.scope == Scope::job; });
+    if (counts_other_groups || shape_.job->task_groups_size() <= replaying_groups_max) {
+        for (std::size_t i = fleet_.first_event(); i < events.size(); ++i) apply(events[i]);
+        return;
+    }
+    const Fleet::EventIndex& index = fleet_.event_index();
+    if (const auto own = index.by_group.find(shape_.name); own != index.by_group.end()) {
+        for (const std::size_t i : own->second) apply(events[i]);
+    }
+    for (const auto& [node, count] : index.allocations) seats_[node].job_allocations = count;
 }
 
 void Ranking::look_at_nodes() {

@@ -151,6 +151,7 @@ private:
     };
 
     void look_at_nodes();
+    void count_past_events();
     [[nodiscard]] ClassSeat look_at_class(const Fleet::Class& one, bool unique);
     void look_at_node(std::uint32_t node);
     void count_datacenters();

@@ -152,7 +152,7 @@ bool NodeRun::is_done(const state::AllocationRow& ended) const {
     if (ended.job->job_modify_index() == inputs_.job->job_modify_index()) return true;
     const bool cut_short = ended.server_terminal() && !ran_successfully(ended);
     return !cut_short &&
-           !needs_replacement(*ended.job, *inputs_.job, std::string{ended.body.task_group()});
+           !needs_replacement(ended.job, inputs_.job, std::string{ended.body.task_group()});
 }
 
 void NodeRun::place_missing(const Uuid& node) {

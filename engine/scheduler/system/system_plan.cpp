@@ -6,6 +6,7 @@
 #include "engine/scheduler/feasible/constraint.hpp"
 #include "engine/scheduler/feasible/score.hpp"
 #include "engine/scheduler/placement/annotations.hpp"
+#include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/system/system_run.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
@@ -128,6 +129,11 @@ std::vector<state::AllocationPtr> SystemRun::make_room(std::uint32_t number,
 
 bool SystemRun::place(const NodePlacement& placement, const Source& source) {
     const auto& shape = *source.shape;
+    // A distinct_property is counted for all groups.
+    const std::uint64_t counting = shape.distinct_properties.size() * shapes_.size();
+    if (!budget_.spend(steps_per_class(shape) + steps_per_placement(shape) + counting)) {
+        return false;
+    }
     const std::uint32_t number = fleet_.find(placement.node);
     const auto& node = *fleet_.node(number);
     auto& explanation = explanations_[placement.group];
@@ -256,6 +262,7 @@ schema::SchedulerOutput SystemRun::run() {
     look_at_outdated(result);
     for (const auto& placement : result.place) place(placement, source_of(placement.group));
     update(result);
+    if (budget_.is_spent()) return failed_plan(evaluation_, inputs_.wall, budget_.failure());
     finish(result);
     return std::move(output_);
 }

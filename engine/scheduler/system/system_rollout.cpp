@@ -157,12 +157,11 @@ void SystemRollout::count_members(const IsStopped& is_stopped,
 // True where a number has moved.
 bool SystemRollout::take_over_states() {
     bool moved = false;
+    std::map<std::string, schema::DeploymentState*> states;
+    for (auto& state : *current_->mutable_task_groups()) states[state.group()] = &state;
     for (auto& [name, group] : groups_) {
         group.state.set_desired_total(static_cast<std::int32_t>(group.total));
-        schema::DeploymentState* stored = nullptr;
-        for (auto& state : *current_->mutable_task_groups()) {
-            if (state.group() == name) stored = &state;
-        }
+        schema::DeploymentState*& stored = states[name];
         if (stored == nullptr) stored = current_->add_task_groups();
         moved = moved || stored->desired_total() != group.state.desired_total() ||
                 stored->desired_canaries() != group.state.desired_canaries();

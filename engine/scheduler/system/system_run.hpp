@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/scheduler/feasible/group_shape.hpp"
+#include "engine/scheduler/feasible/plan_budget.hpp"
 #include "engine/scheduler/placement/fleet.hpp"
 #include "engine/scheduler/placement/node_explanation.hpp"
 #include "engine/scheduler/placement/plan_writer.hpp"
@@ -109,6 +110,7 @@ private:
     Prng ports_;
     PlanWriter writer_;
     Fleet fleet_;
+    PlanBudget budget_{inputs_};
     std::optional<Preemption> preemption_;  // where there is a job
     std::map<std::string, std::uint64_t> preempted_;
     schema::SchedulerOutput output_;

@@ -15,7 +15,7 @@ void SystemRun::look_at_outdated(const NodeReconciliation& result) {
     for (const auto& row : result.outdated) {
         const std::string group{row->body.task_group()};
         Outdated one{row, std::nullopt};
-        const bool differs = row->job == nullptr || needs_replacement(*row->job, *job_, group);
+        const bool differs = row->job == nullptr || needs_replacement(row->job, job_, group);
         if (!differs) one.updated = updated(*row, shapes_.at(group));
         if (rollout_) rollout_->found_outdated(group, !one.updated.has_value());
         outdated_.push_back(std::move(one));
@@ -29,7 +29,7 @@ Source SystemRun::source_of(const std::string& group) {
     if (!rollout_ || !rollout_->is_on_trial(group)) return source;
     state::JobPtr before = version_before(group);
     // One that can be told of the new version would be, at once.
-    if (before == nullptr || !needs_replacement(*before, *job_, group)) return source;
+    if (before == nullptr || !needs_replacement(before, job_, group)) return source;
     auto known = shapes_before_.find(group);
     if (known == shapes_before_.end()) {
         for (const auto& one : before->task_groups()) {
