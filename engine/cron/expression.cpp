@@ -2,6 +2,8 @@
 // expression_reader.cpp reads the text.
 #include "engine/cron/expression.hpp"
 
+#include <algorithm>
+
 namespace drover::cron {
 
 using std::chrono::days;
@@ -86,28 +88,33 @@ std::optional<seconds> Expression::next_in_day(seconds from) const {
 }
 
 std::optional<LocalTime> Expression::next(LocalTime from) const {
-    local_days day = floor<days>(from);
-    seconds time = from - day;
-    const local_days start{std::chrono::year{first_year} / 1 / 1};
-    const local_days end{std::chrono::year{last_year + 1} / 1 / 1};
-    if (day < start) {
-        day = start;
-        time = seconds{0};
-    }
-    while (day < end) {
-        const year_month_day date{day};
-        const auto year = static_cast<std::size_t>(static_cast<int>(date.year()) - first_year);
-        if (!years_[year]) {
-            day = local_days{(date.year() + std::chrono::years{1}) / 1 / 1};
-        } else if (!months_[static_cast<unsigned>(date.month())]) {
-            day = last_day_of(date) + days{1};
-        } else {
-            if (names(date)) {
-                if (const auto found = next_in_day(time)) return day + *found;
+    from = std::max(from, LocalTime{local_days{std::chrono::year{first_year} / 1 / 1}});
+    const local_days first_day = floor<days>(from);
+    const year_month_day first_date{first_day};
+    // The days that match in a month depend only on its length and on the weekday that it begins
+    // with. An expression that never fires is therefore checked on 28 kinds of month at most.
+    std::bitset<std::size_t{4} * 7> without_match;
+    const bool only_by_number =
+        any_day_of_week_ && !any_day_of_month_ && !last_day_ && !last_weekday_;
+    const auto numbered_days = (days_ | nearest_weekdays_).to_ullong();
+    for (int year = static_cast<int>(first_date.year()); year <= last_year; ++year) {
+        if (!years_[static_cast<std::size_t>(year - first_year)]) continue;
+        for (unsigned number = 1; number <= 12; ++number) {
+            if (!months_[number]) continue;
+            const auto month = std::chrono::year{year} / std::chrono::month{number};
+            const auto length = static_cast<unsigned>((month / std::chrono::last).day());
+            if (only_by_number && numbered_days % (2ULL << length) == 0) continue;
+            const local_days start{month / 1};
+            const std::size_t kind = (length - 28) * 7 + weekday{start}.c_encoding();
+            if (without_match[kind]) continue;
+            for (auto day = std::max(start, first_day); day < start + days{length};
+                 day += days{1}) {
+                if (!names(year_month_day{day})) continue;
+                const auto found = next_in_day(day == first_day ? from - day : seconds{0});
+                if (found) return day + *found;
             }
-            day += days{1};
+            if (start > first_day) without_match[kind] = true;
         }
-        time = seconds{0};
     }
     return std::nullopt;
 }

@@ -27,9 +27,17 @@ std::optional<std::int64_t> next_second(const Expression& expression, const Time
         zone.begin(), zone.end(), from_s,
         [](std::int64_t second, const TimeZoneChange& change) { return second < change.from_s; });
     if (part != zone.begin()) --part;
+    // An answer holds for every start between its question and itself, so a launch in a far year
+    // is not searched again for each change of the clock before it.
+    std::optional<LocalTime> named;
+    LocalTime asked{};
     for (; part != zone.end(); ++part) {
         const std::int64_t start = part == zone.begin() ? from_s : std::max(from_s, part->from_s);
-        const auto named = expression.next(shown(start, part->offset_s));
+        const LocalTime from = shown(start, part->offset_s);
+        if (!named || from < asked || from > *named) {
+            named = expression.next(from);
+            asked = from;
+        }
         if (!named) return std::nullopt;
         const std::int64_t at = unix_of(*named, part->offset_s);
         const auto after = std::next(part);
