@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "engine/base/duration.hpp"
+#include "engine/base/saturating.hpp"
+#include "engine/schema/restart_delay.hpp"
 
 namespace drover::client {
 
@@ -35,8 +37,9 @@ RestartDecision RestartTracker::decide(const RestartRules& rules, Ending ending,
                 "Exceeded allowed attempts, applying a delay"};
     }
     // Tasks that fell together must not rise together.
-    const Duration jitter = prng.between(Duration{}, std::max(rules.delay / 4, Duration{}));
-    return {Kind::restart, std::max(rules.delay, Duration{}) + jitter, "Restart within policy"};
+    const Duration delay = std::max(rules.delay, schema::restart_delay_min);
+    const Duration jitter = prng.between(Duration{}, delay / 4);
+    return {Kind::restart, saturating_add(delay, jitter), "Restart within policy"};
 }
 
 }  // namespace drover::client

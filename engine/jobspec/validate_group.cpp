@@ -3,8 +3,10 @@
 #include <limits>
 #include <utility>
 
+#include "engine/base/saturating.hpp"
 #include "engine/jobspec/canonicalise.hpp"
 #include "engine/jobspec/validator.hpp"
+#include "engine/schema/restart_delay.hpp"
 
 namespace drover::jobspec {
 namespace {
@@ -18,6 +20,12 @@ void validate_restart(const schema::RestartPolicy& policy, Findings findings) {
     findings.require(policy.mode() != "delay" || policy.attempts() > 0,
                      "mode delay needs attempts to be more than 0");
     findings.require(policy.delay() >= 0, "delay must not be negative");
+    if (policy.attempts() > 0 && policy.delay() >= 0 &&
+        Duration{policy.delay()} < schema::restart_delay_min) {
+        const std::string floor = duration_text(schema::restart_delay_min);
+        findings.warning("delay " + duration_text(Duration{policy.delay()}) +
+                         " is below the minimum of " + floor + ", so a restart waits " + floor);
+    }
     if (policy.attempts() == 0 && policy.interval() == 0) return;  // it never restarts
     if (policy.interval() < 5 * second) {
         return findings.error("interval " + duration_text(Duration{policy.interval()}) +
@@ -31,22 +39,18 @@ void validate_restart(const schema::RestartPolicy& policy, Findings findings) {
                                duration_text(Duration{policy.interval()}));
 }
 
-std::int64_t times(std::int64_t count, std::int64_t duration) {
-    std::int64_t product = 0;
-    const bool overflows = __builtin_mul_overflow(count, duration, &product);
-    return overflows ? std::numeric_limits<std::int64_t>::max() : product;
-}
-
 // The interval in which so many attempts have room, with delays that grow as far as they may.
 std::int64_t time_of_attempts(const schema::ReschedulePolicy& policy, std::int32_t attempts) {
-    if (policy.delay_function() == "constant") return times(attempts, policy.delay());
+    if (policy.delay_function() == "constant") return saturating_mul(attempts, policy.delay());
     const bool doubles = policy.delay_function() == "exponential";
     const std::int64_t longest = std::max(policy.max_delay(), policy.delay());
     std::int64_t before = 0;
     std::int64_t last = policy.delay();
     for (std::int32_t made = 1; made < attempts; ++made) {
-        const std::int64_t next = times(2, last) - (doubles ? 0 : last - before);
-        if (next > longest) return (doubles ? last : 0) + times(attempts - made, longest);
+        const std::int64_t next = saturating_add(last, doubles ? last : before);
+        if (next > longest || next == std::numeric_limits<std::int64_t>::max()) {
+            return saturating_add(doubles ? last : 0, saturating_mul(attempts - made, longest));
+        }
         before = std::exchange(last, next);
     }
     return last;
@@ -63,7 +67,10 @@ void validate_attempts(const schema::ReschedulePolicy& policy, Findings findings
     const std::int64_t needed = time_of_attempts(policy, policy.attempts());
     if (needed <= policy.interval()) return;
     std::int32_t possible = 0;
-    while (time_of_attempts(policy, possible + 1) <= policy.interval()) ++possible;
+    for (std::int32_t too_many = policy.attempts(); too_many - possible > 1;) {
+        const std::int32_t middle = (possible + too_many) / 2;
+        (time_of_attempts(policy, middle) <= policy.interval() ? possible : too_many) = middle;
+    }
     findings.error(std::to_string(policy.attempts()) + " attempts with a delay of " +
                    duration_text(Duration{policy.delay()}) + " (" + policy.delay_function() +
                    ") need an interval of at least " + duration_text(Duration{needed}) + ", and " +
