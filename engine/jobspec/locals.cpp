@@ -63,7 +63,10 @@ std::vector<std::string> Variables::order_locals(const Locals& locals) {
             if (marks[next] == Mark::open) {
                 std::string circle = next;
                 for (auto visit = stack.rbegin(); visit->name != next; ++visit) {
-                    circle = visit->name + " -> " + circle;
+                    constexpr std::size_t shown_max = 1000;  // bytes
+                    const bool is_long = circle.size() > shown_max;
+                    circle = (is_long ? "..." : visit->name) + " -> " + circle;
+                    if (is_long) break;
                 }
                 evaluation_.report(locals.at(next)->name_range,
                                    "local \"" + next + "\" refers to itself",

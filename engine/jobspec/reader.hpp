@@ -72,7 +72,7 @@ private:
         std::vector<schema::Secret> secrets;
     };
     bool take_inherited(const hcl::ScopedBlock& inner, Inherited& inherited);
-    static void inherit(const Inherited& from, schema::TaskGroup& group);
+    void inherit(const Inherited& from, schema::TaskGroup& group, const hcl::Range& range);
 
     hcl::Evaluation& evaluation_;
     Inherited job_{};

@@ -160,7 +160,10 @@ void Reader::set_pairs(const hcl::Value& value, const hcl::Range& range, const s
     std::set<std::string> known;
     for (int i = 0; i < reflection.FieldSize(message, &field); ++i) {
         const Message& pair = reflection.GetRepeatedMessage(message, &field, i);
-        known.insert(pair.GetReflection()->GetString(pair, key_field));
+        // Many blocks that add up read the keys of all before them.
+        const std::string& key =
+            *known.insert(pair.GetReflection()->GetString(pair, key_field)).first;
+        if (!evaluation_.spend(range, hcl::Value::weight_each / 4 + key.size() / 16)) return;
     }
     for (const auto& [key, member] : *members) {
         if (member.is_null()) continue;

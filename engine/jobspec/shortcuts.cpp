@@ -100,8 +100,16 @@ bool Reader::take_inherited(const hcl::ScopedBlock& inner, Inherited& inherited)
     return true;
 }
 
-void Reader::inherit(const Inherited& from, schema::TaskGroup& group) {
+void Reader::inherit(const Inherited& from, schema::TaskGroup& group, const hcl::Range& range) {
+    if (enough()) return;
+    // Each task gets copies, and compares each secret with those that it has.
+    constexpr std::size_t copy_cost = 128;
+    std::size_t cost = from.secrets.size() * from.secrets.size() / 8;
+    for (const schema::Secret& secret : from.secrets) cost += copy_cost + secret.SpaceUsedLong();
+    if (!from.vaults.empty()) cost += copy_cost + from.vaults[0].SpaceUsedLong();
     for (schema::Task& task : *group.mutable_tasks()) {
+        const auto own_secrets = static_cast<std::size_t>(task.secrets_size());
+        if (!evaluation_.spend(range, cost + own_secrets * from.secrets.size() / 8)) return;
         if (!task.has_vault() && !from.vaults.empty()) *task.mutable_vault() = from.vaults[0];
         for (const schema::Secret& secret : from.secrets) {
             const bool own =
@@ -117,7 +125,7 @@ bool Reader::take_job_block(const hcl::ScopedBlock& inner, schema::Job& job) {
         group_ = {};
         schema::TaskGroup& group = *job.add_task_groups();
         read(inner, group);
-        inherit(group_, group);
+        inherit(group_, group, inner.type_range);
         return true;
     }
     if (inner.type != "task") return take_inherited(inner, job_);
@@ -180,7 +188,9 @@ void Reader::finish_scaling(const hcl::ScopedBlock& block, schema::ScalingPolicy
 
 void Reader::read_job(const hcl::ScopedBlock& block, schema::Job& job) {
     read(block, job);
-    for (schema::TaskGroup& group : *job.mutable_task_groups()) inherit(job_, group);
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        inherit(job_, group, block.type_range);
+    }
 }
 
 }  // namespace drover::jobspec

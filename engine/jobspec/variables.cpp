@@ -130,14 +130,18 @@ void Variables::declare(const hcl::Block& block) {
 
 void Variables::apply(Variable& variable, const hcl::Value& value, const Source& source,
                       const hcl::Range& range) {
+    variable.value = hcl::Value{};  // it has a value, though a wrong one: one error is enough
+    // Each conversion may work on 32 MiB before it fails.
+    constexpr std::size_t failures_max = 10;
+    if (diagnostics_.size() + evaluation_.diagnostics().size() >= failures_max) return;
     auto converted = hcl::convert(value, variable.type.value_or(hcl::Type{}));
     if (converted) {
-        variable.value = std::move(*converted);
+        const std::size_t growth = std::max(converted->weight(), value.weight()) - value.weight();
+        if (evaluation_.spend(variable.range, growth)) variable.value = std::move(*converted);
         return;
     }
     diagnostics_.push_back(
         hcl::diagnose(source, range, "variable \"" + variable.name + "\": " + converted.error()));
-    variable.value = hcl::Value{};  // it has a value, though a wrong one: one error is enough
 }
 
 void Variables::apply_text(Variable& variable, const Source& source) {
@@ -170,8 +174,16 @@ void Variables::apply_flag(const std::string& name, const std::string& text) {
 
 void Variables::undeclared(const std::string& name, const Source& source, const hcl::Range& range,
                            bool is_error) {
+    constexpr std::size_t reports_max = 100, candidates_max = 1000;
+    if (!is_error && warnings_.size() == reports_max) {
+        warnings_.emplace_back("more variables are not declared in the job file");
+    }
+    if ((is_error ? diagnostics_.size() : warnings_.size()) >= reports_max) return;
     std::vector<std::string> known;
-    for (const auto& [one, variable] : variables_) known.push_back(one);
+    for (const auto& [one, variable] : variables_) {
+        if (known.size() == candidates_max) break;
+        known.push_back(one);
+    }
     const std::optional<std::string> guess = hcl::closest(name, known);
     hcl::Diagnostic diagnostic = hcl::diagnose(
         source, range, "variable \"" + name + "\" is not declared in the job file",

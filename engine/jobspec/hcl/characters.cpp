@@ -23,28 +23,37 @@ const RE2& character_pattern() {
     return pattern;
 }
 
-bool is_ascii(std::string_view text) {
-    return std::none_of(text.begin(), text.end(),
-                        [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
+bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
+
+// In bytes, of a text that is not empty.
+std::size_t first_character_size(std::string_view text) {
+    if (is_ascii(text[0]) && text[0] != '\r' && (text.size() == 1 || is_ascii(text[1]))) return 1;
+    re2::StringPiece rest{text.data(), text.size()};
+    return RE2::Consume(&rest, character_pattern()) ? text.size() - rest.size() : 1;
 }
 
 }  // namespace
 
-std::vector<std::string_view> characters_of(std::string_view text) {
-    std::vector<std::string_view> all;
-    if (is_ascii(text) && text.find('\r') == std::string_view::npos) {
-        for (std::size_t i = 0; i < text.size(); ++i) all.push_back(text.substr(i, 1));
-        return all;
-    }
-    re2::StringPiece rest{text.data(), text.size()};
-    re2::StringPiece one;
-    while (!rest.empty() && RE2::Consume(&rest, character_pattern(), &one)) {
-        all.emplace_back(one.data(), one.size());
-    }
-    return all;
+std::string_view take_characters(std::string_view& text, std::size_t count) {
+    const std::string_view whole = text;
+    for (; count > 0 && !text.empty(); --count) text.remove_prefix(first_character_size(text));
+    return whole.substr(0, whole.size() - text.size());
 }
 
-std::size_t character_count(std::string_view text) { return characters_of(text).size(); }
+std::string reversed_characters(std::string_view text) {
+    std::string reversed(text.size(), ' ');
+    while (!text.empty()) {
+        const std::string_view one = take_characters(text, 1);
+        one.copy(reversed.data() + text.size(), one.size());
+    }
+    return reversed;
+}
+
+std::size_t character_count(std::string_view text) {
+    std::size_t count = 0;
+    for (; !text.empty(); ++count) text.remove_prefix(first_character_size(text));
+    return count;
+}
 
 std::u32string code_points_of(std::string_view text) {
     std::u32string all;

@@ -5,12 +5,12 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace drover::hcl {
 
-// The characters of a valid UTF-8 text, in order; views into it.
-[[nodiscard]] std::vector<std::string_view> characters_of(std::string_view text);
+// Removes the first `count` characters of a valid UTF-8 text, or all that it has, and returns them.
+std::string_view take_characters(std::string_view& text, std::size_t count);
+[[nodiscard]] std::string reversed_characters(std::string_view text);
 [[nodiscard]] std::size_t character_count(std::string_view text);
 
 // The code points of a valid UTF-8 text.

@@ -10,12 +10,17 @@ constexpr std::size_t line_width_max = 200;
 
 bool is_continuation(char c) { return (static_cast<unsigned char>(c) & 0xC0U) == 0x80U; }
 
-// The line that holds `byte`; of a very long line, the part around it.
+// The beginning of the line that holds `byte`. Empty if that is far away: an error in each turn of
+// a loop must not search a line of megabytes.
 std::string line_at(std::string_view text, std::size_t byte) {
+    constexpr std::size_t search_max = 4096;
     byte = std::min(byte, text.size());
-    const std::size_t before = byte == 0 ? std::string_view::npos : text.rfind('\n', byte - 1);
-    const std::size_t start = before == std::string_view::npos ? 0 : before + 1;
-    std::string_view line = text.substr(start, text.find('\n', start) - start);
+    const std::size_t from = byte - std::min(byte, search_max);
+    const std::size_t before = text.substr(from, byte - from).rfind('\n');
+    if (before == std::string_view::npos && from > 0) return {};
+    const std::size_t start = before == std::string_view::npos ? 0 : from + before + 1;
+    std::string_view line = text.substr(start, 2 * line_width_max);
+    line = line.substr(0, line.find('\n'));
     if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
     if (line.size() <= line_width_max) return std::string{line};
     std::size_t end = line_width_max;

@@ -1,12 +1,14 @@
 // `dynamic` blocks: one block of text that stands for as many blocks as its collection has
 // elements.
 #include "engine/jobspec/hcl/hcl.hpp"
+#include "engine/jobspec/hcl/limits.hpp"
 
 namespace drover::hcl {
 namespace {
 
-constexpr std::size_t block_count_max = 20'000;  // of one body, after expansion
-constexpr std::size_t block_cost = 512;          // in units of the evaluation's budget
+// In units of the evaluation's budget.
+constexpr std::size_t block_cost = 512;
+constexpr std::size_t plain_block_cost = 128;
 
 class Expansion {
 public:
@@ -67,12 +69,14 @@ private:
 
     bool add(const Block& dynamic, Value key, const Value& value) {
         if (blocks_.size() >= block_count_max) {
-            evaluation_.report(dynamic.type_range, "more than 20000 blocks");
+            evaluation_.report(dynamic.type_range, too_many_blocks());
             return false;
         }
-        if (!evaluation_.spend(dynamic.type_range, block_cost)) return false;
         const std::optional<std::string> name = iterator_name(dynamic);
         if (!name) return false;
+        const std::size_t copied =
+            name->size() + dynamic.labels[0].text.size() + (key.is_string() ? key.weight() : 0);
+        if (!evaluation_.spend(dynamic.type_range, block_cost + copied)) return false;
         const Scope& scope = evaluation_.keep(
             Scope{&scope_, {{*name, Value::object({{"key", std::move(key)}, {"value", value}})}}});
         ScopedBlock block{dynamic.labels[0].text,
@@ -90,6 +94,10 @@ private:
         if (labels == nullptr) return true;
         const auto list = evaluation_.evaluate(*labels->value, *block.scope);
         if (!list) return false;
+        if (list->is_list() && list->as_list().size() > label_count_max) {
+            evaluation_.report(labels->value->range, "block has too many labels");
+            return false;
+        }
         for (const Value& label : list->is_list() ? list->as_list() : List{Value{}}) {
             std::optional<std::string> text = to_string(label);
             if (!text) {
@@ -151,10 +159,17 @@ struct Collector {
 std::vector<ScopedBlock> blocks_of(const Body& body, const Scope& scope, Evaluation& evaluation) {
     std::vector<ScopedBlock> blocks;
     for (const Block& block : body.blocks) {
+        // A plain block inside a dynamic one is read once for each element.
+        std::size_t cost = plain_block_cost + block.type.size();
+        for (const Label& label : block.labels) cost += label.text.size();
+        if (!evaluation.spend(block.type_range, cost)) break;
         if (block.type == "dynamic") {
             Expansion{scope, evaluation, blocks}.run(block);
-        } else {
+        } else if (blocks.size() < block_count_max) {
             blocks.push_back({block.type, block.type_range, block.labels, &block.body, &scope});
+        } else {
+            evaluation.report(block.type_range, too_many_blocks());
+            break;
         }
     }
     return blocks;

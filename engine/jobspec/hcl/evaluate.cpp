@@ -1,4 +1,6 @@
 // The evaluation shared by the expressions of one text, and the generic decoding of bodies.
+#include <algorithm>
+
 #include "engine/jobspec/hcl/evaluator.hpp"
 #include "engine/jobspec/hcl/hcl.hpp"
 
@@ -10,6 +12,8 @@ constexpr std::size_t diagnostic_count_max = 100;
 // What expressions may make grows with the text that a person had to write.
 constexpr std::size_t budget_of_all = std::size_t{48} << 20;
 constexpr std::size_t budget_of_a_byte = 8;
+constexpr std::size_t budget_max = std::size_t{128} << 20;  // comments make a text long, too
+constexpr std::size_t budget_between_polls = std::size_t{64} << 10;
 
 Value under_labels(const ScopedBlock& block, Value content) {
     for (auto label = block.labels.rbegin(); label != block.labels.rend(); ++label) {
@@ -34,10 +38,17 @@ Evaluation::Evaluation(std::shared_ptr<const SourceText> source, const Evaluatio
       inputs_{&inputs},
       unknown_names_{unknown_names},
       prng_{inputs.prng},
-      budget_{budget_of_all + source_->text.size() * budget_of_a_byte} {}
+      budget_{std::min(budget_of_all + source_->text.size() * budget_of_a_byte, budget_max)} {}
 
 std::optional<Value> Evaluation::evaluate(const Expression& expression, const Scope& scope) {
-    return Evaluator{*this}.evaluate(expression, scope, nullptr);
+    const std::size_t before = budget_;
+    std::optional<Value> value = Evaluator{*this}.evaluate(expression, scope, nullptr);
+    // A reference is free because values are shared, but the caller writes the result out in full.
+    const std::size_t spent = before - budget_;
+    if (value && value->weight() > spent && !spend(expression.range, value->weight() - spent)) {
+        return std::nullopt;
+    }
+    return value;
 }
 
 const Scope& Evaluation::keep(Scope scope) {
@@ -47,8 +58,12 @@ const Scope& Evaluation::keep(Scope scope) {
 
 bool Evaluation::spend(const Range& range, std::size_t amount) {
     if (budget_ >= amount) {
+        const bool polls = (budget_ - 1) % budget_between_polls < amount;
         budget_ -= amount;
-        return true;
+        if (!polls || !inputs_->cancelled || !inputs_->cancelled()) return true;
+        budget_ = 0;
+        report(range, "the evaluation was cancelled");
+        return false;
     }
     budget_ = 0;
     report(range, "the text asks for too much computation",
@@ -80,7 +95,9 @@ std::optional<Value> to_value(const Body& body, const Scope& scope, Evaluation& 
     Object members;
     for (const Attribute& attribute : body.attributes) {
         std::optional<Value> value = evaluation.evaluate(*attribute.value, scope);
-        if (!value) return std::nullopt;
+        if (!value || !evaluation.spend(attribute.name_range, attribute.name.size())) {
+            return std::nullopt;
+        }
         members.emplace(attribute.name, std::move(*value));
     }
     std::map<std::string, List> blocks;

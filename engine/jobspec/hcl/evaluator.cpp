@@ -1,6 +1,9 @@
 // References, collections and calls. Operators and loops are in files beside this one.
 #include "engine/jobspec/hcl/evaluator.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "engine/base/ensure.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/function.hpp"
@@ -10,42 +13,51 @@ namespace drover::hcl {
 namespace {
 
 constexpr std::size_t step_cost = 16;  // of evaluating any one expression, in units of the budget
+constexpr std::size_t error_cost = 256;
+constexpr std::size_t suggested_size_max = 80;  // closest() passes over longer names
 
 std::vector<std::string> keys_of(const Object& object) {
     constexpr std::size_t count_max = 200;  // only as many as a suggestion is worth
     std::vector<std::string> keys;
     for (const auto& [key, value] : object) {
         if (keys.size() == count_max) break;
-        keys.push_back(key);
+        keys.push_back(key.substr(0, suggested_size_max));
     }
     return keys;
-}
-
-std::string suggestion(std::string_view word, const std::vector<std::string>& known) {
-    const std::optional<std::string> guess = closest(word, known);
-    return guess ? "did you mean \"" + *guess + "\"?" : std::string{};
 }
 
 std::vector<std::string> names_in(const Scope& innermost) {
     std::vector<std::string> names;
     for (const Scope* scope = &innermost; scope != nullptr; scope = scope->parent) {
-        for (const auto& [name, value] : scope->names) names.push_back(name);
+        for (const auto& [name, value] : scope->names)
+            names.push_back(name.substr(0, suggested_size_max));
     }
     return names;
 }
 
 }  // namespace
 
+template <class Names>
+std::string Evaluator::suggestion(std::string_view word, Names names) const {
+    const std::optional<std::string> guess = quiet_ ? std::nullopt : closest(word, names());
+    return guess ? "did you mean \"" + *guess + "\"?" : std::string{};
+}
+
 // `vars.image` stays text like any unknown name, but hardly anyone means it so.
 void Evaluator::warn_of_near_miss(const Frame& frame, const Traversal& node) {
-    if (node.steps.empty()) return;
-    const std::optional<std::string> guess = closest(node.root, names_in(frame.scope));
-    if (!guess || evaluation_.warnings_.size() >= 20) return;
+    if (node.steps.empty() || evaluation_.warnings_.size() >= 20) return;
+    const std::vector<std::string> names = names_in(frame.scope);
+    for (const std::string& name : names) {
+        forfeit(step_cost + name.size() * std::min(node.root.size(), suggested_size_max) / 4);
+    }
+    const std::optional<std::string> guess = closest(node.root, names);
+    if (!guess) return;
     evaluation_.warn(frame.self.range, "\"${" + node.text + "}\" stays text",
                      "did you mean \"" + *guess + "\"?");
 }
 
 Evaluator::Maybe Evaluator::fail(const Range& range, std::string summary, std::string detail) {
+    forfeit(error_cost + summary.size() + detail.size());
     evaluation_.report(range, std::move(summary), std::move(detail));
     return std::nullopt;
 }
@@ -54,8 +66,15 @@ bool Evaluator::spend(const Range& range, std::size_t amount) {
     return evaluation_.spend(range, amount);
 }
 
+// One unit is left, so that the next step reports the spent budget.
+void Evaluator::forfeit(std::size_t amount) {
+    std::size_t& budget = evaluation_.budget_;
+    if (budget > 0) budget -= std::min(amount, budget - 1);
+}
+
 Evaluator::Maybe Evaluator::made(const Range& range, Value value) {
     if (value.weight() > Value::weight_max || value.depth() > Value::depth_max) {
+        forfeit(value.weight());
         return fail(range, "value is too large", "at most 32 MiB and 128 levels are accepted");
     }
     if (!spend(range, value.weight())) return std::nullopt;
@@ -66,7 +85,19 @@ Evaluator::Maybe Evaluator::evaluate(const Expression& expression, const Scope& 
                                      const Value* element) {
     if (!spend(expression.range, step_cost)) return std::nullopt;
     const Frame frame{expression, scope, element};
-    return std::visit([&](const auto& node) { return on(frame, node); }, expression.node);
+    const std::size_t before = evaluation_.budget_;
+    Maybe value = std::visit([&](const auto& node) { return on(frame, node); }, expression.node);
+    // A string is copied or read by whatever takes it, also if it came from a mere reference.
+    const std::size_t cost = value && value->is_string() ? value->as_string().size() / 4 : 0;
+    if (cost > before - evaluation_.budget_ && !spend(expression.range, cost)) return std::nullopt;
+    return value;
+}
+
+Evaluator::Maybe Evaluator::evaluate_quietly(const Frame& frame, const ExpressionPtr& expression) {
+    const bool before = std::exchange(quiet_, true);
+    Maybe value = evaluate(frame, expression);
+    quiet_ = before;
+    return value;
 }
 
 Evaluator::Maybe Evaluator::on(const Frame& frame, const Literal& node) {
@@ -80,7 +111,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const SplatElement&) {
 
 Evaluator::Maybe Evaluator::undeclared(const Value& known, const Traversal& node) {
     const std::string name = clean_text(node.steps[0].key.as_string(), 80);
-    const std::string guess = suggestion(name, keys_of(known.as_object()));
+    const std::string guess = suggestion(name, [&] { return keys_of(known.as_object()); });
     const bool variable = node.root == "var";
     const std::string declaration =
         variable ? "variable \"" + name + "\" { type = string }" : "locals { " + name + " = ... }";
@@ -90,6 +121,7 @@ Evaluator::Maybe Evaluator::undeclared(const Value& known, const Traversal& node
 }
 
 Evaluator::Maybe Evaluator::on(const Frame& frame, const Traversal& node) {
+    if (!spend(frame.self.range, node.text.size() / 4 + node.steps.size())) return std::nullopt;
     const Value* root = frame.scope.find(node.root);
     if (root == nullptr) {
         if (evaluation_.unknown_names_ == UnknownNames::verbatim) {
@@ -97,7 +129,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Traversal& node) {
             return made(frame.self.range, Value::string("${" + node.text + "}"));
         }
         return fail(frame.self.range, "unknown name \"" + node.root + "\"",
-                    suggestion(node.root, names_in(frame.scope)));
+                    suggestion(node.root, [&] { return names_in(frame.scope); }));
     }
     const bool declared = node.root == "var" || node.root == "local";
     if (declared && !node.steps.empty() && node.steps[0].key.is_string() &&
@@ -115,7 +147,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Traversal& node) {
 Evaluator::Maybe Evaluator::member(const Value& from, const std::string& name, const Range& range) {
     if (const Value* found = from.get(name)) return *found;
     return fail(range, "there is no \"" + clean_text(name, 80) + "\" here",
-                suggestion(name, keys_of(from.as_object())));
+                suggestion(name, [&] { return keys_of(from.as_object()); }));
 }
 
 Evaluator::Maybe Evaluator::step(const Value& from, const Value& key, const Range& range) {
@@ -153,7 +185,8 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const IndexStep& node) {
 Evaluator::Maybe Evaluator::on(const Frame& frame, const Splat& node) {
     const Maybe from = evaluate(frame, node.from);
     if (!from) return std::nullopt;
-    const List items = from->is_list() ? from->as_list() : from->is_null() ? List{} : List{*from};
+    const List single = from->is_list() || from->is_null() ? List{} : List{*from};
+    const List& items = from->is_list() ? from->as_list() : single;
     List results;
     for (const Value& item : items) {
         Maybe result = evaluate(*node.each, frame.scope, &item);
@@ -199,7 +232,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Conditional& node) {
     // other one does not count.
     const std::size_t errors = evaluation_.diagnostics_.size();
     const std::size_t warnings = evaluation_.warnings_.size();
-    const Maybe other = evaluate(frame, *condition ? node.when_false : node.when_true);
+    const Maybe other = evaluate_quietly(frame, *condition ? node.when_false : node.when_true);
     evaluation_.diagnostics_.resize(errors);
     evaluation_.warnings_.resize(warnings);
     if (evaluation_.budget_ == 0) return fail(frame.self.range, "too much computation");
@@ -222,13 +255,12 @@ std::optional<bool> Evaluator::truth(const Frame& frame, const ExpressionPtr& ex
 Evaluator::Maybe Evaluator::fallible(const Frame& frame, const Call& node) {
     const std::size_t before = evaluation_.diagnostics_.size();
     for (const ExpressionPtr& argument : node.arguments) {
-        Maybe value = evaluate(frame, argument);
+        const bool is_dropped = node.name == "can" || &argument != &node.arguments.back();
+        Maybe value = is_dropped ? evaluate_quietly(frame, argument) : evaluate(frame, argument);
         if (value) return node.name == "can" ? Value::boolean(true) : *value;
         // What the host has yet to deliver is no failure yet, and a spent budget stays spent.
         if (evaluation_.budget_ == 0 || evaluation_.diagnostics_.back().need) return std::nullopt;
-        if (node.name == "can" || &argument != &node.arguments.back()) {
-            evaluation_.diagnostics_.resize(before);
-        }
+        if (is_dropped) evaluation_.diagnostics_.resize(before);
     }
     if (node.name == "can") return Value::boolean(false);
     return std::nullopt;
@@ -236,11 +268,12 @@ Evaluator::Maybe Evaluator::fallible(const Frame& frame, const Call& node) {
 
 std::optional<std::vector<Value>> Evaluator::arguments(const Frame& frame, const Call& node) {
     std::vector<Value> values;
-    std::size_t weight = 0;
     for (const ExpressionPtr& argument : node.arguments) {
         Maybe value = evaluate(frame, argument);
-        if (!value) return std::nullopt;
-        weight += value->weight() / 4;
+        // A string has been paid for by evaluate().
+        if (!value || !spend(frame.self.range, value->is_string() ? 4 : value->weight() / 4)) {
+            return std::nullopt;
+        }
         const bool expand = node.expand_last && &argument == &node.arguments.back();
         if (!expand) {
             values.push_back(std::move(*value));
@@ -251,7 +284,6 @@ std::optional<std::vector<Value>> Evaluator::arguments(const Frame& frame, const
             return std::nullopt;
         }
     }
-    if (!spend(frame.self.range, weight)) return std::nullopt;
     return values;
 }
 
@@ -259,11 +291,18 @@ std::optional<std::vector<Value>> Evaluator::arguments(const Frame& frame, const
 Evaluator::Maybe Evaluator::conversion(const Frame& frame, const Call& node) {
     const Maybe value = evaluate(frame, node.arguments[0]);
     if (!value) return std::nullopt;
+    const Range& type_text = node.arguments[1]->range;
+    if (!spend(frame.self.range, value->weight() / 4 + type_text.end.byte - type_text.start.byte)) {
+        return std::nullopt;
+    }
     const auto type = type_from(*node.arguments[1]);
     if (!type) return fail(node.arguments[1]->range, "convert: " + type.error());
     auto converted = convert(*value, *type);
-    if (!converted) return fail(node.arguments[0]->range, "convert: " + converted.error());
-    return made(frame.self.range, std::move(*converted));
+    if (converted) return made(frame.self.range, std::move(*converted));
+    // Before it failed, it may have added each optional member of the type to each element.
+    const std::size_t members = (type_text.end.byte - type_text.start.byte) / Value::weight_each;
+    forfeit(std::min(value->weight(), Value::weight_max) * members);
+    return fail(node.arguments[0]->range, "convert: " + converted.error());
 }
 
 Evaluator::Maybe Evaluator::on(const Frame& frame, const Call& node) {
@@ -274,7 +313,7 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Call& node) {
     const Function* function = find_function(node.name);
     if (function == nullptr) {
         return fail(node.name_range, "unknown function \"" + node.name + "\"",
-                    suggestion(node.name, function_names()));
+                    suggestion(node.name, function_names));
     }
     const std::optional<std::vector<Value>> values = arguments(frame, node);
     if (!values) return std::nullopt;
@@ -286,7 +325,8 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Call& node) {
                              : "at most " + std::to_string(function->count_max)) +
                         " expected");
     }
-    Arguments call{*values, *evaluation_.inputs_, evaluation_.prng_};
+    Arguments call{*values, *evaluation_.inputs_, evaluation_.prng_,
+                   [&](std::size_t amount) { return spend(frame.self.range, amount); }};
     for (std::size_t i = 0; i < values->size() && !function->takes_null; ++i) {
         if ((*values)[i].is_null()) call.fail(i, "must not be null");
     }
@@ -295,11 +335,13 @@ Evaluator::Maybe Evaluator::on(const Frame& frame, const Call& node) {
     if (!spend(frame.self.range, price)) return std::nullopt;
     Value result = call.failed() ? Value{} : function->body(call);
     if (!call.failed()) return made(frame.self.range, std::move(result));
+    if (call.failure().is_reported) return std::nullopt;
     return refused(frame, node, call.failure());
 }
 
 Evaluator::Maybe Evaluator::refused(const Frame& frame, const Call& node,
                                     const Arguments::Failure& failure) {
+    forfeit(error_cost + failure.message.size() + failure.wasted);
     const bool at_argument = failure.argument && *failure.argument < node.arguments.size();
     const std::string place =
         at_argument ? ": argument " + std::to_string(*failure.argument + 1) + " " : ": ";

@@ -46,6 +46,10 @@ private:
     Maybe evaluate(const Frame& frame, const ExpressionPtr& expression) {
         return evaluate(*expression, frame.scope, frame.element);
     }
+    // For an expression whose errors are dropped, which therefore get no suggestions.
+    Maybe evaluate_quietly(const Frame& frame, const ExpressionPtr& expression);
+    template <class Names>
+    std::string suggestion(std::string_view word, Names names) const;
     Maybe undeclared(const Value& known, const Traversal& node);
     void warn_of_near_miss(const Frame& frame, const Traversal& node);
     Maybe step(const Value& from, const Value& key, const Range& range);
@@ -74,9 +78,12 @@ private:
     // Accounts for a new value; none, with a diagnostic, if it is too large or the budget is spent.
     Maybe made(const Range& range, Value value);
     bool spend(const Range& range, std::size_t amount);
+    // Accounts for work that has failed, whose error is reported already: try() may repeat it.
+    void forfeit(std::size_t amount);
     Maybe fail(const Range& range, std::string summary, std::string detail = {});
 
     Evaluation& evaluation_;
+    bool quiet_ = false;
 };
 
 }  // namespace drover::hcl

@@ -9,6 +9,10 @@ bool Evaluator::each(const Frame& frame, std::string_view key_name, std::string_
                      const Value& collection, Visit visit) {
     Scope scope{&frame.scope, {}};
     const auto turn = [&](Value key, const Value& value) {
+        const std::size_t key_size = key.is_string() ? key.as_string().size() : 0;
+        if (!spend(frame.self.range, (key_size + key_name.size() + value_name.size()) / 4)) {
+            return false;
+        }
         if (!key_name.empty()) scope.names.insert_or_assign(std::string{key_name}, std::move(key));
         scope.names.insert_or_assign(std::string{value_name}, value);
         return visit(scope);

@@ -56,6 +56,22 @@ Value Arguments::need(HostNeed what) {
     return Value{};
 }
 
+Value Arguments::too_large() {
+    if (!error_) error_ = Failure{"the result is too large", {}, {}, Value::weight_max};
+    return Value{};
+}
+
+bool Arguments::spend(std::size_t amount) {
+    if (!error_ && !spend_(amount)) error_ = Failure{{}, {}, {}, 0, true};
+    return !error_;
+}
+
+bool Arguments::spend_on_characters(std::string_view text) {
+    const auto slow = std::ranges::count_if(
+        text, [](char c) { return c == '\r' || static_cast<unsigned char>(c) >= 0x80; });
+    return spend(4 * static_cast<std::size_t>(slow));
+}
+
 std::string Arguments::text(std::size_t i) {
     std::optional<std::string> result = to_string(values_[i]);
     if (!result) fail(i, "must be a string, not " + std::string{describe(values_[i])});

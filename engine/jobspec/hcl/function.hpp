@@ -2,10 +2,12 @@
 // evaluated, and the host's inputs; it has no other way to learn anything.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/jobspec/hcl/hcl.hpp"
@@ -17,8 +19,8 @@ namespace drover::hcl {
 class Arguments {
 public:
     Arguments(std::span<const Value> values, const EvaluationInputs& inputs,
-              std::optional<Prng>& prng)
-        : values_{values}, inputs_{inputs}, prng_{prng} {}
+              std::optional<Prng>& prng, std::function<bool(std::size_t)> spend)
+        : values_{values}, inputs_{inputs}, prng_{prng}, spend_{std::move(spend)} {}
 
     [[nodiscard]] std::size_t size() const { return values_.size(); }
     const Value& operator[](std::size_t i) const { return values_[i]; }
@@ -35,12 +37,21 @@ public:
     Value fail(std::size_t i, std::string message);
     Value fail(std::string message);
     Value need(HostNeed what);
+    // Ends a call whose result has grown beyond Value::weight_max.
+    Value too_large();
+    // Pays for work that the sizes of arguments and result do not show, before it is done. False
+    // ends the call: the budget is spent, the caller has cancelled, or the call has failed before.
+    bool spend(std::size_t amount);
+    // Pays for finding the characters of a text, which is slow outside of ASCII.
+    bool spend_on_characters(std::string_view text);
     [[nodiscard]] bool failed() const { return error_.has_value(); }
 
     struct Failure {
         std::string message;
         std::optional<std::size_t> argument;
         std::optional<HostNeed> need;
+        std::size_t wasted = 0;    // work that the budget has yet to pay for
+        bool is_reported = false;  // by the evaluation, whose budget is spent
     };
     [[nodiscard]] const Failure& failure() const { return *error_; }
     [[nodiscard]] const EvaluationInputs& inputs() const { return inputs_; }
@@ -50,6 +61,7 @@ private:
     std::span<const Value> values_;
     const EvaluationInputs& inputs_;
     std::optional<Prng>& prng_;
+    std::function<bool(std::size_t)> spend_;
     std::optional<Failure> error_{};
 };
 

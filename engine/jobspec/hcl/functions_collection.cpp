@@ -41,6 +41,10 @@ List joined(Arguments& arguments) {
     List all;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         const List& items = arguments.list(i);
+        if (all.size() + items.size() > Value::weight_max / Value::weight_each) {
+            arguments.too_large();
+            return {};
+        }
         all.insert(all.end(), items.begin(), items.end());
     }
     return all;
@@ -166,6 +170,7 @@ Value length(Arguments& arguments) {
     if (value.is_object())
         return Value::number(static_cast<std::int64_t>(value.as_object().size()));
     if (!value.is_string()) return arguments.fail(0, "must be a list, an object or a string");
+    if (!arguments.spend_on_characters(value.as_string())) return {};
     return Value::number(static_cast<std::int64_t>(character_count(value.as_string())));
 }
 
@@ -201,7 +206,10 @@ Value range(Arguments& arguments) {
     }
     List numbers;
     for (Decimal at = start; rises ? at < end : at > end; at = at + step) {
-        if (numbers.size() == count_max) return arguments.fail("more than 1024 numbers");
+        if (numbers.size() == count_max) {
+            arguments.spend(count_max * Value::weight_each);
+            return arguments.fail("more than 1024 numbers");
+        }
         numbers.push_back(Value::number(Number::from(at).value_or(Number{std::int64_t{0}})));
     }
     return Value::list(std::move(numbers));
@@ -209,10 +217,8 @@ Value range(Arguments& arguments) {
 
 Value reverse(Arguments& arguments) {
     if (arguments[0].is_string()) {
-        std::string text;
-        const std::vector<std::string_view> all = characters_of(arguments[0].as_string());
-        for (auto one = all.rbegin(); one != all.rend(); ++one) text += *one;
-        return Value::string(std::move(text));
+        if (!arguments.spend_on_characters(arguments[0].as_string())) return {};
+        return Value::string(reversed_characters(arguments[0].as_string()));
     }
     const List& items = arguments.list(0);
     return Value::list(List{items.rbegin(), items.rend()});
@@ -286,6 +292,7 @@ Value setproduct(Arguments& arguments) {
         if (!items.empty() && rows.size() > count_max / items.size()) {
             return arguments.fail("more than 100000 combinations");
         }
+        if (!arguments.spend(rows.size() * items.size() * (i + 4))) return {};
         std::vector<List> longer;
         for (const List& row : rows) {
             for (const Value& item : items) {

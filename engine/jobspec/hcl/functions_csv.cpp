@@ -10,6 +10,7 @@ namespace {
 class CsvReader {
 public:
     using Row = std::vector<std::string>;
+    static constexpr std::size_t columns_max = 65536;
 
     explicit CsvReader(std::string_view text) : text_{text} {}
 
@@ -21,6 +22,7 @@ public:
         Row row;
         do {
             row.push_back(text_.starts_with('"') ? quoted() : plain());
+            if (row.size() > columns_max) fail("has more than 65536 columns");
         } while (error_.empty() && accept(','));
         if (!error_.empty()) return std::nullopt;
         end_line();
@@ -89,6 +91,7 @@ Value csvdecode(Arguments& arguments) {
     const std::optional<CsvReader::Row> header = reader.next();
     if (!header && reader.error().empty()) return arguments.fail(0, "has no header line");
     List records;
+    std::size_t weight = 0;
     while (const std::optional<CsvReader::Row> row = reader.next()) {
         if (row->size() != header->size()) {
             return arguments.fail(0, "has another number of fields in line " +
@@ -104,6 +107,10 @@ Value csvdecode(Arguments& arguments) {
             return arguments.fail(0, "names a column twice in its header");
         }
         records.push_back(Value::object(std::move(record)));
+        // Each record repeats the header, and a later line may still fail the call.
+        weight += records.back().weight();
+        if (weight > Value::weight_max) return arguments.too_large();
+        if (!arguments.spend(records.back().weight() / 2)) return {};
     }
     if (!reader.error().empty()) return arguments.fail(0, reader.error());
     return Value::list(std::move(records));

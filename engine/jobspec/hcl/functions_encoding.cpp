@@ -46,6 +46,8 @@ Value urlencode(Arguments& arguments) {
 Value jsonencode(Arguments& arguments) { return Value::string(to_json(arguments[0])); }
 
 Value jsondecode(Arguments& arguments) {
+    // Two bytes can be a value, and an error at the end of the text discards all of them.
+    if (!arguments.spend(arguments[0].weight())) return {};
     const Outcome<Value> value = parse_json(arguments.text(0), "JSON");
     if (value) return *value;
     const Diagnostic& first = value.error().front();

@@ -24,7 +24,7 @@ public:
             }
             ++at_;
             one();
-            if (result_.size() > Value::weight_max) arguments_.fail("the result is too large");
+            if (result_.size() > Value::weight_max) arguments_.too_large();
         }
         if (!numbered_ && next_ < values_.size()) arguments_.fail("has more values than verbs");
         return std::move(result_);
@@ -97,12 +97,17 @@ private:
             arguments_.fail(0, "needs a value number " + std::to_string(index + 1));
             return;
         }
-        result_ += text_of(verb, values_[index]);
+        // A pattern may read one value many times, and show little of it.
+        const Value& value = values_[index];
+        if (!arguments_.spend(value.weight() / 4 + 8 * (verb.width + verb.precision.value_or(0))))
+            return;
+        result_ += text_of(verb, value);
     }
 
     // As wide as was asked for, counted in characters.
     static std::string padded(const Verb& verb, const std::string& text) {
-        const std::size_t size = character_count(text);
+        std::string_view rest = text;
+        const std::size_t size = character_count(take_characters(rest, verb.width));
         const std::string missing(verb.width > size ? verb.width - size : 0, verb.zero ? '0' : ' ');
         return verb.minus ? text + missing : missing + text;
     }
@@ -146,13 +151,8 @@ private:
         return value.is_number() ? general_text(value.as_number().decimal()) : to_json(value);
     }
 
-    static std::string shortened(const std::string& text, std::size_t count) {
-        std::string result;
-        for (const std::string_view one : characters_of(text)) {
-            if (count-- == 0) break;
-            result += one;
-        }
-        return result;
+    static std::string shortened(std::string_view text, std::size_t count) {
+        return std::string{take_characters(text, count)};
     }
 
     std::string mismatch(const Verb& verb, const Value& value) {
@@ -189,13 +189,14 @@ Value formatlist(Arguments& arguments) {
     List results;
     std::size_t weight = 0;
     for (std::size_t row = 0; row < rows.value_or(1) && !arguments.failed(); ++row) {
+        if (!arguments.spend(pattern.size() / 4 + arguments.size())) break;
         std::vector<Value> values;
         for (std::size_t i = 1; i < arguments.size(); ++i) {
             values.push_back(arguments[i].is_list() ? arguments[i].as_list()[row] : arguments[i]);
         }
         results.push_back(Value::string(Formatter{arguments, pattern, values}.run()));
         weight += results.back().weight();
-        if (weight > Value::weight_max) return arguments.fail("the result is too large");
+        if (weight > Value::weight_max) return arguments.too_large();
     }
     return Value::list(std::move(results));
 }

@@ -111,15 +111,18 @@ Value parseint(Arguments& arguments) {
     return result_of(arguments, negative ? value.negated() : value);
 }
 
+// These multiply long decimals many times.
+std::size_t price_of_decimals(Arguments&) { return 1024; }
+
 constexpr std::array table{
     Function{"abs", 1, 1, absolute},
     Function{"ceil", 1, 1, ceil_of},
     Function{"floor", 1, 1, floor_of},
-    Function{"log", 2, 2, log_of},
+    Function{"log", 2, 2, log_of, false, price_of_decimals},
     Function{"max", 1, Function::any_count, extreme<true>},
     Function{"min", 1, Function::any_count, extreme<false>},
-    Function{"parseint", 2, 2, parseint},
-    Function{"pow", 2, 2, power},
+    Function{"parseint", 2, 2, parseint, false, price_of_decimals},
+    Function{"pow", 2, 2, power, false, price_of_decimals},
     Function{"signum", 1, 1, signum},
 };
 

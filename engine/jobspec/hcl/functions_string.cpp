@@ -24,7 +24,7 @@ Value indent(Arguments& arguments) {
     for (const char c : text) {
         result += c;
         if (c == '\n') result.append(static_cast<std::size_t>(width), ' ');
-        if (result.size() > Value::weight_max) return arguments.fail("the result is too large");
+        if (result.size() > Value::weight_max) return arguments.too_large();
     }
     return Value::string(std::move(result));
 }
@@ -39,7 +39,7 @@ Value join(Arguments& arguments) {
             if (!text) return arguments.fail(i, "must be a list of strings");
             if (!std::exchange(first, false)) result += separator;
             result += *text;
-            if (result.size() > Value::weight_max) return arguments.fail("the result is too large");
+            if (result.size() > Value::weight_max) return arguments.too_large();
         }
     }
     return Value::string(std::move(result));
@@ -69,11 +69,17 @@ Value title(Arguments& arguments) {
     return Value::string(utf8_of(text));
 }
 
+// A search compares the pattern at each position of the text.
+bool spend_on_search(Arguments& arguments, std::string_view text, std::string_view pattern) {
+    return arguments.spend(text.size() * (pattern.size() / 64) / 16);
+}
+
 // Nothing is found before each code point and at the end: replace("ab", "", "-") is "-a-b-".
 Value replace(Arguments& arguments) {
     const std::string text = arguments.text(0);
     const std::string from = arguments.text(1);
     const std::string to = arguments.text(2);
+    if (!spend_on_search(arguments, text, from)) return {};
     std::string result;
     std::size_t at = 0;
     while (result.size() <= Value::weight_max) {
@@ -88,14 +94,14 @@ Value replace(Arguments& arguments) {
             result += text[at++];
         } while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0U) == 0x80U);
     }
-    return arguments.fail("the result is too large");
+    return arguments.too_large();
 }
 
 // Expands $1, ${1} and ${name} of a replacement; $$ is a dollar sign.
 std::string expand(const RE2& pattern, std::string_view replacement,
                    const std::vector<re2::StringPiece>& groups) {
     std::string result;
-    for (std::size_t at = 0; at < replacement.size();) {
+    for (std::size_t at = 0; at < replacement.size() && result.size() <= Value::weight_max;) {
         if (replacement[at] != '$' || at + 1 == replacement.size()) {
             result += replacement[at++];
             continue;
@@ -133,9 +139,18 @@ std::string expand(const RE2& pattern, std::string_view replacement,
 Value regex_replace(Arguments& arguments) {
     const std::string text = arguments.text(0);
     const std::string replacement = arguments.text(2);
+    constexpr std::size_t pattern_size_max = std::size_t{64} << 10;
+    if (arguments[1].weight() > pattern_size_max) return arguments.fail(1, "is longer than 64 KiB");
+    if (!arguments.spend(16 * arguments[1].weight())) return {};
     RE2::Options options;
     options.set_log_errors(false);
     const RE2 pattern{arguments.text(1), options};
+    // A pattern is too large once its program has filled RE2's memory.
+    constexpr int program_size_max = 500'000;
+    const bool too_large = pattern.error_code() == RE2::ErrorPatternTooLarge;
+    const auto program =
+        static_cast<std::size_t>(too_large ? program_size_max : std::max(pattern.ProgramSize(), 0));
+    if (!arguments.spend(8 * program + text.size() * program / 64)) return {};
     if (!pattern.ok()) return arguments.fail(1, "is no regular expression: " + pattern.error());
     std::vector<re2::StringPiece> groups(
         static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1);
@@ -145,6 +160,10 @@ Value regex_replace(Arguments& arguments) {
     bool matched_before = false;
     while (at <= text.size() && pattern.Match(text, at, text.size(), RE2::UNANCHORED, groups.data(),
                                               static_cast<int>(groups.size()))) {
+        // The search for each match may have read all the rest of the text.
+        if (!arguments.spend(groups.size() + replacement.size() + (text.size() - at) / 64)) {
+            return {};
+        }
         const auto start = static_cast<std::size_t>(groups[0].data() - text.data());
         // Nothing, found right after a match, belongs to that match.
         if (!groups[0].empty() || start != copied || !matched_before) {
@@ -156,7 +175,7 @@ Value regex_replace(Arguments& arguments) {
         at = start + groups[0].size();
         if (groups[0].empty()) ++at;
         while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0U) == 0x80U) ++at;
-        if (result.size() > Value::weight_max) return arguments.fail("the result is too large");
+        if (result.size() > Value::weight_max) return arguments.too_large();
     }
     result.append(text, copied);
     return Value::string(std::move(result));
@@ -165,14 +184,18 @@ Value regex_replace(Arguments& arguments) {
 Value split(Arguments& arguments) {
     const std::string separator = arguments.text(0);
     const std::string text = arguments.text(1);
+    if (!spend_on_search(arguments, text, separator)) return {};
+    constexpr std::size_t count_max = Value::weight_max / Value::weight_each;
     List parts;
     if (separator.empty()) {
         for (const char32_t c : code_points_of(text)) {
+            if (parts.size() == count_max) return arguments.too_large();
             parts.push_back(Value::string(utf8_of(std::u32string_view{&c, 1})));
         }
         return Value::list(std::move(parts));
     }
     for (std::size_t at = 0;;) {
+        if (parts.size() == count_max) return arguments.too_large();
         const std::size_t found = text.find(separator, at);
         parts.push_back(Value::string(text.substr(at, found - at)));
         if (found == std::string::npos) return Value::list(std::move(parts));
@@ -181,31 +204,31 @@ Value split(Arguments& arguments) {
 }
 
 Value strlen_of(Arguments& arguments) {
-    return Value::number(static_cast<std::int64_t>(character_count(arguments.text(0))));
+    const std::string text = arguments.text(0);
+    if (!arguments.spend_on_characters(text)) return {};
+    return Value::number(static_cast<std::int64_t>(character_count(text)));
 }
 
 Value strrev(Arguments& arguments) {
     const std::string text = arguments.text(0);
-    const std::vector<std::string_view> characters = characters_of(text);
-    std::string result;
-    for (auto one = characters.rbegin(); one != characters.rend(); ++one) result += *one;
-    return Value::string(std::move(result));
+    if (!arguments.spend_on_characters(text)) return {};
+    return Value::string(reversed_characters(text));
 }
 
 // substr(text, offset, length): a negative offset counts from the end; a negative length means the
 // rest.
 Value substr(Arguments& arguments) {
     const std::string text = arguments.text(0);
-    const std::vector<std::string_view> characters = characters_of(text);
-    const auto size = static_cast<std::int64_t>(characters.size());
     std::int64_t start = arguments.integer(1);
     const std::int64_t length = arguments.integer(2);
-    if (start < 0) start = std::max<std::int64_t>(0, start + size);
-    std::string result;
-    for (std::int64_t i = start; i < size && (length < 0 || i - start < length); ++i) {
-        result += characters[static_cast<std::size_t>(i)];
+    if (!arguments.spend_on_characters(text)) return {};
+    if (start < 0) {
+        start = std::max<std::int64_t>(0, start + static_cast<std::int64_t>(character_count(text)));
     }
-    return Value::string(std::move(result));
+    std::string_view rest = text;
+    take_characters(rest, static_cast<std::size_t>(start));
+    if (length >= 0) rest = take_characters(rest, static_cast<std::size_t>(length));
+    return Value::string(std::string{rest});
 }
 
 template <class Removed>
@@ -217,9 +240,10 @@ Value trimmed(const std::string& text, Removed removed) {
 }
 
 Value trim(Arguments& arguments) {
-    const std::u32string set = code_points_of(arguments.text(1));
+    std::u32string set = code_points_of(arguments.text(1));
+    std::ranges::sort(set);
     return trimmed(arguments.text(0),
-                   [&](char32_t c) { return set.find(c) != std::u32string::npos; });
+                   [&](char32_t c) { return std::ranges::binary_search(set, c); });
 }
 
 Value trimprefix(Arguments& arguments) {

@@ -91,6 +91,8 @@ void append_yaml(std::string& out, const Value& value, std::size_t indentation, 
 
 Value yamlencode(Arguments& arguments) {
     const Value& value = arguments[0];
+    // Each line is indented by its depth.
+    if (!arguments.spend(value.weight() * value.depth())) return {};
     std::string text;
     append_yaml(text, value, 0, false);
     // A bare word could go on in a next line: the end of the document is marked.
@@ -101,6 +103,8 @@ Value yamlencode(Arguments& arguments) {
 Value yamldecode(Arguments& arguments) {
     const YamlReader read = arguments.inputs().read_yaml;
     if (read == nullptr) return arguments.fail("is not available here: the host reads no YAML");
+    constexpr std::size_t cost_of_a_byte = 12;  // the library is slow
+    if (!arguments.spend(arguments[0].weight() * cost_of_a_byte)) return {};
     tl::expected<Value, std::string> value = read(arguments.text(0));
     if (!value) return arguments.fail(0, "is no YAML: " + value.error());
     return std::move(*value);

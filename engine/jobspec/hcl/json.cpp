@@ -63,6 +63,11 @@ private:
     }
 
     Value parse(std::size_t depth) {
+        constexpr std::size_t count_max = Value::weight_max / Value::weight_each;
+        if (++value_count_ > count_max) {
+            fail_here("more than " + std::to_string(count_max) + " values");
+            return {};
+        }
         skip_blanks();
         if (error_ || at_.at_end()) {
             fail_expected("a value");
@@ -199,6 +204,7 @@ private:
     }
 
     const SourceText& source_;
+    std::size_t value_count_ = 0;
     Lexer at_;  // used for its position only
     std::optional<Diagnostic> error_{};
 };

@@ -81,6 +81,7 @@ struct DepthOfChildren {
 // A tree is as deep as its longest chain, and chains such as a + b + c + ... need no nesting in the
 // text: so the depth of the result is bounded here, besides that of the recursion.
 ExpressionPtr Parser::make(const Range& range, ExpressionNode node) {
+    check_part_count(++parts_, range);
     const std::uint32_t depth = 1 + std::visit(DepthOfChildren{}, node);
     if (depth > limits_.expression_depth_max) {
         fail(range, "expression is too deep",

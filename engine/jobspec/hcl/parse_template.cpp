@@ -109,6 +109,7 @@ void Parser::unicode_escape(std::string& text, std::size_t digits) {
 
 // At `${`, `%{` or one of their escapes: takes it and says so.
 bool Parser::template_sequence(std::vector<TemplateItem>& items) {
+    check_part_count(items.size(), Range{lexer_.position(), lexer_.position()});
     if (dialect_ == Dialect::config) return false;
     if (lexer_.starts_with("$${") || lexer_.starts_with("%%{")) {
         literal_text(items, lexer_.position()) += lexer_.starts_with("$") ? "${" : "%{";

@@ -6,13 +6,9 @@
 
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
+#include "engine/jobspec/hcl/limits.hpp"
 
 namespace drover::hcl {
-namespace {
-
-constexpr std::size_t label_count_max = 8;
-
-}  // namespace
 
 Parser::Parser(std::shared_ptr<const SourceText> source, Dialect dialect, const ParseLimits& limits)
     : source_{std::move(source)}, dialect_{dialect}, limits_{limits}, lexer_{source_->text} {}
@@ -123,6 +119,12 @@ bool Parser::check_source() {
     return false;
 }
 
+void Parser::check_part_count(std::size_t count, const Range& range) {
+    if (count <= part_count_max || error_) return;
+    fail(range, "the text has more than " + std::to_string(part_count_max) + " parts",
+         "each block, value, operation and line of a heredoc is one; split the text");
+}
+
 Outcome<File> Parser::file() {
     File file{source_, {}};
     if (check_source()) file.body = body(true);
@@ -201,6 +203,11 @@ void Parser::attribute(Body& into, std::string name, const Range& name_range, Se
 }
 
 void Parser::block(Body& into, std::string type, const Range& type_range) {
+    check_part_count(++parts_, type_range);
+    // Stored policies are not refused: only a body that is evaluated has this limit there.
+    if (dialect_ == Dialect::hcl2 && into.blocks.size() == block_count_max) {
+        return fail(type_range, too_many_blocks());
+    }
     Block result{std::move(type), type_range, {}, {}};
     while (!at(TokenKind::open_brace)) {
         std::optional<Label> label = name_or_string();

@@ -67,6 +67,8 @@ private:
     void fail_quoted_name();
     void explain_interpolation();
     bool check_source();
+    // Fails the parser if `count` parts of a text are more than the limit.
+    void check_part_count(std::size_t count, const Range& range);
 
     // Bodies.
     Body body(bool top);
@@ -126,6 +128,7 @@ private:
     bool skip_newlines_ = false;
     std::uint32_t block_depth_ = 0;
     std::uint32_t expression_depth_ = 0;
+    std::size_t parts_ = 0;  // the blocks and expressions so far
     std::optional<Diagnostic> error_{};
 };
 

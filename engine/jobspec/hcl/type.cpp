@@ -58,12 +58,25 @@ tl::unexpected<std::string> inside(const std::string& where, const std::string& 
     return tl::unexpected{"in " + where + ": " + message};
 }
 
+// Each element gains the optional members of its type, so a result can be far larger than its
+// value.
+bool grows_too_large(std::size_t& weight, const Value& element) {
+    weight += element.weight();
+    return weight > Value::weight_max;
+}
+
+tl::unexpected<std::string> oversized() {
+    return tl::unexpected{std::string{"the converted value is larger than 32 MiB"}};
+}
+
 tl::expected<Value, std::string> convert_list(const Value& value, const Type& type) {
     if (!value.is_list()) return mismatch(value, type);
     List items;
+    std::size_t weight = 0;
     for (const Value& item : value.as_list()) {
         auto converted = convert(item, type.elements[0]);
         if (!converted) return inside("element " + std::to_string(items.size()), converted.error());
+        if (grows_too_large(weight, *converted)) return oversized();
         items.push_back(std::move(*converted));
     }
     if (type.kind == Kind::set) {
@@ -76,9 +89,11 @@ tl::expected<Value, std::string> convert_list(const Value& value, const Type& ty
 tl::expected<Value, std::string> convert_map(const Value& value, const Type& type) {
     if (!value.is_object()) return mismatch(value, type);
     Object members;
+    std::size_t weight = 0;
     for (const auto& [name, member] : value.as_object()) {
         auto converted = convert(member, type.elements[0]);
         if (!converted) return inside("\"" + name + "\"", converted.error());
+        if (grows_too_large(weight, *converted)) return oversized();
         members.emplace(name, std::move(*converted));
     }
     return Value::object(std::move(members));
@@ -87,6 +102,7 @@ tl::expected<Value, std::string> convert_map(const Value& value, const Type& typ
 tl::expected<Value, std::string> convert_object(const Value& value, const Type& type) {
     if (!value.is_object()) return mismatch(value, type);
     Object members;
+    std::size_t weight = 0;
     for (const auto& [name, member_type] : type.members) {
         const Value* member = value.get(name);
         if (member == nullptr) {
@@ -98,6 +114,7 @@ tl::expected<Value, std::string> convert_object(const Value& value, const Type& 
         }
         auto converted = convert(*member, member_type);
         if (!converted) return inside("\"" + name + "\"", converted.error());
+        if (grows_too_large(weight, *converted)) return oversized();
         members.emplace(name, std::move(*converted));
     }
     return Value::object(std::move(members));
@@ -110,9 +127,11 @@ tl::expected<Value, std::string> convert_tuple(const Value& value, const Type& t
                               std::to_string(value.as_list().size())};
     }
     List items;
+    std::size_t weight = 0;
     for (std::size_t i = 0; i < type.elements.size(); ++i) {
         auto converted = convert(value.as_list()[i], type.elements[i]);
         if (!converted) return inside("element " + std::to_string(i), converted.error());
+        if (grows_too_large(weight, *converted)) return oversized();
         items.push_back(std::move(*converted));
     }
     return Value::list(std::move(items));

@@ -186,6 +186,8 @@ std::size_t Value::weight() const {
     if (is_string()) return add_weights(weight_each, as_string().size());
     if (is_list()) return std::get<std::shared_ptr<const ListData>>(data_)->weight;
     if (is_object()) return std::get<std::shared_ptr<const ObjectData>>(data_)->weight;
+    // A decimal is kept apart, and 1e300 is written out with all its zeros.
+    if (is_number() && !as_number().is_integer()) return 8 * weight_each;
     return weight_each;
 }
 
