@@ -1,11 +1,14 @@
 // Defaults of services and checks, and their names.
+#include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/canonicalise.hpp"
 
 namespace drover::jobspec {
 namespace {
 
+// Stops once the name is beyond its bound, which validation then reports: each of the names that
+// are filled in may hold further placeholders.
 void replace_all(std::string& text, std::string_view from, const std::string& to) {
-    for (std::size_t at = text.find(from); at != std::string::npos;
+    for (std::size_t at = text.find(from); at != std::string::npos && text.size() <= name_bytes_max;
          at = text.find(from, at + to.size())) {
         text.replace(at, from.size(), to);
     }

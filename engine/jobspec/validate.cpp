@@ -3,6 +3,7 @@
 
 #include "engine/cron/expression.hpp"
 #include "engine/cron/schedule.hpp"
+#include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/effects.hpp"
 #include "engine/jobspec/validator.hpp"
 
@@ -157,9 +158,15 @@ bool escapes(std::string_view path, std::int64_t levels) {
 
 Validation validate(const schema::Job& job, const ValidationLimits& limits) {
     Validation validation;
+    // The other rules would take long on a job that is beyond a bound.
+    if (auto within = check_bounds(job); !within) return {{std::move(within.error().message)}, {}};
     const Findings findings{validation, {}};
     validate_identity(job, findings);
     validate_numbers(job, limits, findings);
+    if (auto within = check_workload(job); !within) {
+        validation.errors.push_back(std::move(within.error().message));
+        return validation;
+    }
     validate_ui(job, findings);
     validate_kind(job, limits, findings);
     validate_constraints(job.constraints(), Level::job, findings);
