@@ -225,7 +225,8 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     });
     const auto seed = io::entropy_seed();
     if (!seed) return tl::unexpected{seed.error()};
-    const server::Config engine_told = engine_config(std::move(bootstrap));
+    server::Config engine_told = engine_config(std::move(bootstrap));
+    engine_told.interrupted_evaluations = plan_markers_.open(config_.server_dir() + "/planning");
     auto engine = server::Server::recover(engine_told, std::move(durable_), io::now(), *seed);
     if (!engine) return tl::unexpected{engine.error()};
     for (const io::SnapshotFile& file : damaged_) {
@@ -506,9 +507,20 @@ void ServerHost::compute(server::ComputePlan effect) {
     worker.thread.deliver([this, &planner = worker.planner, effect = std::move(effect)] {
         const Instant began = io::now();
         meter_.began_plan(effect.worker, effect.evaluation, began);
-        auto output = planner.compute(effect);
+        const auto cancelled = [&] {
+            if (!running_ || !effect.asker) return !running_;
+            const std::lock_guard lock{mutex_};
+            return !asked_.contains(effect.asker->value());
+        };
+        // The evaluation of a `job plan` is not stored, so no restart would plan it again.
+        const std::string& evaluation = effect.evaluation->id();
+        if (!effect.asker) plan_markers_.begin(effect.worker, evaluation);
+        auto output = planner.compute(effect, cancelled);
+        const bool finished = running_;
+        if (!effect.asker) plan_markers_.end(effect.worker, evaluation, finished);
         meter_.ended_plan(effect.worker, effect.evaluation->type(), began);
-        engine_->deliver(server::PlanComputed{effect.work, std::move(output)});
+        // A plan that the shutdown has cancelled must not fail its evaluation.
+        if (finished) engine_->deliver(server::PlanComputed{effect.work, std::move(output)});
     });
 }
 

@@ -16,6 +16,7 @@
 
 #include "agent/config.hpp"
 #include "agent/metrics/server_meter.hpp"
+#include "agent/plan_markers.hpp"
 #include "agent/secrets/reception.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/membership/address_book.hpp"
@@ -191,6 +192,7 @@ private:
     std::atomic<bool> running_{false};
 
     io::WorkerPool queries_{{.threads = 2}};
+    PlanMarkers plan_markers_;
     struct SchedulingWorker {
         server::Planner planner;  // of the thread below
         io::WorkerPool thread{{.threads = 1}};

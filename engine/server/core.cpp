@@ -6,6 +6,7 @@
 
 #include "engine/base/match.hpp"
 #include "engine/server/feature_level.hpp"
+#include "engine/server/long_job_ids.hpp"
 #include "engine/server/own_region.hpp"
 #include "engine/server/snapshot.hpp"
 
@@ -188,7 +189,7 @@ void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& mess
 
 void Server::Core::on(Step& step, const RequestReceived& input) {
     if (says_that_it_leaves(*config_.self, *input.request)) belonging_.want_to_leave(input.ticket);
-    accept(step, input.ticket, input.request);
+    accept(step, input.ticket, with_whole_job_id(view(), input.request));
 }
 
 void Server::Core::on(Step& step, const WriteFailed& input) {
@@ -197,6 +198,8 @@ void Server::Core::on(Step& step, const WriteFailed& input) {
 }
 
 void Server::Core::on(Step& step, const PlanComputed& input) {
+    // A blocked evaluation is planned many times, and this plan shows that it crashes no server.
+    std::erase(config_.interrupted_evaluations, input.output->evaluation().id());
     const auto purpose = plans_.take(input.work);
     if (!purpose) return;
     std::visit(

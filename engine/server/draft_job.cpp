@@ -3,12 +3,13 @@
 #include <utility>
 
 #include "engine/cron/schedule.hpp"
+#include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/draft.hpp"
-#include "engine/state/catalog.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/scheduler_configuration.hpp"
 
@@ -39,13 +40,26 @@ void keep_resources(const state::StateView& view, schema::Job& job) {
     const state::JobPtr stored = view.job(state::key_of(job));
     if (!stored) return;
     for (schema::TaskGroup& group : *job.mutable_task_groups()) {
-        const schema::TaskGroup* const before = state::group_named(*stored, group.name());
+        const schema::TaskGroup* const before = state::indexed_group(stored, group.name());
         if (before == nullptr) continue;
         for (schema::Task& task : *group.mutable_tasks()) {
             const auto found = std::ranges::find(before->tasks(), task.name(), &schema::Task::name);
             if (found != before->tasks().end()) *task.mutable_resources() = found->resources();
         }
     }
+}
+
+// The counts and resources that a job keeps of its stored version multiply like its own.
+Result<void> check_preserved(const DraftContext& context, const schema::Job& job) {
+    const auto& request = context.request.register_job();
+    const state::JobPtr stored = context.view.job(state::key_of(job));
+    if (!stored || (!request.preserve_counts() && !request.preserve_resources())) return {};
+    schema::Job kept = job;
+    for (schema::TaskGroup& group : *kept.mutable_task_groups()) {
+        const schema::TaskGroup* const before = state::indexed_group(stored, group.name());
+        if (before != nullptr && request.preserve_counts()) group.set_count(before->count());
+    }
+    return jobspec::check_workload(kept);
 }
 
 // A job that keeps its times keeps its rhythm: what is due already is not put off.
@@ -110,8 +124,12 @@ void warn_of_idle_memory_max(const state::StateView& view, const schema::Job& jo
 // Source of the usual size is kept, and nobody waits for a job because of it.
 std::string keep_source(const DraftContext& context, schema::JobRegistration& body) {
     const auto& request = context.request.register_job();
-    const std::size_t size = request.submission().source().size();
-    if (size == 0 || state::effective_level(context.view.feature_level()) < 3) return {};
+    const schema::JobSubmission& submission = request.submission();
+    if (submission.source().empty() || state::effective_level(context.view.feature_level()) < 3) {
+        return {};
+    }
+    std::size_t size = submission.source().size() + submission.variables().size();
+    for (const auto& flag : submission.variable_flags()) size += 1 + flag.ByteSizeLong();
     const std::size_t source_bytes_max = context.job_bounds.source_bytes_max;
     if (size > source_bytes_max) {
         return "the source of the job has " + std::to_string(size) +
@@ -195,6 +213,7 @@ Result<Draft> draft_register_job(const DraftContext& context) {
     schema::Job& job = admitted->job;
     keep_origin(context, job);
     if (request.preserve_resources()) keep_resources(context.view, job);
+    if (auto within = check_preserved(context, job); !within) return tl::unexpected{within.error()};
     if (auto due = next_launch(job, context.zones, context.mint.wall); !due) {
         return tl::unexpected{due.error()};
     }
@@ -222,6 +241,13 @@ Result<Draft> draft_deregister_job(const DraftContext& context) {
     const state::JobKey key{namespace_of(context.request), request.job_id()};
     if (key.id.empty()) return fail(Errc::invalid_argument, "job_id is empty; name the job");
     const state::JobPtr stored = context.view.job(key);
+    const std::size_t longest = std::max(key.id.size(), key.namespace_.size());
+    // The children of a job have longer ids than their parent, and earlier releases had no limit.
+    if (!stored && longest > jobspec::name_bytes_max && !has_work(context.view, key)) {
+        return fail(Errc::invalid_argument,
+                    "no such job is stored: its id or namespace has " + std::to_string(longest) +
+                        " bytes, and the limit is " + std::to_string(jobspec::name_bytes_max));
+    }
     auto entry = entry_for(context);
     auto& body = *entry->mutable_deregister_job();
     body.set_namespace_(key.namespace_);

@@ -1,12 +1,14 @@
 // Requests that make a job out of one that is stored: a dispatch of a parameterised job, and a
 // launch of a periodic one before its time. See draft.hpp; nomad-semantics 2.10, 2.11.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "engine/base/quoted.hpp"
 #include "engine/control/periodic.hpp"
 #include "engine/cron/schedule.hpp"
+#include "engine/jobspec/bounds.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/draft.hpp"
 #include "engine/state/children.hpp"
@@ -89,13 +91,15 @@ Result<void> check_rest(const schema::Job& parent, const schema::DispatchJobRequ
 }
 
 void merge_meta(schema::Job& child, const schema::DispatchJobRequest& request) {
-    for (const auto& pair : request.meta()) {
-        auto& meta = *child.mutable_meta();
-        const auto known =
-            std::ranges::find_if(meta, [&](const auto& one) { return one.key() == pair.key(); });
-        *(known != meta.end() ? &*known : meta.Add()) = pair;
+    std::map<std::string, std::string> merged;
+    for (const auto& pair : child.meta()) merged.emplace(pair.key(), pair.value());
+    for (const auto& pair : request.meta()) merged[pair.key()] = pair.value();
+    child.clear_meta();
+    for (auto& [key, value] : merged) {
+        auto& pair = *child.add_meta();
+        pair.set_key(key);
+        pair.set_value(std::move(value));
     }
-    std::ranges::sort(*child.mutable_meta(), {}, [](const auto& one) { return one.key(); });
 }
 
 schema::Job dispatched_child(const DraftContext& context, const schema::Job& parent) {
@@ -142,6 +146,9 @@ Result<Draft> draft_dispatch_job(const DraftContext& context) {
     auto entry = entry_for(context);
     auto& body = *entry->mutable_register_job();
     *body.mutable_job() = dispatched_child(context, *parent);
+    if (auto within = jobspec::check_workload(body.job()); !within) {
+        return tl::unexpected{within.error()};
+    }
     if (!only_a_parent(body.job())) {
         *body.mutable_evaluation() =
             control::new_evaluation(context.mint, body.job(), "job-register");
@@ -162,6 +169,9 @@ Result<Draft> draft_force_periodic_job(const DraftContext& context) {
     }
     auto entry = entry_for(context);
     control::fill_launch(*entry->mutable_register_job(), *parent, context.mint.wall, context.mint);
+    if (auto within = jobspec::check_workload(entry->register_job().job()); !within) {
+        return tl::unexpected{within.error()};
+    }
     return Draft{sealed(std::move(entry))};
 }
 

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "engine/jobspec/bounds.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/server/draft.hpp"
@@ -124,6 +125,7 @@ Result<Draft> draft_scale_job(const DraftContext& context) {
         if (!checked) return tl::unexpected{checked.error()};
     }
     group->set_count(static_cast<std::int32_t>(request.count()));
+    if (auto within = jobspec::check_workload(job); !within) return tl::unexpected{within.error()};
     // It was admitted when it was registered; only its count, which was judged here, is another.
     auto entry = next_version(context, std::move(job), "job-scaling");
     // Below the second level nobody could apply it.

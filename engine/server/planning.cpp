@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/server/core.hpp"
+#include "engine/server/plan_crashes.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::server {
@@ -30,6 +31,9 @@ void Server::Core::offer_workers() {
 }
 
 void Server::Core::order_plan(Step& step, const control::PlanWanted& wanted) {
+    if (auto failure = fail_if_crashing(step, config_, *wanted.evaluation)) {
+        return leadership_->leader.plan_computed(wanted.work, std::move(failure));
+    }
     const bool here = !wanted.worker || wanted.worker->server == raft_.id().value();
     const std::uint32_t worker = wanted.worker ? wanted.worker->number : 0;
     if (!here) {
@@ -46,7 +50,8 @@ void Server::Core::order_plan(Step& step, const control::PlanWanted& wanted) {
     const WorkId work{++last_work_};
     plans_.begin(work, PlanForLane{wanted.work});
     step.emit(ComputePlan{work, wanted.view, wanted.evaluation, wanted.wall, wanted.seed,
-                          node_order_, worker, wanted.nodes});
+                          node_order_, worker_for(config_, *wanted.evaluation, worker),
+                          wanted.nodes});
 }
 
 void Server::Core::on(Step&, const PlanResponse& response) {
@@ -62,10 +67,16 @@ void Server::Core::on(Step&, raft::RaftId from, const PlanRequest& request) {
 
 void Server::Core::plan_for_leader(Step& step) {
     for (const auto& [leader, request] : plans_.take_due(raft_.term(), view().applied_index())) {
+        if (auto failure = fail_if_crashing(step, config_, *request.evaluation)) {
+            step.emit(
+                SendMessage{leader, PlanResponse{request.term, request.work, std::move(failure)}});
+            continue;
+        }
         const WorkId work{++last_work_};
         plans_.begin(work, PlanForLeader{leader, request.term, request.work});
         step.emit(ComputePlan{work, view(), request.evaluation, request.wall, request.seed,
-                              node_order_, request.worker, request.nodes});
+                              node_order_, worker_for(config_, *request.evaluation, request.worker),
+                              request.nodes});
     }
 }
 

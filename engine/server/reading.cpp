@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/jobspec/bounds.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/draft.hpp"
 #include "engine/server/job_trial.hpp"
@@ -87,6 +88,9 @@ void Server::Core::finish_read(Step& step, RequestKey key) {
         return route(step, key);
     }
     if (!admit_read(step, key)) return;
+    if (auto within = jobspec::check_bounds(*pending.request); !within) {
+        return refuse(step, key, std::move(within.error()));
+    }
     if (pending.request->has_plan_job()) return plan_job(step, key);
     const schema::Query& query = pending.request->query();
     if (answer_own(step, key)) return;
@@ -178,13 +182,19 @@ void Server::Core::plan_job(Step& step, RequestKey key) {
     plans_.begin(work, std::move(trial->purpose));
     requests_.move(key, Phase::planning);
     requests_.wake_at(key, pending.deadline);
-    step.emit(ComputePlan{work, std::move(trial->after), std::move(trial->evaluation), step.wall,
-                          id_prng_.next(), node_order_});
+    ComputePlan plan{work,      std::move(trial->after), std::move(trial->evaluation),
+                     step.wall, id_prng_.next(),         node_order_};
+    if (const auto* ticket = std::get_if<Ticket>(&pending.origin)) plan.asker = *ticket;
+    step.emit(std::move(plan));
 }
 
 void Server::Core::job_planned(Step& step, const PlanForRequest& planned_for,
                                const schema::SchedulerOutput& output) {
     if (!requests_.is(planned_for.request, Phase::planning)) return;
+    if (output.evaluation().status() == "failed") {
+        return refuse(step, planned_for.request,
+                      {Errc::invalid_argument, output.evaluation().status_description()});
+    }
     schema::Response response = new_response(*requests_.at(planned_for.request).request);
     response.set_index(view().applied_index());
     fill_planned(response, planned_for, output);

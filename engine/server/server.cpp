@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "engine/jobspec/bounds.hpp"
+#include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/placement/plan_memory.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "engine/schema/entry.pb.h"
@@ -74,7 +76,28 @@ Planner& Planner::operator=(Planner&&) noexcept = default;
 Planner::~Planner() = default;
 
 std::shared_ptr<const schema::SchedulerOutput> Planner::compute(const ComputePlan& plan) {
+    return compute(plan, {});
+}
+
+std::shared_ptr<const schema::SchedulerOutput> Planner::compute(const ComputePlan& plan,
+                                                                std::function<bool()> cancelled) {
+    const auto failed = [&plan](std::string description) {
+        return std::make_shared<const schema::SchedulerOutput>(
+            scheduler::failed_plan(*plan.evaluation, plan.wall, std::move(description)));
+    };
+    if (cancelled && cancelled()) return failed("planning was cancelled");
+    // An earlier release may have stored a job that is beyond a limit. Stopping it takes no more
+    // work than it has allocations.
+    const state::JobPtr job =
+        plan.view.job({plan.evaluation->namespace_(), plan.evaluation->job_id()});
+    if (job && !job->stop()) {
+        if (auto within = jobspec::check_workload(*job, plan.view.node_count()); !within) {
+            return failed("the job is too large to plan, and its allocations stay as they are: " +
+                          within.error().message);
+        }
+    }
     scheduler::PlanInputs inputs;
+    inputs.cancelled = std::move(cancelled);
     inputs.wall = plan.wall;
     inputs.seed = plan.seed;
     inputs.order = plan.order;

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/jobspec/bounds.hpp"
+
 namespace drover::server {
 namespace {
 
@@ -119,6 +121,9 @@ const Write* find_write(const schema::Request& request) {
 bool is_write(const schema::Request& request) { return find_write(request) != nullptr; }
 
 Result<Draft> draft(const DraftContext& context) {
+    if (auto within = jobspec::check_bounds(context.request); !within) {
+        return tl::unexpected{std::move(within.error())};
+    }
     const Write* const write = find_write(context.request);
     if (write != nullptr && write->draft != nullptr) return write->draft(context);
     return fail(Errc::invalid_argument, "the request has no body that changes anything");

@@ -1,0 +1,42 @@
+// Completes the beginning of a very long job id. See long_job_ids.hpp.
+#include "engine/server/long_job_ids.hpp"
+
+#include "engine/jobspec/bounds.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/server/draft.hpp"
+
+namespace drover::server {
+namespace {
+
+// The id of the job that the request reads or stops. The accessors of the other kinds return "".
+const std::string& job_id_in(const schema::Request& request) {
+    const schema::Query& query = request.query();
+    for (const std::string* id :
+         {&query.job(), &query.job_summary(), &query.job_versions(), &query.job_evaluations(),
+          &query.job_latest_deployment(), &query.job_allocations().job_id(),
+          &query.job_deployments().job_id()}) {
+        if (!id->empty()) return *id;
+    }
+    return request.deregister_job().job_id();
+}
+
+}  // namespace
+
+RequestPtr with_whole_job_id(const state::StateView& view, RequestPtr request) {
+    const std::string& given = job_id_in(*request);
+    if (given.size() <= jobspec::name_bytes_max) return request;
+    const state::JobKey key{namespace_of(*request), given};
+    state::JobPtr only;
+    for (const state::JobPtr& job : view.jobs_from(key)) {
+        if (job->namespace_() != key.namespace_ || !job->id().starts_with(given)) break;
+        if (only || job->id() == given) return request;
+        only = job;
+    }
+    if (!only) return request;
+    auto completed = std::make_shared<schema::Request>(*request);
+    // The copy is not const, and its id is not empty, so this is no shared default.
+    const_cast<std::string&>(job_id_in(*completed)) = only->id();
+    return completed;
+}
+
+}  // namespace drover::server

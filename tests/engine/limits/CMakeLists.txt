@@ -1,0 +1,1 @@
+drover_test(engine_limits_test server_test_cluster engine_client)
