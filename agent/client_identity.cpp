@@ -12,6 +12,7 @@
 #include "engine/schema/request.pb.h"
 #include "io/clock.hpp"
 #include "io/durable_file.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::agent {
 namespace {
@@ -36,7 +37,7 @@ Result<std::string> outcome_of_call(const client::ResponsePtr& response,
 }
 
 std::string introduction_in(const std::string& file) {
-    auto bytes = io::read_file(file, 0, introduction_bytes_max);
+    auto bytes = io::read_whole_file(file, introduction_bytes_max);
     if (!bytes) {
         if (bytes.error().code != Errc::not_found)
             log(LogLevel::warn, "client.identity", bytes.error().message);

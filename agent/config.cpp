@@ -14,6 +14,7 @@
 #include "drivers/topology.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "io/durable_file.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::agent {
 namespace {
@@ -81,7 +82,7 @@ Result<void> merge_values(Config& config, const ConfigSource& source, const hcl:
 }
 
 Result<void> merge_file(Config& config, const std::string& path) {
-    const auto text = io::read_file(path, 0, file_size_max);
+    const auto text = io::read_whole_file(path, file_size_max);
     if (!text) return tl::unexpected{text.error()};
     const auto readable = hcl::utf8_text(*text);
     if (!readable) return fail(Errc::invalid_argument, path + ": " + readable.error());

@@ -11,6 +11,7 @@
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/durable_file.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::agent {
 namespace gossip {
@@ -126,7 +127,7 @@ GossipKeyring::GossipKeyring(std::filesystem::path file, std::vector<std::string
 Result<std::shared_ptr<GossipKeyring>> GossipKeyring::open(std::filesystem::path file,
                                                            const std::string& first_key) {
     std::vector<std::string> keys;
-    if (const auto bytes = io::read_file(file, 0, gossip::keyring_bytes_max)) {
+    if (const auto bytes = io::read_whole_file(file, gossip::keyring_bytes_max)) {
         keys = gossip::keys_in(*bytes);
         if (keys.empty()) {
             return fail(Errc::corrupt, file.string() +

@@ -10,6 +10,7 @@
 #include "io/durable_file.hpp"
 #include "io/openssl.hpp"
 #include "io/own_chain.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::io {
 namespace {
@@ -24,7 +25,7 @@ tl::unexpected<Error> refused(const std::string& file, const std::string& why) {
 }
 
 Result<std::string> read_pem(const std::string& file) {
-    auto text = read_file(file, 0, file_size_max);
+    auto text = read_whole_file(file, file_size_max);
     if (text && (text->starts_with("\xff\xfe") || text->starts_with("\xfe\xff")))
         return refused(file, "is saved as UTF-16; save it as UTF-8");
     if (text) return text;

@@ -11,6 +11,7 @@
 #include "io/certificate_authority.hpp"
 #include "io/clock.hpp"
 #include "io/durable_file.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::agent::cli {
 namespace certificates {
@@ -53,7 +54,7 @@ void add_once(Names& names, const std::string& name) {
 }
 
 Result<std::string> read_pem(const std::string& file) {
-    const auto bytes = io::read_file(file, 0, pem_bytes_max);
+    const auto bytes = io::read_whole_file(file, pem_bytes_max);
     if (!bytes) return bytes;
     auto pem = hcl::utf8_text(*bytes);
     if (!pem) return fail(Errc::invalid_argument, file + ": " + pem.error());
