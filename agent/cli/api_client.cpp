@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "agent/cli/input_text.hpp"
+#include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 
 namespace drover::agent::cli {
@@ -121,7 +122,12 @@ std::string general_setting(const Flags& flags, std::string_view flag) {
     return setting(flags, flag);
 }
 
-std::string segment(const std::string& text) { return io::percent_encode(text); }
+// Only a job that an earlier release stored can have a longer name than a header holds. Servers
+// find it by the beginning of its id (engine/server/long_job_ids.hpp).
+std::string segment(const std::string& text) {
+    constexpr std::size_t bytes_max = 16'000;
+    return io::percent_encode(cut_text(text, bytes_max));
+}
 
 Result<ApiClient> ApiClient::create(const Flags& flags, Duration silence) {
     ApiClient client;

@@ -14,6 +14,7 @@
 #include "engine/server/forced_members.hpp"
 #include "engine/storage/layout.hpp"
 #include "io/durable_file.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::agent::offline {
 namespace {
@@ -62,7 +63,7 @@ Result<server::DurableState> read_durable(const fs::path& data_dir) {
 
 // None where there is no file.
 Result<std::optional<Worked>> work_out(const fs::path& data_dir) {
-    const auto text = io::read_file(peers_file(data_dir), 0, file_size_max);
+    const auto text = io::read_whole_file(peers_file(data_dir), file_size_max);
     if (!text && text.error().code == Errc::not_found) return std::optional<Worked>{};
     if (!text) return tl::unexpected{text.error()};
     const auto self = own_id(data_dir);

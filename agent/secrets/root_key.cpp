@@ -16,6 +16,7 @@
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 #include "io/durable_file.hpp"
+#include "io/whole_file.hpp"
 
 namespace drover::agent::secrets {
 namespace {
@@ -86,7 +87,7 @@ Result<SecretBytes> read_key_file(const std::string& key_file) {
                         "; every server needs the same file, and `openssl rand -base64 32` "
                         "makes the first one");
     };
-    auto bytes = io::read_file(key_file, 0, key_file_bytes_max);
+    auto bytes = io::read_whole_file(key_file, key_file_bytes_max);
     if (!bytes) return refuse(bytes.error().message);
     auto text = hcl::utf8_text(std::move(*bytes));
     if (!text) return refuse(text.error());

@@ -8,6 +8,7 @@
 #include "engine/schema/snapshot.pb.h"
 #include "engine/schema/wire_fields.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/group_index.hpp"
 #include "engine/state/row_hash.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/state/snapshot_records.hpp"
@@ -142,7 +143,7 @@ Result<void> read_allocations(Sections& sections, TableWriter& write) {
     JobRecords jobs;
     auto done = read_rows<schema::Job>(sections, AllocationJobs::name, [&jobs](JobPtr row) {
         AllocationJobKey key{key_of(*row), row->create_index(), row->version()};
-        return jobs.emplace(std::move(key), std::move(row)).second;
+        return jobs.emplace(std::move(key), with_group_index(std::move(row))).second;
     });
     if (!done) return done;
     return read_rows<schema::Allocation>(
@@ -160,6 +161,8 @@ Result<void> read_tables(Sections& sections, TableWriter& write) {
         if (!done) return;
         done = read_rows<typename Kind::Row>(sections, kind.name, [&](Kind::Pointer row) {
             if (!Kind::is_sound(*row)) return false;
+            if constexpr (std::is_same_v<typename Kind::Row, schema::Job>)
+                row = with_group_index(std::move(row));
             write.put<Kind>(std::move(row));
             return true;
         });
