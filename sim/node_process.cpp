@@ -224,12 +224,12 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
 }
 
 void NodeProcess::send_request(World& world, const client::SendRequest& effect) {
+    const bool has_owner = effect.request->register_node().has_owner();
     world.requests.ask(
         world, world.endpoint_of_node(number_), server_, effect.request,
         Duration{effect.request->timeout_ns()},
         [number = number_, agent = agent_incarnation_, ticket = effect.ticket, asked = server_,
-         known = known_with(*effect.request),
-         has_owner = effect.request->register_node().has_owner()](World& later, const Answer& answer) {
+         known = known_with(*effect.request), has_owner](World& later, const Answer& answer) {
             NodeProcess& node = later.nodes[number];
             if (node.agent_incarnation_ != agent) return;
             // The next question goes to another server.

@@ -85,7 +85,8 @@ TEST(TemplateBudget, no_function_multiplies_its_arguments_without_limit) {
          "too large"},
         {R"({{parseYAML (sprig_repeat 9999 (sprig_repeat 199 "["))}})", "too long"},
         {R"({{byTag (sprig_list (sprig_dict "Tags" (loop 99999)))}})", "too large"},
-        {a + R"({{toTOML (sprig_dict $a (parseJSON (print "[" (sprig_repeat 9999 "{},") "{}]")))}})",
+        {a + R"({{toTOML (sprig_dict $a )"
+             R"((parseJSON (print "[" (sprig_repeat 9999 "{},") "{}]")))}})",
          "too large"},
         {"{{loop 9223372036854775000 9223372036854775001}}{{loop 500001}}", "{{loop 500001}}"},
     });

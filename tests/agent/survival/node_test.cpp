@@ -89,7 +89,8 @@ protected:
             }
             config {
               command = "/bin/sh"
-              args = ["-c", "echo $$ >> $NOMAD_ALLOC_DIR/data/$NOMAD_JOB_ID; while echo out; do sleep 1; done"]
+              args = ["-c",
+      "echo $$ >> $NOMAD_ALLOC_DIR/data/$NOMAD_JOB_ID; while echo out; do sleep 1; done"]
             }
             resources {
               cpu = 20
