@@ -4,6 +4,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/state/apply.hpp"
+#include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/names.hpp"
 
@@ -41,7 +42,6 @@ HealthMove health_move(const HealthNote& now, const HealthNote& before) {
 // release 0.3.0, because all servers must reach the same state.
 std::int64_t progress_due(const Context& context, const schema::DeploymentState& state,
                           std::int64_t begins) {
-    constexpr std::uint32_t saturating_level = 4;
     if (context.tables().feature_level >= saturating_level) {
         return saturating_add(begins, state.progress_deadline());
     }

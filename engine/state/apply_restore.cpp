@@ -132,10 +132,8 @@ private:
     std::vector<SnapshotSection> known_, unknown_;
 };
 
-// Servers of earlier releases refuse a restore whose records need repair. Below this level every
-// server must do the same, also when it replays their log.
-constexpr std::uint32_t repairing_restore_level = 4;
-
+// Servers of earlier releases refuse a restore whose records need repair. Below repairing_level
+// every server must do the same, also when it replays their log.
 Result<void> check_records_intact(const std::vector<SnapshotSection>& sections) {
     for (const SnapshotSection& section : sections) {
         const Message* const prototype = record_prototype(section.name);
@@ -189,7 +187,7 @@ Result<void> State::restore(std::uint64_t index, const schema::StateRestoration&
     SectionCollector sections;
     sections.add(from);
     if (auto done = sections.add_pieces(tables_, from); !done) return done;
-    if (tables_.feature_level < repairing_restore_level) {
+    if (tables_.feature_level < repairing_level) {
         if (auto intact = check_records_intact(sections.known()); !intact) return intact;
     }
     auto file = read_snapshot(sections.known(), config_);

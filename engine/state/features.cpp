@@ -45,8 +45,9 @@ constexpr std::array<FeatureLevel, 5> levels{
                  third_types},
     FeatureLevel{4,
                  "0.4.0",
-                 "the secrets of auth methods are encrypted, and a key file also wraps the root "
-                 "keys that were made before it was set",
+                 "the secrets of auth methods are encrypted, a key file also wraps the root "
+                 "keys that were made before it was set, and snapshots with very deeply nested "
+                 "jobs can be restored",
                  {}},
     FeatureLevel{rehearsal_level, "after 0.4.0",
                  "the rehearsal entry, which tests stand behind this level", rehearsal_types}};

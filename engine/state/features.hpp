@@ -42,6 +42,8 @@ inline constexpr std::uint32_t returns_level = 3;    // who left, or was dead, m
 inline constexpr std::uint32_t reaping_level = 3;    // garbage leaves the counts of summaries
 inline constexpr std::uint32_t access_level = 3;     // tokens, variables and root keys
 inline constexpr std::uint32_t catalog_level = 3;    // services, and turns of rolling restarts
+inline constexpr std::uint32_t saturating_level = 4;  // progress deadlines do not wrap around
+inline constexpr std::uint32_t repairing_level = 4;   // a restore may hold records to repair
 inline constexpr std::uint32_t rehearsal_level = 5;  // always newest_level + 1
 
 // The level that a configuration asks for: 0 stands for this release's own.
