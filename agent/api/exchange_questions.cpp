@@ -121,7 +121,7 @@ void Exchange::consult(std::shared_ptr<schema::Request> request, Then then) {
 void Exchange::send_question(std::shared_ptr<schema::Request> request, Then then) {
     const auto self = shared_from_this();  // the answer may come, and be given, before this returns
     // A write may take effect after its caller has gone, and only its response says who that was.
-    const bool awaits_outcome = gate_.record_ && !request->has_query();
+    const bool awaits_outcome = gate_.record_ && !request->has_query() && !request->has_plan_job();
     const auto waiting = std::make_shared<Waiting>(Waiting::Kept{self, std::move(then)});
     const Backend::Asked asked =
         backend_.ask(std::move(request), [waiting](const server::ResponsePtr& response) {

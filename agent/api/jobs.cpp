@@ -10,6 +10,7 @@
 #include "agent/api/shapes.hpp"
 #include "agent/api/web_interface.hpp"
 #include "agent/reading/host_inputs.hpp"
+#include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/diff.hpp"
@@ -131,12 +132,18 @@ void parse_job(const ExchangePtr& exchange) {
     auto parsed = jobspec::parse_hcl({"input.hcl", *text->text()}, variables, files);
     if (!parsed) return exchange->fail(400, "Failed to parse job: " + hcl::to_text(parsed.error()));
     if (!parsed->job.has_name()) parsed->job.set_name(parsed->job.id());
+    if (const auto within = jobspec::check_bounds(parsed->job); !within)
+        return exchange->fail(400, "Failed to parse job: " + within.error().message);
     if (truth_of(*body, "Canonicalize")) jobspec::canonicalise(parsed->job);
     exchange->answer(schema::to_json_value(parsed->job));
 }
 
 void validate(const Exchange& exchange, schema::Job job) {
-    jobspec::canonicalise(job);
+    const auto within = jobspec::check_bounds(job).and_then([&job] {
+        jobspec::canonicalise(job);
+        return jobspec::check_workload(job);
+    });
+    if (!within) return exchange.fail(400, within.error().message);
     jobspec::ValidationLimits limits = host_rules();
     limits.priority_max = exchange.backend().config().server.job_max_priority;
     const jobspec::Validation validation = jobspec::review(job, limits);
