@@ -214,15 +214,15 @@ TEST(ApplyFeatureLevel, IsRefusedByAllServersAlikeWhereOneOfThemIsWithoutIt) {
 
 TEST(ApplyFeatureLevel, AServerWithoutTheClustersLevelIsNotRegistered) {
     World world;
-    world.state = State{{.supported_level = 5}};
-    world.must(registration(1, 5));
-    world.must(level_change(5));
+    world.state = State{{.supported_level = 50}};
+    world.must(registration(1, 50));
+    world.must(level_change(50));
     const ApplyResult result = world.apply(registration(1, 2));
     ASSERT_EQ(result.outcome, Applied::refused);
     EXPECT_EQ(result.error.message,
-              "s1 (release 0.2.0) does not support the cluster's feature level 5; start a release "
+              "s1 (release 0.2.0) does not support the cluster's feature level 50; start a release "
               "that does on that server");
-    EXPECT_EQ(world.state.view().server(1)->level_max(), 5U);
+    EXPECT_EQ(world.state.view().server(1)->level_max(), 50U);
     World late;
     schema::Entry entry = registration(1, 7);
     entry.mutable_register_server()->mutable_server()->set_level_min(6);
