@@ -129,20 +129,25 @@ private:
         }
     }
 
-    // The answer warns of each parameter that the route did not read. A route that fails early has
-    // not read its later ones, so the question is put for each name alone.
+    // A good answer warns of each parameter that the route did not read. An error does not, so
+    // there a parameter counts as read if it changes the answer.
     bool reads(const std::string& name) {
         RawRequest request = good_request();
         set_parameter(request, name, "1");
+        set_parameter(request, "unread", "1");
         const RawAnswer answer = send("parameter " + name, request);
-        return answer.head.find("the parameter " + name + " has no effect") == std::string::npos;
+        const auto warns_of = [&](const std::string& one) {
+            return answer.head.find("parameter " + one + " has no effect") != std::string::npos;
+        };
+        if (warns_of("unread")) return !warns_of(name);
+        const RawAnswer plain = send("the good request", good_request());
+        return plain.status != answer.status || plain.body != answer.body;
     }
 
     void vary_parameters() {
         static const std::set<std::string> names = all_parameters();
         for (const std::string& name : names) {
-            const bool is_drawn = prng_.below(share_) == 0;
-            if (!is_drawn || !reads(name)) continue;
+            if (prng_.below(share_) != 0 || !reads(name)) continue;
             ++parameters;
             vary_text("parameter " + name, true, [&](RawRequest& to, const std::string& value) {
                 set_parameter(to, name, value);
