@@ -291,7 +291,7 @@ void NodeService::serve(io::Transport& transport, const std::string& bytes, io::
     const bool is_here = request->node && request->node->text() == impl_->local_node;
     if (!request->inspection && (!request->node || (!is_here && !impl_->passes_on)))
         return refuse(stream, Errc::not_found, "this agent does not know the node");
-    // The inspector is published after the node, so whoever sees it may use the node.
+    // The inspector is published after the node, so a thread that sees it may use the node.
     if (is_here && impl_->here.inspector->load() == nullptr)
         return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
     impl_->access.check(

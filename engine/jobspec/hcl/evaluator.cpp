@@ -21,7 +21,7 @@ std::vector<std::string> keys_of(const Object& object) {
     std::vector<std::string> keys;
     for (const auto& [key, value] : object) {
         if (keys.size() == count_max) break;
-        keys.push_back(key.substr(0, suggested_size_max));
+        keys.emplace_back(cut_text(key, suggested_size_max));
     }
     return keys;
 }
@@ -30,7 +30,7 @@ std::vector<std::string> names_in(const Scope& innermost) {
     std::vector<std::string> names;
     for (const Scope* scope = &innermost; scope != nullptr; scope = scope->parent) {
         for (const auto& [name, value] : scope->names)
-            names.push_back(name.substr(0, suggested_size_max));
+            names.emplace_back(cut_text(name, suggested_size_max));
     }
     return names;
 }
