@@ -6,6 +6,7 @@
 #include "agent/release.hpp"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/placement_scores.hpp"
+#include "engine/schema/services.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::golden {
@@ -251,9 +252,10 @@ void add_services(std::vector<schema::Entry>& log) {
     report.set_id(id_of(0x20).raw());
     report.set_client_status("running");
     report.mutable_service_report()->set_sequence(1);
+    const std::string prefix = schema::instance_id_prefix(id_of(0x20));
     for (const char* id : {"api-http", "api-metrics"}) {
         schema::ServiceRegistration& instance = *report.mutable_service_report()->add_instances();
-        instance.set_id(id);
+        instance.set_id(prefix + id);
         instance.set_service_name("api");
         instance.set_address("10.0.0.2");
         instance.set_port(8080);
@@ -262,7 +264,7 @@ void add_services(std::vector<schema::Entry>& log) {
     schema::ServiceRemoval& removal = *log.emplace_back().mutable_remove_service();
     removal.set_namespace_("default");
     removal.set_service_name("api");
-    removal.set_id("api-metrics");
+    removal.set_id(prefix + "api-metrics");
 }
 
 // Release 0.3.0, whose entries are of level 3.
