@@ -117,7 +117,8 @@ TEST(Releases, one_that_is_not_there_is_named_with_a_remedy) {
 TEST(Releases, have_the_newest_level_that_they_knew) {
     EXPECT_EQ(level_of_release("0.1.0"), 1);
     EXPECT_EQ(level_of_release("0.2.7"), 2);
-    EXPECT_EQ(level_of_release("10.0.0"), 3);
+    EXPECT_EQ(level_of_release("0.3.0"), 3);
+    EXPECT_EQ(level_of_release("10.0.0"), 4);
 }
 
 }  // namespace
