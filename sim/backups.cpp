@@ -29,6 +29,12 @@ void ask_leader(World& world, const schema::Request& request,
 
 }  // namespace
 
+void Backups::perform(World& world, Verb verb) {
+    if (verb == Verb::save_snapshot) return save(world);
+    if (verb == Verb::replace_servers) return replace_servers(world);
+    restore(world);
+}
+
 void Backups::save(World& world) {
     schema::Request request;
     request.mutable_query()->mutable_snapshot();

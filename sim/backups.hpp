@@ -7,6 +7,7 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/server/boundary.hpp"
+#include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {
 
@@ -17,16 +18,18 @@ constexpr std::uint64_t raft_id_stride = 1000;
 
 class Backups {
 public:
-    // Both retry until a leader has answered.
-    void save(World& world);
-    void restore(World& world);
-    // All servers lose their disks and start empty at the same addresses.
-    void replace_servers(World& world);
+    // save-snapshot, replace-servers or restore-snapshot.
+    void perform(World& world, Verb verb);
 
     // Fails the run if the cluster does not own the allocation.
     void check_removal(World& world, const Uuid& allocation) const;
 
 private:
+    // Both retry until a leader has answered.
+    void save(World& world);
+    void restore(World& world);
+    // All servers lose their disks and start empty at the same addresses.
+    void replace_servers(World& world);
     void note_allocations(const World& world);
     void restored(World& world);
 

@@ -95,13 +95,9 @@ void Faults::perform(World& world, std::size_t number) {
             }
             break;
         case Verb::save_snapshot:
-            world.backups.save(world);
-            break;
         case Verb::replace_servers:
-            world.backups.replace_servers(world);
-            break;
         case Verb::restore_snapshot:
-            world.backups.restore(world);
+            world.backups.perform(world, step.verb);
             break;
         case Verb::poison_job:
             for (NodeProcess& node : world.nodes) node.poison(step.job);

@@ -278,11 +278,13 @@ void add_values(Functions& all) {
                            [](const Arguments& one) { return JsonValue{kind_of(one) == one[0]}; }};
 }
 
+JsonValue list_of_arguments(const Arguments& all) {
+    return JsonValue{JsonValue::Array(all.begin(), all.end())};
+}
+
 void add_lists(Functions& all) {
     constexpr std::size_t any = Function::any;
-    all["sprig_list"] = {0, any, [](const Arguments& one) {
-                             return JsonValue{JsonValue::Array(one.begin(), one.end())};
-                         }};
+    all["sprig_list"] = {0, any, list_of_arguments};
     all["sprig_dict"] = {0, any, dict};
     all["sprig_get"] = {.least = 2, .most = 2, .is_shallow = true, .pick = get};
     all["sprig_hasKey"] = {2, 2, has_key};

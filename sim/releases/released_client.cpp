@@ -59,6 +59,14 @@ void fill_data_news(wire::ClientInput& out, const client::Input& input) {
     }
 }
 
+void fill(wire::ClientInput::TaskExited& out, const client::TaskExited& exit) {
+    fill(*out.mutable_key(), exit.key);
+    out.set_exit_code(exit.status.exit_code);
+    out.set_signal(exit.status.signal);
+    out.set_out_of_memory(exit.status.out_of_memory);
+    out.set_error(exit.status.error);
+}
+
 void fill(wire::ClientInput::TaskFilesChanged& out, const client::TaskFilesChanged& change) {
     fill(*out.mutable_key(), change.key);
     out.set_splay(change.splay.count());
@@ -132,14 +140,7 @@ void fill(wire::ClientInput& out, const client::Input& input) {
                 fill_failure(*out.mutable_task_start_failed(), one.key, one.reason);
                 out.mutable_task_start_failed()->set_recoverable(one.recoverable);
             },
-            [&](const client::TaskExited& one) {
-                auto& exit = *out.mutable_task_exited();
-                fill(*exit.mutable_key(), one.key);
-                exit.set_exit_code(one.status.exit_code);
-                exit.set_signal(one.status.signal);
-                exit.set_out_of_memory(one.status.out_of_memory);
-                exit.set_error(one.status.error);
-            },
+            [&](const client::TaskExited& one) { fill(*out.mutable_task_exited(), one); },
             [&](const client::TaskRecovered& one) { fill(*out.mutable_task_recovered(), one.key); },
             [&](const client::TaskRecoveryFailed& one) {
                 fill_failure(*out.mutable_task_recovery_failed(), one.key, one.reason);

@@ -124,7 +124,8 @@ protected:
     void restore_after_loss(bool has_acl);
 
     static fs::path make_root() {
-        std::string pattern = (fs::temp_directory_path() / "drover-survival-XXXXXX").string();
+        std::string pattern =
+            fs::temp_directory_path() / ("drover-survival-" + std::string(6, 'X'));
         return ::mkdtemp(pattern.data());
     }
     const fs::path root = make_root();

@@ -1,0 +1,171 @@
+// Reconciles the node's allocations with the list that the servers send.
+#include <tuple>
+
+#include "engine/client/core.hpp"
+#include "engine/client/quarantine.hpp"
+
+namespace drover::client {
+namespace {
+
+// Which record of a job an allocation was placed for.
+using JobName = std::tuple<std::string, std::string, std::uint64_t, std::uint64_t>;
+
+JobName name_of(const schema::Job& job) {
+    return {job.namespace_(), job.id(), job.create_index(), job.version()};
+}
+JobName name_of_job(const schema::Allocation& allocation) {
+    return {allocation.namespace_(), allocation.job_id(), allocation.job_create_index(),
+            allocation.job_version()};
+}
+
+// The jobs of a list, each made shared when first asked for.
+class ListedJobs {
+public:
+    ListedJobs(const schema::AllocationList& list, const JobShelf& shelf) : shelf_{shelf} {
+        for (const auto& job : list.jobs()) listed_[name_of(job)] = &job;
+    }
+
+    // None where it was not sent.
+    SharedJobPtr of(const schema::Allocation& allocation) {
+        if (allocation.has_job())
+            return shelf_.known(std::make_shared<const SharedJob>(allocation.job()));
+        const JobName name = name_of_job(allocation);
+        SharedJobPtr& job = made_[name];
+        const auto listed = listed_.find(name);
+        if (!job && listed != listed_.end())
+            job = shelf_.known(std::make_shared<const SharedJob>(*listed->second));
+        return job;
+    }
+
+private:
+    const JobShelf& shelf_;
+    std::map<JobName, const schema::Job*> listed_;
+    std::map<JobName, SharedJobPtr> made_;
+};
+
+// A list is always newer than what is known here. Its indexes may be lower all the same: a snapshot
+// was brought back on servers that count anew, and may even have come to the same number.
+bool is_changed(const schema::Allocation& allocation, const AllocationRunner& runner) {
+    const Assignment& known = runner.assignment();
+    return allocation.alloc_modify_index() != known.modify_index() ||
+           (allocation.desired_status() == "run") != known.wants_run();
+}
+
+}  // namespace
+
+void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn) {
+    for (auto& [id, runner] : runners_) {
+        if (listed_.contains(id)) continue;
+        const CrashScope scope{*config_, id};
+        drop(runner, list, turn);
+        touched_.insert(id);
+    }
+    for (auto id = refused_.begin(); id != refused_.end();) {
+        if (!listed_.contains(*id)) reports_.withdraw(*id);
+        id = listed_.contains(*id) ? std::next(id) : refused_.erase(id);
+    }
+    if (ownership_.state_replaced()) {
+        // The state may lack what was acknowledged, and its indexes are those of another log.
+        reports_.count_anew();
+        reports_.repeat(turn.now);
+    }
+    ownership_.note_complete_list();
+}
+
+void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
+    ListedJobs jobs{list, jobs_};
+    if (list.has_origin()) ownership_.learn(list.origin());
+    if (!list.changes_only()) listed_.clear();
+    std::map<Uuid, const schema::Allocation*> told;
+    for (const auto& allocation : list.allocations()) {
+        if (const auto id = Uuid::from_raw(allocation.id())) told[*id] = &allocation;
+    }
+    for (const auto& [id, allocation] : told) listed_.insert(id);
+    // Whatever must end comes first, so that what replaces it finds room.
+    if (!list.changes_only()) drop_unlisted(list, turn);
+    // Then they count on something that this agent never heard of, or not on what it runs.
+    if (list.changes_only() && (listed_.size() != list.total() || ownership_.state_replaced()))
+        watch_.forget_index();
+    for (const auto& [id, allocation] : told) {
+        const auto known = runners_.find(id);
+        if (known == runners_.end()) continue;
+        const CrashScope scope{*config_, id};
+        if (known->second.is_orphaned()) touch(id)->adopt(turn);
+        // Most have not changed: they are not worth a copy.
+        if (allocation->alloc_modify_index() < known->second.assignment().modify_index())
+            reports_.count_anew();
+        if (!known->second.is_quarantined() && is_changed(*allocation, known->second))
+            update(known->second, *allocation, jobs.of(*allocation), turn);
+        if (known->second.servers_reached(allocation->client_status(), turn)) touched_.insert(id);
+        if (known->second.servers_have_sequence(allocation->service_sequence()))
+            touched_.insert(id);
+        if (known->second.lives_by_mistake()) reports_.withdraw(id);
+    }
+    for (const auto& [id, allocation] : told) {
+        if (runners_.contains(id) || refused_.contains(id)) continue;
+        // Its end is known to the servers, and nothing of it is left here.
+        if (is_terminal_client_status(allocation->client_status())) continue;
+        const CrashScope scope{*config_, id};
+        add(*allocation, jobs.of(*allocation), turn);
+    }
+    bound_ended(turn);
+    for (const auto& [id, allocation] : told) {
+        const CrashScope scope{*config_, id};
+        reports_.servers_believe(*allocation, watch_.index(), turn.now);
+    }
+    reports_.allow();
+}
+
+void Client::Core::update(AllocationRunner& runner, const schema::Allocation& allocation,
+                          SharedJobPtr job, Turn& turn) {
+    touched_.insert(runner.assignment().id());
+    auto assignment =
+        Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
+    if (!assignment) {
+        turn.report(Severity::error, "an update is not applied: " + assignment.error().message);
+        return;
+    }
+    const SharedJobPtr before = runner.assignment().job();
+    runner.update(std::move(*assignment), turn);
+    jobs_.hold(runner.assignment().job(), turn);
+    jobs_.release(before, turn);
+}
+
+void Client::Core::add(const schema::Allocation& allocation, SharedJobPtr job, Turn& turn) {
+    if (const std::string problem = disk_problem();
+        !problem.empty() && allocation.desired_status() == "run") {
+        return refuse(allocation, problem, turn);
+    }
+    if (const auto crashed = quarantine::crash_reason(*config_, *Uuid::from_raw(allocation.id())))
+        return add_stand_in(allocation, std::move(job), *crashed, turn);
+    auto assignment =
+        Assignment::check(std::make_shared<const schema::Allocation>(allocation), std::move(job));
+    if (!assignment) {
+        refuse(allocation, assignment.error().message, turn);
+        return;
+    }
+    const Uuid id = assignment->id();
+    jobs_.hold(assignment->job(), turn);
+    auto& runner =
+        runners_.emplace(id, AllocationRunner{std::move(*assignment), turn}).first->second;
+    (void)runner.servers_have_sequence(allocation.service_sequence());
+    touched_.insert(id);
+}
+
+void Client::Core::refuse(const schema::Allocation& allocation, const std::string& reason,
+                          Turn& turn) {
+    turn.report(Severity::error, "allocation " + allocation.name() + " refused: " + reason);
+    const auto id = Uuid::from_raw(allocation.id());
+    schema::Allocation told;
+    told.set_id(allocation.id());
+    told.set_namespace_(allocation.namespace_());
+    told.set_node_id(allocation.node_id());
+    told.set_job_id(allocation.job_id());
+    told.set_task_group(allocation.task_group());
+    told.set_client_status("failed");
+    told.set_client_description("Failed to add the allocation to its node: " + reason);
+    refused_.insert(*id);
+    reports_.offer(*id, told, turn.now);
+}
+
+}  // namespace drover::client
