@@ -247,12 +247,27 @@ void add_variables(std::vector<schema::Entry>& log) {
 }
 
 void add_services(std::vector<schema::Entry>& log) {
+    schema::Job job = make_job();
+    job.set_id("shop");
+    schema::Service& service = *job.mutable_task_groups(0)->add_services();
+    service.set_name("api");
+    service.set_provider("nomad");
+    *log.emplace_back().mutable_register_job()->mutable_job() = job;
+    schema::Plan& plan = *log.emplace_back().mutable_apply_plan()->mutable_plan();
+    *plan.mutable_job() = job;
+    schema::NodeAllocations& placed = *plan.add_placements();
+    placed.set_node_id(id_of(1).raw());
+    schema::Allocation& allocation = *placed.add_allocations();
+    allocation = make_allocation();
+    allocation.set_id(id_of(0x50).raw());
+    allocation.set_job_id("shop");
+    allocation.set_name("shop.front[0]");
     schema::Allocation& report =
         *log.emplace_back().mutable_update_allocations()->add_with_known_tasks();
-    report.set_id(id_of(0x20).raw());
+    report.set_id(id_of(0x50).raw());
     report.set_client_status("running");
     report.mutable_service_report()->set_sequence(1);
-    const std::string prefix = schema::instance_id_prefix(id_of(0x20));
+    const std::string prefix = schema::instance_id_prefix(id_of(0x50));
     for (const char* id : {"api-http", "api-metrics"}) {
         schema::ServiceRegistration& instance = *report.mutable_service_report()->add_instances();
         instance.set_id(prefix + id);
