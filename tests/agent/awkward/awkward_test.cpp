@@ -20,6 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::uint64_t usual_share = 40;
+constexpr std::size_t timeouts_max = 4;  // each is a failure; the walk goes on to find others
 constexpr std::size_t long_list = 3000, long_list_bytes_max = std::size_t{4} << 20;
 constexpr std::array headers{"X-Nomad-Token", "Authorization",   "Origin",
                              "Referer",       "User-Agent",      "Host",
@@ -74,7 +75,7 @@ private:
         const std::string body = subject_.filled(sample_->body);  // first: it moves <slot> on
         RawRequest request = RawRequest::of(sample_->method, subject_.filled(sample_->target));
         request.body = body;
-        if (sample_->method == "GET") request.query.emplace_back("wait", "5ms");
+        request.query.emplace_back("wait", "5ms");  // for a blocking query with an awkward index
         return request;
     }
 
@@ -88,7 +89,8 @@ private:
         if (const std::string lost = subject_.lost_agent(); !lost.empty())
             throw std::runtime_error{lost + " has ended, at or shortly before " + report};
         if (answer.timed_out && sample_->may_wait) return answer;
-        if (answer.timed_out) throw std::runtime_error{"no answer in time to " + report};
+        if (answer.timed_out && ++timeouts_ > timeouts_max)
+            throw std::runtime_error{"too many requests timed out, the last was " + report};
         EXPECT_NE(answer.status, 0U) << "no answer to " << report;
         EXPECT_EQ(answer.head.find("\nX-Injected"), std::string::npos) << report;
         if (has_invalid_target(request)) {
@@ -205,6 +207,7 @@ private:
     Subject& subject_;
     Prng prng_;
     std::uint64_t share_;
+    std::size_t timeouts_{};
     const Sample* sample_{};
 };
 
