@@ -132,6 +132,7 @@ Json Subject::call(const std::string& method, const std::string& target, const s
 }
 
 void Subject::prepare() {
+    call("PUT", "/v1/system/gc");  // else thousands of replaced allocations slow every list down
     call("PUT", "/v1/namespace", R"({"Name":"spare"})");
     call("PUT", "/v1/node/pools", R"({"Name":"spare"})");
     call("PUT", "/v1/var/spare", R"({"Items":{"key":"value"}})");
