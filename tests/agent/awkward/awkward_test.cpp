@@ -36,11 +36,15 @@ void set_parameter(RawRequest& request, const std::string& name, const std::stri
     request.query.emplace_back(name, value);
 }
 
+// A task's file may have any name, so the path of a file route is no text.
 bool has_invalid_target(const RawRequest& request) {
+    const bool names_file = request.segments.size() > 2 && request.segments[2] == "fs";
+    const auto is_valid = [names_file](const auto& parameter) {
+        return (names_file && parameter.first == "path") ||
+               (is_utf8(parameter.first) && is_utf8(parameter.second));
+    };
     return !std::ranges::all_of(request.segments, is_utf8) ||
-           !std::ranges::all_of(request.query, [](const auto& one) {
-               return is_utf8(one.first) && is_utf8(one.second);
-           });
+           !std::ranges::all_of(request.query, is_valid);
 }
 
 class Walk {
