@@ -83,7 +83,7 @@ sanitize: deps ## engine, io, drivers, sim and real agents with address and unde
 	tests/sanitizers/run asan-ubsan $(JOBS)
 
 .PHONY: tsan
-tsan: deps ## io, drivers and real agents with the thread sanitizer
+tsan: deps ## io and real agents with the thread sanitizer
 	tests/sanitizers/run tsan $(JOBS)
 
 .PHONY: determinism

@@ -30,9 +30,9 @@ endfunction()
 # All others together take less than a minute: `ctest -L quick`.
 set(slow_tests docs_test sim_test drivers_test agent_api_test agent_clients_test agent_task_setup_test agent_cluster_test agent_hosts_test agent_releases_test
                agent_services_test agent_following_test agent_external_test agent_awkward_test agent_survival_test)
-# What `make sanitize` and `make tsan` run. The agents that these tests start are built with the sanitizer too.
-set(tsan_tests "io|drivers|agent_(addresses|cluster|awkward)")
-set(asan-ubsan_tests "${tsan_tests}|engine_.*|sim|agent_(cli|fetch|go_template|reading)")
+# The in-process tests of `make sanitize` and `make tsan`. Isolated tasks cannot start under ThreadSanitizer.
+set(tsan_tests "io|agent_addresses")
+set(asan-ubsan_tests "${tsan_tests}|drivers|engine_.*|sim|agent_(cli|fetch|go_template|reading)")
 add_custom_target(asan-ubsan-tests)
 add_custom_target(tsan-tests)
 

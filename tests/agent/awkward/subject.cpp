@@ -82,10 +82,10 @@ void Subject::bootstrap() {
 
 void Subject::start(Machine& machine) {
     machine.start();
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they reserve terabytes
+    // A sanitizer reserves terabytes.
+    if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr) return;
     const rlimit limit{agent_memory_max, agent_memory_max};
     ::prlimit(machine.pid(), RLIMIT_DATA, &limit, nullptr);
-#endif
 }
 
 std::string Subject::parsed_job(const std::string& file) {
