@@ -37,9 +37,10 @@ protected:
 TEST_F(Images, are_pulled_once_for_all_who_wait) {
     offer("app:1");
     const auto pull = engine.on_pull;
+    std::atomic<int> waiting{0};
     engine.on_pull = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
-        // Until the others have asked whether it is there.
-        (void)eventually([&] { return engine.count("GET", "/images/app%3A1/json") >= 8; });
+        // A task that joins after the pull has ended reports no progress.
+        (void)eventually([&] { return waiting >= 8; });
         pull(request, reply);
     };
     const auto docker = driver();
@@ -47,6 +48,11 @@ TEST_F(Images, are_pulled_once_for_all_who_wait) {
     std::vector<std::thread> threads;
     for (int i = 0; i < 8; ++i) {
         tasks.push_back(std::make_unique<ContainerTask>(root.path(), "app:1"));
+        auto& on_progress = tasks.back()->spec.on_progress;
+        on_progress = [&waiting, record = on_progress](const auto& text) {
+            record(text);
+            ++waiting;
+        };
         threads.emplace_back([&docker, task = tasks.back().get()] {
             EXPECT_TRUE(docker->start(task->spec, {}).has_value());
         });
