@@ -169,7 +169,8 @@ TEST_F(EntranceTest, all_of_it_ends_when_nobody_wants_it_any_more) {
         exec({"sh", "-c", "sleep 601 & setsid sleep 602 & echo ready; cat >&2"}, listener);
     ASSERT_TRUE(session) << session.error().message;
     ASSERT_TRUE(listener.hears("ready"));
-    EXPECT_GE(survivors_of(task_.spec.alloc_id).size(), 4U);
+    // A process shows no environment while it is inside exec.
+    EXPECT_TRUE(eventually([&] { return survivors_of(task_.spec.alloc_id).size() >= 4; }));
     session->reset();
     EXPECT_EQ(survivors_of(task_.spec.alloc_id), std::vector{static_cast<pid_t>(started_->pid)});
 }
