@@ -197,14 +197,20 @@ constexpr const Form* find_form(const std::array<Form, Size>& forms, std::string
 template <const auto& forms>
 class Named {
 public:
-    consteval Named(const char* name) : form_{find_form(forms, name)} {
-        if (form_ == nullptr) throw "there is no such name in the table";
+    // With -fsanitize=undefined, g++ cannot compare a row's address with null at compile time.
+    consteval Named(const char* name) {
+        for (const auto& one : forms) {
+            if (one.name != name) continue;
+            form_ = &one;
+            return;
+        }
+        throw "there is no such name in the table";
     }
     [[nodiscard]] constexpr const auto& form() const { return *form_; }
     [[nodiscard]] std::string text() const { return std::string{form_->name}; }
 
 private:
-    const typename std::remove_cvref_t<decltype(forms)>::value_type* form_;
+    const typename std::remove_cvref_t<decltype(forms)>::value_type* form_ = nullptr;
 };
 using MarkName = Named<mark_forms>;
 using JudgeName = Named<judge_forms>;
