@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <fstream>
 #include <vector>
 
@@ -24,6 +25,9 @@ std::string last_line() {
     std::ifstream in{log_file};
     std::string last;
     for (std::string line; std::getline(in, line);) {
+        if (line.ends_with('\r')) line.pop_back();
+        // Only general advice follows, and ssh has given the cause before it.
+        if (!last.empty() && line.starts_with("fatal: Could not read from remote")) break;
         if (!line.empty() && !line.starts_with("hint:")) last = line;
     }
     return clean_text(last, 300);
@@ -50,14 +54,21 @@ void git(std::vector<std::string> arguments, const Source& source) {
     }
     if (status == 0) return;
     const std::string said = last_line();
-    give_up("git could not fetch " + source.shown() + ": " + (said.empty() ? "it failed" : said) +
-            "; check the URL, `ref` and the rights of its key");
+    const bool is_host_unknown = said.starts_with("Host key verification failed");
+    give_up("git could not fetch " + source.shown() + ": " +
+            (is_host_unknown ? "the server's host key is unknown or has changed; add it to "
+                               "/etc/ssh/ssh_known_hosts on this node"
+                             : (said.empty() ? "it failed" : said) +
+                                   "; check the URL, `ref` and the rights of its key"));
 }
 
-void use_key(const Source& source) {
-    std::string ssh =
-        "ssh -o BatchMode=yes -o StrictHostKeyChecking=accept-new "
-        "-o UserKnownHostsFile=known_hosts";
+// ssh takes the first value of an option, so a command that the operator passes on outranks these.
+void use_key(const Source& source, const std::string& known_hosts) {
+    std::ofstream{"known_hosts"} << known_hosts;
+    const char* const passed_on = std::getenv("GIT_SSH_COMMAND");
+    std::string ssh = passed_on != nullptr && *passed_on != '\0' ? passed_on : "ssh";
+    ssh += R"( -o BatchMode=yes -o StrictHostKeyChecking=yes)"
+           R"( -o "UserKnownHostsFile=\"$HOME/known_hosts\"")";
     if (!source.ssh_key.empty()) {
         const auto key = hcl::base64_decoded(source.ssh_key);
         if (!key) give_up("sshkey: it is no base64 of a private key", false);
@@ -70,8 +81,9 @@ void use_key(const Source& source) {
 
 }  // namespace
 
-void clone(const Order& order, const Source& source, const std::string& into) {
-    use_key(source);
+void clone(const Order& order, const Source& source, const std::string& known_hosts,
+           const std::string& into) {
+    use_key(source, known_hosts);
     (void)::setenv("GIT_TERMINAL_PROMPT", "0", 1);
     if (order.insecure) (void)::setenv("GIT_SSL_NO_VERIFY", "1", 1);
     std::vector<std::string> command{"clone", "--quiet"};

@@ -1,19 +1,22 @@
-// Over HTTP, and the sum that tells whether the right thing came.
+// Downloads over HTTP.
 #include <curl/curl.h>
-#include <openssl/evp.h>
+#include <zlib.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
 #include <memory>
+#include <vector>
 
+#include "agent/fetch/proxy.hpp"
 #include "agent/fetch/steps.hpp"
 #include "agent/fetch/url_text.hpp"
+#include "engine/base/quoted.hpp"
 
 namespace drover::agent::fetch {
 namespace {
+
+using OwnedFile = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
 struct Sink {
     std::FILE* file{};
@@ -41,6 +44,7 @@ std::string remedy_for(const Source& source, long status) {
 
 void ask(CURL* curl, const Order& order, const std::string& url, Sink& sink, curl_slist* headers) {
     ::curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+    ::curl_easy_setopt(curl, CURLOPT_NOPROXY, hosts_without_proxy(url).c_str());
     ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     ::curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "http,https");
     ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 1L);
@@ -68,8 +72,13 @@ std::optional<S3Access> credentials_for(const Source& source) {
     return access.key_id.empty() ? std::nullopt : std::optional{access};
 }
 
-curl_slist* headers_for(const Order& order, const std::optional<S3Access>& access) {
+curl_slist* headers_for(const Order& order, const std::optional<S3Access>& access, bool with_gzip) {
     auto headers = order.headers;
+    for (const auto& [name, value] : headers) {
+        if ((name + value).find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
+            give_up("the header " + drover::quoted(name) + " must be one line of text", false);
+    }
+    if (with_gzip) headers["Accept-Encoding"] = "gzip";
     if (access) {
         // S3 requires the digest of the empty body, and libcurl 7.88 does not send it.
         headers["x-amz-content-sha256"] =
@@ -77,8 +86,9 @@ curl_slist* headers_for(const Order& order, const std::optional<S3Access>& acces
         if (!access->token.empty()) headers["x-amz-security-token"] = access->token;
     }
     curl_slist* lines = nullptr;
+    // libcurl sends an empty header only where it is written with a semicolon.
     for (const auto& [name, value] : headers)
-        lines = ::curl_slist_append(lines, (name + ": " + value).c_str());
+        lines = ::curl_slist_append(lines, (name + (value.empty() ? ";" : ": " + value)).c_str());
     return lines;
 }
 
@@ -89,119 +99,77 @@ void sign(CURL* curl, const S3Access& access) {
     ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);  // the token would go to the next host
 }
 
-const EVP_MD* digest_named(const std::string& name, std::size_t digits) {
-    if (name == "md5" || (name.empty() && digits == 32)) return EVP_md5();
-    if (name == "sha1" || (name.empty() && digits == 40)) return EVP_sha1();
-    if (name == "sha256" || (name.empty() && digits == 64)) return EVP_sha256();
-    if (name == "sha512" || (name.empty() && digits == 128)) return EVP_sha512();
-    return nullptr;
+// Like Go, it leaves the encoding to a job that names one, or a range. S3 sends objects as stored.
+bool offers_gzip(const Order& order, const Source& source) {
+    return !source.s3 && std::ranges::none_of(order.headers, [](const auto& header) {
+        const std::string name = lower_case(header.first);
+        return name == "accept-encoding" || name == "range";
+    });
 }
 
-std::string sum_of(const std::string& file, const EVP_MD* kind) {
-    std::ifstream in{file, std::ios::binary};
-    const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> sum{EVP_MD_CTX_new(),
-                                                                      EVP_MD_CTX_free};
-    EVP_DigestInit_ex(sum.get(), kind, nullptr);
-    std::vector<char> part(1U << 16U);
-    while (in.read(part.data(), static_cast<std::streamsize>(part.size())), in.gcount() > 0)
-        EVP_DigestUpdate(sum.get(), part.data(), static_cast<std::size_t>(in.gcount()));
-    std::array<unsigned char, EVP_MAX_MD_SIZE> bytes{};
-    unsigned size = 0;
-    EVP_DigestFinal_ex(sum.get(), bytes.data(), &size);
-    std::string text;
-    for (unsigned i = 0; i < size; ++i) {
-        constexpr std::string_view digits = "0123456789abcdef";
-        text += digits[bytes.at(i) >> 4U];
-        text += digits[bytes.at(i) & 15U];
-    }
-    return text;
+// libcurl's own decoding would refuse labels that Go ignores, such as "Content-Encoding: UTF-8".
+bool is_gzip_encoded(CURL* curl) {
+    curl_header* header = nullptr;
+    return ::curl_easy_header(curl, "Content-Encoding", 0, CURLH_HEADER, -1, &header) ==
+               CURLHE_OK &&
+           lower_case(header->value) == "gzip";
 }
 
-// "sum  name", "sum *name", "SHA256 (name) = sum", or the sum alone.
-std::string sum_in_list(const std::string& list, const std::string& name) {
-    std::ifstream in{list};
-    std::string alone;
-    for (std::string line; std::getline(in, line);) {
-        while (!line.empty() && (line.back() == '\r' || line.back() == ' ')) line.pop_back();
-        if (const std::size_t open = line.find(" ("); open != std::string::npos) {
-            const std::size_t close = line.rfind(") = ");
-            if (close != std::string::npos && line.substr(open + 2, close - open - 2) == name)
-                return line.substr(close + 4);
-            continue;
-        }
-        const std::size_t blank = line.find(' ');
-        if (blank == std::string::npos) {
-            if (alone.empty()) alone = line;
-            continue;
-        }
-        std::string of = line.substr(std::min(line.find_first_not_of(" *", blank), line.size()));
-        of = of.substr(of.rfind('/') + 1);
-        if (of == name) return line.substr(0, blank);
-    }
-    return alone;
-}
-
-}  // namespace
-
-void download(const Order& order, const Source& source, const std::string& url,
-              const std::string& to) {
-    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{::curl_easy_init(),
-                                                                   ::curl_easy_cleanup};
-    const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(to.c_str(), "wb"),
-                                                               std::fclose};
-    if (!curl || !file) give_up("the download could not begin: the disk may be full");
-    const auto access = credentials_for(source);
-    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
-        headers_for(order, access), ::curl_slist_free_all};
-    Sink sink{file.get(), order.download_bytes_max};
-    ask(curl.get(), order, url, sink, headers.get());
-    if (access) sign(curl.get(), *access);
-    const CURLcode code = ::curl_easy_perform(curl.get());
-    long status = 0;
-    ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
+void check_stored(const Order& order, const Sink& sink) {
     if (sink.full)
         give_up("it is larger than " + std::to_string(order.download_bytes_max) +
                     " bytes, the client's artifact.http_max_size",
                 false);
-    if (code == CURLE_WRITE_ERROR || std::fflush(file.get()) != 0)
+    if (std::fflush(sink.file) != 0 || std::ferror(sink.file) != 0)
         give_up("it could not be stored: the disk may be full");
+}
+
+// The decoded content replaces the file.
+void decode_gzip(const Order& order, const std::string& path) {
+    const std::unique_ptr<gzFile_s, decltype(&gzclose)> from{::gzopen(path.c_str(), "rb"),
+                                                             ::gzclose};
+    (void)std::remove(path.c_str());
+    const OwnedFile to{std::fopen(path.c_str(), "wb"), std::fclose};
+    if (!from || !to) give_up("it could not be stored: the disk may be full");
+    Sink sink{to.get(), order.download_bytes_max};
+    std::vector<char> chunk(1U << 16U);
+    for (;;) {
+        const int got = ::gzread(from.get(), chunk.data(), static_cast<unsigned>(chunk.size()));
+        if (got <= 0 || keep(chunk.data(), 1, static_cast<std::size_t>(got), &sink) == 0) break;
+    }
+    check_stored(order, sink);
+    int error = Z_OK;
+    (void)::gzerror(from.get(), &error);
+    if (error != Z_OK) give_up("its gzip encoding is damaged or cut short; check the server");
+}
+
+}  // namespace
+
+void download(const Order& order, const Source& source, const std::string& to,
+              const std::function<bool()>& is_wanted) {
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{::curl_easy_init(),
+                                                                   ::curl_easy_cleanup};
+    const OwnedFile file{std::fopen(to.c_str(), "wb"), std::fclose};
+    if (!curl || !file) give_up("the download could not begin: the disk may be full");
+    const auto access = credentials_for(source);
+    const bool with_gzip = offers_gzip(order, source);
+    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
+        headers_for(order, access, with_gzip), ::curl_slist_free_all};
+    Sink sink{file.get(), order.download_bytes_max};
+    ask(curl.get(), order, source.url, sink, headers.get());
+    if (access) sign(curl.get(), *access);
+    const CURLcode code = ::curl_easy_perform(curl.get());
+    long status = 0;
+    ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
+    check_stored(order, sink);
     if (code != CURLE_OK)
         give_up(std::string{::curl_easy_strerror(code)} + "; check that " + source.shown() +
                 " can be reached from this node");
-    if (status != 200)
+    if (status != 200 && status != 206)
         give_up("the server answered HTTP " + std::to_string(status) + "; " +
                 remedy_for(source, status));
-}
-
-void check(const Order& order, const Source& source, const std::string& file) {
-    std::string wanted = source.checksum;
-    if (wanted.empty()) return;
-    std::string kind =
-        wanted.find(':') == std::string::npos ? "" : wanted.substr(0, wanted.find(':'));
-    if (!kind.empty()) wanted.erase(0, kind.size() + 1);
-    if (kind == "file") {
-        const auto list = parse_source(wanted, {});
-        if (!list || list->kind != Source::Kind::http)
-            give_up("checksum file:" + wanted + ": is no URL", false);
-        download(order, *list, list->url, "sums");
-        const std::string path = source.url.substr(0, source.url.find('?'));
-        wanted = sum_in_list("sums", decode_path(path.substr(path.rfind('/') + 1)));
-        if (wanted.empty()) give_up("checksum file:" + list->shown() + ": does not name it", false);
-        kind.clear();
-    }
-    std::ranges::transform(wanted, wanted.begin(), [](char c) {
-        return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-    });
-    const EVP_MD* const digest = digest_named(kind, wanted.size());
-    if (digest == nullptr)
-        give_up(
-            "checksum \"" + source.checksum +
-                "\" is not known; write it like sha256:0123..., with md5, sha1, sha256 or sha512",
-            false);
-    const std::string sum = sum_of(file, digest);
-    if (sum != wanted)
-        give_up("its checksum is " + sum + ", not " + wanted +
-                "; it was changed, or damaged on the way");
+    if (with_gzip && is_gzip_encoded(curl.get()) && !(is_wanted && is_wanted()))
+        decode_gzip(order, to);
 }
 
 }  // namespace drover::agent::fetch

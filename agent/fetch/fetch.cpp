@@ -1,4 +1,5 @@
 // The fetcher itself, from its order to its answer.
+#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -6,8 +7,12 @@
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
 
+#include "agent/fetch/proxy.hpp"
 #include "agent/fetch/steps.hpp"
+#include "agent/fetch/url_text.hpp"
+#include "engine/base/quoted.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -43,58 +48,111 @@ void copy_local(const Order& order) {
     if (std::fclose(to) != 0 || !stored) give_up("it could not be stored: it is too large");
 }
 
-// The part that was asked for becomes the result. A folder may be a link in there: none is taken.
-void take(const std::string& folder) {
-    std::string path = whole;
-    for (std::string_view rest = folder; !rest.empty();) {
-        const std::size_t end = std::min(rest.find('/'), rest.size());
-        const std::string part{rest.substr(0, end)};
-        rest.remove_prefix(std::min(end + 1, rest.size()));
-        if (part.empty() || part == ".") continue;
-        path += "/" + part;
-        if (part == ".." || !fs::is_directory(fs::symlink_status(path)))
-            give_up("there is no folder " + folder + " in it", false);
-    }
-    fs::rename(path, out);
+// The host keys that ssh would trust for the agent's user. The confined fetcher cannot read them.
+std::string own_known_hosts() {
+    constexpr std::uintmax_t bytes_max = 16U << 20U;
+    const passwd* const user = ::getpwuid(::geteuid());
+    if (user == nullptr) return {};
+    const fs::path path = fs::path{user->pw_dir} / ".ssh/known_hosts";
+    std::error_code error;
+    const std::uintmax_t size = fs::file_size(path, error);
+    if (error) return {};
+    std::string text(std::min(size, bytes_max), '\0');
+    std::ifstream in{path, std::ios::binary};
+    in.read(text.data(), static_cast<std::streamsize>(text.size()));
+    text.resize(static_cast<std::size_t>(in.gcount()));
+    return text;
 }
 
-void fetch(const Order& order) {
-    const auto source = parse_source(order.source, order.options);
-    if (!source) give_up(source.error().message, false);
-    fs::create_directory(whole);
-    if (source->kind == Source::Kind::git) {
-        if (order.mode == Mode::file)
-            give_up("a repository is no file; mode must be any or dir", false);
-        clone(order, *source, whole);
-        take(source->folder);
-        return inspect(order, out);
-    }
-    if (source->kind == Source::Kind::local)
+// The kind of archive, or empty where nothing is unpacked. `filename` has no say in it.
+std::string packing_of(const Source& source) {
+    if (source.archive.empty()) return archive_kind(name_in_url(source.url));
+    const std::string kind = archive_kind("." + source.archive);
+    return source.archive.find('.') == std::string::npos || source.archive == kind ? kind : "";
+}
+
+// The URL's last element is a file at the top of the repository that the rest names.
+void copy_from_repository(const Order& order, Source source, const std::string& known_hosts) {
+    const std::string name = name_in_url(source.url);
+    const std::size_t slash = source.url.rfind('/', source.url.find('?'));
+    if (name.ends_with(".git") || slash <= source.url.find("://") + 2)
+        give_up("a repository is no file; mode must be any or dir", false);
+    source.url.erase(slash, std::min(source.url.find('?'), source.url.size()) - slash);
+    clone(order, source, known_hosts, "repository");
+    const fs::path file = fs::path{"repository"} / name;
+    if (!fs::is_regular_file(fs::symlink_status(file)))
+        give_up("there is no file " + drover::quoted(name) + " in " + source.shown(), false);
+    fs::rename(file, body);
+    fs::remove_all("repository");
+}
+
+void get_checked_body(const Order& order, const Source& source, const std::string& known_hosts) {
+    const Checksum wanted = expected_checksum(order, source);
+    const auto sum = [&] { return digits_of_file(wanted.algorithm, body); };
+    if (source.kind == Source::Kind::local)
         copy_local(order);
-    else
-        download(order, *source, source->url, body);
-    check(order, *source, body);
-    const std::string name = source->name();
-    std::string kind = source->archive.empty() ? archive_kind(name) : source->archive;
-    if (kind == "false" || kind == "0") kind.clear();
-    if (kind.empty()) {
-        if (order.mode == Mode::folder)
-            give_up("it is one file, and no archive; mode must be any or file", false);
-        fs::rename(body, std::string{whole} + "/" + name);
-        (void)::chmod((std::string{whole} + "/" + name).c_str(), 0644);
-    } else {
-        const std::string plain =
-            archive_kind(name) == kind ? name.substr(0, name.rfind('.')) : name;
-        unpack(order, kind, body, whole, plain);
+    else if (source.kind == Source::Kind::git)
+        copy_from_repository(order, source, known_hosts);
+    else  // Some servers label an archive as an encoding. Its checksum shows that.
+        download(order, source, body,
+                 [&] { return !wanted.digits.empty() && sum() == wanted.digits; });
+    if (wanted.digits.empty()) return;
+    if (const std::string found = sum(); found != wanted.digits)
+        give_up("its checksum is " + found + ", not " + wanted.digits +
+                "; it was changed, or damaged on the way");
+}
+
+void store_body(const Order& order, const Source& source) {
+    const std::string kind = packing_of(source), name = source.name();
+    if (!kind.empty()) {
+        return unpack(order, kind, body, whole,
+                      archive_kind(name) == kind ? name.substr(0, name.rfind('.')) : name);
     }
-    take(source->folder);
-    inspect(order, out);
-    const auto count = std::distance(fs::directory_iterator{out}, {});
-    if (order.mode == Mode::file && count != 1)
-        give_up("it holds " + std::to_string(count) + " files; mode must be any or dir", false);
+    if (order.mode == Mode::folder)
+        give_up("it is one file, and no archive; mode must be any or file", false);
+    const fs::path file = fs::path{whole} / name;
+    fs::create_directories(file.parent_path());
+    fs::rename(body, file);
+    (void)::chmod(file.c_str(), 0644);
+}
+
+// The only file below `folder`, at any depth, becomes the result.
+void take_only_file(const std::string& folder) {
+    std::vector<fs::path> files;
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator{folder}) {
+        if (!fs::is_directory(entry.symlink_status())) files.push_back(entry.path());
+    }
+    if (files.size() != 1) {
+        give_up("it holds " + std::to_string(files.size()) + " files; mode must be any or dir",
+                false);
+    }
+    fs::create_directory(out);
+    fs::rename(files[0], out / files[0].filename());
 }
 
 }  // namespace
+
+void fetch(const Order& order, const std::string& known_hosts) {
+    const auto source = parse_source(order.source, order.options);
+    if (!source) give_up(source.error().message, false);
+    fs::create_directory(whole);
+    const bool is_git = source->kind == Source::Kind::git;
+    if (!is_git) prefer_capital_proxy_variables();
+    if (is_git && order.mode != Mode::file && packing_of(*source).empty()) {
+        if (!source->checksum.empty())
+            give_up("a repository has no checksum; remove it, and set ref to a commit", false);
+        clone(order, *source, known_hosts, whole);
+    } else {
+        get_checked_body(order, *source, known_hosts);
+        store_body(order, *source);
+    }
+    const std::string folder = find_folder(whole, source->folder);
+    if (order.mode == Mode::file)
+        take_only_file(folder);
+    else
+        fs::rename(folder, out);
+    inspect(order, out);
+}
 
 int fetch_main() {
     Outcome outcome;
@@ -102,8 +160,9 @@ int fetch_main() {
         const auto order = parse_order(read_all(0));
         if (!order) give_up(order.error().message, false);
         ::alarm(static_cast<unsigned>(std::clamp<std::int64_t>(order->seconds + 5, 5, 1'000'000)));
+        const std::string known_hosts = own_known_hosts();
         confine();
-        fetch(*order);
+        fetch(*order, known_hosts);
     } catch (const Failure& failure) {
         outcome = {failure.message, failure.recoverable};
     } catch (const std::exception& error) {

@@ -12,7 +12,7 @@ constexpr std::string_view amazon_domain = ".amazonaws.com";
 
 // The last label before the domain is "s3", "s3-REGION" or "REGION".
 std::string region_of(std::string_view url) {
-    url.remove_prefix(url.find("://") + 3);
+    url = url.substr(url.find("://") + 3);
     if (!names_s3(url)) return "us-east-1";
     std::string_view label = url.substr(0, url.find('/'));
     label.remove_suffix(amazon_domain.size());

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agent/fetch/url_text.hpp"
+#include "engine/base/quoted.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -29,6 +30,7 @@ Result<Options> take_options(Source& source, const std::map<std::string, std::st
                          decode_query(one.substr(std::min(equals + 1, one.size()))));
         rest.remove_prefix(std::min(end + 1, rest.size()));
     }
+    std::erase_if(all, [&](const auto& one) { return more.contains(one.first); });
     all.insert(all.end(), more.begin(), more.end());
     source.url.resize(mark);
     Options query;
@@ -87,6 +89,28 @@ void take_folder(Source& source) {
     source.url.erase(at);
 }
 
+// Escapes what people leave unescaped: blanks and the like in the path, and "@" in a password.
+void escape_url(std::string& url) {
+    const std::size_t host = url.find("://") + 3;
+    const std::size_t path = std::min(url.find('/', host), url.size());
+    url = url.substr(0, path) + percent_encode(url.substr(path), "/%!$&'()*+,;=:@[]");
+    const std::size_t at = url.rfind('@', path);
+    if (at == std::string::npos) return;
+    url.replace(host, at - host, percent_encode(url.substr(host, at - host), "%!$&'()*+,;=:"));
+}
+
+// "user@host:path", as scp takes it.
+bool is_scp_address(const std::string& text) {
+    const std::size_t colon = text.find(':');
+    return colon < text.find_first_of("/?") && text.find('@') < colon;
+}
+
+bool stays_within(const std::string& name) {
+    const std::string path = "/" + name + "/";
+    return path.find("//") == std::string::npos && path.find("/./") == std::string::npos &&
+           path.find("/../") == std::string::npos && path.find('\0') == std::string::npos;
+}
+
 Result<std::string> without_kind(std::string text, Source& source) {
     const std::size_t colons = text.find("::");
     const std::string forced = colons < text.find_first_of("/[?") ? text.substr(0, colons) : "";
@@ -107,10 +131,10 @@ Result<std::string> without_kind(std::string text, Source& source) {
         if (slash < query && text.compare(slash, 2, "//") != 0) text.insert(slash, "/");
         text.insert(0, "https://");
     }
-    if (text.starts_with("git@")) {
+    if (text.starts_with("git://")) source.kind = Source::Kind::git;
+    if (text.starts_with("git@") || (forced == "git" && is_scp_address(text))) {
         source.kind = Source::Kind::git;
-        const std::size_t colon = text.find(':');
-        if (colon != std::string::npos) text[colon] = '/';
+        if (is_scp_address(text)) text[text.find(':')] = '/';
         text.insert(0, "ssh://");
     }
     if (forced == "s3" || text.starts_with("s3://") || names_s3(text)) source.s3.emplace();
@@ -123,14 +147,16 @@ Result<std::string> without_kind(std::string text, Source& source) {
 
 Result<Source> parse_source(std::string text, const std::map<std::string, std::string>& options) {
     Source source;
-    if (text.find_first_of(std::string_view{"\r\n\t\0 ", 5}) != std::string::npos || text.empty())
-        return refuse("\"" + without_secrets(text) + "\" is no URL: blanks stand as %20 in one");
+    if (text.find_first_of(std::string_view{"\r\n\t\0", 4}) != std::string::npos || text.empty())
+        return refuse(drover::quoted(without_secrets(text)) + " is no URL; write one on one line");
     auto plain = without_kind(std::move(text), source);
     if (!plain) return tl::unexpected{plain.error()};
     source.url = std::move(*plain);
     if (source.url.starts_with("file://")) source.url.erase(0, 7);
     const std::size_t colon = source.url.find("://");
-    const std::string scheme = colon == std::string::npos ? "" : source.url.substr(0, colon);
+    const std::string scheme =
+        colon == std::string::npos ? "" : lower_case(source.url.substr(0, colon));
+    source.url.replace(0, scheme.size(), scheme);
     const bool web = scheme == "http" || scheme == "https";
     const bool git = source.kind == Source::Kind::git;
     if (scheme.empty()) {
@@ -139,14 +165,20 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     } else if (!web && (!git || (scheme != "ssh" && scheme != "git"))) {
         return refuse(scheme + ":// is not known here; write http://, https:// or git::");
     }
+    // A fragment is not part of a request, but the key of an object may hold "#".
+    if (web && !source.s3) source.url.resize(std::min(source.url.find('#'), source.url.size()));
     const auto query = take_options(source, options);
     if (!query) return tl::unexpected{query.error()};
     take_folder(source);
+    if (source.url.find("://") != std::string::npos) {
+        escape_url(source.url);
+        source.folder = decode_path(source.folder);
+    }
     if (auto added = add_query(source, *query); !added) return tl::unexpected{added.error()};
     if (source.ref.starts_with('-')) return refuse("ref \"" + source.ref + "\" names no version");
     const std::string& name = source.file_name;
-    if (name.find('/') != std::string::npos || name == "." || name == "..")
-        return refuse("filename \"" + name + "\" must be a name without folders");
+    if (!name.empty() && !stays_within(name))
+        return refuse("filename " + drover::quoted(name) + " must be a path below the destination");
     return source;
 }
 
@@ -159,15 +191,7 @@ std::string without_secrets(const std::string& url) {
     return text;
 }
 
-std::string Source::name() const {
-    if (!file_name.empty()) return file_name;
-    const std::string plain = decode_path(url.substr(0, url.find('?')));
-    std::string last = plain.substr(plain.rfind('/') + 1);
-    const bool fine = !last.empty() && last != "." && last != ".." &&
-                      last.find('\0') == std::string::npos &&
-                      plain.find("://") + 2 != plain.rfind('/');
-    return fine ? last : "artifact";
-}
+std::string Source::name() const { return file_name.empty() ? name_in_url(url) : file_name; }
 
 std::string archive_kind(const std::string& name) {
     constexpr std::array<std::pair<std::string_view, std::string_view>, 14> endings{{

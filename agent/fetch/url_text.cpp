@@ -46,4 +46,21 @@ std::string percent_encode(std::string_view text, std::string_view plain) {
     return out;
 }
 
+std::string name_in_url(const std::string& url) {
+    const std::string plain = decode_path(url.substr(0, url.find('?')));
+    std::string last = plain.substr(plain.rfind('/') + 1);
+    const std::size_t scheme = plain.find("://");
+    const bool is_host = scheme != std::string::npos && scheme + 2 == plain.rfind('/');
+    const bool fine =
+        !last.empty() && last != "." && last != ".." && last.find('\0') == std::string::npos;
+    return fine && !is_host ? last : "artifact";
+}
+
+std::string lower_case(std::string text) {
+    for (char& c : text) {
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    }
+    return text;
+}
+
 }  // namespace drover::agent::fetch

@@ -1,4 +1,4 @@
-// Percent-encoding of the parts of a URL.
+// The parts of a URL as text.
 #pragma once
 
 #include <string>
@@ -12,5 +12,11 @@ namespace drover::agent::fetch {
 
 // Escapes all but the unreserved characters of RFC 3986 and those in `plain`.
 [[nodiscard]] std::string percent_encode(std::string_view text, std::string_view plain = {});
+
+// The last element of the path, decoded; "artifact" where that is no name of a file.
+[[nodiscard]] std::string name_in_url(const std::string& url);
+
+// Only ASCII letters change.
+[[nodiscard]] std::string lower_case(std::string text);
 
 }  // namespace drover::agent::fetch

@@ -96,9 +96,32 @@ void validate_actions(const schema::Task& task, const Findings& findings) {
     }
 }
 
+// Nomad unpacks nothing for a kind of archive that it does not know, and gives no sign of it.
+void warn_of_archive(const schema::TaskArtifact& artifact, Findings& findings) {
+    std::string kind;
+    const std::string& source = artifact.getter_source();
+    if (const auto at = std::min(source.find("?archive="), source.find("&archive="));
+        at != std::string::npos) {
+        kind = source.substr(source.find('=', at) + 1);
+        kind.resize(std::min(kind.find_first_of("&#"), kind.size()));
+    }
+    for (const auto& option : artifact.getter_options()) {
+        if (option.key() == "archive") kind = option.value();
+    }
+    if (kind.find("${") != std::string::npos ||
+        is_one_of(kind, {"", "false", "False", "FALSE", "f", "F", "0", "tar", "tar.gz", "tgz",
+                         "tar.bz2", "tbz2", "tar.xz", "txz", "tar.zst", "tzst", "zip", "gz", "bz2",
+                         "xz", "zst"}))
+        return;
+    findings.warning("archive " + quoted(kind) +
+                     " is not a kind of archive, so the file is not unpacked; leave it out, or "
+                     "write one such as tar.gz or zip");
+}
+
 void validate_paths(const schema::Job& job, const schema::Task& task, const Findings& findings) {
     for (const schema::TaskArtifact& artifact : task.artifacts()) {
         Findings of_one = findings.at("artifact " + quoted(artifact.getter_source()));
+        warn_of_archive(artifact, of_one);
         of_one.require(!artifact.getter_source().empty(), "source is missing");
         of_one.require(is_one_of(artifact.getter_mode(), {"any", "file", "dir"}),
                        "mode " + quoted(artifact.getter_mode()) +

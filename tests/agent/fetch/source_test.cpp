@@ -34,6 +34,13 @@ TEST(Source, forms_that_people_write) {
              Row{"b.s3.amazonaws.com/k", Kind::http, "https://b.s3.amazonaws.com/k", ""},
              Row{"s3://b.s3.amazonaws.com/k", Kind::http, "https://b.s3.amazonaws.com/k", ""},
              Row{"http://[::1]:8080/a::b", Kind::http, "http://[::1]:8080/a::b", ""},
+             Row{"HTTP://u:p@x@a.org/a b/ü%2F#top", Kind::http,
+                 "http://u:p%40x@a.org/a%20b/%C3%BC%2F", ""},
+             Row{"http://a.org/x.tgz//app-*?a=b c", Kind::http, "http://a.org/x.tgz?a=b%20c",
+                 "app-*"},
+             Row{"git://a.org/r.git", Kind::git, "git://a.org/r.git", ""},
+             Row{"git::me@a.org:r.git//sub", Kind::git, "ssh://me@a.org/r.git", "sub"},
+             Row{"local/a b.zip", Kind::local, "local/a b.zip", ""},
              Row{"file:///srv/a", Kind::local, "/srv/a", ""},
              Row{"local/a.zip", Kind::local, "local/a.zip", ""},
          }) {
@@ -60,6 +67,11 @@ TEST(Source, options_stand_in_the_query_or_beside_it) {
     EXPECT_EQ(clone->ref, "main");
 }
 
+TEST(Source, an_option_replaces_the_parameter_of_its_name) {
+    EXPECT_EQ(parse_source("https://a.org/x?a=1&b=1", {{"a", "2"}}).value().url,
+              "https://a.org/x?b=1&a=2");
+}
+
 TEST(Source, a_plus_sign_stays_in_the_name_of_a_file) {
     EXPECT_EQ(parse_source("https://a.org/app-1.2+7%20b.jar", {})->name(), "app-1.2+7 b.jar");
 }
@@ -77,7 +89,7 @@ TEST(Source, the_region_of_an_object_follows_from_its_host_or_an_option) {
 TEST(Source, refusals_say_what_can_stand_there) {
     for (const auto& [text, part] : std::initializer_list<std::pair<std::string, std::string>>{
              {"", "is no URL"},
-             {"https://a.org/a b", "%20"},
+             {"https://a.org/a\nb", "one line"},
              {"hg::https://a.org/r", "git::"},
              {"ftp://a.org/x", "ftp://"},
              {"git::file:///etc", "named by a URL"},
