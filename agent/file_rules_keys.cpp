@@ -35,10 +35,7 @@ void read_lookup_rules(ConfigBlock& block, TemplateRules& rules) {
         block.refuse("block_query_wait", "must not be negative");
     if (rules.block_query_wait == Duration{})
         rules.block_query_wait = TemplateRules{}.block_query_wait;
-    // No read is stale, so every limit is kept.
-    Duration max_stale{};
-    block.read("max_stale", max_stale);
-    if (max_stale < Duration{}) block.refuse("max_stale", "must not be negative");
+    (void)block.has("max_stale");  // it applies to Consul alone, so read_clusters() reads it
     read_retry(block, "nomad_retry", rules.nomad_retry);
     read_retry(block, "consul_retry", rules.consul_retry);
     read_retry(block, "vault_retry", rules.vault_retry);
