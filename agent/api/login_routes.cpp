@@ -3,6 +3,7 @@
 #include "agent/api/login_json.hpp"
 #include "agent/api/routes.hpp"
 #include "agent/login/calls.hpp"
+#include "engine/acl/auth_method.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -19,6 +20,18 @@ void answer_login_row(Exchange& one, const schema::Response& response) {
     if (!found.binding_rules().empty())
         return one.answer(binding_rule_json(found.binding_rules(0)), &response);
     one.answer(JsonValue{}, &response);
+}
+
+// Nomad has no member Warnings here, so it is left out where there are none.
+void answer_written_method(Exchange& one, const schema::Response& response) {
+    if (response.acl().auth_methods().empty()) return answer_login_row(one, response);
+    const schema::AclAuthMethod& method = response.acl().auth_methods(0);
+    std::string warnings;
+    for (const std::string& warning : acl::auth_method_warnings(method))
+        warnings += (warnings.empty() ? "" : "\n") + warning;
+    JsonValue json = auth_method_json(method);
+    if (!warnings.empty()) json.set("Warnings", warnings);
+    one.answer(json, &response);
 }
 
 void answer_login_rows(Exchange& one, const schema::Response& response) {
@@ -44,7 +57,7 @@ void write_auth_method(const ExchangePtr& exchange, const std::string* name) {
         return exchange->fail(400, "ACL auth-method name does not match request path");
     auto request = exchange->envelope();
     *request->mutable_change_acl()->mutable_put_auth_method() = std::move(*method);
-    exchange->ask(std::move(request), answer_login_row);
+    exchange->ask(std::move(request), answer_written_method);
 }
 
 void route_auth_method(const ExchangePtr& exchange, const std::string* name) {

@@ -73,7 +73,7 @@ Result<Method> find_method(const AskEngine& ask, const std::string& name, const 
 
 Result<JsonValue> verify_login_token(Providers& providers, const Method& method,
                                      const std::string& token) {
-    if (method.config().oidc_discovery_url().empty())
+    if (!method.config().jwt_validation_pub_keys().empty() || !method.config().jwks_url().empty())
         return verify_token(providers, method.config(), nullptr, token);
     const auto discovery = discover(providers, method.config());
     if (!discovery) return tl::unexpected{discovery.error()};

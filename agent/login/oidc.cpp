@@ -98,6 +98,33 @@ std::string provider_nonce(const schema::AclAuthMethodConfig& config, const Oidc
     return config.oidc_enable_pkce() ? derived(request, "nonce " + state) : request.client_nonce;
 }
 
+// A client is registered for the secret in a header or in the form, and discovery only lists what
+// the provider offers to any client. So after a refusal the other way is tried.
+Result<JsonValue> send_with_secret(Providers& providers, const schema::AclAuthMethodConfig& config,
+                                   const Discovery& discovery, const Endpoint& endpoint,
+                                   const io::HttpFields& form) {
+    const std::string& client = config.oidc_client_id();
+    const std::string& secret = config.oidc_client_secret();
+    const auto send = [&](bool in_form) {
+        if (in_form) {
+            const io::HttpFields credentials{{"client_id", client}, {"client_secret", secret}};
+            return providers.send(endpoint, {}, form_of(form) + '&' + form_of(credentials));
+        }
+        const std::string pair = io::percent_encode(client) + ':' + io::percent_encode(secret);
+        return providers.send(endpoint, "Basic " + schema::base64(pair), form_of(form));
+    };
+    const auto offers = [&](std::string_view way) {
+        return lists(*discovery.document, "token_endpoint_auth_methods_supported", way);
+    };
+    const bool is_form_first = offers("client_secret_post") && !offers("client_secret_basic");
+    auto first = send(is_form_first);
+    if (first || first.error().code != Errc::permission_denied) return first;
+    auto second = send(!is_form_first);
+    // A refusal of the code shows that the provider has accepted the secret, so it is the cause.
+    if (!second && first.error().message.ends_with("(invalid_grant)")) return first;
+    return second;
+}
+
 Result<JsonValue> redeem_code(Providers& providers, const schema::AclAuthMethodConfig& config,
                               const Discovery& discovery, const OidcRequest& request,
                               const FetchRootKey& root_key, WallTime now) {
@@ -108,25 +135,17 @@ Result<JsonValue> redeem_code(Providers& providers, const schema::AclAuthMethodC
                         {"redirect_uri", request.redirect_uri}};
     if (config.oidc_enable_pkce())
         form.emplace_back("code_verifier", pkce_verifier(request, request.state));
-    const auto offers = [&](std::string_view way) {
-        return lists(*discovery.document, "token_endpoint_auth_methods_supported", way);
-    };
-    const std::string& secret = config.oidc_client_secret();
-    std::string authorization;
     if (config.has_oidc_client_assertion()) {
         const auto assertion = client_assertion(config, root_key, now);
         if (!assertion) return tl::unexpected{assertion.error()};
         form.emplace_back("client_assertion_type",
                           "urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
         form.emplace_back("client_assertion", *assertion);
-    } else if (!secret.empty() && offers("client_secret_post") && !offers("client_secret_basic")) {
-        form.emplace_back("client_secret", secret);
-    } else if (!secret.empty()) {
-        authorization = "Basic " + schema::base64(io::percent_encode(config.oidc_client_id()) +
-                                                  ':' + io::percent_encode(secret));
+    } else if (!config.oidc_client_secret().empty()) {
+        return send_with_secret(providers, config, discovery, *endpoint, form);
     }
-    if (authorization.empty()) form.emplace_back("client_id", config.oidc_client_id());
-    return providers.send(*endpoint, authorization, form_of(form));
+    form.emplace_back("client_id", config.oidc_client_id());
+    return providers.send(*endpoint, {}, form_of(form));
 }
 
 // What OpenID Connect Core 3.1.3.7 demands beyond the checks of any JWT.
@@ -145,20 +164,34 @@ Result<void> check_id_claims(const schema::AclAuthMethodConfig& config, const Js
     return {};
 }
 
-Result<void> add_user_info(Providers& providers, const Discovery& discovery,
-                           const std::string& access_token, JsonValue& claims) {
+Result<JsonValue> fetch_user_info(Providers& providers, const schema::AclAuthMethodConfig& config,
+                                  const Discovery& discovery, const std::string& access_token) {
     const auto endpoint = discovery.endpoint("userinfo_endpoint");
-    const auto info = endpoint.and_then(
-        [&](const Endpoint& one) { return providers.send(one, "Bearer " + access_token, {}); });
+    if (!endpoint) return tl::unexpected{endpoint.error()};
+    auto text = providers.send_for_text(*endpoint, "Bearer " + access_token, {});
+    if (!text) return tl::unexpected{text.error()};
+    if (text->find('{') != std::string::npos) return object_from(*endpoint, *text);
+    text->erase(text->find_last_not_of(" \t\r\n") + 1);
+    auto claims = verify_user_info(providers, config, discovery, *text);
+    if (claims) return claims;
+    return fail(claims.error().code,
+                "the provider's user info cannot be used: " + claims.error().message);
+}
+
+Result<void> add_user_info(Providers& providers, const schema::AclAuthMethodConfig& config,
+                           const Discovery& discovery, const std::string& access_token,
+                           JsonValue& claims) {
+    auto info = fetch_user_info(providers, config, discovery, access_token);
     if (!info) {
-        return fail(Errc::internal,
+        return fail(info.error().code,
                     info.error().message + "; OIDCDisableUserInfo leaves this step out");
     }
     if (string_in(*info, "sub") != string_in(claims, "sub"))
         return turn_away("the provider's user info is about somebody else than its ID token");
-    // Of equal names the last counts, which is the signed one.
-    claims.object()->insert(claims.object()->begin(), info->object()->begin(),
-                            info->object()->end());
+    info->remove("iss");
+    info->remove("sub");
+    // Of equal names the last counts.
+    claims.object()->insert(claims.object()->end(), info->object()->begin(), info->object()->end());
     return {};
 }
 
@@ -223,7 +256,7 @@ Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMetho
         return of_id_token(good.error());
     if (config.oidc_disable_user_info()) return claims;
     const auto added =
-        add_user_info(providers, *discovery, string_in(*tokens, "access_token"), *claims);
+        add_user_info(providers, config, *discovery, string_in(*tokens, "access_token"), *claims);
     return added ? claims : tl::unexpected{added.error()};
 }
 

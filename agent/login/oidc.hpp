@@ -20,7 +20,7 @@ struct OidcRequest {
                                            const schema::AclAuthMethod& method,
                                            const OidcRequest& request, WallTime now);
 
-// Gives the claims of the ID token, and those of the user info that the token lacks.
+// Gives the claims of the ID token and of the user info. The user info's win, except iss and sub.
 // Errc::permission_denied: the state, the code or the ID token is not valid.
 [[nodiscard]] Result<schema::JsonValue> complete_auth(Providers& providers,
                                                       const schema::AclAuthMethod& method,

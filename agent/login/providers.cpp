@@ -58,8 +58,12 @@ CURLcode perform(const Endpoint& endpoint, const std::string& authorization,
                  const std::string& form, Transfer& transfer) {
     static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
     if (prepared != CURLE_OK) return prepared;
+    // User info, the only request with an access token, may come as a JWT.
+    const char* const accept = authorization.starts_with("Bearer ")
+                                   ? "Accept: application/json, application/jwt"
+                                   : "Accept: application/json";
     const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
-        ::curl_slist_append(nullptr, "Accept: application/json"), ::curl_slist_free_all};
+        ::curl_slist_append(nullptr, accept), ::curl_slist_free_all};
     const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owned{::curl_easy_init(),
                                                                     ::curl_easy_cleanup};
     CURL* const curl = owned.get();
@@ -113,23 +117,36 @@ bool lists(const JsonValue& json, std::string_view name, std::string_view wanted
                                       : is_wanted(*member);
 }
 
+Result<JsonValue> object_from(const Endpoint& endpoint, const std::string& text) {
+    auto answer = schema::parse_json(text, {.depth = 32, .bytes = answer_bytes_max});
+    if (answer && answer->object() != nullptr) return answer;
+    return fail(Errc::internal, "the provider's " + endpoint.name +
+                                    " cannot be used: its answer is not a JSON object");
+}
+
 Result<JsonValue> Providers::send(const Endpoint& endpoint, const std::string& authorization,
                                   const std::string& form) const {
+    const auto text = send_for_text(endpoint, authorization, form);
+    if (!text) return tl::unexpected{text.error()};
+    return object_from(endpoint, *text);
+}
+
+Result<std::string> Providers::send_for_text(const Endpoint& endpoint,
+                                             const std::string& authorization,
+                                             const std::string& form) const {
     const std::string start = "the provider's " + endpoint.name + " cannot be used: ";
     if (std::ranges::any_of(authorization, [](char c) { return c < ' ' || c > '~'; }))
         return fail(Errc::internal, start + "the access token is not printable ASCII");
     Transfer transfer{stopping_};
     if (const CURLcode code = perform(endpoint, authorization, form, transfer); code != CURLE_OK)
         return fail(Errc::internal, start + trouble_of(code));
-    auto answer = schema::parse_json(transfer.body, {.depth = 32, .bytes = answer_bytes_max});
-    if (transfer.status != 200) {
-        const bool is_refusal = !form.empty() && (transfer.status == 400 || transfer.status == 401);
-        return fail(is_refusal ? Errc::permission_denied : Errc::internal,
-                    "the provider's " + endpoint.name + " answered HTTP " +
-                        std::to_string(transfer.status) + (answer ? oauth_error_in(*answer) : ""));
-    }
-    if (answer && answer->object() != nullptr) return answer;
-    return fail(Errc::internal, start + "its answer is not a JSON object");
+    if (transfer.status == 200) return std::move(transfer.body);
+    const auto answer = object_from(endpoint, transfer.body);
+    const bool is_refusal = !form.empty() && (transfer.status == 400 || transfer.status == 401 ||
+                                              transfer.status == 403);
+    return fail(is_refusal ? Errc::permission_denied : Errc::internal,
+                "the provider's " + endpoint.name + " answered HTTP " +
+                    std::to_string(transfer.status) + (answer ? oauth_error_in(*answer) : ""));
 }
 
 Result<Document> Providers::document(const Endpoint& endpoint, Duration age_max) {

@@ -31,6 +31,10 @@ using Document = std::shared_ptr<const schema::JsonValue>;
 [[nodiscard]] bool lists(const schema::JsonValue& json, std::string_view name,
                          std::string_view wanted);
 
+// The answer of that endpoint, which must be a JSON object.
+[[nodiscard]] Result<schema::JsonValue> object_from(const Endpoint& endpoint,
+                                                    const std::string& text);
+
 class Providers {
 public:
     // Transfers end soon after `stopping` is set.
@@ -43,6 +47,10 @@ public:
     [[nodiscard]] Result<schema::JsonValue> send(const Endpoint& endpoint,
                                                  const std::string& authorization,
                                                  const std::string& form) const;
+    // The same, for an answer that need not be JSON.
+    [[nodiscard]] Result<std::string> send_for_text(const Endpoint& endpoint,
+                                                    const std::string& authorization,
+                                                    const std::string& form) const;
 
 private:
     struct Fetched {

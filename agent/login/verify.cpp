@@ -45,7 +45,7 @@ bool is_signed_by_key_in(const jwt::Token& token, const JsonValue::Array& keys) 
 
 Result<void> check_signature(Providers& providers, const MethodConfig& config,
                              const Discovery* discovery, const jwt::Token& token) {
-    if (discovery == nullptr && config.jwks_url().empty()) {
+    if (discovery == nullptr && !config.jwt_validation_pub_keys().empty()) {
         for (const std::string& pem : config.jwt_validation_pub_keys()) {
             const auto key = jwt::key_from_pem(pem);
             if (key && jwt::is_signed_by(token, *key)) return {};
@@ -165,6 +165,21 @@ Result<JsonValue> verify_token(Providers& providers, const MethodConfig& config,
     }
     if (auto good = check_times(config, claims, io::wall_now()); !good)
         return tl::unexpected{good.error()};
+    return std::move(token->claims);
+}
+
+// SigningAlgs does not apply: a client registers the algorithm for user info separately.
+Result<JsonValue> verify_user_info(Providers& providers, const MethodConfig& config,
+                                   const Discovery& discovery, std::string_view text) {
+    auto token = jwt::read(text);
+    if (!token) return fail(Errc::internal, "it is neither a JSON object nor a signed JWT");
+    if (auto good = check_signature(providers, config, &discovery, *token); !good)
+        return tl::unexpected{good.error()};
+    const JsonValue& claims = token->claims;
+    if (claims.find("iss") != nullptr && string_in(claims, "iss") != discovery.issuer())
+        return not_valid("its issuer is not the provider's");
+    if (claims.find("aud") != nullptr && !lists(claims, "aud", config.oidc_client_id()))
+        return not_valid("its audience is not the auth method's OIDCClientID");
     return std::move(token->claims);
 }
 

@@ -28,6 +28,12 @@ struct Discovery {
                                                      const Discovery* discovery,
                                                      std::string_view text);
 
+// Gives the claims of user info that the provider has signed (OpenID Connect Core 5.3.2).
+[[nodiscard]] Result<schema::JsonValue> verify_user_info(Providers& providers,
+                                                         const schema::AclAuthMethodConfig& config,
+                                                         const Discovery& discovery,
+                                                         std::string_view text);
+
 [[nodiscard]] Result<void> check_times(const schema::AclAuthMethodConfig& config,
                                        const schema::JsonValue& claims, WallTime now);
 

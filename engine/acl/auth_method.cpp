@@ -118,23 +118,51 @@ Result<void> check_oidc_config(const MethodConfig& config) {
 }
 
 Result<void> check_method_config(const std::string& type, const MethodConfig& config) {
-    for (const auto& good :
-         {check_provider_url("OIDCDiscoveryURL", config.oidc_discovery_url()),
-          check_provider_url("JWKSURL", config.jwks_url()),
-          check_claim_mappings("ClaimMappings", config.claim_mappings()),
-          check_claim_mappings("ListClaimMappings", config.list_claim_mappings())}) {
+    for (const auto& good : {check_provider_url("OIDCDiscoveryURL", config.oidc_discovery_url()),
+                             check_provider_url("JWKSURL", config.jwks_url())}) {
         if (!good) return good;
-    }
-    for (const std::string& algorithm : config.signing_algs()) {
-        if (auto good = check_key_algorithm("SigningAlgs", algorithm); !good) return good;
     }
     if (type == "OIDC") return check_oidc_config(config);
     const int sources = int{!config.jwt_validation_pub_keys().empty()} +
                         int{!config.jwks_url().empty()} + int{!config.oidc_discovery_url().empty()};
-    if (sources == 1) return {};
+    if (sources > 0) return {};
     return bad_method(
         "a JWT auth method needs exactly one of JWTValidationPubKeys, JWKSURL and "
         "OIDCDiscoveryURL");
+}
+
+Result<void> check_signing_algorithms(const MethodConfig& config) {
+    for (const std::string& algorithm : config.signing_algs()) {
+        if (auto good = check_key_algorithm("SigningAlgs", algorithm); !good) return good;
+    }
+    return {};
+}
+
+std::vector<std::string> unused_settings(const schema::AclAuthMethod& method) {
+    const MethodConfig& config = method.config();
+    const bool is_oidc = method.type() == "OIDC";
+    // A JWT method uses the first source of keys that it has, as in Nomad.
+    const bool has_keys = !is_oidc && !config.jwt_validation_pub_keys().empty();
+    const bool uses_jwks = !is_oidc && !has_keys && !config.jwks_url().empty();
+    const bool uses_discovery = !has_keys && !uses_jwks && !config.oidc_discovery_url().empty();
+    std::vector<std::string> unused;
+    const auto note = [&](const char* key, bool is_set, bool is_used) {
+        if (is_set && !is_used) unused.emplace_back(key);
+    };
+    note("JWTValidationPubKeys", !config.jwt_validation_pub_keys().empty(), !is_oidc);
+    note("JWKSURL", !config.jwks_url().empty(), uses_jwks);
+    note("JWKSCACert", !config.jwks_ca_cert().empty(), uses_jwks);
+    note("OIDCDiscoveryURL", !config.oidc_discovery_url().empty(), uses_discovery);
+    note("DiscoveryCaPem", !config.discovery_ca_pem().empty(), uses_discovery);
+    note("OIDCClientID", !config.oidc_client_id().empty(), is_oidc);
+    note("OIDCClientSecret", client_secret_size(config) != 0,
+         is_oidc && is_among(config.oidc_client_assertion().key_source(), {"", "client_secret"}));
+    note("OIDCClientAssertion", config.has_oidc_client_assertion(), is_oidc);
+    note("OIDCEnablePKCE", config.oidc_enable_pkce(), is_oidc);
+    note("OIDCDisableUserInfo", config.oidc_disable_user_info(), is_oidc);
+    note("OIDCScopes", !config.oidc_scopes().empty(), is_oidc);
+    note("AllowedRedirectURIs", !config.allowed_redirect_uris().empty(), is_oidc);
+    return unused;
 }
 
 }  // namespace
@@ -178,33 +206,24 @@ Result<void> check_auth_method(const schema::AclAuthMethod& method, const Lifeti
     }
     if (method.ByteSizeLong() > auth_method_bytes_max)
         return bad_method("it is larger than 256 KiB");
-    if (auto good = check_token_name_format(method); !good) return good;
     if (!method.has_config()) return {};
     const auto good = check_method_config(method.type(), method.config());
     return good ? good : bad_method("invalid config: " + good.error().message);
 }
 
-std::vector<std::string> unused_settings(const schema::AclAuthMethod& method) {
+std::vector<std::string> auth_method_warnings(const schema::AclAuthMethod& method) {
     const MethodConfig& config = method.config();
-    const bool is_oidc = method.type() == "OIDC";
-    std::vector<std::string> unused;
-    const auto note = [&](const char* key, bool is_set, bool is_used) {
-        if (is_set && !is_used) unused.emplace_back(key);
+    std::vector<std::string> warnings;
+    const auto warn_if_bad = [&](const Result<void>& checked, const char* effect) {
+        if (!checked) warnings.push_back(checked.error().message + effect);
     };
-    note("JWTValidationPubKeys", !config.jwt_validation_pub_keys().empty(), !is_oidc);
-    note("JWKSURL", !config.jwks_url().empty(), !is_oidc);
-    note("JWKSCACert", !config.jwks_ca_cert().empty(), !is_oidc && !config.jwks_url().empty());
-    note("DiscoveryCaPem", !config.discovery_ca_pem().empty(),
-         !config.oidc_discovery_url().empty());
-    note("OIDCClientID", !config.oidc_client_id().empty(), is_oidc);
-    note("OIDCClientSecret", client_secret_size(config) != 0,
-         is_oidc && is_among(config.oidc_client_assertion().key_source(), {"", "client_secret"}));
-    note("OIDCClientAssertion", config.has_oidc_client_assertion(), is_oidc);
-    note("OIDCEnablePKCE", config.oidc_enable_pkce(), is_oidc);
-    note("OIDCDisableUserInfo", config.oidc_disable_user_info(), is_oidc);
-    note("OIDCScopes", !config.oidc_scopes().empty(), is_oidc);
-    note("AllowedRedirectURIs", !config.allowed_redirect_uris().empty(), is_oidc);
-    return unused;
+    warn_if_bad(check_token_name_format(method), ". Tokens get the name of the auth method");
+    warn_if_bad(check_signing_algorithms(config), ". No token with that algorithm is accepted");
+    warn_if_bad(check_claim_mappings("ClaimMappings", config.claim_mappings()), "");
+    warn_if_bad(check_claim_mappings("ListClaimMappings", config.list_claim_mappings()), "");
+    for (const std::string& key : unused_settings(method))
+        warnings.push_back(key + " has no effect in this auth method");
+    return warnings;
 }
 
 }  // namespace drover::acl

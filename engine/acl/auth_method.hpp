@@ -17,7 +17,7 @@ void fill_auth_method_defaults(schema::AclAuthMethod& method);
 [[nodiscard]] Result<void> check_auth_method(const schema::AclAuthMethod& method,
                                              const LifetimeBounds& bounds);
 
-// The keys of Config that are set and that this method does not use.
-[[nodiscard]] std::vector<std::string> unused_settings(const schema::AclAuthMethod& method);
+// What Nomad accepts too, and is probably a mistake.
+[[nodiscard]] std::vector<std::string> auth_method_warnings(const schema::AclAuthMethod& method);
 
 }  // namespace drover::acl

@@ -107,8 +107,8 @@ int print_auth_method(const Invocation& invocation, const JsonValue& method) {
 void warn_about_auth_method(const JsonValue& json) {
     const auto method = auth_method_from_json(json);
     if (!method) return;
-    for (const std::string& key : acl::unused_settings(*method))
-        std::cerr << "Warning: " << key << " has no effect in this auth method\n";
+    for (const std::string& warning : acl::auth_method_warnings(*method))
+        std::cerr << "Warning: " << warning << '\n';
     const schema::AclAuthMethodConfig& config = method->config();
     if (method->type() == "JWT" && config.bound_audiences().empty()) {
         std::cerr << "Warning: without BoundAudiences, a JWT that was issued for any other service "

@@ -173,7 +173,7 @@ TEST_F(Login, oidc_takes_groups_from_the_user_info_and_logs_no_secret) {
 
     EXPECT_TRUE(url.starts_with(provider.url() + "/auth?client_id=drover&")) << url;
     EXPECT_EQ(value_in(query_of(url), "scope"), "openid groups");
-    ASSERT_TRUE(says(first, 200, R"("Name":"Ann")"));
+    ASSERT_TRUE(says(first, 200, R"("Name":"unsigned")")) << "the user info's claim wins";
     EXPECT_TRUE(says(again, 401, "invalid_grant"));
     EXPECT_NE(logged.find(string_in(json_of(first.body), "AccessorID")), std::string::npos);
     for (const std::string& secret :
@@ -184,6 +184,52 @@ TEST_F(Login, oidc_takes_groups_from_the_user_info_and_logs_no_secret) {
 
     server.must_put("auth-method", oidc_method(provider, {{"OIDCDisableUserInfo", true}}));
     EXPECT_TRUE(says(complete(begin()), 400, "no role or policy bindings matched"));
+}
+
+TEST_F(Login, oidc_sends_the_secret_in_the_form_to_a_provider_that_refuses_the_header) {
+    provider.change([](auto& now) { now.wants_secret_in_form = true; });
+    use(oidc_method(provider));
+    const JsonValue request = begin();
+    EXPECT_TRUE(says(complete(request), 200, "SecretID"));
+    EXPECT_TRUE(says(complete(request), 401, "invalid_grant"));
+}
+
+TEST_F(Login, oidc_takes_user_info_as_a_jwt_that_the_provider_has_signed_for_this_client) {
+    use(oidc_method(provider));
+    const auto with = [&](const std::string& info) {
+        provider.change([&](auto& now) { now.user_info = info; });
+        return complete(begin());
+    };
+    EXPECT_TRUE(says(with(ops_token() + "\n"), 200, "SecretID"));
+    for (const char* claim : {"iss", "aud", "sub"})
+        EXPECT_TRUE(says(with(ops_token({{claim, "other"}})), 401, "user info")) << claim;
+    const JsonValue claims = json_of(R"({"sub": "ann", "groups": ["ops"]})");
+    EXPECT_TRUE(says(with(jwt::sign(rsa_key(), "PS256", {}, claims).value()), 200, "SecretID"));
+    EXPECT_TRUE(says(with(jwt::sign(new_ec_key(), "ES256", {}, claims).value()), 401, "signature"));
+    EXPECT_TRUE(says(with("<html>"), 500, "neither"));
+}
+
+TEST_F(Login, a_jwt_method_with_several_sources_of_keys_uses_the_first) {
+    provider.change([](auto& now) { now.is_down = true; });
+    const JsonValue method =
+        LoginServer::method("JWT", {{"JWTValidationPubKeys", list_of(pem_of(rsa_key()))},
+                                    {"JWKSURL", provider.url() + "/keys"},
+                                    {"OIDCDiscoveryURL", provider.url()}});
+    use(method);
+    EXPECT_TRUE(says(server.put("auth-method", method), 200, "JWKSURL has no effect"));
+    EXPECT_TRUE(says(server.log_in(ops_token()), 200, "SecretID"));
+}
+
+TEST_F(Login, what_nomad_accepts_in_a_method_is_accepted_with_a_warning) {
+    JsonValue method =
+        oidc_method(provider, {{"SigningAlgs", json_of(R"(["rsa256", "RS256"])")},
+                               {"ClaimMappings", json_of(R"({"mail": "name", "name": "name"})")}});
+    method.set("TokenNameFormat", "${auth_method_name}-${value.login}");
+    use(method);
+    const std::string warnings = string_in(server.must_put("auth-method", method), "Warnings");
+    for (const char* part : {"value.login", "rsa256", "maps two claims"})
+        EXPECT_NE(warnings.find(part), std::string::npos) << warnings;
+    EXPECT_TRUE(says(complete(begin()), 200, R"("Name":"idp")"));
 }
 
 TEST_F(Login, oidc_works_after_the_key_that_sealed_the_client_secret_is_gone) {

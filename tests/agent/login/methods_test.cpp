@@ -97,12 +97,10 @@ TEST_F(Methods, a_mistake_is_refused_by_name) {
     EXPECT_TRUE(says(with("MaxTokenTTL", "25h"), 400, "invalid MaxTokenTTL value '25h0m0s'"));
     EXPECT_TRUE(says(with("MaxTokenTTL", ""), 400, "invalid MaxTokenTTL"));
     EXPECT_TRUE(says(with("MaxTokenTTL", "soon"), 400, "not a duration"));
-    EXPECT_TRUE(says(with("TokenNameFormat", "${value.mail}"), 400, "value.mail"));
     const auto set = [&](const char* name, const JsonValue& value) {
         return server.put("auth-method", oidc_method(provider, {{name, value}}));
     };
     EXPECT_TRUE(says(set("BoundAudience", list_of("a")), 400, "did you mean BoundAudiences"));
-    EXPECT_TRUE(says(set("SigningAlgs", list_of("HS256")), 400, "HS256"));
     EXPECT_TRUE(says(set("OIDCDiscoveryURL", "idp.invalid"), 400, "https://"));
     EXPECT_TRUE(says(set("OIDCClientSecret", "redacted"), 400, "none is stored"));
     EXPECT_TRUE(says(set("JWTValidationPubKeys", list_of("x")), 400, "JWTValidationPubKeys[0]"));

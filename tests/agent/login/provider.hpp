@@ -66,6 +66,7 @@ public:
         std::string user_info = R"({"sub": "ann", "groups": ["ops"], "name": "unsigned"})";
         std::function<bool(const jwt::Token&)> takes_assertion{};  // instead of the secret
         bool is_down{}, is_endless{};
+        bool wants_secret_in_form{};  // the client is registered for client_secret_post
     };
 
     explicit StandInProvider(std::shared_ptr<const io::Credentials> tls = nullptr) {
@@ -115,6 +116,10 @@ private:
                    string_in(assertion->claims, "aud") == url_ && now_.takes_assertion(*assertion);
         }
         const std::string* told = io::find_header(request.headers, "Authorization");
+        if (now_.wants_secret_in_form) {
+            return told == nullptr && value_in(form, "client_id") == client &&
+                   value_in(form, "client_secret") == secret;
+        }
         return told != nullptr &&
                *told == "Basic " + schema::base64(std::string{client} + ':' + secret);
     }
