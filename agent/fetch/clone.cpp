@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "agent/fetch/steps.hpp"
+#include "agent/fetch/url_text.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 
@@ -91,7 +92,7 @@ void clone(const Order& order, const Source& source, const std::string& known_ho
         command.insert(command.end(), {"--depth", std::to_string(source.depth)});
         if (!source.ref.empty()) command.insert(command.end(), {"--branch", source.ref});
     }
-    command.insert(command.end(), {"--", source.url, into});
+    command.insert(command.end(), {"--", escaped_url(source.url), into});
     git(std::move(command), source);
     if (!source.ref.empty() && source.depth == 0)
         git({"-C", into, "checkout", "--quiet", source.ref}, source);

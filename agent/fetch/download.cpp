@@ -156,7 +156,7 @@ void download(const Order& order, const Source& source, const std::string& to,
     const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
         headers_for(order, access, with_gzip), ::curl_slist_free_all};
     Sink sink{file.get(), order.download_bytes_max};
-    ask(curl.get(), order, source.url, sink, headers.get());
+    ask(curl.get(), order, escaped_url(source.url), sink, headers.get());
     if (access) sign(curl.get(), *access);
     const CURLcode code = ::curl_easy_perform(curl.get());
     long status = 0;

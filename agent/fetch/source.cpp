@@ -89,16 +89,6 @@ void take_folder(Source& source) {
     source.url.erase(at);
 }
 
-// Escapes what people leave unescaped: blanks and the like in the path, and "@" in a password.
-void escape_url(std::string& url) {
-    const std::size_t host = url.find("://") + 3;
-    const std::size_t path = std::min(url.find('/', host), url.size());
-    url = url.substr(0, path) + percent_encode(url.substr(path), "/%!$&'()*+,;=:@[]");
-    const std::size_t at = url.rfind('@', path);
-    if (at == std::string::npos) return;
-    url.replace(host, at - host, percent_encode(url.substr(host, at - host), "%!$&'()*+,;=:"));
-}
-
 // "user@host:path", as scp takes it.
 bool is_scp_address(const std::string& text) {
     const std::size_t colon = text.find(':');
@@ -170,10 +160,7 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     const auto query = take_options(source, options);
     if (!query) return tl::unexpected{query.error()};
     take_folder(source);
-    if (source.url.find("://") != std::string::npos) {
-        escape_url(source.url);
-        source.folder = decode_path(source.folder);
-    }
+    if (source.url.find("://") != std::string::npos) source.folder = decode_path(source.folder);
     if (auto added = add_query(source, *query); !added) return tl::unexpected{added.error()};
     if (source.ref.starts_with('-')) return refuse("ref \"" + source.ref + "\" names no version");
     const std::string& name = source.file_name;

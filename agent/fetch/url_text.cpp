@@ -46,6 +46,18 @@ std::string percent_encode(std::string_view text, std::string_view plain) {
     return out;
 }
 
+std::string escaped_url(const std::string& url) {
+    const std::size_t query = std::min(url.find('?'), url.size());
+    const std::size_t host = std::min(url.find("://") + 3, query);
+    const std::size_t path = std::min(url.find('/', host), query);
+    const std::size_t at = url.substr(0, path).rfind('@');
+    const std::size_t user_end = at == std::string::npos ? host : std::max(at, host);
+    return url.substr(0, host) +
+           percent_encode(url.substr(host, user_end - host), "%!$&'()*+,;=:") +
+           url.substr(user_end, path - user_end) +
+           percent_encode(url.substr(path, query - path), "/%!$&'()*+,;=:@[]") + url.substr(query);
+}
+
 std::string name_in_url(const std::string& url) {
     const std::string plain = decode_path(url.substr(0, url.find('?')));
     std::string last = plain.substr(plain.rfind('/') + 1);

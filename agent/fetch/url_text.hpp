@@ -13,6 +13,10 @@ namespace drover::agent::fetch {
 // Escapes all but the unreserved characters of RFC 3986 and those in `plain`.
 [[nodiscard]] std::string percent_encode(std::string_view text, std::string_view plain = {});
 
+// Escapes what people leave unescaped: blanks and the like in the path, and "@" in a password. It
+// is for requests only. Messages keep the job's spelling, by which secrets in them are recognised.
+[[nodiscard]] std::string escaped_url(const std::string& url);
+
 // The last element of the path, decoded; "artifact" where that is no name of a file.
 [[nodiscard]] std::string name_in_url(const std::string& url);
 

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "agent/fetch/url_text.hpp"
+
 namespace drover::agent::fetch {
 namespace {
 
@@ -47,7 +49,7 @@ TEST(Source, forms_that_people_write) {
         const auto source = parse_source(text, {});
         ASSERT_TRUE(source) << text << ": " << source.error().message;
         EXPECT_EQ(source->kind, kind) << text;
-        EXPECT_EQ(source->url, url) << text;
+        EXPECT_EQ(kind == Kind::local ? source->url : escaped_url(source->url), url) << text;
         EXPECT_EQ(source->folder, folder) << text;
     }
 }
@@ -70,6 +72,10 @@ TEST(Source, options_stand_in_the_query_or_beside_it) {
 TEST(Source, an_option_replaces_the_parameter_of_its_name) {
     EXPECT_EQ(parse_source("https://a.org/x?a=1&b=1", {{"a", "2"}}).value().url,
               "https://a.org/x?b=1&a=2");
+}
+
+TEST(Source, messages_keep_the_spelling_of_the_job) {
+    EXPECT_EQ(parse_source("https://u:p@x@a.org/ü:b c", {})->shown(), "https://a.org/ü:b c");
 }
 
 TEST(Source, a_plus_sign_stays_in_the_name_of_a_file) {
