@@ -8,9 +8,11 @@
 #include <algorithm>
 #include <list>
 
+#include "engine/base/text.hpp"
 #include "engine/schema/field_plan.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/value.pb.h"
+#include "engine/state/query/filter_literals.hpp"
 #include "engine/state/query/filter_reader.hpp"
 
 namespace drover::state {
@@ -26,11 +28,13 @@ struct Shape {
     const schema::FieldPlan* list{};  // places
     const schema::FieldPlan* map{};   // keys
     bool open{};                      // whatever users have put there
+    const schema::FieldPlan* scalar{};
+    bool is_member{};  // of an object, and so it cannot be missing as the key of a map can
 };
 
 Shape shape_of_one(const schema::FieldPlan& plan) {
     const pb::Descriptor* const type = plan.field->message_type();
-    if (type == nullptr) return {};
+    if (type == nullptr) return {.scalar = &plan};
     if (type == schema::Value::descriptor() || type == schema::ObjectValue::descriptor())
         return {.open = true};
     return {.object = type};
@@ -82,7 +86,9 @@ Shape descend(const Shape& from, const std::string& part, const std::string& bef
         refuse("\"" + part + "\" is no member of " + from.object->name() +
                "; names are those of its JSON");
     }
-    return shape_of(*known);
+    Shape shape = shape_of(*known);
+    shape.is_member = true;
+    return shape;
 }
 
 Shape shape_at(const std::vector<std::string>& selector, const pb::Descriptor& type,
@@ -94,11 +100,50 @@ Shape shape_at(const std::vector<std::string>& selector, const pb::Descriptor& t
     return shape;
 }
 
+bool can_be_nil(const Shape& shape) {
+    if (shape.scalar == nullptr || !shape.is_member) return true;
+    const schema::FieldPlan& plan = *shape.scalar;
+    return plan.field->has_presence() || plan.omit_empty ||
+           (plan.field->type() == pb::FieldDescriptor::TYPE_BYTES && !plan.uuid);
+}
+
+// What a value of this field must be, if `text` is not that; null if it is.
+const char* expected_literal(const schema::FieldPlan& plan, const std::string& text) {
+    using Field = pb::FieldDescriptor;
+    if (text.empty() || plan.rfc3339) return nullptr;
+    switch (plan.field->cpp_type()) {
+        case Field::CPPTYPE_BOOL:
+            return filter_boolean(text).has_value() ? nullptr : "true or false";
+        case Field::CPPTYPE_INT32:
+        case Field::CPPTYPE_INT64:
+        case Field::CPPTYPE_UINT32:
+        case Field::CPPTYPE_UINT64:
+            return filter_integer(text) ? nullptr : "a whole number (a time in nanoseconds)";
+        case Field::CPPTYPE_FLOAT:
+        case Field::CPPTYPE_DOUBLE:
+            return filter_real(text) ? nullptr : "a number";
+        default:
+            return nullptr;
+    }
+}
+
+// Refuses a comparison that no value of this shape can satisfy.
+void check_comparison(const Filter::Expression& expression, const Shape& shape) {
+    if (expression.kind == Kind::nil && !can_be_nil(shape))
+        refuse(expression.selector.back() + " is never nil; use is empty, or ==");
+    if (expression.kind != Kind::equals || shape.scalar == nullptr) return;
+    if (const char* const expected = expected_literal(*shape.scalar, expression.value)) {
+        refuse(expression.selector.back() + " cannot be \"" + clean_text(expression.value, 64) +
+               "\"; compare it with " + expected);
+    }
+}
+
 // Refuses selectors that no object of the type can have.
 void check(const Filter::Expression& expression, const pb::Descriptor& type,
            const NamedShape* names) {
     Shape shape;
     if (!expression.selector.empty()) shape = shape_at(expression.selector, type, names);
+    check_comparison(expression, shape);
     if (expression.kind != Kind::some && expression.kind != Kind::every) {
         for (const ExpressionPtr& part : expression.parts) check(*part, type, names);
         return;
@@ -154,6 +199,9 @@ public:
         const JsonValue* value = start_of(expression.selector.front(), names);
         for (std::size_t i = 1; i < expression.selector.size() && value != nullptr; ++i)
             value = part_of(*value, expression.selector[i]);
+        // A missing key equals nothing, not even "". Only a missing claim counts as empty.
+        if (value == nullptr && message_ != nullptr && expression.kind == Kind::equals)
+            return false;
         const JsonValue nothing;
         if (value == nullptr) value = &nothing;
         if (expression.kind == Kind::some || expression.kind == Kind::every)
@@ -161,6 +209,7 @@ public:
         if (expression.kind == Kind::equals) return equals(*value, expression.value);
         if (expression.kind == Kind::contains) return contains(*value, expression.value);
         if (expression.kind == Kind::empty) return is_empty(*value);
+        if (expression.kind == Kind::nil) return value->is_null();
         return value->text() != nullptr && matches(*value->text(), *expression.pattern);
     }
 
@@ -221,8 +270,12 @@ private:
         if (!budget_.spend(1 + text.size() / 256)) return false;
         if (value.is_null()) return text.empty();
         if (const std::string* own = value.text()) return *own == text;
+        if (const bool* own = value.boolean()) return filter_boolean(text) == *own;
         const std::string printed = print_json(value);
         budget_.spend(1 + printed.size() / 8);
+        if (value.integer() != nullptr || value.large() != nullptr)
+            return filter_integer(text) == printed;
+        if (const double* own = value.real()) return filter_real(text) == *own;
         return printed == text;
     }
 

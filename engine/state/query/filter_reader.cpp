@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/text.hpp"
+#include "engine/state/query/filter_literals.hpp"
 
 namespace drover::state {
 namespace {
@@ -32,6 +33,8 @@ struct Token {
     Kind kind{};
     std::string value;
     std::size_t at{};
+    // Of a text: `value`, but an escape that Go does not have keeps its backslash, as in "\d".
+    std::string pattern{};
 };
 
 struct FilterError {
@@ -55,7 +58,7 @@ public:
         const std::size_t begin = at_;
         if (at_ == text_.size()) return {Token::Kind::end, "", begin};
         const char first = text_[at_];
-        if (first == '"' || first == '`') return {Token::Kind::text, quoted(first), begin};
+        if (first == '"' || first == '`') return quoted(first);
         if (is_letter(first)) {
             while (at_ < text_.size() && is_letter(text_[at_])) ++at_;
             return {Token::Kind::word, std::string{text_.substr(begin, at_ - begin)}, begin};
@@ -67,16 +70,26 @@ public:
     }
 
 private:
-    std::string quoted(char quote) {
+    Token quoted(char quote) {
         const std::size_t begin = at_++;
-        std::string value;
+        Token token{Token::Kind::text, "", begin};
         for (; at_ < text_.size(); ++at_) {
             if (text_[at_] == quote) {
                 ++at_;
-                return value;
+                if (is_utf8(token.value)) return token;
+                throw FilterError{"the text at character " + std::to_string(begin + 1) +
+                                  " is not UTF-8; write characters as \\u00e9"};
             }
-            if (text_[at_] == '\\' && quote == '"' && at_ + 1 < text_.size()) ++at_;
-            value += text_[at_];
+            if (text_[at_] != '\\' || quote != '"') {
+                token.value += text_[at_];
+                token.pattern += text_[at_];
+            } else if (const auto escape = filter_escape(text_.substr(at_ + 1))) {
+                token.value += escape->bytes;
+                token.pattern += escape->bytes;
+                at_ += escape->length;
+            } else {
+                token.pattern += '\\';
+            }
         }
         throw FilterError{"the text at character " + std::to_string(begin + 1) +
                           " has no end: close it with " + quote};
@@ -145,7 +158,7 @@ private:
         } else if (takes("(")) {
             read = any_of();
             if (!takes(")")) refuse("a closing parenthesis");
-        } else if (sees("any") || sees("all")) {
+        } else if (sees_quantifier()) {
             read = each();
         } else {
             read = comparison();
@@ -157,12 +170,23 @@ private:
         return make({Kind::negation, {std::move(part)}});
     }
 
+    // `any` and `all` may also be values or names: all in Datacenters, any.Count == 1.
+    [[nodiscard]] bool sees_quantifier() const {
+        if (!sees("any") && !sees("all")) return false;
+        const Token next = Lexer{lexer_}.next();
+        if (next.kind != Token::Kind::word) return next.kind != Token::Kind::symbol;
+        for (const std::string_view word : {"in", "is", "not", "contains", "matches"}) {
+            if (next.value == word) return false;
+        }
+        return true;
+    }
+
     // any TaskGroups as group { group.Name == "web" }
     ExpressionPtr each() {
         Filter::Expression read;
         read.kind = takes("any") ? Kind::some : Kind::every;
         if (read.kind == Kind::every) takes("all");
-        read.selector = rest_of_selector(take_value("a selector"));
+        read.selector = take_selector();
         if (!takes("as")) refuse("as, and a name for each of them");
         read.value_name = take_value("a name");
         read.names_one = !takes(",");
@@ -207,24 +231,40 @@ private:
         }
     }
 
+    [[nodiscard]] bool sees_pointer() const {
+        return token_.kind == Token::Kind::text && token_.value.starts_with('/');
+    }
+    std::vector<std::string> take_selector() {
+        if (sees_pointer()) return pointer(take_value("a selector"));
+        return rest_of_selector(take_value("a selector"));
+    }
+
+    // A value without quotes may have the form of a selector: 1.5, web.example.com.
+    static std::string dotted(const std::vector<std::string>& parts) {
+        std::string text = parts.front();
+        for (std::size_t i = 1; i < parts.size(); ++i) text.append(".").append(parts[i]);
+        return text;
+    }
+    std::string take_operand(const char* what = "a value") {
+        if (token_.kind == Token::Kind::text) return take_value(what);
+        return dotted(rest_of_selector(take_value(what)));
+    }
+    std::string take_pattern() {
+        if (token_.kind == Token::Kind::text) token_.value = token_.pattern;
+        return take_operand("a regular expression");
+    }
+
     ExpressionPtr comparison() {
         const bool is_text = token_.kind == Token::Kind::text;
-        std::string first = take_value("a selector or a value");
-        bool negative = takes("not");
-        if (takes("in")) {
-            auto selector = rest_of_selector(take_value("a selector"));
-            return turned_if(negative, make({Kind::contains, {}, std::move(selector), first}));
-        }
-        const bool is_pointer = is_text && first.starts_with('/');
+        const bool is_pointer = sees_pointer();
+        std::vector<std::string> first{take_value("a selector or a value")};
+        if (!is_text) first = rest_of_selector(first.front());
+        const bool negative = takes("not");
+        if (takes("in"))
+            return turned_if(negative, make({Kind::contains, {}, take_selector(), dotted(first)}));
         if (is_text && !is_pointer) refuse("in");
-        std::vector<std::string> selector{first};
-        if (is_pointer) selector = pointer(first);
-        if (is_pointer && !negative) negative = takes("not");
-        if (!is_pointer && !negative) {
-            selector = rest_of_selector(std::move(first));
-            negative = takes("not");
-        }
-        return turned_if(negative, operation(std::move(selector), negative));
+        if (is_pointer) first = pointer(first.front());
+        return turned_if(negative, operation(std::move(first), negative));
     }
     static ExpressionPtr turned_if(bool turned, ExpressionPtr part) {
         return turned ? negated(std::move(part)) : part;
@@ -253,22 +293,22 @@ private:
 
     ExpressionPtr operation(std::vector<std::string> selector, bool after_not) {
         if (takes("contains")) {
-            return make({Kind::contains, {}, std::move(selector), take_value("a value")});
+            return make({Kind::contains, {}, std::move(selector), take_operand()});
         }
         if (takes("matches")) {
-            auto compiled = compile(take_value("a regular expression"));
+            auto compiled = compile(take_pattern());
             return make({Kind::matches, {}, std::move(selector), {}, std::move(compiled)});
         }
         if (after_not) refuse("in, contains or matches");
         if (takes("is")) {
             const bool negative = takes("not");
-            if (!takes("empty")) refuse("empty");
-            return turned_if(negative, make({Kind::empty, {}, std::move(selector)}));
+            const Kind kind = sees("nil") ? Kind::nil : Kind::empty;
+            if (!takes("empty") && !takes("nil")) refuse("empty or nil");
+            return turned_if(negative, make({kind, {}, std::move(selector)}));
         }
         const bool negative = sees("!=");
-        if (!takes("==") && !takes("!=")) refuse("==, !=, in, contains, matches or is empty");
-        return turned_if(negative,
-                         make({Kind::equals, {}, std::move(selector), take_value("a value")}));
+        if (!takes("==") && !takes("!=")) refuse("==, !=, in, contains, matches or is");
+        return turned_if(negative, make({Kind::equals, {}, std::move(selector), take_operand()}));
     }
 
     QueryBudget& budget_;

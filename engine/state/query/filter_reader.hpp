@@ -28,6 +28,7 @@ struct Filter::Expression {
         equals,
         contains,
         empty,
+        nil,
         matches
     };
     Kind kind{};

@@ -44,11 +44,30 @@ private:
     std::set<const schema::Job*> seen_;  // only asked, never walked
 };
 
+// Whether the word Job occurs, not as the beginning of JobID. A wrong yes only costs time.
+bool may_select_job(std::string_view filter) {
+    for (std::size_t at = filter.find("Job"); at != filter.npos; at = filter.find("Job", at + 1)) {
+        if (!filter.substr(at).starts_with("JobID")) return true;
+    }
+    return false;
+}
+
+// An allocation is stored without its job, and copying that is worth it only for such a filter.
+bool passes_with_job(const Asked& asked, const AllocationPtr& row) {
+    Asked unfiltered = asked;
+    unfiltered.filter = nullptr;
+    if (!unfiltered.passes(row)) return false;
+    schema::Allocation whole = shown(row->body);
+    if (asked.sight.sees_inside(whole.namespace_())) *whole.mutable_job() = *row->job;
+    return asked.budget.count(whole.job().ByteSizeLong() / 16) && asked.filter->matches(whole);
+}
+
 void list_all(const Asked& asked) {
     Collector out{asked};
+    const bool needs_job = asked.filter != nullptr && may_select_job(asked.query.filter());
     const auto wanted = [&](const AllocationPtr& row) {
         return (asked.namespace_ == "*" || row->body.namespace_() == asked.namespace_) &&
-               asked.passes(row);
+               (needs_job ? passes_with_job(asked, row) : asked.passes(row));
     };
     asked.response.set_next_token(
         list_by_id(asked.view.tables().of<Allocations>(), asked.query, wanted,

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/schema/json.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/state/query/filter_reader.hpp"
 
@@ -22,6 +23,10 @@ schema::Node make_node() {
     auto& rack = *node.add_meta();
     rack.set_key("rack");
     rack.set_value("r1");
+    auto& version = *node.add_attributes();
+    version.set_key("version");
+    version.set_value("1.5");
+    EXPECT_TRUE(schema::from_json(R"({"Drivers":{"exec":{"Healthy":true}}})", node));
     node.add_events()->set_message("Node registered");
     return node;
 }
@@ -73,6 +78,20 @@ TEST(Filter, says_what_its_words_say) {
         {"any Meta as _, value { value == rack }", false},
         {"any Events as place, _ { place == 0 and Status == ready }", true},
         {"not any Events as a { any Meta as b { b == Name } }", true},
+        {"DrainStrategy is nil and HostVolumes is nil and Meta.shelf is nil", true},
+        {R"(Meta is not nil and "/Events/0" is not nil)", true},
+        {"LastDrain is not nil", false},
+        {R"(Meta.shelf == "")", false},
+        {R"(Meta.shelf != "" and NodeClass == "")", true},
+        {R"(Name == "\x65d\147\u0065-\U00000037")", true},
+        {R"(Name matches "-\\d$" and Name matches "-\d$" and Name matches `-\d$`)", true},
+        {R"(Name not matches "^edge\.7" and "\n" not in Name)", true},
+        {R"(ModifyIndex == "0x2a" and ModifyIndex == "+4_2" and ModifyIndex == 052)", true},
+        {"ModifyIndex == -42", false},
+        {"Drivers.exec.Healthy == 1 and Drivers.exec.Detected == False", true},
+        {"Attributes.version == 1.5 and 1.5 in Attributes.version and a.b not in Name", true},
+        {R"(rack in "/Meta" and any "/Meta" as key { key == rack })", true},
+        {"all not in Meta and any Events as any { any.Message is not empty }", true},
         {"not Status == ready", false},
         {"Status == down or Datacenter == dc1 and Name contains 7", true},
         {"(Status == down or Datacenter == dc1) and Name contains 8", false},
@@ -97,7 +116,12 @@ TEST(Filter, that_cannot_be_read_says_what_is_wrong_and_where) {
     };
     const Row rows[]{
         {"", "expected a selector or a value at character 1, found the end"},
-        {"Status", "expected ==, !=, in, contains, matches or is empty at character 7"},
+        {"Status", "expected ==, !=, in, contains, matches or is at character 7"},
+        {"Status is null", "expected empty or nil at character 11"},
+        {"Status is nil", "Status is never nil"},
+        {"ModifyIndex == many", "compare it with a whole number"},
+        {"Drivers.exec.Healthy != no", "compare it with true or false"},
+        {R"(Name == "\xff")", "is not UTF-8"},
         {"Status \u00e9 x", "found \"\u00e9\""},
         {"Status ==", "expected a value at character 10, found the end"},
         {"Status = ready", "at character 8, found \"=\""},
