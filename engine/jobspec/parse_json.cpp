@@ -28,7 +28,8 @@ bool is_hcl_in_json(const schema::JsonValue& job) {
 }  // namespace
 
 Result<Parsed> parse_json(std::string_view text) {
-    const Result<schema::JsonValue> json = schema::parse_json(hcl::without_byte_order_mark(text));
+    const Result<schema::JsonValue> json =
+        schema::parse_json(hcl::without_byte_order_mark(text), {.rejects_invalid_text = true});
     if (!json) return tl::unexpected{json.error()};
     const schema::JsonValue::Object* object = json->object();
     if (object == nullptr) {

@@ -5,6 +5,7 @@
 #include "agent/cli/commands/acl_token.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/json_file.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/acl/policy/limits.hpp"
@@ -65,6 +66,11 @@ int acl_policy_apply(const Invocation& invocation) {
     if (!workload) return report_error(workload.error().message);
     const auto rules = read_source(invocation.arguments()[1]);
     if (!rules) return report_error("Error reading the policy: " + rules.error().message);
+    // The servers would name only the place. A policy may repeat a key, so only the syntax counts.
+    if (is_json_file(*rules) && !schema::parse_json(*rules)) {
+        const auto json = parse_json_file(invocation.arguments()[1], *rules);
+        if (!json) return report_error("Error reading the policy: " + json.error().message);
+    }
     const std::string& name = invocation.arguments()[0];
     const std::string* const description = invocation.flags.value("description");
     const JsonValue policy =

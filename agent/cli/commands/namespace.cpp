@@ -29,7 +29,7 @@ bool is_file(const std::string& input) {
 
 // What the file says, all of it.
 Result<JsonValue> described(const Invocation& invocation, const std::string& path) {
-    auto contents = read_text(path);
+    auto contents = read_source(path);
     if (!contents) return tl::unexpected{contents.error()};
     std::vector<std::string> idle;
     const auto wanted =

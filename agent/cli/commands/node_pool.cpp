@@ -82,7 +82,7 @@ std::string truth_or_unset(const JsonValue& json, std::string_view name) {
 
 int node_pool_apply(const Invocation& invocation) {
     const std::string& path = invocation.arguments()[0];
-    auto contents = read_text(path);
+    auto contents = read_source(path);
     if (!contents) return report_error("Error reading the node pool: " + contents.error().message);
     const auto pool = read_node_pool({path, std::move(*contents), invocation.flags.on("json")});
     if (!pool) return report_error("Error reading the node pool: " + pool.error().message);

@@ -12,6 +12,7 @@
 #include "agent/cli/output.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
+#include "engine/jobspec/hcl/encoding.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -83,6 +84,18 @@ int var_get(const Invocation& invocation) {
     return 0;
 }
 
+// A value keeps every byte of its file. Only a byte-order mark says that the file is encoded.
+Result<std::string> read_item_value(const std::string& path) {
+    auto bytes = read_text(path);
+    if (!bytes) return bytes;
+    if (bytes->starts_with("\xFF\xFE") || bytes->starts_with("\xFE\xFF")) {
+        auto text = hcl::utf8_text(std::move(*bytes));
+        if (!text) return fail(Errc::invalid_argument, path + ": " + text.error());
+        return std::move(*text);
+    }
+    return std::string{hcl::without_byte_order_mark(*bytes)};
+}
+
 // An argument is not repeated in an error: it may be a secret whose key was forgotten.
 Result<void> add_variable_items(std::span<const std::string> arguments, JsonValue& items) {
     for (const std::string& argument : arguments) {
@@ -91,7 +104,7 @@ Result<void> add_variable_items(std::span<const std::string> arguments, JsonValu
             return fail(Errc::invalid_argument, "an item is not written as key=value");
         Result<std::string> value = argument.substr(equals + 1);
         if (names_variable_file(*value)) {
-            value = read_source(*value == "-" ? *value : value->substr(1));
+            value = read_item_value(*value == "-" ? *value : value->substr(1));
         } else if (value->starts_with("\\@")) {
             value->erase(0, 1);
         }

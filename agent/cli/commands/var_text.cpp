@@ -1,6 +1,7 @@
 // See var_text.hpp.
 #include "agent/cli/commands/var_text.hpp"
 
+#include <strings.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -9,12 +10,13 @@
 #include <map>
 #include <sstream>
 
-#include "agent/api/body.hpp"
 #include "agent/cli/go_template.hpp"
 #include "agent/cli/job_file.hpp"
+#include "agent/cli/json_file.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
 #include "agent/config_block.hpp"
+#include "engine/base/quoted.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -66,26 +68,50 @@ Result<JsonValue> variable_in_hcl(const std::string& name, const std::string& so
     }
 }
 
-Result<JsonValue> variable_in_json(const std::string& name, const std::string& source_text) {
-    const auto given = schema::parse_json(source_text);
-    if (!given) return fail(Errc::invalid_argument, name + ": " + given.error().message);
+// The object with its keys spelled as in `known`, and without those that are null.
+Result<JsonValue> with_known_keys(const JsonValue& given, const std::string& what,
+                                  std::initializer_list<const char*> known) {
+    if (given.object() == nullptr)
+        return fail(Errc::invalid_argument, what + " must be an object, not " + given.kind());
     JsonValue json{JsonValue::Object{}};
-    std::size_t known = 0;
-    for (const char* key : {"Namespace", "Path", "ModifyIndex", "Items", "Lock", "CreateIndex",
-                            "CreateTime", "ModifyTime"}) {
-        const JsonValue* const value = member_of(*given, key);
-        if (value == nullptr) continue;
-        json.set(key, *value);
-        ++known;
+    for (const JsonValue::Member& member : *given.object()) {
+        if (member.second.is_null()) continue;
+        const auto* const key = std::ranges::find_if(
+            known, [&](const char* one) { return ::strcasecmp(one, member.first.c_str()) == 0; });
+        const std::string opening = what + " has the key " + drover::quoted(member.first);
+        if (key == known.end()) {
+            std::string all;
+            for (const char* one : known) all.append(all.empty() ? "" : ", ").append(one);
+            return fail(Errc::invalid_argument, opening + "; its keys are " + all);
+        }
+        if (json.find(*key) != nullptr)
+            return fail(Errc::invalid_argument, opening + " twice; write it once");
+        json.set(*key, member.second);
     }
-    if (at(json, "Items").is_null()) json.set("Items", JsonValue::Object{});
-    const auto is_set = [](const JsonValue::Member& member) { return !member.second.is_null(); };
-    if (given->object() == nullptr || at(json, "Items").object() == nullptr ||
-        static_cast<std::size_t>(std::ranges::count_if(*given->object(), is_set)) != known) {
+    return json;
+}
+
+Result<JsonValue> variable_in_json(const std::string& name, const std::string& source_text) {
+    auto given = parse_json_file(name, source_text);
+    if (!given) return given;
+    auto json = with_known_keys(*given, name + ": the variable",
+                                {"Namespace", "Path", "Items", "Lock", "CreateIndex", "ModifyIndex",
+                                 "CreateTime", "ModifyTime"});
+    if (!json) return json;
+    if (const JsonValue* const lock = json->find("Lock")) {
+        auto checked = with_known_keys(*lock, name + ": Lock", {"ID", "TTL", "LockDelay"});
+        if (!checked) return checked;
+    }
+    if (json->find("Items") == nullptr) json->set("Items", JsonValue::Object{});
+    for (const auto& [key, value] : *json->object()) {
+        const bool is_text = key == "Path" || key == "Namespace";
+        const char* expected = nullptr;
+        if (is_text && value.text() == nullptr) expected = "a string";
+        if (key == "Items" && value.object() == nullptr) expected = "an object";
+        if (key == "ModifyIndex" && value.integer() == nullptr) expected = "a whole number";
+        if (expected == nullptr) continue;
         return fail(Errc::invalid_argument,
-                    name +
-                        ": a variable is an object with Path, Namespace and the object Items, "
-                        "and has no other keys; `drover var init -out=json` writes one");
+                    name + ": " + key + " must be " + expected + ", not " + value.kind());
     }
     return json;
 }
@@ -148,9 +174,9 @@ Result<JsonValue> read_variable_file(const std::string& argument, const std::str
     const std::string name = argument == "-" ? argument : argument.substr(1);
     const auto source = read_source(name);
     if (!source) return tl::unexpected{source.error()};
-    const std::size_t first = source->find_first_not_of(" \t\r\n");
-    const bool is_json =
-        format.empty() ? first != std::string::npos && (*source)[first] == '{' : format == "json";
+    if (source->find_first_not_of(" \t\r\n") == std::string::npos)
+        return fail(Errc::invalid_argument, name + ": the file is empty");
+    const bool is_json = format.empty() ? is_json_file(*source) : format == "json";
     return is_json ? variable_in_json(name, *source) : variable_in_hcl(name, *source);
 }
 

@@ -147,11 +147,11 @@ private:
         return {};
     }
 
-    // Nothing is said twice of one rule.
+    // Nothing is said twice of one rule, but the paths of several `variables` blocks add up.
     std::vector<const Entry*> once(std::vector<const Entry*> entries) {
         std::set<std::string_view> seen;
         for (const Entry* one : entries) {
-            if (!seen.insert(one->name).second) report_twice(*one);
+            if (!seen.insert(one->name).second && one->name != "variables") report_twice(*one);
         }
         return entries;
     }

@@ -258,9 +258,9 @@ ExpressionPtr Parser::object() {
 ExpressionPtr Parser::object_key() {
     if (!at(TokenKind::identifier)) return expression();
     const Position before = before_peeked_;
-    const Token name = take();
+    const Label name = name_or_string().value_or(Label{});
     if (at(TokenKind::assign) || at(TokenKind::colon)) {
-        return make(name.range, Literal{Value::string(std::string{name.text})});
+        return make(name.range, Literal{Value::string(name.text)});
     }
     peeked_.reset();
     lexer_.seek(before);

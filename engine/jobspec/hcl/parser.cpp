@@ -9,6 +9,14 @@
 #include "engine/jobspec/hcl/limits.hpp"
 
 namespace drover::hcl {
+namespace {
+
+bool continues_dotted_name(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           c == '-' || c == '.' || static_cast<unsigned char>(c) >= 0x80;
+}
+
+}  // namespace
 
 Parser::Parser(std::shared_ptr<const SourceText> source, Dialect dialect, const ParseLimits& limits)
     : source_{std::move(source)}, dialect_{dialect}, limits_{limits}, lexer_{source_->text} {}
@@ -238,7 +246,14 @@ void Parser::end_of_item() {
 std::optional<Label> Parser::name_or_string() {
     if (at(TokenKind::identifier)) {
         const Token token = take();
-        return Label{std::string{token.text}, token.range};
+        // Configuration files are of HCL 1, whose names may hold dots: db.host = "a".
+        while (dialect_ == Dialect::config && !lexer_.at_end() &&
+               continues_dotted_name(lexer_.current())) {
+            lexer_.advance();
+            last_end_ = lexer_.position();
+        }
+        const Range range{token.range.start, last_end_};
+        return Label{std::string{lexer_.between(range.start.byte, range.end.byte)}, range};
     }
     if (!at(TokenKind::quote)) return std::nullopt;
     const Position start = peek().range.start;

@@ -64,6 +64,30 @@ capabilities {
     EXPECT_EQ(idle, Keys{"VaultConfiguration"});
 }
 
+TEST(Specification, no_restriction_of_a_namespace_is_dropped_in_silence) {
+    Keys idle;
+    const auto two_blocks = read_namespace({"a.hcl", R"(name = "a"
+capabilities { disabled_task_drivers = ["exec"] }
+capabilities { disabled_task_drivers = ["qemu"] })"},
+                                           idle);
+    EXPECT_EQ(two_blocks.value().capabilities().disabled_task_drivers_size(), 2);
+    EXPECT_TRUE(read_namespace({"a", R"({"Name":"a","Hash":"AA==","Later":null})"}, idle));
+    for (const auto& [text, cause] : std::vector<std::pair<const char*, const char*>>{
+             {R"({"Name":"a","Capabilities":{"disabled_task_drivers":["exec"]}})",
+              "did you mean \"DisabledTaskDrivers\"?"},
+             {R"({"Name":"a","Open":false})", "\"Open\" is not known; the keys are Name, "},
+             {R"({"Name":"a","Capabilities":{},"capabilities":{}})", "is there twice"},
+             {"{\"Name\":\"a\",\"Description\":\"gr\xfcn\"}", "is not UTF-8"},
+             {R"({"Name":"a",})", "remove the comma"},
+             {"// ours\n{\"Name\":\"a\"}", "JSON has no comments"},
+             {"description = \"a\"", "the name is missing"},
+             {"\n", "the file is empty"}}) {
+        const auto read = read_namespace({"a", text}, idle);
+        ASSERT_FALSE(read) << text;
+        EXPECT_NE(read.error().message.find(cause), std::string::npos) << read.error().message;
+    }
+}
+
 std::string complaint(const char* text) {
     const auto read = read_node_pool({"pool.hcl", text});
     return read ? "accepted" : read.error().message;

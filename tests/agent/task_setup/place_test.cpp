@@ -99,6 +99,20 @@ TEST_F(Places, a_tree_joins_what_is_there) {
     }
 }
 
+TEST(EnvFile, is_read_as_editors_save_it_or_refused_with_the_cause) {
+    using namespace std::string_literals;
+    const std::map<std::string, std::string> expected{{"X", "1"}, {"Y", "2"}};
+    for (const std::string& text :
+         {"\xEF\xBB\xBFX=1\n\xEF\xBB\xBFY=2\n"s, "# Settings\rX=1\rY=2\r"s,
+          "# it's gr\xfcn\rX=1\rexport\tY=2\n"s, "\xFF\xFEX\0=\0001\0\n\0Y\0=\0002\0"s}) {
+        EXPECT_EQ(parse_env(text).value(), expected) << text;
+    }
+    EXPECT_EQ(parse_env("X='a\rb'\n").value().at("X"), "a\rb");
+    for (const char* text : {"X=1\r\nY=gr\xfcn", "X=1\rY=\"gr\xfcn\"\n"})
+        EXPECT_EQ(parse_env(text).error().message, "line 2 is not UTF-8; save the file as UTF-8");
+    EXPECT_FALSE(parse_env(R"(X="a\u0000b")"));
+}
+
 TEST(EnvFile, takes_the_forms_that_people_write) {
     const auto read = parse_env(
         "# comment\n\nA=1\nexport B = two words \nC='a \"b\" \\n'\nD=\"a\\n\\\"b\\\"\" # why\n"

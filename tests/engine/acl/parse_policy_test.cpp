@@ -21,6 +21,14 @@ std::string refusal(const std::string& text) {
     return policy ? "" : policy.error().message;
 }
 
+TEST(ParsePolicy, the_paths_of_two_variables_blocks_add_up) {
+    const std::string a = R"(path "a" { capabilities = ["read"] })";
+    const std::string b = R"(path "b" { capabilities = ["deny"] })";
+    const std::string opening = "namespace \"default\" {\n variables {\n" + a + "\n";
+    EXPECT_TRUE(parsed(opening + "}\n variables {\n" + b + "\n}\n}") ==
+                parsed(opening + b + "\n}\n}"));
+}
+
 TEST(ParsePolicy, every_block_becomes_its_rules) {
     const Policy policy = parsed(R"(
 # for the team that runs the shop
@@ -161,8 +169,6 @@ INSTANTIATE_TEST_SUITE_P(
                 {"\"/x\"", "without a / in front"}},
         Refusal{"namespace \"a\" { variables { path \"x\" { policy = \"read\" } } }",
                 {"\"policy\" is not known in path", "capabilities"}},
-        Refusal{"namespace \"a\" {\n variables {}\n variables {}\n}",
-                {"policy:3,2", "\"variables\" is there twice"}},
         Refusal{"node_pool \"a\" { policy = \"scale\" }",
                 {"policy \"scale\"", "deny, read, write"}},
         Refusal{"agent { policy = \"list\" }", {"policy \"list\"", "deny, read, write"}},
