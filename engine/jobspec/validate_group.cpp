@@ -13,13 +13,20 @@ namespace {
 
 using namespace time_unit;
 
-void validate_restart(const schema::RestartPolicy& policy, Findings findings) {
-    findings.require(is_one_of(policy.mode(), {"fail", "delay"}),
-                     "mode " + quoted(policy.mode()) + " is not known: it must be fail or delay");
-    findings.require(policy.attempts() >= 0, "attempts must not be negative");
-    findings.require(policy.mode() != "delay" || policy.attempts() > 0,
-                     "mode delay needs attempts to be more than 0");
-    findings.require(policy.delay() >= 0, "delay must not be negative");
+// Nomad does not check the block of a task, so there a broken rule is a warning with its effect.
+void validate_restart(const schema::RestartPolicy& policy, Level level, Findings findings) {
+    const auto require = [&](bool holds, const std::string& rule, const char* effect) {
+        if (holds) return;
+        if (level == Level::task) return findings.warning(rule + "; " + effect);
+        findings.error(rule);
+    };
+    require(is_one_of(policy.mode(), {"fail", "delay"}),
+            "mode " + quoted(policy.mode()) + " is not known: it must be fail or delay",
+            "it counts as fail");
+    require(policy.attempts() >= 0, "attempts must not be negative", "the task never restarts");
+    require(policy.mode() != "delay" || policy.attempts() > 0,
+            "mode delay needs attempts to be more than 0", "the task never restarts");
+    require(policy.delay() >= 0, "delay must not be negative", "a restart waits the minimum");
     if (policy.attempts() > 0 && policy.delay() >= 0 &&
         Duration{policy.delay()} < schema::restart_delay_min) {
         const std::string floor = duration_text(schema::restart_delay_min);
@@ -27,16 +34,16 @@ void validate_restart(const schema::RestartPolicy& policy, Findings findings) {
                          " is below the minimum of " + floor + ", so a restart waits " + floor);
     }
     if (policy.attempts() == 0 && policy.interval() == 0) return;  // it never restarts
-    if (policy.interval() < 5 * second) {
-        return findings.error("interval " + duration_text(Duration{policy.interval()}) +
-                              " must be at least 5s");
-    }
-    const bool fits = policy.attempts() == 0 ||
-                      policy.delay() <= policy.interval() / std::max(policy.attempts(), 1);
-    findings.require(fits, std::to_string(policy.attempts()) + " attempts with a delay of " +
-                               duration_text(Duration{policy.delay()}) +
-                               " do not fit in the interval of " +
-                               duration_text(Duration{policy.interval()}));
+    const std::string interval = duration_text(Duration{policy.interval()});
+    const char* const endless = "the task may restart without end";
+    if (policy.interval() < 5 * second)
+        return require(false, "interval " + interval + " must be at least 5s", endless);
+    require(policy.attempts() == 0 ||
+                policy.delay() <= policy.interval() / std::max(policy.attempts(), 1),
+            std::to_string(policy.attempts()) + " attempts with a delay of " +
+                duration_text(Duration{policy.delay()}) + " do not fit in the interval of " +
+                interval,
+            endless);
 }
 
 // The interval in which so many attempts have room, with delays that grow as far as they may.
@@ -102,7 +109,7 @@ void validate_reschedule(const schema::ReschedulePolicy& policy, Findings findin
 
 void validate_policies(const schema::Job& job, const schema::TaskGroup& group, Findings findings) {
     const bool system = is_one_of(job.type(), {"system", "sysbatch"});
-    validate_restart(group.restart_policy(), findings.at("restart"));
+    validate_restart(group.restart_policy(), Level::group, findings.at("restart"));
     findings.require(!system || !group.has_reschedule_policy(),
                      "system jobs cannot have a reschedule policy");
     findings.require(system || group.has_reschedule_policy(), "reschedule is missing");
@@ -206,7 +213,7 @@ void validate_tasks(const schema::Job& job, const schema::TaskGroup& group, Find
         // What a task leaves out it has from its group, whose rules were checked already.
         const schema::RestartPolicy& restart = task.restart_policy();
         if (restart.SerializeAsString() != group.restart_policy().SerializeAsString()) {
-            validate_restart(restart, of_task.at("restart"));
+            validate_restart(restart, Level::task, of_task.at("restart"));
         }
         validate_task(job, group, task, of_task);
     }
@@ -218,8 +225,11 @@ void validate_tasks(const schema::Job& job, const schema::TaskGroup& group, Find
                          ? "the group has no task: the one of a Connect gateway does not come "
                            "by itself in this release"
                          : "the group has no task");
-    findings.require(main_task || group.tasks().empty(),
-                     "at least one task must have no lifecycle: it is the main one");
+    if (!main_task && !group.tasks().empty()) {
+        findings.warning(
+            "every task has a lifecycle block, so there is no main task: sidecars are stopped as "
+            "soon as the other tasks have ended. Remove the block from the main task");
+    }
 }
 
 }  // namespace

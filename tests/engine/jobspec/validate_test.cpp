@@ -146,8 +146,6 @@ TEST(Validate, rules_of_groups) {
         {[](auto& job) { group(job).set_count(-1); },
          "group \"main\": count -1 must not be negative"},
         {[](auto& job) { group(job).clear_tasks(); }, "group \"main\": the group has no task"},
-        {[](auto& job) { task(job).mutable_lifecycle()->set_hook("prestart"); },
-         "group \"main\": at least one task must have no lifecycle: it is the main one"},
         {[](auto& job) { group(job).set_max_run_duration(1); },
          "group \"main\": max_run_duration is for batch and sysbatch jobs only"},
         {[](auto& job) { group(job).clear_reschedule_policy(); },
@@ -162,9 +160,6 @@ TEST(Validate, rules_of_groups) {
         {[](auto& job) { group(job).mutable_restart_policy()->set_attempts(1000); },
          "group \"main\", restart: 1000 attempts with a delay of 15s do not fit in the interval of "
          "30m0s"},
-        {[](auto& job) { task(job).mutable_restart_policy()->set_attempts(1000); },
-         "group \"main\", task \"server\", restart: 1000 attempts with a delay of 15s do not fit "
-         "in the interval of 30m0s"},
         {[](auto& job) { group(job).mutable_restart_policy()->set_interval(0); },
          "group \"main\", restart: interval 0s must be at least 5s"},
         {[](auto& job) { set_attempts(job, 10, "constant", 60, 300); },
@@ -382,6 +377,24 @@ TEST(Validate, endless_complaints_are_cut) {
     const Validation validation = validate(job);
     ASSERT_EQ(validation.errors.size(), 101U);
     EXPECT_EQ(validation.errors.back(), "more follow, which are left out");
+}
+
+TEST(Validate, likely_mistakes_that_nomad_accepts_are_warnings) {
+    const Row rows[]{
+        {[](auto& job) { task(job).mutable_lifecycle()->set_hook("prestart"); },
+         "there is no main task"},
+        {[](auto& job) { task(job).mutable_restart_policy()->set_attempts(1000); },
+         "do not fit in the interval of 30m0s; the task may restart without end"},
+        {[](auto& job) { task(job).mutable_restart_policy()->set_interval(1); }, "at least 5s"},
+        {[](auto& job) { task(job).mutable_restart_policy()->set_mode("again"); }, "as fail"}};
+    for (const Row& row : rows) {
+        schema::Job job = right(samples::raw_exec_service);
+        row.change(job);
+        const Validation validation = validate(job);
+        EXPECT_EQ(error_text(validation.errors), "");
+        EXPECT_NE(warning_text(validation.warnings).find(row.error), std::string::npos)
+            << row.error;
+    }
 }
 
 TEST(Validate, old_ways_are_warned_about) {
