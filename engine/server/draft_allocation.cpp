@@ -1,4 +1,5 @@
 // Requests about allocations: operators stop them, clients report on them. See draft.hpp.
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -42,7 +43,9 @@ const char* trigger_of(const state::StateView& view, const state::AllocationRow&
     // A service has no end of its own: its client has stopped this one for want of servers.
     const bool is_missed =
         update.client_status() == "complete" && job->type() == "service" && !row.server_terminal();
-    if (is_missed) return "alloc-failure";
+    // A group without a main task does end by itself, and each replacement would end at once too.
+    if (is_missed && !std::ranges::all_of(group->tasks(), &schema::Task::has_lifecycle))
+        return "alloc-failure";
     if (update.client_status() != "failed") return nullptr;
     // Told once more. What was to look after it before it failed is no reason to leave it alone.
     const bool is_known = row.client_status == state::ClientStatus::failed;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/quoted.hpp"
 #include "engine/cron/schedule.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/implied_constraints.hpp"
@@ -17,6 +18,21 @@ namespace drover::server {
 namespace {
 
 constexpr std::int32_t default_priority = 50;
+
+// A leader of release 0.3.0 would replace the allocations of such a service in a tight loop.
+Result<void> check_main_tasks(const state::StateView& view, const schema::Job& job) {
+    constexpr std::uint32_t needed = 4;
+    if (job.type() != "service" || state::effective_level(view.feature_level()) >= needed)
+        return {};
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        if (!std::ranges::all_of(group.tasks(), &schema::Task::has_lifecycle)) continue;
+        return fail(Errc::invalid_argument,
+                    "group " + quoted(group.name()) + ": a service without a main task needs " +
+                        state::level_text(needed) +
+                        "; remove the lifecycle block of one task, or finalize the upgrade");
+    }
+    return {};
+}
 
 schema::Evaluation job_evaluation(const DraftContext& context, const schema::Job& job,
                                   const char* trigger, std::int32_t priority) {
@@ -188,6 +204,9 @@ Result<AdmittedJob> admit_job(const state::StateView& view, const schema::Reques
         return tl::unexpected{allowed.error()};
     }
     if (auto allowed = check_kind(view, admitted.job); !allowed) {
+        return tl::unexpected{allowed.error()};
+    }
+    if (auto allowed = check_main_tasks(view, admitted.job); !allowed) {
         return tl::unexpected{allowed.error()};
     }
     warn_of_idle_memory_max(view, admitted.job, validation.warnings);

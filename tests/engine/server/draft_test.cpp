@@ -169,6 +169,36 @@ TEST(DraftReport, makes_a_job_be_looked_at_again_where_something_can_be_done) {
     }
 }
 
+TEST(DraftReport, a_service_without_a_main_task_is_not_replaced_when_it_ends) {
+    Desk desk;
+    desk.harness.add_nodes(1);
+    auto job = make_job("web", 1);
+    group_of(job).mutable_tasks(0)->mutable_lifecycle()->set_hook("prestart");
+    desk.harness.run(job);
+    schema::Request report;
+    auto& update = *report.mutable_update_allocations()->add_allocations();
+    update.set_id(desk.harness.live("web").at(0)->id.raw());
+    update.set_client_status("complete");
+    const auto entry = desk.grant(report);
+    ASSERT_NE(entry, nullptr);
+    EXPECT_EQ(entry->update_allocations().evaluations_size(), 0);
+    // Earlier releases would replace it, so it waits for a feature level.
+    schema::Request registration;
+    auto& submitted = *registration.mutable_register_job()->mutable_job();
+    submitted.set_id("other");
+    submitted.add_task_groups()->set_name("group");
+    auto& task = *submitted.mutable_task_groups(0)->add_tasks();
+    task.set_name("task");
+    task.set_driver("mock_driver");
+    task.mutable_lifecycle()->set_hook("prestart");
+    const std::string refusal = desk.refusal(registration);
+    EXPECT_NE(refusal.find("needs level 4"), std::string::npos) << refusal;
+    schema::Entry level;
+    level.mutable_change_feature_level()->set_level(4);
+    desk.harness.apply(level);
+    EXPECT_EQ(desk.refusal(registration), "");
+}
+
 TEST(DraftReport, who_was_out_of_reach_is_looked_at_once_more_when_it_runs) {
     Desk desk;
     desk.harness.add_nodes(1);
