@@ -13,6 +13,7 @@
 #include "agent/log.hpp"
 #include "agent/metrics/formats.hpp"
 #include "agent/metrics/node_gauges.hpp"
+#include "agent/metrics/process_metrics.hpp"
 #include "agent/metrics/server_gauges.hpp"
 #include "drivers/posix.hpp"
 #include "io/address.hpp"
@@ -170,7 +171,8 @@ struct Exporter::Impl {
         }
         const auto report = shared;
         if (--waiting == 0) shared.reset();
-        if (form == MetricsForm::prometheus) return prometheus_text(*report);
+        if (form == MetricsForm::prometheus)
+            return prometheus_text(*report) + process_metrics_text();
         const Intervals intervals{telemetry.in_memory_collection_interval};
         const Duration until_start = intervals.start_of(intervals.shown_at(shared_at)) - io::now();
         return json_text(*report, io::wall_now() + until_start, intervals.length,
