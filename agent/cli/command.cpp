@@ -1,6 +1,7 @@
 #include "agent/cli/command.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <iostream>
 
@@ -201,6 +202,11 @@ std::optional<int> print_as_asked(const Invocation& invocation, const schema::Js
 }
 
 int version(const Invocation&) {
+    // Scripts that call a link named nomad take the first line for Nomad's version.
+    if (std::string_view{program_invocation_short_name} == "nomad") {
+        std::cout << "Nomad v" << claimed_version << "\nDrover v" << release << "\n";
+        return 0;
+    }
     std::cout << "Drover v" << release << "\nSpeaks Nomad v" << claimed_version << "\n";
     return 0;
 }
