@@ -89,6 +89,7 @@ Agent::Impl::~Impl() {
     dns_server.reset();
     if (logs) logs->close();  // streams of other agents use the inspector, the pools and the node
     if (own_inspector) own_inspector->stop();
+    if (api) api->finish_streams();
     http.clear();
     measuring.stop();
     serf_work.stop();

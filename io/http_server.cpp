@@ -139,7 +139,7 @@ void HttpServer::Impl::shut_down() {
         asio::post(loop->context, [each = loop.get()] {
             each->stopping = true;
             for (const auto& session : std::set<std::shared_ptr<HttpSession>>{each->sessions}) {
-                session->close();
+                session->shut_down();
             }
             each->guard.reset();
         });

@@ -20,6 +20,7 @@ namespace http = boost::beast::http;
 constexpr std::size_t joined_body_max = std::size_t{32} << 10;
 constexpr std::size_t linger_bytes_max = std::size_t{64} << 20;
 constexpr Duration linger_time = std::chrono::seconds{2};
+constexpr Duration shutdown_flush_time = std::chrono::seconds{1};
 constexpr Duration half_closed_time = std::chrono::seconds{5};
 constexpr std::size_t early_bytes_max = 4096;  // taken at once
 constexpr std::size_t read_bytes_max = std::size_t{64} << 10;
@@ -97,6 +98,7 @@ HttpSession::HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket so
       buffer_{server.options.header_bytes_max + 2 * read_bytes_max} {}
 
 void HttpSession::expire_after(Duration timeout) {
+    if (is_shutting_down_) return;
     timer_.expires_after(timeout);
     timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
         const std::shared_ptr<HttpSession> self = weak.lock();
@@ -362,7 +364,7 @@ std::string HttpSession::head(unsigned status, const HttpFields& headers,
 
 bool HttpSession::compresses(const HttpFields& headers) const {
     const std::string* const vary = takes_gzip_ ? find_header(headers, "Vary") : nullptr;
-    return vary != nullptr && *vary == "Accept-Encoding" &&
+    return vary != nullptr && vary->starts_with("Accept-Encoding") &&
            find_header(headers, "Content-Encoding") == nullptr;
 }
 
@@ -537,6 +539,13 @@ void HttpSession::release_exchange(bool tell) {
     if (const auto body = body_.lock()) body->on_writable = nullptr;
     body_.reset();
     gzip_.reset();
+}
+
+void HttpSession::shut_down() {
+    if (after_ == After::nothing || pieces_.empty()) return close();
+    after_ = After::close;
+    expire_after(shutdown_flush_time);
+    is_shutting_down_ = true;
 }
 
 void HttpSession::close() {

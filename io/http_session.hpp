@@ -95,6 +95,8 @@ public:
     // `is_surplus`: its address has too many connections, and it is only told so.
     void start(bool encrypted, bool is_surplus);
     void close();
+    // As close(), but an answer that is complete gets a moment to reach its client.
+    void shut_down();
     [[nodiscard]] std::uint64_t turn() const { return turn_; }
 
     struct WantedBody {
@@ -170,6 +172,7 @@ private:
     bool watching_ = false;
     bool closed_ = false;
     bool is_surplus_ = false;
+    bool is_shutting_down_ = false;  // its deadline is not extended any more
     After after_ = After::nothing;
     std::size_t lingered_ = 0;
     std::deque<Piece> pieces_;

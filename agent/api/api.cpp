@@ -102,13 +102,8 @@ void dispatch(const ExchangePtr& exchange) {
     // The job's id is empty. A redirect would turn the write into one to the job "scale" or "plan".
     if (path.starts_with("/v1/job//") && !exchange->is_get())
         return exchange->fail(404, "job not found");
-    if (const std::string meant = cleaned(path); meant != path) {
-        const std::string target = meant + exchange->request().target.substr(path.size());
-        // An exec without an allocation: old clients follow no redirect here, and match this one.
-        if (path == "/v1/client/allocation//exec")
-            return answer_as_is(*exchange, 301, "Moved Permanently", {{"Location", target}});
-        return exchange->redirect(target);
-    }
+    if (const std::string meant = cleaned(path); meant != path)
+        return exchange->redirect(meant + exchange->request().target.substr(path.size()));
     if (route_absent(exchange)) return;
     const auto& segments = exchange->request().segments;
     if (!segments.empty() && segments[0] == ".well-known")
@@ -151,14 +146,18 @@ struct Api::Impl {
     explicit Impl(Backend& servers) : backend{servers} {}
     Backend& backend;
     std::shared_ptr<KnownAnswers> known_answers = std::make_shared<KnownAnswers>();
+    std::shared_ptr<OpenStreams> open_streams = std::make_shared<OpenStreams>();
 };
 
 Api::Api(Backend& backend) : impl_{std::make_unique<Impl>(backend)} {}
 Api::~Api() = default;
 
+void Api::finish_streams() { impl_->open_streams->finish_all(); }
+
 void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
-    const auto exchange = std::make_shared<Exchange>(impl_->backend, impl_->known_answers,
-                                                     std::move(request), std::move(responder));
+    const auto exchange =
+        std::make_shared<Exchange>(impl_->backend, impl_->known_answers, impl_->open_streams,
+                                   std::move(request), std::move(responder));
     if (!exchange->admit()) return;
     if (const auto invalid = invalid_text_in(exchange->request()))
         return exchange->fail(400, *invalid);

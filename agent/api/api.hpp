@@ -21,6 +21,8 @@ public:
 
     // Never blocks; the answer comes through the responder.
     void handle(io::HttpRequest request, io::HttpResponder responder);
+    // Ends the event streams. Call it before the HTTP servers close their connections.
+    void finish_streams();
 
 private:
     struct Impl;

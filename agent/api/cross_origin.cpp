@@ -36,12 +36,14 @@ bool is_preflight(const io::HttpRequest& request) {
 }
 
 io::HttpFields cross_origin_headers(const io::HttpRequest& request) {
-    if (!is_shared_across_origins(request) || io::find_header(request.headers, "Origin") == nullptr)
-        return {};
+    if (!is_shared_across_origins(request)) return {};
+    io::HttpFields headers{{"Vary", "Origin"}};
+    if (io::find_header(request.headers, "Origin") == nullptr) return headers;
     const std::string* const announced = announced_method(request);
-    if (!may_cross_origins(request, announced != nullptr ? *announced : request.method)) return {};
-    io::HttpFields headers{{"Access-Control-Allow-Origin", "*"},
-                           {"Access-Control-Allow-Credentials", "true"}};
+    if (!may_cross_origins(request, announced != nullptr ? *announced : request.method))
+        return headers;
+    headers.emplace_back("Access-Control-Allow-Origin", "*");
+    headers.emplace_back("Access-Control-Allow-Credentials", "true");
     if (announced == nullptr) return headers;
     headers.emplace_back("Access-Control-Allow-Methods", *announced);
     if (const auto* names = io::find_header(request.headers, "Access-Control-Request-Headers"))

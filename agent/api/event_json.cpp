@@ -17,8 +17,8 @@ using schema::JsonValue;
 JsonValue::Object payload_of(const Event& event) {
     switch (event.payload_case()) {
         case Event::kJob:
-            if (!event.is_removal()) return {{"Job", schema::to_json_value(event.job())}};
-            return {{"Job", schema::to_json_value(event.job())}, {"Deleted", true}};
+            if (!event.is_removal()) return {{"Job", stored_job_json(event.job())}};
+            return {{"Job", stored_job_json(event.job())}, {"Deleted", true}};
         case Event::kEvaluation:
             return {{"Evaluation", whole_evaluation(event.evaluation())}};
         case Event::kAllocation:

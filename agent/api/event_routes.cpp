@@ -50,6 +50,9 @@ class EventStream : public std::enable_shared_from_this<EventStream> {
 public:
     EventStream(ExchangePtr exchange, schema::EventSubscription subscription)
         : exchange_{std::move(exchange)}, subscription_{std::move(subscription)} {}
+    ~EventStream() { exchange_->open_streams().remove(registration_); }
+    EventStream(const EventStream&) = delete;
+    EventStream& operator=(const EventStream&) = delete;
 
     void start(std::uint64_t from) {
         exchange_->ask(question(std::max<std::uint64_t>(from, 1) - 1, shortest_event_wait),
@@ -81,6 +84,9 @@ private:
             });
         }
         exchange_->responder().on_disconnect([weak = weak_from_this()] {
+            if (const auto self = weak.lock()) self->end();
+        });
+        registration_ = exchange_->open_streams().add([weak = weak_from_this()] {
             if (const auto self = weak.lock()) self->end();
         });
         after_ = response.index();
@@ -126,11 +132,13 @@ private:
         ask_for_more();
     }
 
+    // The reader has gone, or the agent stops. Only whole lines have been written.
     void end() {
         std::optional<Backend::Asked> asked;
         {
             const std::lock_guard lock{mutex_};
             kept_alive_.reset();
+            if (body_) body_->finish();
             body_.reset();
             asked = asked_;
         }
@@ -153,6 +161,7 @@ private:
     }
 
     const ExchangePtr exchange_;
+    OpenStreams::Id registration_{};
     // Of the one question or write that is under way.
     schema::EventSubscription subscription_;
     std::uint64_t after_{};

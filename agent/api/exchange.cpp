@@ -6,6 +6,7 @@
 #include "agent/api/cross_origin.hpp"
 #include "agent/api/number_in.hpp"
 #include "agent/api/page_token.hpp"
+#include "agent/api/web_interface.hpp"
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
 #include "io/http_gzip.hpp"
@@ -86,9 +87,11 @@ std::unique_ptr<AuditRecord> record_for(Backend& backend, const io::HttpRequest&
 }  // namespace
 
 Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers,
-                   io::HttpRequest request, io::HttpResponder responder)
+                   std::shared_ptr<OpenStreams> open_streams, io::HttpRequest request,
+                   io::HttpResponder responder)
     : backend_{backend},
       known_answers_{std::move(known_answers)},
+      open_streams_{std::move(open_streams)},
       request_{std::move(request)},
       token_{token_of(request_)},
       gate_{std::move(responder), !backend.config().protection.acl.enabled || is_public(request_),
@@ -98,6 +101,7 @@ Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers
         gate_.common_headers_.emplace_back(name, value);
     for (auto& header : cross_origin_headers(request_))
         gate_.common_headers_.push_back(std::move(header));
+    if (depends_on_referer(request_)) gate_.common_headers_.emplace_back("Vary", "Referer");
 }
 
 bool Exchange::admit() const {

@@ -13,6 +13,7 @@
 
 #include "agent/api/gate.hpp"
 #include "agent/api/known_answers.hpp"
+#include "agent/api/open_streams.hpp"
 #include "agent/backend.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/request.pb.h"
@@ -28,13 +29,15 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 public:
     using Then = std::function<void(Exchange&, const schema::Response&)>;
 
-    Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers, io::HttpRequest request,
+    Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers,
+             std::shared_ptr<OpenStreams> open_streams, io::HttpRequest request,
              io::HttpResponder responder);
 
     [[nodiscard]] const io::HttpRequest& request() const { return request_; }
     [[nodiscard]] const Gate& responder() const { return gate_; }
     [[nodiscard]] Backend& backend() const { return backend_; }
     [[nodiscard]] KnownAnswers& known_answers() const { return *known_answers_; }
+    [[nodiscard]] OpenStreams& open_streams() const { return *open_streams_; }
 
     // False where the audit log cannot take the request, which is then answered.
     [[nodiscard]] bool admit() const;
@@ -152,6 +155,7 @@ private:
 
     Backend& backend_;
     std::shared_ptr<KnownAnswers> known_answers_;  // an exchange may outlive the API
+    std::shared_ptr<OpenStreams> open_streams_;
     io::HttpRequest request_;
     std::string token_;
     Gate gate_;

@@ -85,7 +85,7 @@ private:
     void end(const std::optional<Error>& error) {
         const std::lock_guard lock{mutex_};
         if (error && !body_) {
-            exchange_->fail(status_of(error->code), error->message);
+            exchange_->fail(status_for(*error), error->message);
         } else if (error) {
             body_.reset();  // cut off: what came so far must not look whole
         } else if (form_ == FileForm::result) {
@@ -100,6 +100,15 @@ private:
         }
         gone_ = true;
         reap();
+    }
+
+    // Nomad answers 400 where fs/stream does not find its file. A missing allocation stays 404.
+    [[nodiscard]] unsigned status_for(const Error& error) const {
+        const bool lacks_file =
+            error.code == Errc::not_found && error.message.starts_with("cannot find ");
+        if (lacks_file && exchange_->request().path.starts_with("/v1/client/fs/stream/"))
+            return 400;
+        return status_of(error.code);
     }
 
     void answer_result() const {

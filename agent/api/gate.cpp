@@ -1,6 +1,7 @@
 // See gate.hpp.
 #include "agent/api/gate.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -23,10 +24,15 @@ bool Gate::lets_pass(unsigned status) const {
     return false;
 }
 
-// A route's own header of the same name wins.
+// A route's own header of the same name wins, but the values of Vary add up.
 void Gate::add_common_headers(io::HttpFields& headers) const {
     for (const auto& header : common_headers_) {
-        if (io::find_header(headers, header.first) == nullptr) headers.push_back(header);
+        const auto vary = std::ranges::find(headers, "Vary", &io::HttpFields::value_type::first);
+        if (header.first == "Vary" && vary != headers.end()) {
+            vary->second += ", " + header.second;
+        } else if (io::find_header(headers, header.first) == nullptr) {
+            headers.push_back(header);
+        }
     }
 }
 

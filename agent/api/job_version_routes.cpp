@@ -118,14 +118,14 @@ void answer_versions(Exchange& exchange, bool diffs, const DiffBase& base,
         return exchange.fail(500, base.described() + " not found");
     JsonValue::Array list, differences;
     for (std::size_t i = 0; i < versions.size(); ++i) {
-        list.push_back(schema::to_json_value(*versions[i]));
+        list.push_back(stored_job_json(*versions[i]));
         if (!diffs || (!base.is_named() && i + 1 == versions.size())) continue;
         const schema::Job* const before = base.is_named() ? *named : versions[i + 1];
         differences.push_back(schema::to_json_value(schema::diff_jobs(before, versions[i])));
     }
     JsonValue json = JsonValue::Object{
         {"Versions", std::move(list)},
-        {"Diffs", differences.empty() ? JsonValue{} : JsonValue{std::move(differences)}}};
+        {"Diffs", diffs ? JsonValue{std::move(differences)} : JsonValue{}}};
     add_query_meta(json, response);
     exchange.answer(json, &response);
 }

@@ -16,6 +16,7 @@
 #include "engine/schema/diff.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json_text.hpp"
+#include "engine/state/scaling_policies.hpp"
 
 namespace drover::agent {
 namespace {
@@ -35,6 +36,7 @@ std::optional<schema::Job> draft_of(Exchange& exchange, const JsonValue& body) {
         exchange.fail(400, "Job." + read.error().message);
         return std::nullopt;
     }
+    state::remove_scaling_policy_ids(job);
     return job;
 }
 
@@ -115,6 +117,36 @@ void list_jobs(const ExchangePtr& exchange) {
     query_jobs(exchange, std::move(request));
 }
 
+// Nomad's parser fills in these few defaults, and programs in Go dereference them unchecked.
+void add_parser_defaults(schema::Job& job) {
+    if (job.has_periodic()) job.mutable_periodic()->set_spec_type("cron");
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        for (schema::Task& task : *group.mutable_tasks()) {
+            for (schema::Template& one : *task.mutable_templates()) {
+                if (!one.has_change_mode()) one.set_change_mode("restart");
+                if (!one.has_perms()) one.set_perms("0644");
+                if (!one.has_splay()) one.set_splay(Duration{std::chrono::seconds{5}}.count());
+                if (!one.has_err_missing_key()) one.set_err_missing_key(false);
+            }
+        }
+    }
+}
+
+// What a job file cannot set is null.
+JsonValue uncanonical_job_json(schema::Job job) {
+    add_parser_defaults(job);
+    JsonValue json = schema::to_json_value(job);
+    for (const char* name :
+         {"Stop", "ParentID", "DispatchIdempotencyToken", "ConsulNamespace", "VaultNamespace",
+          "NomadTokenID", "Status", "StatusDescription", "Stable", "Version", "SubmitTime",
+          "CreateIndex", "ModifyIndex", "JobModifyIndex"})
+        json.set(name, JsonValue{});
+    for (const char* name : {"Reschedule", "Migrate"}) {
+        if (json.find(name) == nullptr) json.set(name, JsonValue{});
+    }
+    return json;
+}
+
 void parse_job(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
@@ -134,7 +166,9 @@ void parse_job(const ExchangePtr& exchange) {
     if (!parsed->job.has_name()) parsed->job.set_name(parsed->job.id());
     if (const auto within = jobspec::check_bounds(parsed->job); !within)
         return exchange->fail(400, "Failed to parse job: " + within.error().message);
-    if (truth_of(*body, "Canonicalize")) jobspec::canonicalise(parsed->job);
+    if (!truth_of(*body, "Canonicalize"))
+        return exchange->answer(uncanonical_job_json(std::move(parsed->job)));
+    jobspec::canonicalise(parsed->job);
     exchange->answer(schema::to_json_value(parsed->job));
 }
 
@@ -219,7 +253,7 @@ void whole_job(const ExchangePtr& exchange, const std::string& id) {
     auto request = exchange->envelope();
     request->mutable_query()->set_job(id);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.job()), &response);
+        one.answer(stored_job_json(response.job()), &response);
     });
 }
 

@@ -70,7 +70,9 @@ constexpr std::array kinds{
     Kind{"scaling_policy", true,
          [](schema::Query& query) { query.mutable_list_scaling_policies(); },
          [](const schema::Response& response) {
-             return uuids(response.scaling_policies().policies());
+             std::vector<std::string> ids;  // a policy has its id as text
+             for (const auto& one : response.scaling_policies().policies()) ids.push_back(one.id());
+             return ids;
          }},
     Kind{"vars", false, [](schema::Query& query) { query.mutable_list_variables(); },
          [](const schema::Response& response) {
@@ -155,7 +157,7 @@ private:
               const schema::Response& response) {
         JsonValue::Array shown;
         for (std::size_t i = 0; i < ids.size() && i < matches_max; ++i) shown.emplace_back(ids[i]);
-        matches_.set(kind.name, shown.empty() ? JsonValue{} : JsonValue{std::move(shown)});
+        matches_.set(kind.name, std::move(shown));
         truncations_.set(kind.name, ids.size() > matches_max);
         last_.set_index(std::max(last_.index(), response.index()));
         last_.set_known_leader(response.known_leader());
@@ -165,7 +167,7 @@ private:
         if (refusal_.has_failure() && matches_.object()->empty()) return exchange_->fail(refusal_);
         for (const char* name : empty_kinds) {
             if (wanted_ != "all" && wanted_ != name) continue;
-            matches_.set(name, JsonValue{});
+            matches_.set(name, JsonValue::Array{});
             truncations_.set(name, false);
         }
         JsonValue json = JsonValue::Object{{"Matches", matches_}, {"Truncations", truncations_}};

@@ -7,6 +7,7 @@
 #include "agent/api/page_token.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json.hpp"
+#include "engine/state/scaling_policies.hpp"
 
 namespace drover::agent {
 namespace {
@@ -150,9 +151,21 @@ JsonValue allocation_stub(const schema::Allocation& allocation, const schema::Jo
     return stub;
 }
 
+JsonValue stored_job_json(const schema::Job& job) {
+    if (!state::has_scaling_policies(job)) return schema::to_json_value(job);
+    schema::Job with_ids = job;
+    state::add_scaling_policy_ids(with_ids);
+    return schema::to_json_value(with_ids);
+}
+
 JsonValue whole_allocation(const schema::Allocation& allocation, const schema::Job* job) {
     JsonValue whole = schema::to_json_value(allocation);
-    if (job != nullptr && !allocation.has_job()) whole.set("Job", schema::to_json_value(*job));
+    if (allocation.has_job()) {
+        if (state::has_scaling_policies(allocation.job()))
+            whole.set("Job", stored_job_json(allocation.job()));
+    } else if (job != nullptr) {
+        whole.set("Job", stored_job_json(*job));
+    }
     // Clients read its members without looking; on the host's network they are empty.
     whole.set("NetworkStatus", schema::to_json_value(allocation.network_status()));
     std::int64_t cpu = 0, cores = 0, memory = 0;

@@ -33,6 +33,7 @@ private:
                                                 bool task_states);
 [[nodiscard]] schema::JsonValue node_stub(const schema::Node& node, bool resources, bool os);
 // Whole objects, with legacy fields and what only the API adds.
+[[nodiscard]] schema::JsonValue stored_job_json(const schema::Job& job);
 [[nodiscard]] schema::JsonValue whole_allocation(const schema::Allocation& allocation,
                                                  const schema::Job* job);
 // Every job has counts of children, as in Nomad.

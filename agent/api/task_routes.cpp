@@ -3,6 +3,7 @@
 #include "agent/api/file_answer.hpp"
 #include "agent/api/needs.hpp"
 #include "drivers/signals.hpp"
+#include "engine/base/quoted.hpp"
 
 namespace drover::agent {
 namespace {
@@ -44,8 +45,9 @@ std::optional<TaskWish> signal_wish(const ExchangePtr& exchange, const JsonValue
         exchange->fail(400, "Signal must be set, as \"SIGHUP\"");
         return std::nullopt;
     }
-    if (const auto known = drivers::parse_signal(*signal); !known) {
-        exchange->fail(400, known.error().message);
+    if (!drivers::parse_signal(*signal)) {
+        exchange->fail(400, "invalid signal " + drover::quoted(*signal) +
+                                "; use a name such as SIGTERM or a number");
         return std::nullopt;
     }
     return TaskWish{{}, TaskWish::Kind::signal, *task, false, *signal};

@@ -12,6 +12,13 @@ bool comes_from_web_interface(const io::HttpRequest& request) {
     return page != nullptr && page->find("/ui/") != std::string::npos;
 }
 
+bool depends_on_referer(const io::HttpRequest& request) {
+    const auto& segments = request.segments;
+    if (segments.size() < 2 || segments[0] != "v1") return false;
+    return segments[1] == "evaluation" || segments[1] == "evaluations" ||
+           (segments[1] == "job" && segments.back() == "evaluations");
+}
+
 schema::JsonValue evaluation_for(const io::HttpRequest& request,
                                  const schema::Evaluation& evaluation) {
     schema::JsonValue whole = whole_evaluation(evaluation);

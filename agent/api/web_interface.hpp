@@ -11,6 +11,9 @@ namespace drover::agent {
 // True where the request's Referer is a page below /ui/.
 [[nodiscard]] bool comes_from_web_interface(const io::HttpRequest& request);
 
+// True for the routes that answer through evaluation_for(). A cache must be told so with Vary.
+[[nodiscard]] bool depends_on_referer(const io::HttpRequest& request);
+
 // Programs get every member, as they did from release 0.2.0. The web interface gets no empty
 // NodeID: it would take that for the id of a node, and its list of nodes would then fail.
 [[nodiscard]] schema::JsonValue evaluation_for(const io::HttpRequest& request,

@@ -28,11 +28,11 @@ std::shared_ptr<Row> make_row(std::string_view name, std::string_view descriptio
 NodePoolPtr built_in_pool(std::string_view name) {
     const bool all = name == all_nodes;
     return make_row<schema::NodePool>(
-        name, all ? "Every node, whichever pool it is in" : "Nodes that name no other pool", 1);
+        name, all ? "Node pool with all nodes in the cluster." : "Default node pool.", 1);
 }
 
 NamespacePtr built_in_namespace() {
-    return make_row<schema::Namespace>(default_name, "Jobs that name no other namespace", 1);
+    return make_row<schema::Namespace>(default_name, "Default shared namespace", 1);
 }
 
 template <class Pointer, class Tree>

@@ -1,5 +1,7 @@
 // What jobs say of their own scaling, as a derived index: a policy is named by an id that follows
 // from its target, so that it keeps the id whatever becomes of the job.
+#include "engine/state/scaling_policies.hpp"
+
 #include <utility>
 
 #include "engine/schema/canonical.hpp"
@@ -60,7 +62,46 @@ void visit_policies(const schema::Job& job, Visit visit) {
     }
 }
 
+template <class Change>
+void change_policies(schema::Job& job, Change change) {
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        if (group.has_scaling()) change(group.name(), std::string{}, *group.mutable_scaling());
+        for (schema::Task& task : *group.mutable_tasks()) {
+            for (schema::ScalingPolicy& one : *task.mutable_scaling_policies())
+                change(group.name(), task.name(), one);
+        }
+    }
+}
+
 }  // namespace
+
+bool has_scaling_policies(const schema::Job& job) {
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        if (group.has_scaling()) return true;
+        for (const schema::Task& task : group.tasks()) {
+            if (!task.scaling_policies().empty()) return true;
+        }
+    }
+    return false;
+}
+
+void add_scaling_policy_ids(schema::Job& job) {
+    change_policies(job, [&job](const std::string& group, const std::string& task,
+                                schema::ScalingPolicy& policy) {
+        const ScalingPolicyPtr listed = policy_of(job, group, task, policy).second;
+        policy.set_id(listed->id());
+        policy.set_create_index(listed->create_index());
+        policy.set_modify_index(listed->modify_index());
+    });
+}
+
+void remove_scaling_policy_ids(schema::Job& job) {
+    change_policies(job, [](const std::string&, const std::string&, schema::ScalingPolicy& policy) {
+        policy.clear_id();
+        policy.clear_create_index();
+        policy.clear_modify_index();
+    });
+}
 
 void index_job(Derived& derived, const schema::Job* before, const schema::Job* now) {
     // Most changes of a row are of its status.

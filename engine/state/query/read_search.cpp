@@ -24,6 +24,9 @@ std::string in_lower_case(std::string_view text) {
     return lower;
 }
 
+std::string found_id(const auto& row) { return to_uuid(row.id()).text(); }
+std::string found_id(const schema::ScalingPolicy& policy) { return policy.id(); }
+
 // The matches of one search, by context.
 class Findings {
 public:
@@ -75,7 +78,7 @@ public:
             [&](const auto& row) {
                 return is_in_namespace(namespace_of(*row)) && asked.sight.sees(*row);
             },
-            [&](const auto& row) { found.matches.push_back({0, to_uuid(row->id()).text(), {}}); });
+            [&](const auto& row) { found.matches.push_back({0, found_id(*row), {}}); });
         found.is_truncated = !next.empty();
     }
 

@@ -105,7 +105,7 @@ TEST_F(AllocFilesOverHttp, refusals_say_what_is_wrong) {
         {"stat", "?path=../..", 403, "Path escapes the alloc directory"},
         {"cat", "?path=alloc/data/passwd", 403, "Path escapes the alloc directory"},
         {"cat", "?path=alloc/data/none", 404, "alloc/data/none"},
-        {"stream", "?path=alloc/data/none", 404, "alloc/data/none"},
+        {"stream", "?path=alloc/data/none", 400, "alloc/data/none"},
         {"cat", "?path=alloc/data", 400, "is a directory"},
         {"cat", "?path=alloc/data/numbers%00", 400, "NUL"},
         {"ls", "?path=alloc/data/numbers", 400, "is not a directory"},

@@ -154,7 +154,7 @@ TEST_F(Conventions, statuses_and_texts_are_those_that_clients_match) {
                           {"GET", "/v1/client/fs/ls/" + unknown_id, "", 404, unknown_allocation},
                           {"GET", "/v1/allocation/" + unknown_id, "", 404, "alloc not found"},
                           {"PUT", "/v1/job//scale", "{}", 404, "job not found"},
-                          {"GET", "/v1/client/allocation//exec", "", 301, "Moved Permanently"},
+                          {"GET", "/v1/client/allocation//exec", "", 307, ""},
                           {"PUT", "/v1/namespace", R"({"Name":"a b"})", 400,
                            "Invalid namespace: invalid name \"a b\". Write 1 to 128 letters, "
                            "digits and -"},
@@ -343,7 +343,7 @@ TEST_F(Conventions, a_fuzzy_search_finds_parts_of_names_the_best_first_and_withi
     for (int i = 0; i < 20; ++i) put_job("z" + std::to_string(i));
     EXPECT_EQ(at(search("web"), {"Truncations", "jobs"}), Json{true});
     EXPECT_EQ(schema::print_json(at(put("/v1/search", R"({"Context":"volumes"})"), {"Matches"})),
-              R"({"volumes":null})");
+              R"({"volumes":[]})");
 }
 
 TEST_F(Conventions, searches_and_statuses_show_a_token_only_what_it_may_read) {

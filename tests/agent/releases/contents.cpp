@@ -37,6 +37,12 @@ bool is_corrected_flag(const Json& row, const std::string& name, const Json& val
            text(row, {"ID"}).find("/dispatch-") != std::string::npos;
 }
 
+// From release 0.4.0 on, the built-in namespace and pools have Nomad's descriptions.
+bool is_built_in_description(const Json& row, const std::string& name) {
+    const std::string of = text(row, {"Name"});
+    return name == "Description" && (of == "default" || of == "all");
+}
+
 std::string first_difference(const Json& then, const Json& now) {
     if (const auto* members = then.object()) {
         for (const auto& [name, value] : *members) {
@@ -45,6 +51,7 @@ std::string first_difference(const Json& then, const Json& now) {
             if (name == "Children" &&
                 (are_no_children(value, *found) || are_no_children(*found, value)))
                 continue;
+            if (is_built_in_description(then, name) && found->text() != nullptr) continue;
             if (is_corrected_flag(then, name, value) && is_corrected_flag(now, name, *found))
                 continue;
             if (const auto inside = first_difference(value, *found); !inside.empty()) {
