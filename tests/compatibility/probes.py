@@ -110,7 +110,7 @@ class Agent:
         finally:
             connection.close()
 
-    def json(self, path, body=None, method=None):
+    def json(self, path, body=None, method=None, may_be_empty=False):
         try:
             status, text = self.ask(method or ("PUT" if body else "GET"), path, body, reads_all=True)
         except ConnectionError:
@@ -118,7 +118,7 @@ class Agent:
                 return None
             self.log.seek(0)
             raise AssertionError("the agent has ended:\n" + self.log.read()) from None
-        return json.loads(text) if status == 200 else None
+        return json.loads(text) if status == 200 and (text or not may_be_empty) else None
 
     def work(self):
         self.token = wait_for(lambda: self.json("/v1/acl/bootstrap", method="PUT"))["SecretID"]
