@@ -54,6 +54,20 @@ void ClientHost::prepare_ground(const client::PrepareGround& effect) {
     });
 }
 
+void ClientHost::restore_firewall() {
+    const auto restored = networks_.restore_firewall();
+    const bool failed_before = firewall_failed_.exchange(!restored);
+    if (!restored && !failed_before) {
+        log(LogLevel::warn, "client.network",
+            "the bridge's firewall rules cannot be restored: " + restored.error().message);
+    }
+    if (restored && *restored > 0) {
+        log(LogLevel::warn, "client.network",
+            "restored the missing firewall rules of " + std::to_string(*restored) +
+                (*restored == 1 ? " allocation" : " allocations"));
+    }
+}
+
 void ClientHost::end_network(const std::string& allocation) {
     if (auto ended = networks_.end(allocation); !ended)
         log(LogLevel::warn, "client.network", allocation + ": " + ended.error().message);

@@ -109,6 +109,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     auto node = describe_node(config_, http_address, questions);
     if (!node) return tl::unexpected{node.error()};
     node_ = std::move(*node);
+    unanswered_plugins_ = questions.unanswered_plugins();
     if (auto loaded = meta_.load(config_); !loaded) return loaded;
     meta_.fill(*node_);
     node_id_ = state::to_uuid(node_->id());
@@ -193,14 +194,42 @@ Result<void> ClientHost::restore() {
             engine_->deliver(std::move(measured));
             work_.deliver([this] { follow_engines(); });
         },
-        DiskWatch::Space{
-            {config_.client_dir(), config_.alloc_dir()},
-            [this](client::DiskSpaceMeasured measured) { engine_->deliver(std::move(measured)); }});
+        DiskWatch::Space{{config_.client_dir(), config_.alloc_dir()}, on_space_measured()});
     engine_->start();
     engine_->deliver(client::TimePassed{});
     identity_ = std::make_unique<NodeIdentity>(config_.client_dir() + "/node_identity.jwt",
                                                calls_as_node(ask_, *node(), config_.region));
     return {};
+}
+
+// The disk watch calls this every five seconds. Every second call also checks the node's networks.
+std::function<void(client::DiskSpaceMeasured)> ClientHost::on_space_measured() {
+    return [this, is_due = true](client::DiskSpaceMeasured measured) mutable {
+        engine_->deliver(std::move(measured));
+        is_due = !is_due;
+        if (!is_due) return;
+        work_.deliver([this] {
+            restore_firewall();
+            retry_network_plugins();
+        });
+    };
+}
+
+void ClientHost::retry_network_plugins() {
+    std::unique_lock lock{node_mutex_};
+    const std::set<std::string> names = std::exchange(unanswered_plugins_, {});
+    if (names.empty()) return;
+    lock.unlock();
+    const auto found = network::ask_plugins(config_.client.network.plugin_path, names);
+    lock.lock();
+    for (const auto& [name, error] : found.unanswered) unanswered_plugins_.insert(name);
+    if (found.attributes.empty()) return;
+    for (const auto& [name, version] : found.attributes)
+        log(LogLevel::info, "client.network", "a retry has found " + name + " = " + version);
+    auto node = std::make_shared<schema::Node>(*node_);
+    set_attributes(*node, found.attributes);
+    node_ = std::move(node);
+    engine_->deliver(client::NodeChanged{node_});
 }
 
 void ClientHost::follow_engines() {
@@ -220,6 +249,7 @@ void ClientHost::complete_node() {
         const std::lock_guard lock{node_mutex_};
         auto node = std::make_shared<schema::Node>(*node_);
         set_attributes(*node, plugins);
+        unanswered_plugins_ = rest.unanswered_plugins();
         (void)renew_engines(*node, found);
         node_ = std::move(node);
         engine_->deliver(client::NodeChanged{node_});

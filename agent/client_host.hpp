@@ -126,6 +126,10 @@ private:
     void end_network(const std::string& allocation);
     // Tells the servers when a container engine has come or gone.
     void follow_engines();
+    [[nodiscard]] std::function<void(client::DiskSpaceMeasured)> on_space_measured();
+    // Both run periodically on a worker.
+    void restore_firewall();
+    void retry_network_plugins();
     // Adds what a new node left out at first.
     void complete_node();
     // What an earlier process of the agent had begun to end, or never got to know of.
@@ -166,6 +170,7 @@ private:
     std::string node_name_;
     mutable std::mutex node_mutex_;
     std::shared_ptr<schema::Node> node_;
+    std::set<std::string> unanswered_plugins_;  // guarded by node_mutex_
     NodeMeta meta_;
     metrics::NodeMeter meter_;
     std::unique_ptr<io::RocksStore> store_;
@@ -178,6 +183,7 @@ private:
     std::unique_ptr<TaskSetups> setups_;
     std::unique_ptr<NodeIdentity> identity_;
     network::Networks networks_;
+    std::atomic<bool> firewall_failed_{false};  // so that a lasting failure is logged once
     std::mutex running_mutex_;
     std::map<client::TaskKey, drivers::TaskHandle> running_;
     StartingTasks starting_;

@@ -1,6 +1,6 @@
 #include "agent/node_questions.hpp"
 
-#include "agent/network/offers.hpp"
+#include "agent/log.hpp"
 #include "drivers/driver_kind.hpp"
 
 namespace drover::agent {
@@ -42,7 +42,15 @@ std::map<std::string, drivers::DriverFingerprint> NodeQuestions::drivers() {
 }
 
 std::map<std::string, std::string> NodeQuestions::plugins() {
-    return plugins_.valid() ? plugins_.get() : std::map<std::string, std::string>{};
+    if (!plugins_.valid()) return {};
+    network::PluginVersions found = plugins_.get();
+    for (const auto& [name, error] : found.unanswered) {
+        log(LogLevel::warn, "client.network",
+            "the version of network plugin \"" + name +
+                "\" is unknown, and jobs that need it wait until a retry succeeds: " + error);
+        unanswered_.insert(name);
+    }
+    return std::move(found.attributes);
 }
 
 bool NodeQuestions::is_left_out(const std::string& health_description) {

@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <future>
 #include <map>
+#include <set>
 #include <string>
 
+#include "agent/network/offers.hpp"
 #include "drivers/registry.hpp"
 
 namespace drover::agent {
@@ -24,12 +26,15 @@ public:
     // undetected, which is_left_out() tells from an answer.
     [[nodiscard]] std::map<std::string, drivers::DriverFingerprint> drivers();
     [[nodiscard]] std::map<std::string, std::string> plugins();  // attributes
+    // After plugins(): the names of those that gave no answer in time. plugins() has logged them.
+    [[nodiscard]] const std::set<std::string>& unanswered_plugins() const { return unanswered_; }
 
     [[nodiscard]] static bool is_left_out(const std::string& health_description);
 
 private:
     std::map<std::string, std::future<drivers::DriverFingerprint>> drivers_;
-    std::future<std::map<std::string, std::string>> plugins_;
+    std::future<network::PluginVersions> plugins_;
+    std::set<std::string> unanswered_;
 };
 
 }  // namespace drover::agent

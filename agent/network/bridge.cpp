@@ -18,9 +18,8 @@ schema::JsonValue bridge_list(const BridgeOptions& options) {
                         {"isGateway", true}, {"forceAddress", true},
                         {"ipMasq", true},    {"hairpinMode", options.hairpin},
                         {"ipam", addresses}};
-    // Operators put rules of their own into that chain; it is asked before any of ours.
     const Object firewall{
-        {"type", "firewall"}, {"backend", "iptables"}, {"iptablesAdminChainName", "NOMAD-ADMIN"}};
+        {"type", "firewall"}, {"backend", "iptables"}, {"iptablesAdminChainName", admin_chain}};
     const Object ports{
         {"type", "portmap"}, {"snat", true}, {"capabilities", Object{{"portMappings", true}}}};
     return Object{{"cniVersion", "0.4.0"},

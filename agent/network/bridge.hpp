@@ -8,6 +8,9 @@
 
 namespace drover::network {
 
+// Operators put rules of their own into this chain, which is evaluated before those of plugins.
+constexpr const char* admin_chain = "NOMAD-ADMIN";
+
 struct BridgeOptions {
     std::string name{"nomad"};
     std::string subnet{"172.26.64.0/20"};

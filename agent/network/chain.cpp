@@ -102,6 +102,16 @@ Result<void> add(Chain& chain, const Folders& folders, const Call& call,
     return on_step();
 }
 
+Result<void> add_rules_again(const Chain& chain, const Folders& folders, const Call& call) {
+    const auto& plugins = plugins_of(chain);
+    for (std::size_t at = 1; at < plugins.size(); ++at) {
+        const auto added = call_plugin(folders, text_in(plugins[at], "type"), "ADD", call,
+                                       configuration(chain, plugins[at], true));
+        if (!added) return tl::unexpected{added.error()};
+    }
+    return {};
+}
+
 Result<void> remove(Chain& chain, const Folders& folders, const Call& call) {
     Result<void> removed;
     const auto& plugins = plugins_of(chain);

@@ -26,6 +26,10 @@ struct Chain {
 // `on_step` is told before each plugin is called, and may refuse.
 [[nodiscard]] Result<void> add(Chain& chain, const Folders& folders, const Call& call,
                                const std::function<Result<void>()>& on_step);
+// Calls ADD again for the plugins after the first, which must be idempotent. The interface that the
+// first plugin has made stays as it is.
+[[nodiscard]] Result<void> add_rules_again(const Chain& chain, const Folders& folders,
+                                           const Call& call);
 // Every plugin is called, whatever fails; the first failure is the answer.
 [[nodiscard]] Result<void> remove(Chain& chain, const Folders& folders, const Call& call);
 // Whether all that was made is still there. Lists of protocols without that question say yes.

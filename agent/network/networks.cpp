@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "agent/network/chain.hpp"
+#include "agent/network/firewall.hpp"
 #include "agent/network/lists.hpp"
 #include "agent/network/space.hpp"
 #include "drivers/posix.hpp"
@@ -22,13 +23,18 @@ constexpr std::size_t record_max = 16U << 20U;
 // One chain of plugins at a time, of all agents of this machine: they share its firewall.
 class Lock {
 public:
-    Lock() : file_{::open("/run/drover-networks.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600)} {
-        while (file_.valid() && ::flock(file_.get(), LOCK_EX) != 0 && errno == EINTR) {
+    explicit Lock(int flags = 0)
+        : file_{::open("/run/drover-networks.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600)} {
+        while (file_.valid() && !is_held_) {
+            is_held_ = ::flock(file_.get(), LOCK_EX | flags) == 0;
+            if (!is_held_ && errno != EINTR) break;
         }
     }
+    [[nodiscard]] bool is_held() const { return is_held_; }
 
 private:
     drivers::UniqueFd file_;
+    bool is_held_ = false;
 };
 
 std::string text_in(const JsonValue& object, std::string_view name) {
@@ -87,6 +93,19 @@ Made made_of(const JsonValue& result) {
                     texts_in(*dns, "options")};
     }
     return made;
+}
+
+bool has_ports(const Chain& chain) {
+    const JsonValue* const mappings = chain.runtime.find("portMappings");
+    return mappings != nullptr && mappings->array() != nullptr && !mappings->array()->empty();
+}
+
+// Whether bridge_list() has made the list; operators write those of other networks.
+bool is_of_bridge(const Chain& chain, const BridgeOptions& bridge) {
+    const JsonValue* const plugins = chain.list.find("plugins");
+    const auto* const list = plugins == nullptr ? nullptr : plugins->array();
+    return text_in(chain.list, "name") == bridge.name && list != nullptr && list->size() == 3 &&
+           text_in((*list)[1], "iptablesAdminChainName") == admin_chain;
 }
 
 bool has_space(const std::string& mode) { return !mode.empty() && mode != "host"; }
@@ -187,6 +206,9 @@ Result<void> Networks::begin(const Wish& wish, Record& record) const {
     if (!space_stands(space_of(wish.allocation))) {
         if (auto made = make_space(spaces_, wish.allocation); !made) return made;
     }
+    if (wish.mode == "bridge") {
+        if (auto accepted = accept_traffic_to(options_.bridge); !accepted) return accepted;
+    }
     auto added = add(record.chain, plugins_, call_of(wish.allocation, record),
                      [&] { return write(wish.allocation, record); });
     if (!added) return added;
@@ -214,7 +236,11 @@ Result<void> Networks::write_names(const Wish& wish, const Made& made) const {
 
 Result<void> Networks::take_back(const std::string& allocation, Record& record) const {
     record.finished = false;
-    return remove(record.chain, plugins_, call_of(allocation, record));
+    const Call call = call_of(allocation, record);
+    if (remove(record.chain, plugins_, call)) return {};
+    // The bridge plugin fails if a reload of the firewall has removed its chain. It has deleted the
+    // interface by then, and does not look for the chain a second time.
+    return remove(record.chain, plugins_, call);
 }
 
 Result<Made> Networks::make(const Wish& wish) const {
@@ -239,6 +265,8 @@ Result<Made> Networks::make(const Wish& wish) const {
         const Call call = call_of(wish.allocation, record);
         if (record.finished && !call.namespace_path.empty()) {
             const auto stands = check(record.chain, plugins_, call);
+            // A failure must not end tasks that run: restore_firewall() retries and reports it.
+            if (stands && wish.mode == "bridge") (void)accept_traffic_to(options_.bridge);
             if (stands) return made_of(record.chain.result);
             damage = stands.error().message;
         }
@@ -273,6 +301,50 @@ Result<void> Networks::end(const std::string& allocation) const {
     // is tried again when the agent starts next.
     if (auto ended = end_space(space_of(allocation)); !ended) return ended;
     return removed ? drivers::remove_tree(folder) : removed;
+}
+
+// The allocations that are connected to the bridge now.
+std::map<std::string, Networks::Record> Networks::bridge_records() const {
+    std::map<std::string, Record> records;
+    for (const std::string& allocation : left_behind({})) {
+        auto record = read(allocation).value_or(std::nullopt);
+        if (record && record->finished && is_of_bridge(record->chain, options_.bridge) &&
+            space_stands(space_of(allocation))) {
+            records.emplace(allocation, std::move(*record));
+        }
+    }
+    return records;
+}
+
+Result<std::size_t> Networks::restore_firewall() const {
+    if (left_behind({}).empty()) return 0U;
+    const Lock lock{LOCK_NB};
+    if (!lock.is_held()) return 0U;
+    const auto records = bridge_records();
+    if (records.empty()) return 0U;
+    std::set<std::string> damaged;
+    bool masqueraded = true;
+    for (const bool ipv6 : {false, true}) {
+        if ((ipv6 ? options_.bridge.subnet_ipv6 : options_.bridge.subnet).empty()) continue;
+        const auto rules = FirewallRules::read(ipv6);
+        if (!rules) return tl::unexpected{rules.error()};
+        for (const auto& [allocation, record] : records) {
+            const Made made = made_of(record.chain.result);
+            const std::string& address = ipv6 ? made.address_v6 : made.address;
+            if (address.empty()) continue;
+            masqueraded = masqueraded && rules->masquerades(allocation);
+            const bool mapped = !has_ports(record.chain) || rules->maps_ports_of(allocation);
+            if (!rules->forwards(address) || !mapped) damaged.insert(allocation);
+        }
+    }
+    auto restored = accept_traffic_to(options_.bridge);
+    if (restored && !masqueraded) restored = masquerade_traffic_from(options_.bridge);
+    for (const std::string& allocation : damaged) {
+        const Record& record = records.at(allocation);
+        auto added = add_rules_again(record.chain, plugins_, call_of(allocation, record));
+        if (restored) restored = std::move(added);
+    }
+    return restored.map([&] { return damaged.size(); });
 }
 
 std::vector<std::string> Networks::left_behind(const std::set<std::string>& known) const {

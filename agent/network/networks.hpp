@@ -3,6 +3,7 @@
 // an allocation that nobody knows any more, whenever the agent died.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -55,6 +56,10 @@ public:
     [[nodiscard]] Result<Made> make(const Wish& wish) const;
     // One that was never made, or has ended, is a success.
     [[nodiscard]] Result<void> end(const std::string& allocation) const;
+    // Restores what a reload of the firewall has removed of the bridge's rules, and returns the
+    // number of allocations that lacked their own. Interfaces and addresses stay. It does nothing
+    // while plugins are running.
+    [[nodiscard]] Result<std::size_t> restore_firewall() const;
     // Those of which something may be left, other than these.
     [[nodiscard]] std::vector<std::string> left_behind(const std::set<std::string>& known) const;
 
@@ -70,6 +75,7 @@ private:
     [[nodiscard]] Result<std::optional<Record>> read(const std::string& allocation) const;
     [[nodiscard]] Result<void> write(const std::string& allocation, const Record& record) const;
     [[nodiscard]] Result<schema::JsonValue> list_of(const std::string& mode) const;
+    [[nodiscard]] std::map<std::string, Record> bridge_records() const;
     [[nodiscard]] Call call_of(const std::string& allocation, const Record& record) const;
     [[nodiscard]] Result<void> begin(const Wish& wish, Record& record) const;
     [[nodiscard]] Result<void> take_back(const std::string& allocation, Record& record) const;

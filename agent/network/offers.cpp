@@ -2,13 +2,13 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <filesystem>
 #include <future>
 #include <sstream>
 
 #include "agent/network/lists.hpp"
 #include "agent/network/networks.hpp"
+#include "agent/network/program.hpp"
 
 namespace drover::network {
 namespace {
@@ -27,13 +27,7 @@ std::map<std::string, std::string> plugin_files(const std::string& path) {
     return files;
 }
 
-bool has_iptables() {
-    return std::ranges::any_of(
-        folders_in("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"),
-        [](const std::string& folder) {
-            return ::access((folder + "/iptables").c_str(), X_OK) == 0;
-        });
-}
+bool has_iptables() { return find_plugin(folders_in(system_folders), "iptables").has_value(); }
 
 bool can_bridge(const std::string& plugin_path, Offers& offers) {
     const auto plugins = plugin_files(plugin_path);
@@ -86,20 +80,26 @@ Offers find_offers(const NetworkOptions& options) {
     return offers;
 }
 
-std::map<std::string, std::string> ask_plugins(const std::string& plugin_path) {
+PluginVersions ask_plugins(const std::string& plugin_path, const std::set<std::string>& only,
+                           Duration timeout) {
     // All at once: there may be a score of them.
-    std::map<std::string, std::future<std::string>> asked;
+    std::map<std::string, std::future<Result<std::string>>> asked;
     for (const auto& [name, file] : plugin_files(plugin_path)) {
-        asked.emplace(name, std::async(std::launch::async, [file = file] {
-                          return version_in(describe_plugin(file).value_or(""));
-                      }));
+        if (!only.empty() && !only.contains(name)) continue;
+        asked.emplace(name, std::async(std::launch::async, describe_plugin, file, timeout));
     }
-    std::map<std::string, std::string> versions;
-    for (auto& [name, version] : asked) {
-        if (std::string known = version.get(); !known.empty())
-            versions["plugins.cni.version." + name] = std::move(known);
+    PluginVersions found;
+    for (auto& [name, answer] : asked) {
+        const auto description = answer.get();
+        if (description) {
+            if (std::string version = version_in(*description); !version.empty())
+                found.attributes["plugins.cni.version." + name] = std::move(version);
+        } else if (const Errc code = description.error().code;
+                   code == Errc::timed_out || code == Errc::overloaded) {
+            found.unanswered[name] = description.error().message;
+        }
     }
-    return versions;
+    return found;
 }
 
 }  // namespace drover::network

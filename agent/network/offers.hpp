@@ -2,11 +2,13 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "agent/network/bridge.hpp"
+#include "engine/base/time.hpp"
 
 namespace drover::network {
 
@@ -18,8 +20,16 @@ struct Offers {
 
 [[nodiscard]] Offers find_offers(const NetworkOptions& options);
 
-// "plugins.cni.version.bridge": "1.1.1", ... Runs every plugin, which may take a while.
-[[nodiscard]] std::map<std::string, std::string> ask_plugins(const std::string& plugin_path);
+struct PluginVersions {
+    std::map<std::string, std::string> attributes;  // "plugins.cni.version.bridge": "1.1.1", ...
+    // The plugins that timed out or could not be started on a busy machine, each with its error.
+    std::map<std::string, std::string> unanswered;
+};
+
+// Runs the named plugins, or all if `only` is empty. This may take as long as the timeout.
+[[nodiscard]] PluginVersions ask_plugins(const std::string& plugin_path,
+                                         const std::set<std::string>& only = {},
+                                         Duration timeout = std::chrono::seconds{5});
 
 // In what a plugin says of itself. Distributions build some that do not know their version: then
 // the newest protocol that it speaks.

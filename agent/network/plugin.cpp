@@ -10,9 +10,8 @@ namespace drover::network {
 namespace {
 
 constexpr Duration time_to_answer = std::chrono::seconds{60};
-// Where plugins look for programs such as iptables, whatever the agent was started with.
-constexpr const char* search_path =
-    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+std::string search_path() { return std::string{"PATH="} + system_folders; }
 
 std::string joined(const Folders& folders) {
     std::string list;
@@ -62,7 +61,7 @@ Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string&
                                          "; install it, or name its folder in client.cni_path");
     }
     std::vector<std::string> environment{
-        search_path, "CNI_COMMAND=" + std::string{command}, "CNI_CONTAINERID=" + call.container,
+        search_path(), "CNI_COMMAND=" + std::string{command}, "CNI_CONTAINERID=" + call.container,
         "CNI_IFNAME=" + call.interface, "CNI_PATH=" + joined(folders)};
     if (!call.namespace_path.empty()) environment.push_back("CNI_NETNS=" + call.namespace_path);
     if (!call.arguments.empty()) environment.push_back("CNI_ARGS=" + call.arguments);
@@ -78,8 +77,8 @@ Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string&
     return answer;
 }
 
-Result<std::string> describe_plugin(const std::string& file) {
-    const auto printed = run_program(file, "", {search_path}, std::chrono::seconds{5});
+Result<std::string> describe_plugin(const std::string& file, Duration timeout) {
+    const auto printed = run_program(file, "", {search_path()}, timeout);
     if (!printed) return tl::unexpected{printed.error()};
     return printed->errors + printed->output;
 }

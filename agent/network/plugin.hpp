@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::network {
@@ -31,6 +32,6 @@ struct Call {
                                                     const schema::JsonValue& configuration);
 
 // What it says of itself without an order: its name, its version, the protocols that it speaks.
-[[nodiscard]] Result<std::string> describe_plugin(const std::string& file);
+[[nodiscard]] Result<std::string> describe_plugin(const std::string& file, Duration timeout);
 
 }  // namespace drover::network

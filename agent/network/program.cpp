@@ -35,7 +35,8 @@ std::string content_of(const UniqueFd& file) {
 }
 
 Result<pid_t> spawn(const std::string& file, const Streams& streams,
-                    const std::vector<std::string>& environment) {
+                    const std::vector<std::string>& environment,
+                    const std::vector<std::string>& arguments) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     ::posix_spawn_file_actions_init(&actions);
@@ -54,10 +55,12 @@ Result<pid_t> spawn(const std::string& file, const Streams& streams,
     std::vector<char*> variables;
     for (const auto& one : environment) variables.push_back(const_cast<char*>(one.c_str()));
     variables.push_back(nullptr);
-    char* const arguments[]{const_cast<char*>(file.c_str()), nullptr};
+    std::vector<char*> words{const_cast<char*>(file.c_str())};
+    for (const auto& one : arguments) words.push_back(const_cast<char*>(one.c_str()));
+    words.push_back(nullptr);
     pid_t pid = 0;
     const int failed =
-        ::posix_spawn(&pid, file.c_str(), &actions, &attributes, arguments, variables.data());
+        ::posix_spawn(&pid, file.c_str(), &actions, &attributes, words.data(), variables.data());
     ::posix_spawnattr_destroy(&attributes);
     ::posix_spawn_file_actions_destroy(&actions);
     if (failed != 0) return drivers::fail_errno("cannot run", file, failed);
@@ -67,14 +70,15 @@ Result<pid_t> spawn(const std::string& file, const Streams& streams,
 }  // namespace
 
 Result<Printed> run_program(const std::string& file, std::string_view input,
-                            const std::vector<std::string>& environment, Duration time) {
+                            const std::vector<std::string>& environment, Duration time,
+                            const std::vector<std::string>& arguments) {
     const Streams streams;
     if (!streams.input.valid() || !streams.output.valid() || !streams.errors.valid())
         return drivers::fail_errno("cannot run", file, errno);
     if (auto written = drivers::write_fully(streams.input.get(), input, file); !written)
         return tl::unexpected{written.error()};
     ::lseek(streams.input.get(), 0, SEEK_SET);
-    const auto pid = spawn(file, streams, environment);
+    const auto pid = spawn(file, streams, environment, arguments);
     if (!pid) return tl::unexpected{pid.error()};
     const UniqueFd process{static_cast<int>(::syscall(SYS_pidfd_open, *pid, 0))};
     const auto limit = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();

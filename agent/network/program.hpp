@@ -10,6 +10,10 @@
 
 namespace drover::network {
 
+// Where plugins and the agent look for programs such as iptables, whatever the agent's PATH is.
+constexpr const char* system_folders =
+    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
 struct Printed {
     int status{};  // as of waitpid()
     std::string output;
@@ -19,6 +23,7 @@ struct Printed {
 // With this environment alone. It is killed, with all it has started, after the time that it has.
 [[nodiscard]] Result<Printed> run_program(const std::string& file, std::string_view input,
                                           const std::vector<std::string>& environment,
-                                          Duration time);
+                                          Duration time,
+                                          const std::vector<std::string>& arguments = {});
 
 }  // namespace drover::network

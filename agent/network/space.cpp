@@ -13,6 +13,7 @@
 #include <cerrno>
 #include <thread>
 
+#include "drivers/kernel_file.hpp"
 #include "drivers/posix.hpp"
 
 namespace drover::network {
@@ -43,6 +44,13 @@ int raise_loopback() {
     return ::ioctl(socket.get(), SIOCSIFFLAGS, &request) == 0 ? 0 : errno;
 }
 
+// Lets every user of the caller's namespace listen on ports below 1024 and ping, as Docker does in
+// its namespaces. Where /proc/sys is read-only, the kernel's defaults stay.
+void allow_low_ports_and_ping() {
+    (void)drivers::write_value("/proc/sys/net/ipv4", "ip_unprivileged_port_start", "0");
+    (void)drivers::write_value("/proc/sys/net/ipv4", "ping_group_range", "0 2147483647");
+}
+
 // On a thread that ends with it: nobody else of the agent may find itself in there.
 int make_and_mount(const std::string& path) {
     int error = 0;
@@ -53,6 +61,7 @@ int make_and_mount(const std::string& path) {
         }
         error = raise_loopback();
         if (error != 0) return;
+        allow_low_ports_and_ping();
         if (::mount("/proc/thread-self/ns/net", path.c_str(), "none", MS_BIND, nullptr) != 0)
             error = errno;
     }}.join();

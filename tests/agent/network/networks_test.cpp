@@ -13,6 +13,7 @@
 #include <fstream>
 #include <thread>
 
+#include "agent/network/offers.hpp"
 #include "agent/network/space.hpp"
 #include "tests/agent/network/own_machine.hpp"
 
@@ -50,7 +51,7 @@ protected:
         EXPECT_EQ(printed("ls /run/netns"), "");
         EXPECT_EQ(printed("ls /run/agent/networks"), "");
         EXPECT_EQ(printed("ip -o link show type veth"), "");
-        EXPECT_EQ(printed("iptables-save | grep -E '172[.]26|id: '"), "");
+        EXPECT_EQ(printed("iptables-save | grep -E '172[.]26|id: ' | grep -v /20"), "");
         EXPECT_EQ(printed("ls /var/lib/cni/networks/nomad | grep 172"), "");
     }
 };
@@ -112,6 +113,97 @@ TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
         server.join();
         EXPECT_TRUE(networks.end(first));
         expect_nothing_left();
+    });
+}
+
+// Calls `work` on a thread in that network namespace.
+void inside(const std::string& name, const std::function<void()>& work) {
+    std::thread{[&] {
+        const int space = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
+        ASSERT_EQ(::setns(space, CLONE_NEWNET), 0);
+        ::close(space);
+        work();
+    }}.join();
+}
+
+// Whether a client in namespace `from` reaches a listener in namespace `to` through this address.
+bool connects(const std::string& from, const std::string& to, const char* ip, int port) {
+    int listening = -1;
+    bool connected = false;
+    inside(to, [&] { listening = port_socket(inner_port, true); });
+    inside(from, [&] {
+        const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+        const timeval timeout{30, 0};  // only a failing test waits
+        ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+        sockaddr_in address{};
+        address.sin_family = AF_INET;
+        address.sin_port = htons(static_cast<std::uint16_t>(port));
+        ::inet_pton(AF_INET, ip, &address.sin_addr);
+        connected = ::connect(socket, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
+        ::close(socket);
+    });
+    ::close(listening);
+    return connected;
+}
+
+TEST_F(NetworksOnMachine, another_machine_reaches_a_port_although_forwarding_is_dropped) {
+    on_own_machine([] {
+        // The other machine has no route to the bridge, so it answers only masqueraded traffic.
+        ASSERT_TRUE(make_space("/run/netns", "other"));
+        ASSERT_EQ(printed("(ip link add out type veth peer name in netns other && "
+                          "ip address add 192.0.2.1/24 dev out && ip link set out up && "
+                          "ip -n other address add 192.0.2.2/24 dev in && "
+                          "ip -n other link set in up && iptables -P FORWARD DROP)"),
+                  "");
+        const Networks networks = agent();
+        Wish wish = bridge(first);
+        wish.ports = {{"", host_port, inner_port}};
+        ASSERT_TRUE(networks.make(wish));
+        EXPECT_TRUE(connects("other", first, "192.0.2.1", host_port));
+        const std::string interface = printed("ip -n " + first + " -4 -o address");
+        for (const char* reload : {"iptables -F NOMAD-ADMIN", "iptables -F FORWARD",
+                                   "for t in nat filter; do iptables -t $t -F; iptables -t $t -X; "
+                                   "done"}) {
+            SCOPED_TRACE(reload);
+            ASSERT_EQ(printed(reload), "");
+            const auto restored = networks.restore_firewall();
+            ASSERT_TRUE(restored) << restored.error().message;
+            EXPECT_TRUE(connects("other", first, "192.0.2.1", host_port));
+            EXPECT_TRUE(connects(first, "other", "192.0.2.2", inner_port));
+        }
+        const std::string rules = printed("(iptables -S; iptables -t nat -S)");
+        EXPECT_EQ(networks.restore_firewall().value(), 0U);
+        EXPECT_EQ(printed("(iptables -S; iptables -t nat -S)"), rules);
+        EXPECT_EQ(printed("ip -n " + first + " -4 -o address"), interface);
+        EXPECT_TRUE(networks.end(first));
+        ASSERT_EQ(printed("(ip link del out && ip netns del other)"), "");
+        expect_nothing_left();
+    });
+}
+
+TEST_F(NetworksOnMachine, every_user_may_listen_on_low_ports_and_ping) {
+    on_own_machine([] {
+        const std::string read =
+            "cat /proc/sys/net/ipv4/ip_unprivileged_port_start /proc/sys/net/ipv4/ping_group_range";
+        const std::string of_node = printed(read);
+        ASSERT_TRUE(make_space("/run/netns", first));
+        inside(first, [&] { EXPECT_EQ(printed(read), "0\n0\t2147483647\n"); });
+        EXPECT_EQ(printed(read), of_node);
+    });
+}
+
+TEST_F(NetworksOnMachine, a_plugin_that_times_out_is_named_and_can_be_asked_again) {
+    on_own_machine([] {
+        write("/run/plugins/slow", "#!/bin/sh\n[ -e /run/awake ] || sleep 1000\necho CNI v1.2.3\n");
+        const auto late = ask_plugins("/run/plugins", {}, std::chrono::milliseconds{1});
+        EXPECT_TRUE(late.attributes.empty());
+        EXPECT_TRUE(late.unanswered.contains("slow"));
+        write("/run/awake", "");
+        const auto again =
+            ask_plugins("/run/plugins:/usr/lib/cni", {"slow"}, std::chrono::minutes{1});
+        const std::map<std::string, std::string> found{{"plugins.cni.version.slow", "1.2.3"}};
+        EXPECT_EQ(again.attributes, found);
+        EXPECT_TRUE(again.unanswered.empty());
     });
 }
 
