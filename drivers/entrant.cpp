@@ -27,11 +27,13 @@ struct Streams {
     std::array<UniqueFd, 3> its;  // with a terminal, only the first
 };
 
-Result<Streams> make_pipes() {
+// They belong to the user, who could not open /dev/stdout otherwise.
+Result<Streams> make_pipes(uid_t user) {
     Streams made;
     for (std::size_t i = 0; i < made.its.size(); ++i) {
         std::array<int, 2> ends{};
         if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail_errno("cannot make", "a pipe", errno);
+        if (::geteuid() == 0) (void)!::fchown(ends[0], user, static_cast<gid_t>(-1));
         const bool is_input = i == 0;
         made.its[i].reset(ends[is_input ? 0 : 1]);
         made.ours.emplace_back(ends[is_input ? 1 : 0]);
@@ -100,8 +102,8 @@ Result<void> come_in(const EntranceOrder& order, const Surroundings& task, int r
     if (::setsid() < 0) return fail_errno("cannot begin", "a session", errno);
     UniqueFd of_host = tty ? open_terminals("/dev/ptmx") : UniqueFd{};
     if (auto entered = task.enter(); !entered) return entered;
-    auto streams =
-        tty ? make_terminal(std::move(of_host), task.credentials().user[1]) : make_pipes();
+    const uid_t user = task.credentials().user[1];
+    auto streams = tty ? make_terminal(std::move(of_host), user) : make_pipes(user);
     if (!streams) return tl::unexpected{streams.error()};
     if (!send_with(report, "streams", streams->ours)) ::_exit(127);
     if (auto connected = connect(*streams, tty); !connected) return connected;

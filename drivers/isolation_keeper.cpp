@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -34,6 +35,7 @@ void end_with(const UniqueFd& executor) {
 
 Result<void> furnish(const Isolation& isolation, const std::string& network) {
     if (auto joined = join_network(network); !joined) return joined;
+    ::umask(022);  // the task must be able to pass through the mount points that are made here
     TaskRoot root{isolation};
     if (auto gathered = root.gather(); !gathered) return gathered;
     if (::unshare(spaces_of(isolation)) != 0) return fail_errno("cannot make", "namespaces", errno);

@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "drivers/isolation_system.hpp"
+#include "drivers/merged_folders.hpp"
 #include "drivers/mount_tree.hpp"
 
 namespace drover::drivers {
@@ -154,9 +155,12 @@ Result<void> TaskRoot::gather() {
             }
         }
     }
-    return gather_host_paths().and_then([&] { return gather_names(); }).and_then([&] {
-        return gather_volumes();
-    });
+    const std::size_t first = parts_.size();
+    if (auto done = gather_host_paths().and_then([&] { return gather_names(); }); !done) {
+        return done;
+    }
+    for (std::size_t i = first; i < parts_.size(); ++i) parts_[i].is_of_host = true;
+    return gather_volumes();
 }
 
 // An agent may itself live in a changed root. The host's own is left behind only from its top.
@@ -175,20 +179,44 @@ Result<void> TaskRoot::stand_on_root() {
     return {};
 }
 
+Result<void> TaskRoot::place_part(Part& part, MergedFolders& merged) const {
+    if (!part.link.empty()) {
+        if (!part.own.valid()) return make_link(root_.get(), part.place, part.link);
+        merged.merge_link(std::move(part.own), part.place, part.link);
+        return {};
+    }
+    // A volume changes while the task runs, so no copy of its entries may cover it.
+    const bool in_volume = std::ranges::any_of(isolation_.volumes, [&](const TaskMount& volume) {
+        return !part.is_of_host && part.place.starts_with(volume.target + "/");
+    });
+    if (in_volume) return attach_tree(part.tree.get(), root_.get(), part.place);
+    const bool names = part.place == "/etc/hosts" || part.place == "/etc/resolv.conf";
+    auto placed =
+        merged.attach(part.tree.get(), names ? place_of_file(root_.get(), part.place) : part.place);
+    if (!placed || !part.own.valid()) return placed;
+    const UniqueFd shown{::openat(part.tree.get(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    if (!shown.valid()) return fail_errno("cannot open", part.place, errno);
+    return merged.merge(part.own, shown, part.place);
+}
+
 Result<void> TaskRoot::place_parts() {
-    for (const Part& part : parts_) {
-        const bool names = part.place == "/etc/hosts" || part.place == "/etc/resolv.conf";
-        auto placed =
-            !part.link.empty()
-                ? make_link(root_.get(), part.place, part.link)
-                : attach_tree(part.tree.get(), root_.get(),
-                              names ? place_of_file(root_.get(), part.place) : part.place);
-        if (!placed) return placed;
+    MergedFolders merged{root_.get()};
+    // The job's files replace the host's. They are looked up before mounts hide them.
+    std::erase_if(parts_, [&](const Part& part) {
+        return part.is_of_host && merged.has_own_file(part.place);
+    });
+    for (Part& part : parts_) {
+        if (part.is_of_host) part.own = merged.own_folder(part.place);
+    }
+    for (Part& part : parts_) {
+        if (auto placed = place_part(part, merged); !placed) return placed;
     }
     parts_.clear();
     auto nothing = new_file_system("tmpfs", {{"mode", "0"}}, harmless | MOUNT_ATTR_RDONLY);
     if (!nothing) return tl::unexpected{nothing.error()};
-    return attach_tree(nothing->get(), root_.get(), own_records);
+    return attach_tree(nothing->get(), root_.get(), own_records).and_then([&] {
+        return merged.finish();
+    });
 }
 
 Result<void> TaskRoot::leave_host() {

@@ -9,6 +9,8 @@
 
 namespace drover::drivers {
 
+class MergedFolders;
+
 class TaskRoot {
 public:
     explicit TaskRoot(const Isolation& isolation) : isolation_{isolation} {}
@@ -22,7 +24,9 @@ private:
     struct Part {
         UniqueFd tree;
         std::string place;
-        std::string link;  // instead of a tree: what a link of this name says
+        std::string link;         // instead of a tree: what a link of this name says
+        bool is_of_host = false;  // the job's files at this place take precedence
+        UniqueFd own{};           // the task's own folder at that place, if it has one
     };
 
     [[nodiscard]] Result<void> gather_host_paths();
@@ -34,6 +38,7 @@ private:
     [[nodiscard]] bool has_file(const std::string& path) const;
 
     [[nodiscard]] Result<void> stand_on_root();
+    [[nodiscard]] Result<void> place_part(Part& part, MergedFolders& merged) const;
     [[nodiscard]] Result<void> place_parts();
     [[nodiscard]] Result<void> leave_host();
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "drivers/merged_folders.hpp"
 #include "drivers/posix.hpp"
 
 namespace drover::drivers {
@@ -32,6 +33,7 @@ bool make_executable(int folder, const std::string& place) {
     const UniqueFd file = open_within(folder, place, O_RDONLY | O_NONBLOCK, RESOLVE_BENEATH);
     struct stat info{};
     if (!file.valid() || ::fstat(file.get(), &info) != 0 || !S_ISREG(info.st_mode)) return false;
+    if (is_placeholder(info)) return false;
     // A file with another name may be somebody else's.
     if ((info.st_mode & read_and_run) != read_and_run && info.st_nlink == 1) {
         (void)!::fchmod(file.get(), (info.st_mode & 07777U) | read_and_run);

@@ -13,6 +13,7 @@
 #include "drivers/open_files.hpp"
 #include "drivers/own_program.hpp"
 #include "drivers/signals.hpp"
+#include "drivers/user_environment.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -190,6 +191,7 @@ Result<StartedTask> ProcessDriver::start(const TaskSpec& spec, ExitCallback on_e
     if (auto given = let_user_in(spec.task_dir, order->user); !given) {
         return tl::unexpected{given.error()};
     }
+    add_user_environment(*order);
     make_own_program_executable(*order);
     const auto started =
         launch_executor(launch_.executor_command, *run, *order, launch_.start_timeout);

@@ -98,6 +98,10 @@ Result<Preparation> prepare(const TaskOrder& order) {
         if (!ends) return tl::unexpected{ends.error()};
         *pipe = std::move(*ends);
     }
+    // Opening /dev/stdout or /dev/stderr opens the pipe again, which only its owner may do.
+    for (const Pipe* pipe : {&made.out, &made.err}) {
+        if (made.user) (void)!::fchown(pipe->write.get(), made.user->user, made.user->group);
+    }
     return made;
 }
 
