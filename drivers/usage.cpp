@@ -101,12 +101,47 @@ double part_in_kernel(const ProcessStat& before, const ProcessStat& after) {
     return share(from.system_ticks, after.system_ticks, sum(after) - sum(from)) / 100;
 }
 
-std::uint64_t resident_bytes(pid_t pid) {
+struct Resident {
+    std::uint64_t all = 0;     // bytes
+    std::uint64_t shared = 0;  // the part that files and shared memory back
+};
+
+Resident resident_bytes(pid_t pid) {
     const auto words = proc(std::to_string(pid) + "/statm");
     const auto fields = words_of(words);
     static const auto page = static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
-    return fields.size() < 2 ? 0 : number_of(fields[1]) * page;
+    if (fields.size() < 3) return {};
+    const std::uint64_t all = number_of(fields[1]) * page;
+    return {all, std::min(all, number_of(fields[2]) * page)};
 }
+
+// The anonymous memory of a control group, in version 1 or 2; 0 if the kernel has counted none yet.
+std::uint64_t anonymous_bytes(const ControlGroup& group) {
+    std::uint64_t bytes = 0;
+    each_line(read_file(group.file("memory.stat"), proc_file_max).value_or(""),
+              [&](std::string_view line) {
+                  const auto words = words_of(line);
+                  if (words.size() == 2 && (words[0] == "total_rss" || words[0] == "anon"))
+                      bytes = number_of(words[1]);
+              });
+    return bytes;
+}
+
+// The sum of the processes' RSS would count the pages that they share once for each of them.
+struct TaskResident {
+    std::uint64_t of_group = 0;
+    std::uint64_t unshared = 0;
+    std::uint64_t shared_max = 0;
+
+    void add(const Resident& process) {
+        unshared += process.all - process.shared;
+        shared_max = std::max(shared_max, process.shared);
+    }
+    // A task that has no control group of its own may be in one with other processes.
+    [[nodiscard]] std::uint64_t bytes() const {
+        return of_group == 0 ? unshared + shared_max : std::min(of_group, unshared + shared_max);
+    }
+};
 
 // The value of a variable in the environment that a process was started with.
 std::string variable_of(const std::string& environment, const std::string& name) {
@@ -216,19 +251,26 @@ std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id, D
     std::this_thread::sleep_for(moment);
     const auto passed = static_cast<std::uint64_t>((Clock::now() - began).count());
     std::map<std::string, TaskUse> uses;
+    std::map<std::string, TaskResident> residents;
     for (const auto& [pid, task] : tasks) {
         ProcessUse use;
-        use.resident = resident_bytes(pid);
+        const Resident resident = resident_bytes(pid);
+        use.resident = resident.all;
+        residents[task].add(resident);
         use.percent = share(before[pid], cpu_nanoseconds(pid), passed);
         use.mhz = use.percent / 100 * static_cast<double>(mhz_of_a_core());
         use.system_percent =
             use.percent * part_in_kernel(ticks[pid], process_stat(pid).value_or(ticks[pid]));
         TaskUse& sum = uses[task];
         if (!sum.group) {
-            if (const auto group = control_group_of(pid)) sum.group = group->use();
+            if (const auto group = control_group_of(pid)) {
+                sum.group = group->use();
+                residents[task].of_group = anonymous_bytes(*group);
+            }
         }
         sum.processes[pid] = use;
         sum.sum += use;
+        sum.sum.resident = residents[task].bytes();
     }
     return uses;
 }

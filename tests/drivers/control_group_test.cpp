@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "drivers/fingerprint.hpp"
+#include "drivers/usage.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {
@@ -62,6 +63,24 @@ TEST_F(ControlGroupTest, AMemoryMaxOfMinusOneIsNoLimit) {
     task.spec.limits.memory_mib = 20;
     task.spec.limits.memory_max_mib = -1;
     EXPECT_TRUE(run(task).succeeded());
+}
+
+TEST_F(ControlGroupTest, PagesThatProcessesShareCountOnce) {
+    for (const char* groups : {parent, ""}) {
+        ScriptTask task{root_.path(), "for i in $(seq 30); do sleep 1000 & done; echo ready; wait"};
+        task.spec.control_groups = groups;
+        task.spec.environment.emplace_back("NOMAD_TASK_NAME", "web");
+        const auto started = driver_.start(task.spec, exit_.callback());
+        ASSERT_TRUE(started.has_value()) << started.error().message;
+        EXPECT_TRUE(task.is_ready());
+        EXPECT_TRUE(eventually([&] {  // until all have loaded the C library
+            const TaskUse use = measure_allocation(task.spec.alloc_id, Duration{})["web"];
+            std::uint64_t of_processes = 0;
+            for (const auto& [pid, one] : use.processes) of_processes += one.resident;
+            return use.sum.resident > 0 && use.sum.resident < of_processes / 2;
+        }));
+        EXPECT_TRUE(driver_.destroy(started->handle));
+    }
 }
 
 TEST_F(ControlGroupTest, AHardLimitOfProcessorsHolds) {
