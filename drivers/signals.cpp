@@ -22,6 +22,23 @@ constexpr std::array<Named, 31> signals{{
     {"SIGXCPU", SIGXCPU}, {"SIGXFSZ", SIGXFSZ}, {"SIGSTKFLT", SIGSTKFLT},
 }};
 
+// "RTMIN", "RTMIN+3", "RTMAX-1", "RTMAX"; 0 for other names.
+int real_time_signal(std::string_view name) {
+    if (name.starts_with("SIG")) name.remove_prefix(3);
+    const bool from_min = name.starts_with("RTMIN");
+    if (!from_min && !name.starts_with("RTMAX")) return 0;
+    name.remove_prefix(5);
+    int offset = 0;
+    if (!name.empty()) {
+        const char* const end = name.data() + name.size();
+        const auto parsed = std::from_chars(name.data() + 1, end, offset);
+        const bool is_number = parsed.ec == std::errc{} && parsed.ptr == end;
+        if (name.front() != (from_min ? '+' : '-') || !is_number) return 0;
+    }
+    if (offset < 0 || offset > SIGRTMAX - SIGRTMIN) return 0;
+    return from_min ? SIGRTMIN + offset : SIGRTMAX - offset;
+}
+
 }  // namespace
 
 Result<int> parse_signal(std::string_view name) {
@@ -37,6 +54,7 @@ Result<int> parse_signal(std::string_view name) {
     for (const auto& signal : signals) {
         if (upper == signal.name || upper == signal.name.substr(3)) return signal.number;
     }
+    if (const int real_time = real_time_signal(upper); real_time != 0) return real_time;
     return fail(Errc::invalid_argument, "unknown signal \"" + std::string{name} +
                                             "\"; use a name such as SIGTERM or a number");
 }

@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "drivers/alloc_dir.hpp"
+#include "drivers/container/bind_mounts.hpp"
 #include "drivers/container/container_address.hpp"
 #include "drivers/container/container_labels.hpp"
 #include "drivers/container/engine_exec.hpp"
@@ -113,6 +114,10 @@ struct ContainerDriver::Task {
     bool has_terminal = false;
     std::string node;
     std::string engine;
+    // The handles of 0.3.0 lack these.
+    std::string fetched_image{};  // its id, if the agent has pulled or loaded it
+    std::string helper{};         // the container whose network it has joined, and which is its own
+    std::string cores{};          // its folder in the core partition
 
     [[nodiscard]] std::string text() const {
         return to_json(ConfigValue::Object{{"container", container},
@@ -125,7 +130,10 @@ struct ContainerDriver::Task {
                                            {"no_logs", logs.disabled},
                                            {"terminal", has_terminal},
                                            {"node", node},
-                                           {"engine", engine}});
+                                           {"engine", engine},
+                                           {"fetched_image", fetched_image},
+                                           {"helper", helper},
+                                           {"cores", cores}});
     }
 };
 
@@ -160,7 +168,10 @@ Result<ContainerDriver::Task> ContainerDriver::task_of(const TaskHandle& handle)
                  truth_in(*read, {"no_logs"})},
                 truth_in(*read, {"terminal"}),
                 text_in(*read, {"node"}),
-                options_.engine_name};
+                options_.engine_name,
+                text_in(*read, {"fetched_image"}),
+                text_in(*read, {"helper"}),
+                text_in(*read, {"cores"})};
 }
 
 std::string ContainerDriver::engine_name_of(const TaskHandle& handle) {
@@ -213,6 +224,8 @@ Result<std::optional<ConfigValue>> ContainerDriver::find_earlier(const std::stri
 
 Result<std::string> ContainerDriver::create(const std::string& name, const TaskSpec& spec,
                                             ContainerOrder& order) {
+    // Since API 1.44 the address belongs to the endpoint alone, and 1.52 refuses it here.
+    if (engine_.loop().api_version() >= 44) order.body.erase("MacAddress");
     for (int tries = 1;; ++tries) {
         const auto created = engine_.post("/containers/create?name=" + name, order.body);
         if (created) return text_in(*created, {"Id"});
@@ -242,6 +255,15 @@ Result<void> ContainerDriver::bind(const TaskSpec& spec, ContainerOrder& order,
     ConfigValue::List binds = list_of(order.named_volumes);
     for (const ContainerBind& bind : order.binds) {
         std::string source = bind.source;
+        if (bind.must_exist) {
+            // The engine may see paths that the agent does not, so its check comes first.
+            const bool by_engine = options_.checks_bind_sources && source.starts_with('/');
+            if (auto mount = by_engine ? as_checked_mount(bind) : std::nullopt) {
+                order.mounts.push_back(std::move(*mount));
+                continue;
+            }
+            if (auto found = check_bind_source(bind, spec.task_dir); !found) return found;
+        }
         if (!source.starts_with('/')) {
             const auto held = places.hold(spec.task_dir, source, owns(options_.address.socket));
             if (!held)
@@ -310,21 +332,21 @@ Result<StartedTask> ContainerDriver::start(const TaskSpec& spec, ExitCallback on
     Task task = task_of(spec, *order);
     if (*earlier) {
         task.container = text_in(**earlier, {"Id"});
-        remove_network_helpers(spec);
     } else {
+        remove_network_helpers(spec);
         // The task's first container finds its folders open; the folder made after that tells a
         // later life of the agent to look for a container.
         if (auto opened = open_task_folders(spec); !opened) return tl::unexpected{opened.error()};
         if (auto made = make_directories(task.folder); !made) return tl::unexpected{made.error()};
         auto launched = launch(name, spec, *order, task.folder);
-        remove_network_helpers(spec);
         if (!launched) {
+            remove_network_helpers(spec);
             (void)remove_tree(task.folder);
             return tl::unexpected{launched.error()};
         }
         task.container = *launched;
     }
-    return follow(task, *order, std::move(on_exit));
+    return follow(std::move(task), spec, *order, std::move(on_exit));
 }
 
 Result<std::optional<StartedTask>> ContainerDriver::attach(const TaskSpec& spec,
@@ -334,30 +356,47 @@ Result<std::optional<StartedTask>> ContainerDriver::attach(const TaskSpec& spec,
     if (!order) return tl::unexpected{order.error()};
     const auto earlier = find_earlier(container_name(spec), spec);
     if (!earlier) return tl::unexpected{earlier.error()};
-    remove_network_helpers(spec);
-    if (!*earlier) return std::nullopt;
+    if (!*earlier) {
+        remove_network_helpers(spec);
+        return std::nullopt;
+    }
     Task task = task_of(spec, *order);
     task.container = text_in(**earlier, {"Id"});
-    return follow(task, *order, std::move(on_exit));
+    return follow(std::move(task), spec, *order, std::move(on_exit));
 }
 
-Result<StartedTask> ContainerDriver::follow(const Task& task, const ContainerOrder& order,
-                                            ExitCallback on_exit) {
-    StartedTask started{{name_, task.text()}, 0, wall_now()};
+Result<StartedTask> ContainerDriver::follow(Task task, const TaskSpec& spec,
+                                            const ContainerOrder& order, ExitCallback on_exit) {
     // Without an answer the task runs all the same, and a service that needs the address says so.
-    if (order.namespace_path.empty() && !order.joins_task) {
-        if (const auto container = engine_.get("/containers/" + task.container + "/json"))
-            started.address = address_of_container(*container, order);
+    const ConfigValue container =
+        engine_.get("/containers/" + task.container + "/json").value_or(ConfigValue{});
+    const std::string mode = text_in(container, {"HostConfig", "NetworkMode"});
+    if (!order.namespace_path.empty() && mode.starts_with("container:")) {
+        task.helper = mode.substr(mode.find(':') + 1);
     }
-    if (auto watched = watch(task, std::move(on_exit)); !watched) {
+    task.fetched_image = images_.fetched_id(task.image);
+    // A job that names cores in `cpuset_cpus` keeps them, and reserves none.
+    if (!spec.limits.cores.empty() || text_in(order.body, {"HostConfig", "CpusetCpus"}).empty()) {
+        task.cores = join_core_partition(spec);
+    }
+    StartedTask started{{name_, task.text()}, 0, wall_now()};
+    if (order.namespace_path.empty() && !order.joins_task) {
+        started.address = address_of_container(container, order);
+    }
+    const auto process = ContainerProcess::record(container, task.folder);
+    if (auto watched = watch(task, process, std::move(on_exit)); !watched) {
         (void)destroy(started.handle);
         return tl::unexpected{watched.error()};
     }
     return started;
 }
 
-Result<void> ContainerDriver::watch(const Task& task, ExitCallback on_exit) {
-    auto memory = memory_watch_of(task.container);
+Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& process,
+                                    ExitCallback on_exit) {
+    ContainerWatch::Host host{process, nullptr,
+                              SharedCores::of(task.cores, task.container, process),
+                              options_.follow_drops_lines, options_.exit_timeout};
+    if (!options_.tells_oom) host.memory = MemoryWatch::of(process.id.pid);
     // One at a time: a new copy of the output begins where the one before it has ended.
     const std::lock_guard one{watching_mutex_};
     if (const auto before = watch_of(task.container)) before->forget();
@@ -369,26 +408,23 @@ Result<void> ContainerDriver::watch(const Task& task, ExitCallback on_exit) {
         if (auto opened = logs->open(); !opened) return opened;
     }
     auto watch = std::make_shared<ContainerWatch>(
-        engine_.loop(), task.container, wait_path(task.container), std::move(logs),
-        std::move(memory), [this, on_exit = std::move(on_exit)](TaskExit exit) {
-            if (on_exit) reports_.deliver([on_exit, exit = std::move(exit)] { on_exit(exit); });
+        engine_.loop(), task.container, wait_path(task.container), std::move(logs), std::move(host),
+        [this, cores = task.cores, on_exit = std::move(on_exit)](TaskExit exit) {
+            reports_.deliver([cores, on_exit, exit = std::move(exit)] {
+                leave_core_partition(cores);
+                if (on_exit) on_exit(exit);
+            });
         });
     {
         const std::lock_guard lock{mutex_};
         auto& known = watches_[task.container];
-        if (!known) images_.use(task.image);
+        if (!known) images_.use(task.image, task.fetched_image);
+        if (!task.helper.empty()) helpers_.insert(task.helper);
         known = watch;
         node_id_ = task.node;
     }
     watch->begin();
     return {};
-}
-
-std::unique_ptr<MemoryWatch> ContainerDriver::memory_watch_of(const std::string& container) {
-    if (options_.tells_oom) return nullptr;
-    const auto found = engine_.get("/containers/" + container + "/json");
-    if (!found) return nullptr;
-    return MemoryWatch::of(static_cast<pid_t>(number_in(*found, {"State", "Pid"})));
 }
 
 std::shared_ptr<ContainerWatch> ContainerDriver::watch_of(const std::string& container) {
@@ -409,6 +445,14 @@ Result<Recovered> ContainerDriver::recover(const TaskHandle& handle, ExitCallbac
         found.reason = no_such_container;
         return found;
     }
+    const auto process = container ? ContainerProcess::record(*container, task->folder)
+                                   : ContainerProcess::read(task->folder);
+    if (process.is_of_earlier_boot) {
+        found.state = Recovered::State::gone;
+        found.reason =
+            "the host was restarted while the task ran, and " + container.error().message;
+        return found;
+    }
     // An engine that is away now may come back with the container in it: the watch sees to that.
     found.state = Recovered::State::running;
     if (container) {
@@ -416,7 +460,7 @@ Result<Recovered> ContainerDriver::recover(const TaskHandle& handle, ExitCallbac
         found.started_at =
             parse_time(text_in(*container, {"State", "StartedAt"})).value_or(WallTime{});
     }
-    if (auto watched = watch(*task, std::move(on_exit)); !watched) {
+    if (auto watched = watch(*task, process, std::move(on_exit)); !watched) {
         return tl::unexpected{watched.error()};
     }
     return found;
@@ -431,7 +475,7 @@ Result<void> ContainerDriver::stop(const TaskHandle& handle, const std::string& 
     const Duration timeout =
         std::clamp<Duration>(kill_timeout, Duration{}, std::chrono::hours{24 * 36500});
     const int number = stop_signal(signal, 0);
-    watch->stop(number == 0 ? std::string{} : signal_name(number), timeout);
+    watch->stop(number == 0 ? std::string{} : signal_parameter(number), timeout);
     return {};
 }
 
@@ -440,8 +484,8 @@ Result<void> ContainerDriver::signal(const TaskHandle& handle, const std::string
     if (!task) return tl::unexpected{task.error()};
     const auto number = parse_signal(name);
     if (!number) return tl::unexpected{number.error()};
-    const auto sent =
-        engine_.post("/containers/" + task->container + "/kill?signal=" + signal_name(*number));
+    const auto sent = engine_.post("/containers/" + task->container +
+                                   "/kill?signal=" + signal_parameter(*number));
     if (sent) return {};
     if (sent.error().code == Errc::conflict) return fail(Errc::not_found, "the task has ended");
     return tl::unexpected{sent.error()};
@@ -454,6 +498,7 @@ Result<void> ContainerDriver::destroy(const TaskHandle& handle) {
     {
         const std::lock_guard lock{mutex_};
         if (auto known = watches_.extract(task->container)) watched = std::move(known.mapped());
+        helpers_.erase(task->helper);
     }
     if (watched) {
         watched->forget();
@@ -462,6 +507,9 @@ Result<void> ContainerDriver::destroy(const TaskHandle& handle) {
     const std::string path = "/containers/" + task->container;
     const auto ended = options_.remove_containers ? engine_.remove(path + "?force=1&v=1")
                                                   : engine_.post(path + "/kill?signal=SIGKILL");
+    leave_core_partition(task->cores);
+    // If this fails, the sweep for dangling containers removes it.
+    if (!task->helper.empty()) (void)engine_.remove("/containers/" + task->helper + "?force=1&v=1");
     if (!ended && ended.error().code != Errc::not_found && ended.error().code != Errc::conflict) {
         return tl::unexpected{ended.error()};
     }

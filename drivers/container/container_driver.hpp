@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -34,13 +35,18 @@ struct ContainerOptions {
     std::vector<std::string> warnings;  // of what the plugin block says in vain
     bool copies_output = true;
     bool tells_oom = true;  // the engine knows whether a container ended for want of memory
+    bool checks_bind_sources = true;  // it refuses a bind mount whose source is missing
+    bool follow_drops_lines = false;  // its stream of output has gaps once the container has ended
+    // How long the exit code of a container that has ended is awaited from an engine that is away.
+    Duration exit_timeout = std::chrono::seconds{30};
 };
 
 // A file or folder of the machine that the container sees.
 struct ContainerBind {
     std::string source;  // relative: below the task's directory, or elsewhere in its allocation
     std::string target;
-    std::string options;  // "ro,rslave"
+    std::string options;      // "ro,rslave"
+    bool must_exist = false;  // otherwise a missing source becomes an empty folder
 };
 
 // What a task asks for, read from its config.
@@ -96,6 +102,7 @@ protected:
     [[nodiscard]] virtual Result<void> enter_network(const TaskSpec& spec, ContainerOrder& order,
                                                      const std::string& folder);
     // Removes what enter_network has started for the task, in this agent or in one that was killed.
+    // The helper of a container that has started is removed together with that container.
     virtual void remove_network_helpers(const TaskSpec&) {}
     // The call that answers once the container has ended.
     [[nodiscard]] virtual std::string wait_path(const std::string& container) const {
@@ -124,10 +131,10 @@ private:
     // The container of this very attempt, from before; what is left of others is removed.
     [[nodiscard]] Result<std::optional<ConfigValue>> find_earlier(const std::string& name,
                                                                   const TaskSpec& spec);
-    [[nodiscard]] Result<StartedTask> follow(const Task& task, const ContainerOrder& order,
-                                             ExitCallback on_exit);
-    [[nodiscard]] Result<void> watch(const Task& task, ExitCallback on_exit);
-    [[nodiscard]] std::unique_ptr<MemoryWatch> memory_watch_of(const std::string& container);
+    [[nodiscard]] Result<StartedTask> follow(Task task, const TaskSpec& spec,
+                                             const ContainerOrder& order, ExitCallback on_exit);
+    [[nodiscard]] Result<void> watch(const Task& task, const ContainerProcess& process,
+                                     ExitCallback on_exit);
     [[nodiscard]] std::shared_ptr<ContainerWatch> watch_of(const std::string& container);
 
     const std::string name_;
@@ -135,7 +142,8 @@ private:
     std::mutex watching_mutex_;  // taken before the other one
     std::mutex mutex_;
     std::map<std::string, std::shared_ptr<ContainerWatch>> watches_;  // by container
-    std::string node_id_;  // as the agent or a task tells it
+    std::set<std::string> helpers_;  // whose network the watched containers have joined
+    std::string node_id_;            // as the agent or a task tells it
     std::atomic<bool> has_answered_{false};
     Reports reports_;
     EngineApi engine_;  // its thread uses all of the above

@@ -1,5 +1,7 @@
 #include "drivers/container/container_watch.hpp"
 
+#include <poll.h>
+
 #include <csignal>
 #include <future>
 
@@ -16,8 +18,14 @@ constexpr Duration pause_between_kills = std::chrono::seconds{5};
 // Engines end the stream of a container that has ended. One that does not is left.
 constexpr Duration output_patience = std::chrono::seconds{5};
 constexpr Duration answer_patience = std::chrono::seconds{60};
+constexpr Duration cores_interval = std::chrono::seconds{1};
 
 }  // namespace
+
+std::string signal_parameter(int number) {
+    const std::string name = signal_name(number);
+    return name.starts_with("SIG") ? name : std::to_string(number);
+}
 
 bool has_ended(const ConfigValue& container) {
     const std::string status = text_in(container, {"State", "Status"});
@@ -35,18 +43,21 @@ TaskExit exit_of(const ConfigValue& container) {
 }
 
 ContainerWatch::ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
-                               std::unique_ptr<LogCopier> logs, std::unique_ptr<MemoryWatch> memory,
-                               OnEnd on_end)
+                               std::unique_ptr<LogCopier> logs, Host host, OnEnd on_end)
     : loop_{loop},
       path_{"/containers/" + container},
       wait_path_{std::move(wait_path)},
       logs_{std::move(logs)},
-      memory_{std::move(memory)},
-      on_end_{std::move(on_end)} {}
+      host_{std::move(host)},
+      on_end_{std::move(on_end)} {
+    if (!logs_ || !host_.follow_drops_lines || host_.process.id.pid == 0) return;
+    if (auto watched = watch_process(host_.process.id)) process_exit_ = std::move(*watched);
+}
 
 void ContainerWatch::begin() {
     loop_.post([self = shared_from_this()] {
         self->wait();
+        if (self->host_.cores) self->apply_cores();
         if (self->logs_) self->copy_output();
     });
 }
@@ -76,6 +87,11 @@ void ContainerWatch::later(Duration delay, Step step) {
     });
 }
 
+void ContainerWatch::apply_cores() {
+    host_.cores->apply();
+    later(cores_interval, &ContainerWatch::apply_cores);
+}
+
 // ---- its end
 
 void ContainerWatch::wait() {
@@ -103,9 +119,22 @@ void ContainerWatch::inspect() {
                 exit.finished_at = wall_now();
                 ended(std::move(exit));
             } else {  // the engine is away, or starts
-                later(pause_before_retry, &ContainerWatch::inspect);
+                on_no_answer(container.error());
             }
         });
+}
+
+// An engine that restarts still knows the exit code, so it gets some time to come back.
+void ContainerWatch::on_no_answer(const Error& error) {
+    const auto now = std::chrono::steady_clock::now();
+    if (!gives_up_at_ && host_.process.has_ended()) gives_up_at_ = now + host_.exit_timeout;
+    if (!gives_up_at_ || now < *gives_up_at_) {
+        return later(pause_before_retry, &ContainerWatch::inspect);
+    }
+    TaskExit exit;
+    exit.error = "the container has ended, and its exit code is unknown: " + error.message;
+    exit.finished_at = wall_now();
+    ended(std::move(exit));
 }
 
 void ContainerWatch::ended(TaskExit exit) {
@@ -121,7 +150,7 @@ void ContainerWatch::ended(TaskExit exit) {
 
 void ContainerWatch::report() {
     const bool was_killed = exit_->exit_code == 128 + SIGKILL && !exit_->oom_killed;
-    if (memory_ && was_killed) return later(pause_for_memory, &ContainerWatch::look_at_memory);
+    if (host_.memory && was_killed) return later(pause_for_memory, &ContainerWatch::look_at_memory);
     over_ = true;
     logs_.reset();
     if (on_end_) on_end_(std::move(*exit_));
@@ -129,37 +158,58 @@ void ContainerWatch::report() {
 }
 
 void ContainerWatch::look_at_memory() {
-    exit_->oom_killed = memory_->was_short();
-    memory_.reset();
+    exit_->oom_killed = host_.memory->was_short();
+    host_.memory.reset();
     report();
 }
 
 // ---- its output
 
-void ContainerWatch::copy_output() {
-    if (!exit_) read_output(true, &ContainerWatch::output_ended);
+// Podman drops lines at random from a stream that it follows, once the container has ended. So the
+// bytes of such a stream count only while the process runs, and plain requests read the rest.
+bool ContainerWatch::can_follow() const {
+    if (!host_.follow_drops_lines) return true;
+    pollfd exited{process_exit_.get(), POLLIN, 0};
+    return process_exit_.valid() && ::poll(&exited, 1, 0) == 0;
 }
 
-void ContainerWatch::read_output(bool follow, Step then) {
-    const std::string since = std::to_string(logs_->begin_stream());
+void ContainerWatch::copy_output() {
+    if (!exit_) read_output(can_follow(), &ContainerWatch::output_ended);
+}
+
+// Docker parses its whole log to find a time in it, so the last lines are tried first.
+void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
+    const bool is_tail = may_tail && !host_.follow_drops_lines && logs_->has_position();
+    const std::string since = std::to_string(logs_->begin_stream(is_tail));
     const std::uint64_t stream = ++streams_;
     output_request_ = loop_.start(
         {.path = path_ + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since +
-                 (follow ? "&follow=1" : ""),
+                 (is_tail ? "&tail=1000" : "") + (follow ? "&follow=1" : ""),
          .timeout = follow ? Duration{} : answer_patience},
-        [self = shared_from_this(), stream](std::string_view bytes) {
-            if (!self->over_ && stream == self->streams_) self->logs_->receive(bytes);
+        [self = shared_from_this(), stream, follow, then](std::string_view bytes) {
+            if (self->over_ || stream != self->streams_) return;
+            const bool is_sound = !follow || self->can_follow();
+            if (is_sound) self->logs_->receive(bytes);
+            if (is_sound && !self->logs_->is_tail_too_short()) return;
+            self->loop_.cancel(self->output_request_);
+            self->end_output(follow, then);
         },
-        [self = shared_from_this(), stream, then](const Result<HttpReply>& reply) {
+        [self = shared_from_this(), stream, follow, then](const Result<HttpReply>& reply) {
             if (self->over_ || stream != self->streams_) return;
             // Some of the engine's logging drivers write only.
             if (reply && reply->status >= 400 && reply->body.find("reading") != std::string::npos) {
                 self->has_output_ = false;
             }
-            self->logs_->end_stream();
-            self->output_request_ = 0;
-            (*self.*then)();
+            self->end_output(follow, then);
         });
+}
+
+void ContainerWatch::end_output(bool follow, Step then) {
+    ++streams_;
+    logs_->end_stream();
+    output_request_ = 0;
+    if (logs_->is_tail_too_short()) return read_output(follow, then, false);
+    (this->*then)();
 }
 
 void ContainerWatch::output_ended() {
@@ -195,8 +245,11 @@ void ContainerWatch::find_signal() {
         [this](const Result<HttpReply>& reply) {
             const auto container = answer_in(reply);
             if (!container) return later(pause_before_retry, &ContainerWatch::find_signal);
-            const int number = stop_signal(text_in(*container, {"Config", "StopSignal"}), SIGTERM);
-            stop_signal_ = signal_name(number);
+            std::string named = text_in(*container, {"Config", "StopSignal"});
+            if (named.empty()) {  // some versions of Podman give a number
+                named = std::to_string(number_in(*container, {"Config", "StopSignal"}));
+            }
+            stop_signal_ = signal_parameter(stop_signal(named, SIGTERM));
             send_signal();
         });
 }

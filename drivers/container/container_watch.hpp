@@ -8,6 +8,8 @@
 #include <optional>
 #include <string>
 
+#include "drivers/container/container_cores.hpp"
+#include "drivers/container/container_process.hpp"
 #include "drivers/container/engine_api.hpp"
 #include "drivers/container/log_copier.hpp"
 #include "drivers/container/memory_watch.hpp"
@@ -20,10 +22,17 @@ public:
     // `on_end` is called once, on the loop's thread, after the last byte of output was copied.
     using OnEnd = std::function<void(TaskExit)>;
 
-    // `memory` is null where the engine itself knows of a want of memory.
+    // What the watch takes from the kernel, not from the engine.
+    struct Host {
+        ContainerProcess process;
+        std::unique_ptr<MemoryWatch> memory;  // null where the engine itself reports an OOM kill
+        std::optional<SharedCores> cores;
+        bool follow_drops_lines = false;  // as in ContainerOptions
+        Duration exit_timeout{};          // likewise
+    };
+
     ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
-                   std::unique_ptr<LogCopier> logs, std::unique_ptr<MemoryWatch> memory,
-                   OnEnd on_end);
+                   std::unique_ptr<LogCopier> logs, Host host, OnEnd on_end);
 
     // Each may be called from any thread.
     void begin();
@@ -40,8 +49,12 @@ private:
     void later(Duration delay, Step step);
     void wait();
     void inspect();
+    void on_no_answer(const Error& error);
+    void apply_cores();
+    [[nodiscard]] bool can_follow() const;
     void copy_output();
-    void read_output(bool follow, Step then);
+    void read_output(bool follow, Step then, bool may_tail = true);
+    void end_output(bool follow, Step then);
     void output_ended();
     void ended(TaskExit exit);
     void read_rest();
@@ -55,7 +68,9 @@ private:
     std::string path_;
     const std::string wait_path_;  // of the call that waits for its end
     std::unique_ptr<LogCopier> logs_;
-    std::unique_ptr<MemoryWatch> memory_;
+    Host host_;
+    UniqueFd process_exit_;  // readable once the process has ended; only for can_follow()
+    std::optional<std::chrono::steady_clock::time_point> gives_up_at_;
     OnEnd on_end_;
     std::optional<TaskExit> exit_;
     std::string stop_signal_;
@@ -69,5 +84,7 @@ private:
 // How a container ended, as the engine describes it.
 [[nodiscard]] TaskExit exit_of(const ConfigValue& container);
 [[nodiscard]] bool has_ended(const ConfigValue& container);
+// A signal as requests name it: "SIGTERM", or its number if it has no name.
+[[nodiscard]] std::string signal_parameter(int number);
 
 }  // namespace drover::drivers

@@ -1,5 +1,5 @@
-// The API of a container engine: Docker's, which Podman speaks as well. Paths carry no version: the
-// engine then answers in its newest, and only what all versions share is used.
+// The API of a container engine: Docker's, which Podman speaks as well. Callers leave the version
+// out of their paths: HttpLoop negotiates one and adds it.
 #pragma once
 
 #include <optional>

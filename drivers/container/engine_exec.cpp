@@ -54,7 +54,7 @@ Result<void> EngineExec::connect() {
     if (auto opened = connection_.open(engine_.loop().address()); !opened) return opened;
     const std::string body =
         to_json(ConfigValue::Object{{"Detach", false}, {"Tty", has_terminal_}});
-    const std::string request = "POST " + path_ +
+    const std::string request = "POST " + engine_.loop().path_prefix() + path_ +
                                 "/start HTTP/1.1\r\nHost: engine\r\nConnection: Upgrade\r\n"
                                 "Upgrade: tcp\r\nContent-Type: application/json\r\n"
                                 "Content-Length: " +

@@ -4,6 +4,9 @@
 #include <unistd.h>
 
 #include <future>
+#include <utility>
+
+#include "drivers/container/api_version.hpp"
 
 namespace drover::drivers {
 namespace {
@@ -15,6 +18,13 @@ Error failure_of(const EngineAddress& address, int code, const char* detail) {
     const std::string why = *detail != '\0' ? detail : ::curl_easy_strerror(CURLcode(code));
     const auto errc = code == CURLE_OPERATION_TIMEDOUT ? Errc::timed_out : Errc::overloaded;
     return {errc, address.no_answer(why)};
+}
+
+constexpr std::string_view version_path = "/version";
+
+// Podman's own paths name their version themselves.
+bool needs_version(const HttpRequest& request) {
+    return request.path != version_path && !request.path.starts_with("/v4.0.0/");
 }
 
 }  // namespace
@@ -37,7 +47,7 @@ struct HttpLoop::Transfer {
         ::curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
         return static_cast<int>(code);
     }
-    void prepare(const EngineAddress& address);
+    void prepare(const EngineAddress& address, const std::string& prefix);
     void prepare_body();
 
     static std::size_t receive(char* data, std::size_t size, std::size_t count, void* self);
@@ -49,6 +59,7 @@ struct HttpLoop::Transfer {
     CURL* easy;
     curl_slist* headers = nullptr;
     std::string reply;
+    bool is_repeated = false;
     std::array<char, CURL_ERROR_SIZE> error{};
 };
 
@@ -72,8 +83,8 @@ std::size_t HttpLoop::Transfer::read_file(char* data, std::size_t size, std::siz
     return got < 0 ? CURL_READFUNC_ABORT : static_cast<std::size_t>(got);
 }
 
-void HttpLoop::Transfer::prepare(const EngineAddress& address) {
-    address.direct(easy, request.path);
+void HttpLoop::Transfer::prepare(const EngineAddress& address, const std::string& prefix) {
+    address.direct(easy, needs_version(request) ? prefix + request.path : request.path);
     const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(request.timeout).count();
     ::curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(timeout));
     ::curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error.data());
@@ -152,15 +163,42 @@ std::uint64_t HttpLoop::start(HttpRequest request, OnData on_data, OnEnd on_end)
     }
     post([this, number, request = std::move(request), on_data = std::move(on_data),
           on_end = std::move(on_end)]() mutable {
-        begin(number, std::move(request), std::move(on_data), std::move(on_end));
+        begin(number, std::make_unique<Transfer>(std::move(request), std::move(on_data),
+                                                 std::move(on_end)));
     });
     return number;
 }
 
-void HttpLoop::begin(std::uint64_t number, HttpRequest request, OnData on_data, OnEnd on_end) {
-    auto transfer =
-        std::make_unique<Transfer>(std::move(request), std::move(on_data), std::move(on_end));
-    transfer->prepare(address_);
+std::string HttpLoop::path_prefix() const {
+    const int version = api_version_;
+    return version == 0 ? std::string{} : "/v1." + std::to_string(version);
+}
+
+void HttpLoop::begin(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
+    if (is_negotiated_ || !needs_version(transfer->request)) {
+        return send(number, std::move(transfer));
+    }
+    if (unsent_.empty()) negotiate(transfer->request.timeout);
+    unsent_.emplace(number, std::move(transfer));
+}
+
+// end() reads the answer, as it does when the fingerprint asks.
+void HttpLoop::negotiate(Duration timeout) {
+    if (timeout == Duration{}) timeout = std::chrono::minutes{1};
+    start({.path = std::string{version_path}, .timeout = timeout}, {},
+          [this](const Result<HttpReply>& reply) {
+              for (auto& [number, transfer] : std::exchange(unsent_, {})) {
+                  if (reply) {
+                      send(number, std::move(transfer));
+                  } else if (transfer->on_end) {
+                      transfer->on_end(reply);
+                  }
+              }
+          });
+}
+
+void HttpLoop::send(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
+    transfer->prepare(address_, path_prefix());
     ::curl_easy_setopt(transfer->easy, CURLOPT_PRIVATE, number);
     ::curl_multi_add_handle(multi_, transfer->easy);
     transfers_.emplace(number, std::move(transfer));
@@ -169,6 +207,7 @@ void HttpLoop::begin(std::uint64_t number, HttpRequest request, OnData on_data, 
 void HttpLoop::cancel(std::uint64_t request) {
     // Never at once: the loop may be inside the very function of this request.
     post([this, request] {
+        unsent_.erase(request);
         const auto found = transfers_.find(request);
         if (found == transfers_.end()) return;
         ::curl_multi_remove_handle(multi_, found->second->easy);
@@ -197,6 +236,21 @@ void HttpLoop::end(std::uint64_t number, int code) {
     if (found.empty()) return;
     Transfer& transfer = *found.mapped();
     ::curl_multi_remove_handle(multi_, transfer.easy);
+    const int status = code == CURLE_OK ? transfer.status() : 0;
+    if (status == 200 && transfer.request.path == version_path) {
+        api_version_ = choose_api_version(transfer.reply);
+        is_negotiated_ = true;
+    }
+    // "client version 1.41 is too old": the engine was replaced, and has done nothing.
+    if (status == 400 && !transfer.is_repeated &&
+        transfer.reply.find("client version") != std::string::npos) {
+        if (transfer.request.body_file >= 0) ::lseek(transfer.request.body_file, 0, SEEK_SET);
+        auto again = std::make_unique<Transfer>(
+            std::move(transfer.request), std::move(transfer.on_data), std::move(transfer.on_end));
+        again->is_repeated = true;
+        is_negotiated_ = false;
+        return begin(number, std::move(again));
+    }
     if (!transfer.on_end) return;
     if (code == CURLE_OK) {
         transfer.on_end(HttpReply{transfer.status(), std::move(transfer.reply)});
@@ -253,6 +307,7 @@ void HttpLoop::run() {
         ::curl_multi_remove_handle(multi_, transfer->easy);
     }
     transfers_.clear();
+    unsent_.clear();
     std::vector<Task> dropped;
     const std::lock_guard lock{mutex_};
     dropped.swap(tasks_);

@@ -2,6 +2,7 @@
 // of long ones, for the output and the end of each container, cost no thread of their own.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -61,13 +62,20 @@ public:
     void stop();
 
     [[nodiscard]] const EngineAddress& address() const { return address_; }
+    // The minor version of Docker's API that requests name; 0 until it is negotiated. The first
+    // request negotiates it, and so does one that an upgraded engine refuses.
+    [[nodiscard]] int api_version() const { return api_version_; }
+    // "/v1.41"; empty without a version.
+    [[nodiscard]] std::string path_prefix() const;
 
 private:
     struct Transfer;
     using Clock = std::chrono::steady_clock;
 
     void run();
-    void begin(std::uint64_t number, HttpRequest request, OnData on_data, OnEnd on_end);
+    void begin(std::uint64_t number, std::unique_ptr<Transfer> transfer);
+    void send(std::uint64_t number, std::unique_ptr<Transfer> transfer);
+    void negotiate(Duration timeout);
     void end(std::uint64_t number, int code);
     void take_ends();
     void take_tasks();
@@ -76,6 +84,9 @@ private:
     EngineAddress address_;
     void* multi_;
     std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // of the loop's thread
+    std::map<std::uint64_t, std::unique_ptr<Transfer>> unsent_;     // they wait for the version
+    bool is_negotiated_ = false;                                    // of the loop's thread
+    std::atomic<int> api_version_{0};
     std::mutex mutex_;
     std::vector<Task> tasks_;
     std::multimap<Clock::time_point, Task> agenda_;

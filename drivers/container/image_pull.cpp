@@ -67,7 +67,8 @@ void ImagePull::receive(std::string_view bytes) {
 void ImagePull::read_line(const std::string& line) {
     const auto message = parse_json(line);
     if (!message) return;
-    const std::string error = text_in(*message, {"error"});
+    std::string error = text_in(*message, {"errorDetail", "message"});
+    if (error.empty()) error = text_in(*message, {"error"});  // Podman's own API has only this
     if (!error.empty() && !failure_) failure_ = Error{code_of(error), error};
     const std::string status = text_in(*message, {"status"});
     const std::string layer = text_in(*message, {"id"});

@@ -9,14 +9,6 @@ namespace {
 
 constexpr Duration load_patience = std::chrono::minutes{30};
 
-// Podman gives digests to images that were made here as well, below "localhost".
-bool came_from_registry(const ConfigValue& image) {
-    const auto& digests = list_in(image, {"RepoDigests"});
-    return std::any_of(digests.begin(), digests.end(), [](const ConfigValue& digest) {
-        return registry_of(text_in(digest, {})) != "localhost";
-    });
-}
-
 // Whether a look at the registry is due even where the image is here.
 bool moves_on(const ImageWish& wish) {
     return wish.archive.empty() && split_image_name(wish.name).version == "latest";
@@ -44,6 +36,10 @@ Result<ConfigValue> ImageStore::provide(const ImageWish& wish,
     if (!found && found.error().code == Errc::not_found) {
         return fail(Errc::not_found, "image " + wish.name + " is not in " + wish.archive);
     }
+    if (found) {
+        const std::lock_guard lock{mutex_};
+        fetched_[wish.name] = text_in(*found, {"Id"});
+    }
     return found;
 }
 
@@ -68,13 +64,11 @@ Result<void> ImageStore::load(const ImageWish& wish) {
                                             wish.given_up);
     if (!loaded) return tl::unexpected{loaded.error()};
     // The answer is several objects in a row, of which one may tell an error.
-    const std::size_t error = loaded->body.find("\"error\":");
-    if (loaded->status >= 400 || error != std::string::npos) {
+    const auto has = [&](const char* key) { return loaded->body.find(key) != std::string::npos; };
+    if (loaded->status >= 400 || has("\"errorDetail\":") || has("\"error\":")) {
         return fail(Errc::invalid_argument, "cannot load image " + wish.name + " from " +
                                                 wish.archive + ": " + loaded->body);
     }
-    const std::lock_guard lock{mutex_};
-    loaded_.insert(wish.name);
     return {};
 }
 
@@ -113,9 +107,16 @@ Result<void> ImageStore::pull(const ImageWish& wish, const std::string& login,
     return pulled;
 }
 
-void ImageStore::use(const std::string& image) {
+void ImageStore::use(const std::string& image, const std::string& fetched_id) {
     const std::lock_guard lock{mutex_};
     ++uses_[image].containers;
+    if (!fetched_id.empty()) fetched_.emplace(image, fetched_id);
+}
+
+std::string ImageStore::fetched_id(const std::string& image) {
+    const std::lock_guard lock{mutex_};
+    const auto found = fetched_.find(image);
+    return found == fetched_.end() ? std::string{} : found->second;
 }
 
 void ImageStore::release(const std::string& image) {
@@ -126,7 +127,8 @@ void ImageStore::release(const std::string& image) {
     engine_.loop().after(options_.clean_after, [this, image, released] { clean(image, released); });
 }
 
-// On the loop's thread. An image that came from no registry stays: nobody could fetch it again.
+// On the loop's thread. An image that was built or tagged on the node stays, also under the name of
+// one that the store once fetched: it could not be fetched again.
 void ImageStore::clean(const std::string& image, std::uint64_t released) {
     const auto is_unused = [this, image, released] {
         const std::lock_guard lock{mutex_};
@@ -136,21 +138,20 @@ void ImageStore::clean(const std::string& image, std::uint64_t released) {
     };
     if (!is_unused()) return;
     const std::string path = "/images/" + url_escape(image);
-    engine_.loop().start({.path = path + "/json", .timeout = engine_.timeout()}, {},
-                         [this, image, path, is_unused](const Result<HttpReply>& reply) {
-                             const auto there = answer_in(reply);
-                             if (!there || !is_unused()) return;
-                             {
-                                 const std::lock_guard lock{mutex_};
-                                 uses_.erase(image);
-                                 if (!loaded_.contains(image) && !came_from_registry(*there))
-                                     return;
-                             }
-                             // Refused while a container of somebody else's uses it.
-                             engine_.loop().start(
-                                 {.method = "DELETE", .path = path, .timeout = engine_.timeout()},
-                                 {}, {});
-                         });
+    const auto on_found = [this, image, path, is_unused](const Result<HttpReply>& reply) {
+        const auto there = answer_in(reply);
+        if (!there || !is_unused()) return;
+        {
+            const std::lock_guard lock{mutex_};
+            uses_.erase(image);
+            const auto fetched = fetched_.find(image);
+            if (fetched == fetched_.end() || fetched->second != text_in(*there, {"Id"})) return;
+        }
+        // Refused while a container of somebody else's uses it.
+        engine_.loop().start({.method = "DELETE", .path = path, .timeout = engine_.timeout()}, {},
+                             {});
+    };
+    engine_.loop().start({.path = path + "/json", .timeout = engine_.timeout()}, {}, on_found);
 }
 
 }  // namespace drover::drivers

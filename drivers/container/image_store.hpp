@@ -1,5 +1,5 @@
 // The images that tasks need: fetched once for all who ask at the same time, and removed a while
-// after the last task has gone.
+// after the last task has gone. Only images that the store has fetched itself are removed.
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <stop_token>
 #include <string>
 
@@ -45,8 +44,12 @@ public:
     [[nodiscard]] Result<ConfigValue> provide(const ImageWish& wish,
                                               const ImagePull::Progress& on_progress);
     // A container that was started or found again needs it, until it is released.
-    void use(const std::string& image);
+    // `fetched_id` is what fetched_id() returned when the container started, maybe in an earlier
+    // process of the agent.
+    void use(const std::string& image, const std::string& fetched_id);
     void release(const std::string& image);
+    // The id of the image that the store has pulled or loaded under this name; empty if none.
+    [[nodiscard]] std::string fetched_id(const std::string& image);
 
 private:
     struct Use {
@@ -67,7 +70,7 @@ private:
     std::mutex mutex_;
     std::map<std::string, std::shared_ptr<ImagePull>> pulls_;  // by name and login
     std::map<std::string, Use> uses_;
-    std::set<std::string> loaded_;
+    std::map<std::string, std::string> fetched_;  // ids by name
 };
 
 }  // namespace drover::drivers

@@ -109,26 +109,46 @@ void LogCopier::save() {
     unsaved_bytes_ = 0;
 }
 
-std::int64_t LogCopier::begin_stream() {
+std::int64_t LogCopier::newest_time() const {
+    return std::max(outputs_[0].newest, outputs_[1].newest);
+}
+
+// A complete stream repeats the newest message that was copied. If it begins later, the engine has
+// rotated its own log in the meantime.
+void LogCopier::check_start(std::int64_t time, std::string_view message) {
+    const bool is_tail = start_ == Start::of_tail_awaited;
+    start_ = is_tail && time >= newest_time() ? Start::too_late : Start::checked;
+    if (is_tail || !has_position() || time <= newest_time()) return;
+    for (Output& output : outputs_) output.surplus = 0;  // it will not come again
+    (void)outputs_[1].rotator.write(
+        "drover: output is missing before " + std::string{message.substr(0, message.find(' '))} +
+        ": the container runtime rotated its log before the agent read it\n");
+    changed_ = true;
+    save();
+}
+
+std::int64_t LogCopier::begin_stream(bool is_tail) {
     pending_.clear();
-    std::int64_t newest = 0;
+    start_ = is_tail ? Start::of_tail_awaited : Start::awaited;
+    const std::int64_t newest = newest_time();
     for (Output& output : outputs_) {
         output.repeats_until = output.newest;
         output.repeats_size = output.newest_size;
-        newest = std::max(newest, output.newest);
     }
     // One second more: the two outputs may overtake each other by a little.
-    return newest == 0 ? 0 : newest / second - 1;
+    return newest == 0 || is_tail ? 0 : newest / second - 1;
 }
 
 void LogCopier::receive(std::string_view bytes) {
+    const bool had_position = has_position();
     pending_.append(bytes);
     if (has_terminal_) {
         receive_lines();
     } else {
         receive_frames();
     }
-    if (unsaved_bytes_ > unsaved_bytes_max) save();
+    // A later agent needs the first position to detect missing output.
+    if (unsaved_bytes_ > unsaved_bytes_max || had_position != has_position()) save();
 }
 
 void LogCopier::end_stream() {
@@ -167,6 +187,10 @@ void LogCopier::receive_lines() {
 
 void LogCopier::copy(Output& output, std::string_view message) {
     auto [time, content] = read_message(message);
+    if (time && (start_ == Start::awaited || start_ == Start::of_tail_awaited)) {
+        check_start(time->value(), message);
+    }
+    if (is_tail_too_short()) return;
     if (time) {
         const std::int64_t at = time->value();
         if (at < output.repeats_until) return;

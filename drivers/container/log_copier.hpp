@@ -30,7 +30,12 @@ public:
     // Opens the files, and goes on where an earlier agent ended.
     [[nodiscard]] Result<void> open();
     // A new stream begins now: the engine should send what is not older than this, in seconds.
-    [[nodiscard]] std::int64_t begin_stream();
+    // `is_tail` says that the engine sends its last lines only, whatever their age.
+    [[nodiscard]] std::int64_t begin_stream(bool is_tail = false);
+    // Whether a tail would do, if it is long enough: some output has been copied.
+    [[nodiscard]] bool has_position() const { return newest_time() != 0; }
+    // The tail began too late, and nothing of it was copied.
+    [[nodiscard]] bool is_tail_too_short() const { return start_ == Start::too_late; }
     void receive(std::string_view bytes);
     // Nothing more comes of this stream, which may have been cut anywhere.
     void end_stream();
@@ -48,6 +53,11 @@ private:
         std::int64_t repeats_size = 0;
     };
 
+    // What the first message of a stream has shown.
+    enum class Start : std::uint8_t { of_tail_awaited, awaited, checked, too_late };
+
+    [[nodiscard]] std::int64_t newest_time() const;
+    void check_start(std::int64_t time, std::string_view message);
     void receive_frames();
     void receive_lines();
     void copy(Output& output, std::string_view message);
@@ -60,6 +70,7 @@ private:
     std::string pending_;            // the beginning of a message
     std::int64_t unsaved_bytes_ = 0;
     bool changed_ = false;
+    Start start_ = Start::checked;
 };
 
 }  // namespace drover::drivers

@@ -91,7 +91,7 @@ void read_ports(TaskDraft& draft, bool has_own_ports) {
 }
 
 // What only a network of the engine's, which somebody has made there, offers.
-void read_endpoint(TaskDraft& draft, const std::string& mode) {
+void read_endpoint(TaskDraft& draft, const std::string& mode, bool has_interface) {
     ConfigReader& reader = draft.reader;
     ConfigValue::Object endpoint;
     ConfigValue::Object addresses;
@@ -106,13 +106,16 @@ void read_endpoint(TaskDraft& draft, const std::string& mode) {
         reader.refuse(endpoint.contains("Aliases") ? "network_aliases" : "ipv4_address",
                       "needs a network_mode that names a network of the engine's");
     }
-    if (!hardware.empty()) {
-        draft.config["MacAddress"] = hardware;
+    if (!hardware.empty() && !has_interface) {
+        draft.accept_idle("mac_address", "the container has no network interface of its own");
+    } else if (!hardware.empty()) {
+        draft.config["MacAddress"] = hardware;  // for versions of the API before 1.44
         endpoint["MacAddress"] = hardware;
     }
-    if (endpoint.empty() || !is_named) return;
-    draft.config["NetworkingConfig"] =
-        ConfigValue::Object{{"EndpointsConfig", ConfigValue::Object{{mode, endpoint}}}};
+    // Podman's modes with options, as "bridge:ip=...", name no network.
+    if (endpoint.empty() || mode.find(':') != std::string::npos) return;
+    const ConfigValue::Object networks{{mode.empty() ? "default" : mode, endpoint}};
+    draft.config["NetworkingConfig"] = ConfigValue::Object{{"EndpointsConfig", networks}};
 }
 
 void check_mode(TaskDraft& draft, const std::string& mode) {
@@ -209,8 +212,9 @@ void read_network(TaskDraft& draft) {
     if (mode.empty() && network.mode == "none") mode = "none";
     draft.order.joins_task = mode.starts_with("container:");
     const bool shares = joins || draft.order.joins_task;
-    read_ports(draft, !shares && mode != "host" && mode != "none");
-    read_endpoint(draft, mode);
+    const bool has_interface = !shares && mode != "host" && mode != "none";
+    read_ports(draft, has_interface);
+    read_endpoint(draft, mode, has_interface);
     read_host_names(draft, mode, shares);
     read_resolvers(draft, shares);
     if (joins) {

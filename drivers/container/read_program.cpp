@@ -86,6 +86,13 @@ void read_logging(TaskDraft& draft) {
         draft.finish(logging);
     }
     if (type.empty()) return;
+    if (type == "json-file" && draft.policy.sizes_json_log) {
+        // Output waits in the engine's log while the agent is down.
+        const LogLimits logs = draft.spec.logs.disabled ? LogLimits{0, 0} : draft.spec.logs;
+        const std::int64_t size = std::max<std::int64_t>(logs.file_size_bytes_max, 2'000'000);
+        options.emplace("max-file", std::to_string(std::max<std::int64_t>(logs.files_max, 2)));
+        options.emplace("max-size", std::to_string(size));
+    }
     draft.host["LogConfig"] = ConfigValue::Object{{"Type", type}, {"Config", options}};
     draft.order.copies_output = type != "none";
 }

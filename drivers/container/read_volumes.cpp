@@ -107,7 +107,7 @@ void read_mount(TaskDraft& draft, const Config& mount) {
         }
         add_bind(draft, "mount",
                  {source, target,
-                  joined({read_only ? "ro" : "", propagation, draft.policy.selinux_label})});
+                  joined({read_only ? "ro" : "", propagation, draft.policy.selinux_label}), true});
     } else if (type == "volume") {
         made["Source"] = source;
         made["VolumeOptions"] = read_volume_options(draft, mount);
@@ -182,7 +182,7 @@ void add_own_folders(TaskDraft& draft) {
                                         : mount.propagation == "bidirectional" ? "rshared"
                                                                                : "";
         binds.push_back({mount.source, mount.target,
-                         joined({mount.read_only ? "ro" : "", propagation, label})});
+                         joined({mount.read_only ? "ro" : "", propagation, label}), true});
     }
 }
 

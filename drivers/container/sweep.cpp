@@ -38,7 +38,8 @@ void ContainerDriver::remove_strangers(const ConfigValue& containers) {
     for (const ConfigValue& container : list_in(containers, {})) {
         const std::string id = text_in(container, {"Id"});
         const WallTime made{number_in(container, {"Created"}) * 1'000'000'000};
-        if (watches_.contains(id) || wall_now() - made < options_.dangling.grace) continue;
+        if (watches_.contains(id) || helpers_.contains(id)) continue;
+        if (wall_now() - made < options_.dangling.grace) continue;
         engine_.loop().start({.method = "DELETE",
                               .path = "/containers/" + id + "?force=1&v=1",
                               .timeout = engine_.timeout()},

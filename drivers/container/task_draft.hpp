@@ -27,6 +27,7 @@ struct ContainerPolicy {
     std::vector<std::string> extra_labels;
     std::string logging_type;
     ConfigValue::Object logging_options;
+    bool sizes_json_log = false;  // the engine keeps as much output as the task's log files do
     std::int64_t pids_limit = 0;
     std::map<std::string, std::int64_t> ulimits;  // for tasks that name none
     std::int64_t oom_score_adjustment = 0;

@@ -75,13 +75,11 @@ Result<PluginOptions> docker_options_of(const Config& options) {
     policy.name_attempts =
         reader.number("container_exists_attempts").value_or(policy.name_attempts);
     policy.logging_type = "json-file";
-    policy.logging_options = {{"max-file", "2"}, {"max-size", "2m"}};
+    policy.sizes_json_log = true;
     reader.accept("logging");
     for (const Config& block : blocks_in(options, "logging")) {
         ConfigReader logging{"logging", block};
-        const std::string type = logging.text("type").value_or(policy.logging_type);
-        if (type != policy.logging_type) policy.logging_options.clear();
-        policy.logging_type = type;
+        policy.logging_type = logging.text("type").value_or(policy.logging_type);
         for (const auto& [name, value] : logging.pairs("config")) {
             policy.logging_options[name] = value;
         }

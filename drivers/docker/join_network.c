@@ -1,8 +1,8 @@
 // Docker lets a container join the network of another container, and of nothing else. This program
-// is that other container for a moment: it enters the network namespace that is mounted as
+// is that other container: it enters the network namespace that is mounted as
 // /drover-network, and stays until it is killed. It needs no library, so that it runs in any image.
 #if defined(__x86_64__)
-enum { call_openat = 257, call_setns = 308, call_ppoll = 271, call_exit = 231 };
+enum { call_openat = 257, call_setns = 308, call_ppoll = 271, call_capset = 126, call_exit = 231 };
 static long call(long number, long a, long b, long c, long d) {
     register long r10 __asm__("r10") = d;
     register long r8 __asm__("r8") = 0;
@@ -14,7 +14,7 @@ static long call(long number, long a, long b, long c, long d) {
     return result;
 }
 #elif defined(__aarch64__)
-enum { call_openat = 56, call_setns = 268, call_ppoll = 73, call_exit = 94 };
+enum { call_openat = 56, call_setns = 268, call_ppoll = 73, call_capset = 91, call_exit = 94 };
 static long call(long number, long a, long b, long c, long d) {
     register long x8 __asm__("x8") = number;
     register long x0 __asm__("x0") = a;
@@ -38,5 +38,8 @@ void _start(void) {
     if (network < 0 || call(call_setns, network, network_namespace, 0, 0) != 0) {
         call(call_exit, 1, 0, 0, 0);
     }
+    // It needs no capability from here on.
+    static const unsigned header[2] = {0x20080522, 0}, none[6] = {0};
+    call(call_capset, (long)header, (long)none, 0, 0);
     while (1) call(call_ppoll, 0, 0, 0, 0);
 }

@@ -73,6 +73,8 @@ Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec
         {"CapAdd", ConfigValue::List{"SYS_ADMIN"}},
         {"Binds", ConfigValue::List{folder + "/" + program + ":/drover-join:ro",
                                     network + ":/drover-network:ro"}}};
+    // The image's health check would run with the capability above.
+    const ConfigValue::Object no_check{{"Test", ConfigValue::List{"NONE"}}};
     ConfigValue::Object labels = labels_of(spec, {});
     labels[joiner_label] = owner_of(spec);
     const auto made = engine.post(
@@ -81,6 +83,8 @@ Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec
                                                   {"Hostname", hostname},
                                                   {"Entrypoint", ConfigValue::List{"/drover-join"}},
                                                   {"Cmd", ConfigValue::List{}},
+                                                  {"Healthcheck", no_check},
+                                                  {"StopSignal", "SIGKILL"},
                                                   {"Labels", labels},
                                                   {"HostConfig", host}});
     if (!made) return tl::unexpected{made.error()};

@@ -1,4 +1,4 @@
-// A container for a moment, whose network is the one that an allocation has already: others join it
+// A helper container in the network that an allocation has already. The task's container joins it
 // there, which is the only way that Docker offers.
 #pragma once
 
@@ -9,8 +9,8 @@
 
 namespace drover::drivers {
 
-// Starts it and waits until it is in the network. It may go as soon as the others have started.
-// Docker gives them its `hostname`.
+// Starts it and waits until it is in the network. It must run as long as the container that joins
+// it, or Docker has no statistics for that one. Docker gives that container its `hostname`.
 [[nodiscard]] Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec,
                                                        const std::string& image,
                                                        const std::string& folder,

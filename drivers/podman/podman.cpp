@@ -92,6 +92,15 @@ void rename_log_driver(TaskDraft& draft) {
     std::get<Config>(draft.host["LogConfig"].value)["Type"] = "k8s-file";
 }
 
+// Podman calls the network of the mode "bridge" "default".
+void rename_bridge_endpoint(TaskDraft& draft) {
+    const ConfigValue config{draft.config};
+    const ConfigValue* endpoint =
+        find_in(config, {"NetworkingConfig", "EndpointsConfig", "bridge"});
+    if (endpoint == nullptr) return;
+    draft.config["NetworkingConfig"] = Config{{"EndpointsConfig", Config{{"default", *endpoint}}}};
+}
+
 // The options of each engine that the plugin block names, in its order.
 Result<std::vector<PluginOptions>> engines_of(const Config& options) {
     const auto common = podman_options_of(options);
@@ -137,6 +146,8 @@ Result<PluginOptions> podman_options_of(const Config& options) {
         reader.duration("client_http_timeout").value_or(EngineApi::usual_timeout);
     read.policy.dns_servers = reader.texts("dns_servers");
     read.containers.tells_oom = false;
+    read.containers.checks_bind_sources = false;
+    read.containers.follow_drops_lines = true;
     read.policy.ulimits = usual_limits();
     read.policy.runtimes = {"crun", "runc"};
     for (const Config& logging : blocks_in(options, "logging")) {
@@ -182,6 +193,7 @@ Result<ContainerOrder> Podman::order_of(const TaskSpec& spec) const {
     read_own_keys(draft);
     read_init_path(draft);
     rename_log_driver(draft);
+    rename_bridge_endpoint(draft);
     if (std::string& path = draft.order.namespace_path; !path.empty()) {
         draft.host["NetworkMode"] = "ns:" + path;
         path.clear();

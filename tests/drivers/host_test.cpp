@@ -243,7 +243,11 @@ TEST(Signals, names_numbers_and_nonsense) {
     EXPECT_EQ(parse_signal("SIGTERM"), SIGTERM);
     EXPECT_EQ(parse_signal("term"), SIGTERM);
     EXPECT_EQ(parse_signal("9"), SIGKILL);
-    for (const char* name : {"", "0", "-1", "999", "SIG", "SIGSIGTERM", "9x"}) {
+    EXPECT_EQ(parse_signal("SIGRTMIN+3"), 37);
+    EXPECT_EQ(parse_signal("rtmax"), 64);
+    EXPECT_EQ(parse_signal("SIGRTMAX-1"), 63);
+    for (const char* name : {"", "0", "-1", "999", "SIG", "SIGSIGTERM", "9x", "RTMIN-1", "RTMIN+",
+                             "RTMIN+31", "RTMAX--1"}) {
         EXPECT_FALSE(parse_signal(name).has_value()) << name;
     }
     EXPECT_EQ(stop_signal("SIGQUIT", SIGINT), SIGQUIT);

@@ -24,7 +24,7 @@ protected:
             reply.send(R"({"status":"Downloading","id":"a1","progressDetail":)"
                        R"({"current":2000000,"total":8000000}})"
                        "\n");
-            engine.images[image] = from_registry;
+            engine.set_image(image, from_registry);
         };
     }
 
@@ -189,22 +189,38 @@ TEST_F(Images, podman_takes_any_certificate_where_the_task_says_so) {
     EXPECT_NE(last_pull.query.find("tlsVerify=false"), std::string::npos) << last_pull.query;
 }
 
-TEST_F(Images, go_a_while_after_the_last_task_if_they_can_come_back) {
-    engine.images["app:1"] = from_registry;
-    engine.images["own:1"] = R"({"Id":"sha256:2","RepoDigests":["localhost/own@sha256:2"]})";
-    const auto docker = driver({{"gc", Config{{"image_delay", "10ms"}}}});
-    for (const char* image : {"own:1", "app:1"}) {
+TEST_F(Images, go_a_while_after_the_last_task_if_the_agent_has_pulled_them) {
+    // With containerd's image store, an image that was built on the node has a digest too.
+    engine.images["own:1"] = R"({"Id":"sha256:2","RepoDigests":["own@sha256:2"]})";
+    const Config options{{"gc", Config{{"image_delay", "10ms"}}}};
+    const auto docker = driver(options);
+    for (const std::string image : {"own:1", "rebuilt:1", "app:1"}) {
+        offer(image);
         ContainerTask first{root.path(), image};
         ContainerTask second{root.path(), image};
-        const auto one = docker->start(first.spec, {});
-        const auto two = docker->start(second.spec, {});
-        ASSERT_TRUE(one.has_value() && two.has_value());
-        EXPECT_TRUE(docker->destroy(one->handle).has_value());
+        std::vector<TaskHandle> handles;
+        {
+            const auto earlier_agent = driver(options);
+            for (const auto* task : {&first, &second})
+                handles.push_back(earlier_agent->start(task->spec, {}).value().handle);
+        }
+        if (image == "rebuilt:1") engine.set_image(image, R"({"Id":"sha256:3"})");
+        for (const TaskHandle& handle : handles) EXPECT_TRUE(docker->recover(handle, {}));
+        EXPECT_TRUE(docker->destroy(handles[0]).has_value());
         EXPECT_EQ(engine.count("DELETE", "/images/"), 0);
-        EXPECT_TRUE(docker->destroy(two->handle).has_value());
+        EXPECT_TRUE(docker->destroy(handles[1]).has_value());
     }
     EXPECT_TRUE(eventually([&] { return engine.count("DELETE", "/images/app%3A1") == 1; }));
-    EXPECT_EQ(engine.count("DELETE", "/images/own"), 0);
+    EXPECT_EQ(engine.count("DELETE", "/images/"), 1);
+}
+
+TEST_F(Images, the_error_of_a_pull_is_read_from_its_detail) {
+    engine.on_pull = [](const PlayedEngine::Request&, PlayedEngine::Reply& reply) {
+        reply.end(200, R"({"errorDetail":{"message":"no space left on device"}})");
+    };
+    ContainerTask task{root.path(), "big:1"};
+    EXPECT_EQ(driver()->start(task.spec, {}).error().message,
+              "cannot pull image big:1: no space left on device");
 }
 
 }  // namespace

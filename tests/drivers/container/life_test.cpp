@@ -1,4 +1,7 @@
 // The life of a task on an engine that is played: what goes wrong, and what is left of it.
+#include <fcntl.h>
+#include <sys/stat.h>
+
 #include "tests/drivers/container/container_task.hpp"
 #include "tests/drivers/container/played_engine.hpp"
 
@@ -166,6 +169,101 @@ TEST_F(ContainerLife, an_agent_that_comes_back_loses_and_doubles_no_output) {
     EXPECT_EQ(exits.wait().exit_code, 0);
     EXPECT_EQ(task.output(), "1\n2\n3\n4\n");
     EXPECT_EQ(exits.count(), 1U);
+}
+
+TEST_F(ContainerLife, output_of_a_long_absence_is_copied_or_reported_missing) {
+    for (const bool is_rotated : {false, true}) {
+        ContainerTask task{root.path()};
+        TaskHandle handle;
+        {
+            const auto docker = driver();
+            handle = docker->start(task.spec, {}).value().handle;
+            engine.print(task.container(), {false, early, "first\n"});
+            EXPECT_TRUE(eventually([&] { return task.output() == "first\n"; }));
+        }
+        engine.stop();
+        if (is_rotated) engine.drop_output(task.container());
+        std::string expected = "first\n";
+        for (int i = 0; i < 1500; ++i) {  // more than the tail that is tried first
+            engine.print(task.container(), {false, late, std::to_string(i) + "\n"});
+            expected += std::to_string(i) + "\n";
+        }
+        engine.end(task.container(), 0);
+        engine.start();
+        ExitCatcher exits;
+        const auto docker = driver();
+        ASSERT_TRUE(docker->recover(handle, exits.callback()));
+        EXPECT_TRUE(exits.wait().succeeded());
+        EXPECT_EQ(task.output(), expected);
+        const std::string notice = std::string{"drover: output is missing before "} + late +
+                                   ": the container runtime rotated its log before the agent "
+                                   "read it\n";
+        EXPECT_EQ(task.output("stderr"), is_rotated ? notice : "");
+    }
+}
+
+TEST_F(ContainerLife, a_task_is_gone_after_a_reboot_although_the_engine_is_away) {
+    ContainerTask task{root.path()};
+    const TaskHandle handle = driver()->start(task.spec, {}).value().handle;
+    const std::string folder = task.spec.task_dir + "/container/1";
+    engine.stop();
+    EXPECT_EQ(driver()->recover(handle, {})->state, Recovered::State::running);
+    ASSERT_TRUE(replace_file(folder, "process", "0 0 0 earlier-boot\n", Durability::process_crash));
+    const auto found = driver()->recover(handle, {});
+    EXPECT_EQ(found->state, Recovered::State::gone);
+    EXPECT_TRUE(found->reason.starts_with("the host was restarted")) << found->reason;
+    // 0.3.0 wrote no such file.
+    ASSERT_TRUE(remove_tree(folder + "/process"));
+    EXPECT_EQ(driver()->recover(handle, {})->state, Recovered::State::running);
+    const std::array<timespec, 2> long_ago{};
+    ASSERT_EQ(::utimensat(AT_FDCWD, folder.c_str(), long_ago.data(), 0), 0);
+    EXPECT_EQ(driver()->recover(handle, {})->state, Recovered::State::gone);
+}
+
+TEST_F(ContainerLife, a_task_fails_if_its_process_has_ended_and_the_engine_stays_away) {
+    ContainerTask task{root.path()};
+    const TaskHandle handle = driver()->start(task.spec, {}).value().handle;
+    engine.stop();
+    // No process has this pid together with this start time.
+    ASSERT_TRUE(replace_file(task.spec.task_dir + "/container/1", "process",
+                             std::to_string(::getpid()) + " 1 1 " + boot_id(),
+                             Durability::process_crash));
+    auto options = docker_options_of({{"endpoint", socket}}).value();
+    options.containers.exit_timeout = {};
+    Docker docker{options};
+    ExitCatcher exits;
+    ASSERT_TRUE(docker.recover(handle, exits.callback()));
+    EXPECT_TRUE(exits.wait().error.starts_with("the container has ended"));
+}
+
+TEST_F(ContainerLife, the_api_version_is_negotiated_and_again_after_an_upgrade) {
+    std::atomic<bool> is_upgraded{false};
+    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+        if (!is_upgraded) {
+            EXPECT_EQ(request.version, request.path == "/version" ? "" : "1.41");
+            return false;
+        }
+        if (request.path == "/version") {
+            reply.end(200, R"({"ApiVersion":"1.52","MinAPIVersion":"1.44"})");
+        } else if (request.version != "1.47") {
+            reply.end(400, R"({"message":"client version 1.41 is too old"})");
+        }
+        return request.version != "1.47";
+    };
+    const auto docker = driver();
+    for (const bool upgrades : {false, true}) {
+        is_upgraded = upgrades;
+        ContainerTask task{root.path()};
+        task.spec.config["mac_address"] = "02:00:00:00:00:07";
+        const auto started = docker->start(task.spec, {});
+        ASSERT_TRUE(started.has_value()) << started.error().message;
+        const ConfigValue body = engine.container(task.container()).order;
+        EXPECT_EQ(text_in(body, {"NetworkingConfig", "EndpointsConfig", "default", "MacAddress"}),
+                  "02:00:00:00:00:07");
+        EXPECT_EQ(text_in(body, {"MacAddress"}).empty(), upgrades);
+        EXPECT_TRUE(docker->destroy(started->handle));
+    }
+    engine.stop();  // its handler uses this frame
 }
 
 TEST_F(ContainerLife, goes_on_when_the_engine_was_away) {

@@ -89,7 +89,11 @@ void PlayedEngine::serve(int connection) {
         request.body = bytes.substr(head_end + 4);
         request.method = request.head.substr(0, request.head.find(' '));
         const auto from = request.method.size() + 1;
-        const std::string target = request.head.substr(from, request.head.find(' ', from) - from);
+        std::string target = request.head.substr(from, request.head.find(' ', from) - from);
+        if (target.starts_with("/v1.")) {
+            request.version = target.substr(2, target.find('/', 1) - 2);
+            target.erase(0, request.version.size() + 2);
+        }
         request.path = target.substr(0, target.find('?'));
         if (request.path != target) request.query = target.substr(request.path.size() + 1);
         {
@@ -106,7 +110,7 @@ void PlayedEngine::serve(int connection) {
 
 void PlayedEngine::answer(const Request& request, Reply& reply) {
     if (request.path == "/version") {
-        reply.end(200, R"({"Version":"1.2.3","Os":"linux"})");
+        reply.end(200, R"({"Version":"1.2.3","ApiVersion":"1.41","Os":"linux"})");
     } else if (request.path == "/info") {
         reply.end(200, R"({"Runtimes":{"runc":{}}})");
     } else if (request.path == "/images/create") {
@@ -185,7 +189,10 @@ void PlayedEngine::show_output(const std::string& name, const Request& request, 
     const std::string since = request.query.substr(request.query.find("since=") + 6);
     const std::int64_t begin = std::atoll(since.c_str()) * 1'000'000'000;
     reply.begin(200);
-    for (std::size_t next = 0; const Container* container = find(name); ++next) {
+    const std::size_t lines = find(name)->output.size();
+    const bool is_tail = request.query.find("tail=1000") != std::string::npos && lines > 1000;
+    for (std::size_t next = is_tail ? lines - 1000 : 0; const Container* container = find(name);
+         ++next) {
         if (next == container->output.size()) {
             if (!follow) return;
             changed_.wait(mutex_,
@@ -227,6 +234,16 @@ void PlayedEngine::end(const std::string& name, int exit_code, bool oom_killed) 
         found->oom_killed = oom_killed;
     }
     changed_.notify_all();
+}
+
+void PlayedEngine::drop_output(const std::string& name) {
+    const std::lock_guard lock{mutex_};
+    if (Container* found = find(name)) found->output.clear();
+}
+
+void PlayedEngine::set_image(const std::string& name, std::string json) {
+    const std::lock_guard lock{mutex_};
+    images[name] = std::move(json);
 }
 
 PlayedEngine::Container PlayedEngine::container(const std::string& name) {

@@ -20,7 +20,8 @@ class PlayedEngine {
 public:
     struct Request {
         std::string method;
-        std::string path;  // without the query
+        std::string path;     // without the version and the query
+        std::string version;  // of the API; empty if the request names none
         std::string query;
         std::string head;
         std::string body;
@@ -65,6 +66,9 @@ public:
     // Both wake up whoever waits for a container.
     void print(const std::string& name, Line line);
     void end(const std::string& name, int exit_code, bool oom_killed = false);
+    // As the engine's log rotation does, while no stream of the container is open.
+    void drop_output(const std::string& name);
+    void set_image(const std::string& name, std::string json);
     [[nodiscard]] Container container(const std::string& name);
     [[nodiscard]] std::size_t container_count();
     [[nodiscard]] int count(const std::string& method, const std::string& path_part);

@@ -114,11 +114,10 @@ void RealEngine::import_image() {
     }
 }
 
-std::unique_ptr<ContainerDriver> RealEngine::driver() const {
-    const std::string socket = root_.path() + "/engine.sock";
-    if (name_ == "docker")
-        return std::make_unique<Docker>(*docker_options_of({{"endpoint", socket}}));
-    return std::make_unique<Podman>(*podman_options_of({{"socket_path", socket}}));
+std::unique_ptr<ContainerDriver> RealEngine::driver(Config options) const {
+    options[name_ == "docker" ? "endpoint" : "socket_path"] = socket();
+    if (name_ == "docker") return std::make_unique<Docker>(*docker_options_of(options));
+    return std::make_unique<Podman>(*podman_options_of(options));
 }
 
 RealEngine::~RealEngine() {

@@ -21,7 +21,7 @@ public:
 
     // Why there is none; empty where it runs.
     [[nodiscard]] const std::string& why_not() const { return why_not_; }
-    [[nodiscard]] std::unique_ptr<ContainerDriver> driver() const;
+    [[nodiscard]] std::unique_ptr<ContainerDriver> driver(Config options = {}) const;
     [[nodiscard]] std::string socket() const { return root_.path() + "/engine.sock"; }
     // Docker also listens on a TCP port, where it demands TLS and a client's certificate. This is
     // the plugin block for that, for a thread that has entered network().

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sched.h>
 
+#include "drivers/control_group.hpp"
 #include "drivers/docker/network_joiner.hpp"
 #include "tests/drivers/container/container_task.hpp"
 
@@ -102,6 +103,79 @@ TEST_P(RealContainers, go_on_without_the_agent) {
     EXPECT_TRUE(driver->destroy(running->handle).has_value());
 }
 
+TEST_P(RealContainers, lose_no_line_of_a_burst_before_their_end) {
+    const auto one = task("seq 1 20000");
+    const Running running{*driver, one->spec, exits};
+    EXPECT_TRUE(exits.wait().succeeded());
+    std::string expected;
+    for (int i = 1; i <= 20000; ++i) expected += std::to_string(i) + "\n";
+    EXPECT_EQ(one->output().size(), expected.size());
+    EXPECT_TRUE(one->output() == expected);
+    EXPECT_EQ(one->output("stderr"), "");
+}
+
+TEST_P(RealContainers, do_not_start_without_the_source_of_a_bind_mount) {
+    driver = engines()[GetParam()]->driver({{"volumes", Config{{"enabled", true}}}});
+    const std::string source = root.path() + "/disk";
+    const auto one = task("touch /data/x 2>/dev/null || echo read-only");
+    for (const std::string& missing : {std::string{"local/conf"}, source}) {
+        one->spec.config["mount"] =
+            Config{{"type", "bind"}, {"source", missing}, {"target", "/data"}, {"readonly", true}};
+        const auto started = driver->start(one->spec, {});
+        ASSERT_FALSE(started.has_value()) << missing;
+        EXPECT_NE(started.error().message.find(missing), std::string::npos);
+    }
+    EXPECT_NE(::access(source.c_str(), F_OK), 0);
+    ASSERT_TRUE(make_directories(source));
+    const Running running{*driver, one->spec, exits};
+    EXPECT_TRUE(exits.wait().succeeded());
+    EXPECT_EQ(one->output(), "read-only\n");
+}
+
+TEST_P(RealContainers, stop_by_a_real_time_signal_of_their_image) {
+    EngineApi engine{{.socket = engines()[GetParam()]->socket()}};
+    const Config base{{"Image", "localhost/busy:1"},
+                      {"Cmd", ConfigValue::List{"true"}},
+                      {"StopSignal", "SIGRTMIN+3"}};
+    ASSERT_TRUE(engine.post("/containers/create?name=base", base));
+    // Docker takes the signal from the container, and Podman from the parameter.
+    std::string commit = "/commit?container=base&repo=localhost%2Finit&tag=1";
+    if (GetParam() == std::string_view{"podman"}) commit += "&changes=STOPSIGNAL%20SIGRTMIN%2B3";
+    const auto made = engine.post(commit, Config{});
+    EXPECT_TRUE(engine.remove("/containers/base"));
+    ASSERT_TRUE(made) << made.error().message;
+    const auto one =
+        task("trap 'exit 3' 37; trap 'exit 4' TERM; echo ready; while :; do usleep 10000; done");
+    one->spec.config["image"] = "localhost/init:1";
+    const Running running{*driver, one->spec, exits};
+    EXPECT_TRUE(eventually([&] { return one->output() == "ready\n"; }));
+    EXPECT_TRUE(driver->stop(running.handle, "", patience));
+    EXPECT_EQ(exits.wait().exit_code, 3);
+}
+
+TEST_P(RealContainers, keep_off_the_cores_that_another_has_reserved) {
+    const std::string groups = "drover-test-" + std::to_string(::getpid()) + "-cores";
+    cpu_set_t usable;
+    ASSERT_EQ(::sched_getaffinity(0, sizeof usable, &usable), 0);
+    if (!CPU_ISSET(0, &usable) || !CPU_ISSET(1, &usable)) GTEST_SKIP() << "needs cores 0 and 1";
+    if (!ControlGroups{groups}.check()) GTEST_SKIP() << "needs control groups";
+    const auto shared = task("sleep 1000");
+    const auto reserving = task("sleep 1000");
+    shared->spec.control_groups = reserving->spec.control_groups = groups;
+    reserving->spec.limits.cores = {1};
+    if (join_core_partition(shared->spec).empty()) GTEST_SKIP() << "needs the controller cpuset";
+    const Running running{*driver, shared->spec, exits};
+    const auto pid = static_cast<pid_t>(driver->inspect(running.handle).value().pid);
+    const auto may_use_core = [&] {
+        return ::sched_getaffinity(pid, sizeof usable, &usable) == 0 && CPU_ISSET(1, &usable);
+    };
+    {
+        const Running other{*driver, reserving->spec, exits};
+        EXPECT_TRUE(eventually([&] { return !may_use_core(); }));
+    }
+    EXPECT_TRUE(eventually(may_use_core));
+}
+
 struct Heard {
     std::mutex mutex;
     std::string output;
@@ -154,7 +228,7 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
               0);
     struct stat info{};
     ASSERT_EQ(::stat(network.c_str(), &info), 0);
-    const auto one = task("readlink /proc/self/ns/net");
+    const auto one = task("readlink /proc/self/ns/net; exec sleep 1000");
     one->spec.config.erase("network_mode");
     one->spec.network.mode = "bridge";
     one->spec.network.namespace_path = network;
@@ -169,8 +243,13 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     }
     {
         const Running running{*driver, one->spec, exits};
-        EXPECT_EQ(exits.wait().exit_code, 0);
+        EXPECT_TRUE(eventually([&] { return one->output().ends_with("\n"); }));
         EXPECT_EQ(one->output(), "net:[" + std::to_string(info.st_ino) + "]\n");
+        if (GetParam() == std::string_view{"docker"}) {
+            const auto stats =
+                engine.get("/containers/" + one->container() + "/stats?stream=0&one-shot=1");
+            EXPECT_GT(number_in(stats.value_or(ConfigValue{}), {"memory_stats", "usage"}), 0);
+        }
     }
     EXPECT_EQ(containers(), before);
     EXPECT_EQ(std::system(("umount " + network).c_str()), 0);
@@ -182,9 +261,11 @@ TEST_P(RealContainers, tell_their_address_in_a_network_of_the_engine) {
         engine.post("/networks/create", ConfigValue::Object{{"Name", "own"}, {"Internal", true}});
     ASSERT_TRUE(made) << made.error().message;
     {
-        const auto one = task("sleep 600");
+        const auto one = task("cat /sys/class/net/eth0/address; sleep 600");
         one->spec.config["network_mode"] = "own";
+        one->spec.config["mac_address"] = "02:00:00:00:00:07";
         const Running running{*driver, one->spec, exits};
+        EXPECT_TRUE(eventually([&] { return one->output() == "02:00:00:00:00:07\n"; }));
         EXPECT_NE(running.address.address, "");
         EXPECT_TRUE(running.address.is_advertised);
         const auto again = driver->attach(one->spec, exits.callback());
