@@ -127,7 +127,7 @@ Result<JsonValue> read_method_config(const std::string& told) {
     const auto source = is_file || told == "-" ? read_source(is_file ? told.substr(1) : told)
                                                : Result<std::string>{told};
     if (!source) return tl::unexpected{source.error()};
-    auto json = schema::parse_json(*source);
+    auto json = schema::parse_json(*source, {.rejects_invalid_text = true});
     if (json && json->object() != nullptr) return json;
     return fail(Errc::invalid_argument,
                 (json ? "it is not a JSON object" : json.error().message) +
