@@ -102,7 +102,7 @@ std::string device_flags(unsigned flags) {
     for (const auto& [flag, name] :
          {std::pair{IFF_UP, "up"}, std::pair{IFF_BROADCAST, "broadcast"},
           std::pair{IFF_LOOPBACK, "loopback"}, std::pair{IFF_POINTOPOINT, "pointtopoint"},
-          std::pair{IFF_MULTICAST, "multicast"}}) {
+          std::pair{IFF_MULTICAST, "multicast"}, std::pair{IFF_RUNNING, "running"}}) {
         if ((flags & static_cast<unsigned>(flag)) != 0)
             text += (text.empty() ? "" : "|") + std::string{name};
     }
@@ -151,10 +151,7 @@ std::optional<std::string> attribute_of(const InterfaceAddress& address, const s
              return network.length == one.ip.bits() ? one.ip.text() : network.text();
          }},
         {"port", [](const auto&, const auto&) { return "0"; }},
-        {"network",
-         [](const auto&, const auto& network) {
-             return IpNetwork{network.first(), network.length}.text();
-         }},
+        {"network", [](const auto&, const auto& network) { return network.first().text(); }},
         {"netmask",
          [](const auto& one, const auto& network) {
              Ip all{one.ip.v6, {}};

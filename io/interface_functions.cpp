@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <functional>
 #include <map>
@@ -28,6 +29,14 @@ std::vector<std::string> split(const std::string& text, char separator) {
         at = end + 1;
     }
     return parts;
+}
+
+// Names of attributes, selectors and criteria may have capitals, and blanks around them.
+std::string plain_name(std::string text) {
+    text.erase(text.find_last_not_of(' ') + 1);
+    text.erase(0, text.find_first_not_of(' '));
+    for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return text;
 }
 
 std::int64_t whole_number(const std::string& text, const std::string& function) {
@@ -233,7 +242,7 @@ private:
     }
 
     static std::string read(const InterfaceAddress& one, const std::string& attribute) {
-        auto value = attribute_of(one, attribute);
+        auto value = attribute_of(one, plain_name(attribute));
         if (!value) {
             throw Refused{"there is no attribute \"" + attribute +
                           "\"; address, name, network, mask_bits, netmask, type, size, "
@@ -246,12 +255,15 @@ private:
     [[nodiscard]] List sorted(List list, const std::string& criteria) const {
         auto each = split(criteria, ',');
         std::ranges::reverse(each);
-        for (const auto& criterion : each) {
+        for (const auto& written : each) {
+            const std::string criterion = plain_name(written);
             const bool descends = criterion.starts_with('-');
             const std::string key =
                 criterion.substr(descends || criterion.starts_with('+') ? 1 : 0);
             const auto smaller = order_by(key);
             std::ranges::stable_sort(list, [&](const auto& a, const auto& b) {
+                // Addresses and sizes of two families are not compared: IPv4 comes first.
+                if (a.ip.v6 != b.ip.v6 && (key == "address" || key == "size")) return b.ip.v6;
                 return descends ? smaller(b, a) : smaller(a, b);
             });
         }
@@ -279,7 +291,7 @@ private:
     }
 
     static List filtered(List list, const Words& words, bool keep) {
-        const auto fits = filter(words[0], words[1]);
+        const auto fits = filter(plain_name(words[0]), words[1]);
         std::erase_if(list, [&](const auto& one) { return fits(one) != keep; });
         return list;
     }
@@ -290,12 +302,16 @@ private:
             const auto pattern = std::make_shared<re2::RE2>(value, re2::RE2::Quiet);
             if (!pattern->ok()) throw Refused{selector + " \"" + value + "\": " + pattern->error()};
             return [pattern, is_name = selector == "name"](const auto& one) {
-                return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern);
+                return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern) ||
+                       (!is_name && re2::RE2::PartialMatch(read(one, "string"), *pattern));
             };
         }
         if (selector == "port" || selector == "size") {
-            return [selector, value](const auto& one) {
-                return *attribute_of(one, selector) == value;
+            // A size is the length of the prefix. One that no prefix has counts addresses.
+            const bool is_prefix =
+                selector == "size" && value.size() <= 3 && whole_number(value, "size") <= 128;
+            return [attribute = is_prefix ? "mask_bits" : selector, value](const auto& one) {
+                return *attribute_of(one, attribute) == value;
             };
         }
         std::vector<Filter> each;

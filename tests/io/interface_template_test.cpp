@@ -58,7 +58,7 @@ TEST(InterfaceTemplate, chooses_by_every_selector) {
     EXPECT_EQ(names("include \"flags\" \"up|forwardable\""), "172.17.0.1 10.0.0.7 fd00::7 8.8.4.4");
     EXPECT_EQ(names("include \"flags\" \"link-local unicast\""), "fe80::7");
     EXPECT_EQ(names("include \"address\" \"^8\\\\.\""), "8.8.4.4");
-    EXPECT_EQ(names("include \"size\" \"8\""), "8.8.4.4");
+    EXPECT_EQ(names("include \"size\" \"29\""), "8.8.4.4");
     EXPECT_EQ(names("exclude \"port\" \"0\""), "");
 }
 
@@ -80,7 +80,7 @@ TEST(InterfaceTemplate, tells_every_attribute) {
         return expand("{{ GetAllInterfaces | include \"name\" \"" + device + "\" | attr \"" +
                       attribute + "\" }}");
     };
-    EXPECT_EQ(of("eth1", "network"), "8.8.4.0/29");
+    EXPECT_EQ(of("eth1", "network"), "8.8.4.0");
     EXPECT_EQ(of("eth1", "netmask"), "255.255.255.248");
     EXPECT_EQ(of("eth1", "first_usable"), "8.8.4.1");
     EXPECT_EQ(of("eth1", "last_usable"), "8.8.4.6");
