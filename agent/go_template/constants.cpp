@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "agent/go_template/parts.hpp"
+#include "agent/go_template/reading.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
 
 namespace drover::agent::go_template {
@@ -56,6 +57,7 @@ schema::JsonValue read_quoted(std::string_view text) {
         }
     }
     if (text[0] == '"') return out;
+    if (out.size() == 1) return std::int64_t{static_cast<unsigned char>(out[0])};
     constexpr std::size_t two_characters = 8;  // at least
     const std::u32string points = hcl::code_points_of(out.substr(0, two_characters));
     if (points.size() != 1) refuse(std::string{text} + " is no single character");
@@ -64,31 +66,12 @@ schema::JsonValue read_quoted(std::string_view text) {
 
 std::optional<schema::JsonValue> read_constant(std::string_view word) {
     if (word == "true" || word == "false") return word == "true";
-    std::string plain;
-    for (const char c : word) {
-        if (c != '_') plain += c;
-    }
-    std::string_view digits = plain;
-    const bool minus = digits.starts_with('-');
-    if (minus || digits.starts_with('+')) digits.remove_prefix(1);
-    if (digits.empty() || digits[0] < '.' || digits[0] > '9' || digits[0] == '/') return {};
-    int base = 10;
-    if (digits.size() > 1 && digits[0] == '0') {
-        const char kind = static_cast<char>(digits[1] | 0x20);
-        base = kind == 'x' ? 16 : kind == 'b' ? 2 : 8;
-        const bool named = kind == 'x' || kind == 'b' || kind == 'o';
-        if (named) digits.remove_prefix(2);
-        if (!named && digits.find_first_not_of("01234567") != std::string_view::npos) base = 10;
-    }
-    const std::string text = (minus ? "-" : "") + std::string{digits};
-    std::int64_t whole = 0;
-    const char* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, whole, base);
-    if (read.ptr == end && read.ec == std::errc{}) return whole;
-    double real = 0;
-    const auto fraction = std::from_chars(text.data(), end, real);
-    if (base != 10 || fraction.ptr != end || fraction.ec != std::errc{}) return {};
-    return real;
+    const std::size_t first = word.find_first_not_of("+-");
+    if (first > 1 || (word[first] != '.' && (word[first] < '0' || word[first] > '9'))) return {};
+    if (const auto whole = parse_whole(word, 0)) return *whole;
+    if (const auto whole = parse_whole(word, 10)) return *whole;  // 08 is no octal number
+    if (const auto real = parse_real(word)) return *real;
+    return {};
 }
 
 }  // namespace drover::agent::go_template

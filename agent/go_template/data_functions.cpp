@@ -2,38 +2,15 @@
 #include <algorithm>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/groups.hpp"
 #include "agent/go_template/reading.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {
 namespace {
 
 using schema::JsonValue;
-
-std::string without_end(std::string text) {
-    while (text.ends_with('\n')) text.pop_back();
-    return text;
-}
-
-// Two blanks for each level, where print_json() writes four.
-std::string json_text(const JsonValue& value, bool pretty, bool escaped) {
-    check_written_size(value, pretty ? 4 : 0);
-    const std::string json = schema::print_json(value, pretty);
-    spend_steps(json.size() / 16);
-    std::string out;
-    bool margin = true, half = false;
-    for (const char c : json) {
-        margin = c == '\n' || (margin && c == ' ');
-        half = margin && c == ' ' && !half;
-        if (half) continue;
-        if (escaped && (c == '<' || c == '>' || c == '&'))
-            out += c == '<' ? "\\u003c" : c == '>' ? "\\u003e" : "\\u0026";
-        else
-            out += c;
-        check_text_size(out.size());
-    }
-    return without_end(std::move(out));
-}
 
 template <bool pretty, bool escaped>
 JsonValue to_json(const Arguments& all) {
@@ -53,23 +30,57 @@ std::size_t values_in_json(std::string_view text) {
     return values;
 }
 
-JsonValue parse_json(const Arguments& all) {
-    const std::string text = text_in(all[0]);
-    if (text.empty()) return JsonValue::Object{};
+// In Go every number of JSON is a float64, and the last member of a name counts.
+void read_as_go(JsonValue& value) {
+    if (const auto number = number_of(value)) {
+        value = *number;
+    } else if (auto* const list = value.array()) {
+        for (JsonValue& one : *list) read_as_go(one);
+    } else if (auto* const members = value.object()) {
+        const auto same_key = [](const auto& a, const auto& b) { return a.first == b.first; };
+        members->erase(members->begin(),
+                       std::unique(members->rbegin(), members->rend(), same_key).base());
+        for (auto& [key, one] : *members) read_as_go(one);
+    }
+}
+
+Result<JsonValue> read_json(const std::string& text) {
     check_size({values_in_json(text), 0});
     spend_steps(text.size() / 16);
     auto read = schema::parse_json(text);
-    if (!read) refuse(read.error().message);
-    return sorted(std::move(*read));
+    if (!read) return read;
+    JsonValue value = sorted(std::move(*read));
+    read_as_go(value);
+    return value;
 }
 
+JsonValue must_read_json(const std::string& text) {
+    auto read = read_json(text);
+    if (!read) refuse(read.error().message);
+    return std::move(*read);
+}
+
+// To consul-template, an empty text is an empty map.
+template <JsonValue (*Parse)(const std::string&)>
+JsonValue parsed_data(Given all) {
+    const std::string text = text_in(all[0]);
+    return text.empty() ? JsonValue{JsonValue::Object{}} : Parse(text);
+}
+
+// As in Go, a whole number is not among fractions, such as those of parseJSON.
 bool holds(const JsonValue& in, const JsonValue& value) {
     if (in.text() != nullptr && value.text() != nullptr)
         return find_text(*in.text(), *value.text()) != std::string::npos;
-    return std::ranges::any_of(list_in(in), [&](const JsonValue& one) {
-        const auto a = number_of(one), b = number_of(value);
-        return a && b ? *a == *b : one == value;
-    });
+    return in.array() != nullptr && std::ranges::find(*in.array(), value) != in.array()->end();
+}
+
+JsonValue dumps(Given all) {
+    std::string out;
+    for (const JsonValue& one : all) {
+        out += spew_text(one);
+        check_text_size(out.size());
+    }
+    return out;
 }
 
 // How many of the first list are in the second.
@@ -78,37 +89,6 @@ std::size_t common(const Arguments& all) {
     spend_reading(size_of(all[1]), wanted.size());
     return static_cast<std::size_t>(
         std::ranges::count_if(wanted, [&](const auto& one) { return holds(all[1], one); }));
-}
-
-JsonValue join(const Arguments& all) {
-    const std::string between = text_in(all[0]);
-    std::string out;
-    bool first = true;
-    for (const auto& one : list_in(all[1])) {
-        if (!std::exchange(first, false)) out += between;
-        out += text_in(one);
-        check_text_size(out.size());
-    }
-    return out;
-}
-
-// The keys of both are in order.
-void merge(JsonValue& into, const JsonValue& from, bool overrides, int depth = 0) {
-    if (depth > 100) refuse("the maps are nested too deeply");
-    for (const auto& [key, value] : *from.object()) {
-        JsonValue& there = member_slot(into, key);
-        if (there.object() != nullptr && value.object() != nullptr)
-            merge(there, value, overrides, depth + 1);
-        else if (!is_true(there) || (overrides && is_true(value)))
-            there = value;
-    }
-}
-
-template <bool overrides>
-JsonValue merged(const Arguments& all) {
-    JsonValue into = sorted(object_in(all[0]));
-    merge(into, sorted(object_in(all[1])), overrides);
-    return into;
 }
 
 // {"a/b": 1} as {"a": {"b": 1}}.
@@ -141,16 +121,18 @@ void add_data_functions(Functions& all) {
     all["toJSONPretty"] = {1, 1, to_json<true, true>};
     all["toUnescapedJSON"] = {1, 1, to_json<false, false>};
     all["toUnescapedJSONPretty"] = {1, 1, to_json<true, false>};
-    all["toYAML"] = {
-        1, 1, [](const Arguments& one) { return JsonValue{without_end(yaml_text(one[0]))}; }};
-    all["toTOML"] = {
-        1, 1, [](const Arguments& one) { return JsonValue{without_end(toml_text(one[0]))}; }};
-    all["parseJSON"] = {1, 1, parse_json};
-    all["parseYAML"] = {1, 1, [](const Arguments& one) {
-                            const std::string text = text_in(one[0]);
-                            return text.empty() ? JsonValue{JsonValue::Object{}} : parse_yaml(text);
-                        }};
-    all["join"] = {2, 2, join};
+    define(
+        all,
+        {
+            {"toYAML", 1, 1, [](Given a) -> JsonValue { return without_spaces(yaml_text(a[0])); }},
+            {"toTOML", 1, 1, [](Given a) -> JsonValue { return without_spaces(toml_text(a[0])); }},
+            {"parseJSON", 1, 1, parsed_data<must_read_json>},
+            {"parseYAML", 1, 1, parsed_data<parse_yaml>},
+            {"sprig_fromJson", 1, 1,
+             [](Given a) { return read_json(text_in(a[0])).value_or(JsonValue{}); }},
+            {"sprig_mustFromJson", 1, 1, [](Given a) { return must_read_json(string_in(a[0])); }},
+            {"spew_sdump", 0, any_count, dumps},
+        });
     all["in"] = {2, 2, [](const Arguments& one) { return JsonValue{holds(one[0], one[1])}; }};
     all["contains"] = {2, 2, [](const Arguments& one) { return JsonValue{holds(one[1], one[0])}; }};
     all["containsAll"] = {2, 2, [](const Arguments& one) {
@@ -161,8 +143,6 @@ void add_data_functions(Functions& all) {
                              }};
     all["containsAny"] = {2, 2, [](const Arguments& one) { return JsonValue{common(one) > 0}; }};
     all["containsNone"] = {2, 2, [](const Arguments& one) { return JsonValue{common(one) == 0}; }};
-    all["mergeMap"] = {2, 2, merged<false>};
-    all["mergeMapWithOverride"] = {2, 2, merged<true>};
     all["explodeMap"] = {1, 1, explode_map};
 }
 

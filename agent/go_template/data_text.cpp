@@ -1,194 +1,146 @@
-// Values as YAML and TOML, in the shape that Go's usual libraries give them, and YAML read back.
+// Values as JSON, as TOML and as a dump, in the shape that Go's usual libraries give them.
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
 
 #include "agent/go_template/budget.hpp"
-#include "agent/go_template/reading.hpp"
+#include "agent/go_template/groups.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
-#include "agent/reading/yaml_reader.hpp"
 
 namespace drover::agent::go_template {
 namespace {
 
 using schema::JsonValue;
 
-// The parser may hold two tokens of about 100 bytes for each character that has a meaning.
-tl::expected<hcl::Value, std::string> read_yaml_in_budget(const std::string& text) {
-    const auto marks = static_cast<std::size_t>(std::ranges::count_if(text, [](char c) {
-        return std::string_view{"[]{},:-?&*!'\""}.find(c) != std::string_view::npos;
-    }));
-    spend_steps(20 + text.size() / 2 + marks * 10);
-    return read_yaml(text);
+// The shortest digits that read as the same number, without an exponent.
+std::string fixed_text(double number) {
+    std::array<char, 32> room{};
+    const char* const end =
+        std::to_chars(room.begin(), room.end(), std::abs(number), std::chars_format::scientific)
+            .ptr;
+    std::string digits{room.cbegin(), end};
+    const int point = std::stoi(digits.substr(digits.find('e') + 1)) + 1;
+    digits.erase(digits.find('e'));
+    std::erase(digits, '.');
+    const auto size = static_cast<std::size_t>(std::abs(point));
+    if (point <= 0)
+        digits.insert(0, "0." + std::string(size, '0'));
+    else if (size >= digits.size())
+        digits.resize(size, '0');
+    else
+        digits.insert(size, ".");
+    return std::signbit(number) ? '-' + digits : digits;
 }
 
-std::size_t escaped_size(std::string_view text) {
-    const auto is_control = [](char c) {
-        return static_cast<unsigned char>(c) < 0x20 && c != '\n';
-    };
-    return text.size() + 5 * static_cast<std::size_t>(std::ranges::count_if(text, is_control));
+std::string json_number(double number) {
+    if (!std::isfinite(number)) refuse("JSON cannot hold " + number_text(number));
+    const double size = std::abs(number);
+    if (size == 0 || (size >= 1e-6 && size < 1e21)) return fixed_text(number);
+    return replaced_text(number_text(number), "e-0", "e-");
 }
 
-std::size_t written_size(const JsonValue& value, std::size_t margin, std::size_t depth) {
-    std::size_t bytes = margin * depth;
-    if (const auto* const text = value.text()) {
-        bytes += escaped_size(*text);
-    } else if (const auto* const list = value.array()) {
-        for (const auto& one : *list) bytes += written_size(one, margin, depth + 1);
-    } else if (const auto* const members = value.object()) {
-        for (const auto& [key, one] : *members)
-            bytes += escaped_size(key) + written_size(one, margin, depth + 1);
-    }
-    return bytes;
-}
-
-// `made` grows with each use of an anchor.
-JsonValue to_json_value(const hcl::Value& value, Size& made) {
-    check_size(made += {1, value.is_string() ? value.as_string().size() : 0});
-    switch (value.kind()) {
-        case hcl::Value::Kind::null:
-            return {};
-        case hcl::Value::Kind::boolean:
-            return value.as_boolean();
-        case hcl::Value::Kind::number:
-            if (const auto whole = value.as_number().as_int64()) return *whole;
-            return value.as_number().as_double();
-        case hcl::Value::Kind::string:
-            return value.as_string();
-        case hcl::Value::Kind::list: {
-            JsonValue::Array list;
-            for (const auto& one : value.as_list()) list.push_back(to_json_value(one, made));
-            return list;
+// `more`: the characters of ASCII that are escaped although JSON allows them.
+void append_json_string(std::string& out, std::string_view text, std::string_view more) {
+    constexpr std::string_view letters = "bfnrt\\\"", meant = "\b\f\n\r\t\\\"";
+    spend_steps(text.size() / 8);
+    out += '"';
+    while (!text.empty()) {
+        const std::string_view before = text;
+        const char32_t c = take_character(text);
+        const std::size_t size = before.size() - text.size();
+        if (const std::size_t known = meant.find(before[0]); known != meant.npos) {
+            out += {'\\', letters[known]};
+        } else if (c == 0x2028 || c == 0x2029 ||
+                   (size == 1 && (c < ' ' || c > 0x7F || more.find(before[0]) != more.npos))) {
+            out += "\\u" + hex_text(std::string{static_cast<char>(c >> 8U), static_cast<char>(c)});
+        } else {
+            out += before.substr(0, size);
         }
-        case hcl::Value::Kind::object:
-            break;
-    }
-    JsonValue::Object members;
-    for (const auto& [key, one] : value.as_object()) {
-        made.bytes += key.size();
-        members.emplace_back(key, to_json_value(one, made));
-    }
-    return members;
-}
-
-bool is_empty(const JsonValue& value) {
-    return value.array() != nullptr ? value.array()->empty()
-                                    : value.object() != nullptr && value.object()->empty();
-}
-bool is_nested(const JsonValue& value) {
-    return (value.array() != nullptr || value.object() != nullptr) && !is_empty(value);
-}
-
-// Without quotes it would read as something else than this string.
-bool needs_quotes(const std::string& text) {
-    constexpr std::string_view first = "-?:,[]{}#&*!|>'\"%@` =";
-    const bool risky = text.empty() || first.find(text[0]) != std::string_view::npos ||
-                       text.ends_with(' ') || text.ends_with(':') ||
-                       text.find(": ") != std::string::npos || text.find(" #") != std::string::npos;
-    if (risky) return true;
-    const auto read = read_yaml_in_budget(text);
-    return !read || !read->is_string() || read->as_string() != text;
-}
-
-std::string yaml_scalar(const JsonValue& value) {
-    if (value.text() == nullptr)
-        return is_empty(value)   ? schema::print_json(value)
-               : value.is_null() ? "null"
-                                 : shown(value);
-    const std::string& text = *value.text();
-    const bool control =
-        std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20; });
-    if (control) return quoted_text(text);
-    if (!needs_quotes(text)) return text;
-    // What looks like another kind of value stands in double quotes, all else in single ones.
-    const auto read = read_yaml_in_budget(text);
-    if (text.empty() || (read && !read->is_string() && !read->is_list() && !read->is_object()))
-        return quoted_text(text);
-    std::string out = "'";
-    for (const char c : text) out += c == '\'' ? std::string{"''"} : std::string{c};
-    return out + "'";
-}
-
-void append_yaml(std::string& out, const JsonValue& value, std::size_t indentation);
-
-void append_block(std::string& out, const std::string& text, std::size_t indentation) {
-    out += text.ends_with("\n\n") ? "|+\n" : text.ends_with('\n') ? "|\n" : "|-\n";
-    for (std::size_t at = 0; at < text.size();) {
-        const std::size_t end = std::min(text.find('\n', at), text.size());
-        if (end > at) out += std::string(indentation, ' ') + text.substr(at, end - at);
-        out += '\n';
         check_text_size(out.size());
-        at = end + 1;
     }
+    out += '"';
 }
 
-// Behind "key:" or "-".
-void append_member(std::string& out, const JsonValue& value, std::size_t indentation,
-                   bool in_list) {
-    const std::string* const text = value.text();
-    // What ends with a line would lose it where the whole text is trimmed.
-    const bool lines = text != nullptr && text->find('\n') != std::string::npos &&
-                       !text->ends_with('\n') &&
-                       text->find_first_of("\r\t\v\f\b") == std::string::npos &&
-                       (*text)[0] != ' ' && (*text)[0] != '\n';
-    if (lines) {
-        out += ' ';
-        append_block(out, *text, indentation + 2);
-    } else if (!is_nested(value)) {
-        out += ' ' + yaml_scalar(value) + '\n';
-    } else if (in_list) {  // goes on in the line of its dash
-        const std::size_t begin = out.size();
-        append_yaml(out, value, indentation + 2);
-        spend_reading({0, (out.size() - begin) / 4});
-        out.erase(begin, indentation + 1);
-    } else {
-        out += '\n';
-        append_yaml(out, value, value.array() != nullptr ? indentation : indentation + 2);
-    }
-}
+struct JsonWriter {
+    bool is_pretty;
+    std::string_view escaped;
+    std::string out{};
 
-void append_yaml(std::string& out, const JsonValue& value, std::size_t indentation) {
-    const std::string margin(indentation, ' ');
-    if (const auto* const list = value.array(); list != nullptr && !list->empty()) {
-        for (const auto& one : *list) {
-            out += margin + "-";
-            append_member(out, one, indentation, true);
-        }
-    } else if (const auto* const members = value.object();
-               members != nullptr && !members->empty()) {
-        for (const auto& [key, one] : *members) {
-            out += margin + yaml_scalar(JsonValue{key}) + ":";
-            append_member(out, one, indentation, false);
-        }
-    } else {
-        out += margin + yaml_scalar(value) + '\n';
+    void new_line(std::size_t depth) {
+        if (is_pretty) out.append("\n").append(2 * depth, ' ');
+        check_text_size(out.size());
     }
+
+    void write(const JsonValue& value, std::size_t depth) {
+        spend_steps();
+        if (const auto* const list = value.array(); list != nullptr && !list->empty()) {
+            for (const JsonValue& one : *list) {
+                out += &one == &list->front() ? '[' : ',';
+                new_line(depth + 1);
+                write(one, depth + 1);
+            }
+            new_line(depth);
+            out += ']';
+        } else if (const auto* const members = value.object();
+                   members != nullptr && !members->empty()) {
+            for (const auto& one : *members) {
+                out += &one == &members->front() ? '{' : ',';
+                new_line(depth + 1);
+                append_json_string(out, one.first, escaped);
+                out += is_pretty ? ": " : ":";
+                write(one.second, depth + 1);
+            }
+            new_line(depth);
+            out += '}';
+        } else if (value.text() != nullptr) {
+            append_json_string(out, *value.text(), escaped);
+        } else {
+            out += value.real() != nullptr ? json_number(*value.real()) : schema::print_json(value);
+        }
+    }
+};
+
+std::string toml_string(std::string_view text) {
+    std::string out;
+    append_json_string(out, text, "\x7f");
+    return out;
 }
 
 std::string toml_key(const std::string& key) {
     const bool bare = !key.empty() && std::ranges::all_of(key, [](char c) {
         return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
     });
-    return bare ? key : quoted_text(key);
+    return bare ? key : toml_string(key);
 }
 
-std::string toml_value(const JsonValue& value) {
-    if (value.text() != nullptr) {
-        const std::string json = schema::print_json(value);  // the same escapes
-        return json;
+void append_toml_value(std::string& out, const JsonValue& value) {
+    spend_steps();
+    if (value.is_null()) refuse("TOML cannot hold null, except in a map, where it is left out");
+    if (const auto* const real = value.real(); real != nullptr && std::isfinite(*real)) {
+        out += fixed_text(*real) + (*real == std::trunc(*real) ? ".0" : "");
+    } else if (real != nullptr) {
+        out += std::isnan(*real) ? "nan" : *real > 0 ? "inf" : "-inf";
+    } else if (const auto* const list = value.array()) {
+        out += '[';
+        for (const auto& one : *list) {
+            if (&one != &list->front()) out += ", ";
+            append_toml_value(out, one);
+        }
+        out += ']';
+    } else if (const auto* const members = value.object()) {
+        const std::size_t begin = out.append("{").size();
+        for (const auto& [key, one] : *members) {
+            if (one.is_null()) continue;
+            out += (out.size() > begin ? ", " : "") + toml_key(key) + " = ";
+            append_toml_value(out, one);
+        }
+        out += '}';
+    } else {
+        out += value.text() != nullptr ? toml_string(*value.text()) : shown(value);
     }
-    if (value.real() != nullptr) {
-        const std::string text = number_text(*value.real());
-        return text.find_first_of(".eIN") == std::string::npos ? text + ".0" : text;
-    }
-    if (value.array() == nullptr && value.object() == nullptr) return shown(value);
-    std::string out;
-    spend_reading(size_of(value));  // each level copies the text of those within
-    if (value.array() != nullptr) {
-        for (const auto& one : *value.array()) out += (out.empty() ? "" : ", ") + toml_value(one);
-        return "[" + out + "]";
-    }
-    for (const auto& [key, one] : *value.object())
-        out += (out.empty() ? "" : ", ") + toml_key(key) + " = " + toml_value(one);
-    return "{" + out + "}";
+    check_text_size(out.size());
 }
 
 bool is_list_of_tables(const JsonValue& value) {
@@ -202,12 +154,14 @@ void append_toml(std::string& out, const JsonValue::Object& members, const std::
     const std::string margin(indentation, ' ');
     for (const auto& [key, one] : members) {
         if (one.is_null() || one.object() != nullptr || is_list_of_tables(one)) continue;
-        out += margin + toml_key(key) + " = " + toml_value(one) + "\n";
+        out += margin + toml_key(key) + " = ";
+        append_toml_value(out, one);
+        out += '\n';
     }
     const std::size_t inner = path.empty() ? 0 : indentation;
     const auto table = [&](const std::string& name, const char* open, const char* close,
                            const JsonValue& one) {
-        if (!out.empty()) out += '\n';
+        if (!out.empty() && (path.empty() || open[1] == '[')) out += '\n';
         out += std::string(inner, ' ') + open + name + close + "\n";
         check_text_size(out.size());
         append_toml(out, *one.object(), name, inner + 2);
@@ -221,32 +175,55 @@ void append_toml(std::string& out, const JsonValue::Object& members, const std::
     }
 }
 
+void append_dump(std::string& out, const JsonValue& value, std::size_t depth) {
+    spend_steps(4);
+    const auto* const list = value.array();
+    const auto* const members = value.object();
+    const std::size_t size = list != nullptr           ? list->size()
+                             : members != nullptr      ? members->size()
+                             : value.text() != nullptr ? value.text()->size()
+                                                       : 0;
+    out += value.is_null() ? "(interface {}) " : '(' + type_name(value) + ") ";
+    const std::string count = std::to_string(size);
+    if (size > 0) out += "(len=" + count + (list != nullptr ? " cap=" + count : "") + ") ";
+    check_text_size(out.size());
+    if (list == nullptr && members == nullptr) {
+        out += value.text() != nullptr ? quoted_text(*value.text()) : shown(value);
+        return;
+    }
+    out += '{';
+    for (std::size_t i = 0; i < size; ++i) {
+        out.append(i > 0 ? ",\n" : "\n").append(depth + 1, ' ');
+        if (members != nullptr) {
+            append_dump(out, (*members)[i].first, 0);
+            out += ": ";
+        }
+        append_dump(out, list != nullptr ? (*list)[i] : (*members)[i].second, depth + 1);
+    }
+    out.append("\n").append(depth, ' ').append("}");
+}
+
 }  // namespace
 
-void check_written_size(const JsonValue& value, std::size_t margin) {
-    check_text_size(written_size(value, margin, 0));
-}
-
-JsonValue parse_yaml(const std::string& text) {
-    const auto read = read_yaml_in_budget(text);
-    if (!read) refuse(read.error());
-    Size made;
-    return to_json_value(*read, made);
-}
-
-std::string yaml_text(const JsonValue& value) {
-    check_written_size(value, 2);
-    std::string out;
-    append_yaml(out, value, 0);
-    return out;
+std::string json_text(const JsonValue& value, bool is_pretty, bool is_escaped) {
+    JsonWriter writer{is_pretty, is_escaped ? "<>&" : ""};
+    writer.write(value, 0);
+    return std::move(writer.out);
 }
 
 std::string toml_text(const JsonValue& value) {
-    if (value.object() == nullptr) refuse(std::string{"TOML holds a map, not "} + value.kind());
-    check_written_size(value, 2);
     std::string out;
-    append_toml(out, *value.object(), "", 0);
+    if (value.object() != nullptr)
+        append_toml(out, *value.object(), "", 0);
+    else
+        append_toml_value(out, value);
     return out;
+}
+
+std::string spew_text(const JsonValue& value) {
+    std::string out;
+    append_dump(out, value, 0);
+    return out + '\n';
 }
 
 }  // namespace drover::agent::go_template

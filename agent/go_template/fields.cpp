@@ -30,6 +30,12 @@ JsonValue with_fields(JsonValue content, JsonValue::Object fields) {
     return both;
 }
 
+JsonValue string_map(JsonValue members) {
+    return with_fields(std::move(members), {{missing_field, ""}});
+}
+
+JsonValue nil_list() { return with_fields({}, {{printed_field, "[]"}}); }
+
 const JsonValue& content_of(const JsonValue& value) {
     return has_fields(value) ? (*value.object())[0].second : value;
 }

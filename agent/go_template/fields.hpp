@@ -13,9 +13,18 @@ namespace drover::agent::go_template {
 constexpr const char* printed_field = "String";
 // This field stands for every member that the content lacks, unless that is an error.
 constexpr const char* missing_field = "";
+// The name of the type, of a value that is a struct in Go. Such a value counts as true whatever its
+// content, and the functions that are named "TYPE.Name" are its methods.
+constexpr const char* type_field = "#type";
+// A map with this field has numbers as keys, which its content holds as text.
+constexpr const char* number_keys_field = "#numbers";
 
 [[nodiscard]] schema::JsonValue with_fields(schema::JsonValue content,
                                             schema::JsonValue::Object fields);
+// Go's map of strings: a member that it lacks is an empty string.
+[[nodiscard]] schema::JsonValue string_map(schema::JsonValue members);
+// Go's nil slice: it is printed as [], and is null in JSON.
+[[nodiscard]] schema::JsonValue nil_list();
 // The value itself where it has no fields. Its members may have some.
 [[nodiscard]] const schema::JsonValue& content_of(const schema::JsonValue& value);
 // Null where it has no such field.

@@ -1,9 +1,13 @@
 // The functions that every template may call, as Go's text/template has them.
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
+#include "agent/go_template/groups.hpp"
+#include "agent/go_template/reading.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {
@@ -19,27 +23,45 @@ std::int64_t length(const JsonValue& value) {
     refuse(std::string{value.kind()} + " has no length");
 }
 
-const JsonValue& index(const Arguments& arguments) {
+// An index from parseJSON is a fraction by its type.
+std::size_t index_in(const JsonValue& key, std::int64_t size) {
+    const std::int64_t at = integer_in(key);
+    if (at < 0 || at >= size)
+        refuse(std::to_string(at) + " is out of range: there are " + std::to_string(size));
+    return static_cast<std::size_t>(at);
+}
+
+const JsonValue& byte_value(char byte) {
+    static const JsonValue::Array all = [] {
+        JsonValue::Array numbers;
+        for (int i = 0; i < 256; ++i) numbers.emplace_back(i);
+        return numbers;
+    }();
+    return all[static_cast<unsigned char>(byte)];
+}
+
+const JsonValue& element_at(const JsonValue& whole, const JsonValue& key) {
     static const JsonValue nothing;
+    const JsonValue& value = content_of(whole);
+    const bool is_number = number_of(key).has_value();
+    if (value.array() != nullptr && is_number)
+        return (*value.array())[index_in(key, length(value))];
+    if (value.text() != nullptr && is_number)
+        return byte_value((*value.text())[index_in(key, length(value))]);
+    const bool is_key =
+        key.text() != nullptr || (is_number && field_of(whole, number_keys_field) != nullptr);
+    if (value.object() == nullptr || !is_key)
+        refuse(std::string{key.kind()} + " is no key of " + value.kind());
+    const JsonValue* found =
+        is_number ? member_named(value, shown(key)) : member_named(value, *key.text());
+    if (found == nullptr) found = field_of(whole, missing_field);
+    return found != nullptr ? *found : nothing;
+}
+
+const JsonValue& index(const Arguments& arguments) {
     const JsonValue* value = &arguments[0];
-    for (std::size_t i = 1; i < arguments.size(); ++i) {
-        const JsonValue& key = content_of(arguments[i]);
-        const JsonValue* const instead = field_of(*value, missing_field);
-        value = &content_of(*value);
-        if (value->object() != nullptr && key.text() != nullptr) {
-            value = member_named(*value, *key.text());
-            if (value == nullptr) return instead != nullptr ? *instead : nothing;
-        } else if (value->array() != nullptr && key.integer() != nullptr) {
-            const auto& list = *value->array();
-            if (*key.integer() < 0 || *key.integer() >= static_cast<std::int64_t>(list.size())) {
-                refuse(std::to_string(*key.integer()) + " is out of range: there are " +
-                       std::to_string(list.size()));
-            }
-            value = &list[static_cast<std::size_t>(*key.integer())];
-        } else {
-            refuse(std::string{key.kind()} + " is no key of " + value->kind());
-        }
-    }
+    for (std::size_t i = 1; i < arguments.size(); ++i)
+        value = &element_at(*value, content_of(arguments[i]));
     return *value;
 }
 
@@ -49,12 +71,10 @@ JsonValue slice(const Arguments& arguments) {
     if (whole.text() == nullptr && whole.array() == nullptr)
         refuse(std::string{whole.kind()} + " has no parts");
     const std::int64_t size = length(whole);
-    std::array<std::int64_t, 2> bounds{0, size};
-    for (std::size_t i = 1; i < arguments.size(); ++i) {
-        if (arguments[i].integer() == nullptr) refuse("an index must be a whole number");
-        bounds.at(i - 1) = *arguments[i].integer();
-    }
-    if (bounds[0] < 0 || bounds[1] > size || bounds[0] > bounds[1])
+    if (whole.text() != nullptr && arguments.size() > 3) refuse("a string takes two indexes");
+    std::array<std::int64_t, 3> bounds{0, size, size};  // the third is the capacity in Go
+    for (std::size_t i = 1; i < arguments.size(); ++i) bounds.at(i - 1) = integer_in(arguments[i]);
+    if (bounds[0] < 0 || bounds[2] > size || !std::ranges::is_sorted(bounds))
         refuse(std::to_string(bounds[0]) + " to " + std::to_string(bounds[1]) +
                " is out of range: there are " + std::to_string(size));
     if (whole.text() != nullptr)
@@ -75,41 +95,49 @@ std::string printed(const Arguments& arguments, bool line, const Style& style) {
     return line ? out + '\n' : out;
 }
 
-std::string replaced(const JsonValue& value,
-                     std::initializer_list<std::pair<char, std::string_view>> table) {
-    std::string out;
-    const std::string text = shown(value);
+// What html, js and urlquery escape.
+std::string text_to_escape(const Arguments& arguments) {
+    static const JsonValue nothing{"<no value>"};
+    Arguments::Pointers values;
+    for (const JsonValue& one : arguments) values.push_back(one.is_null() ? &nothing : &one);
+    std::string text = printed(Arguments{std::move(values)}, false, {});
     spend_steps(text.size() / 8);
-    for (const char c : text) {
-        const auto* const found = std::find_if(table.begin(), table.end(),
-                                               [&](const auto& one) { return one.first == c; });
-        if (found == table.end())
-            out += c;
+    return text;
+}
+
+JsonValue html(const Arguments& arguments) {
+    constexpr std::string_view special{"\"'&<>\0", 6};
+    constexpr std::array meant{"&#34;", "&#39;", "&amp;", "&lt;", "&gt;", "\xef\xbf\xbd"};
+    std::string out;
+    for (const char c : text_to_escape(arguments)) {
+        if (const std::size_t found = special.find(c); found != std::string_view::npos)
+            out += meant.at(found);
         else
-            out += found->second;
+            out += c;
+        check_text_size(out.size());
+    }
+    return out;
+}
+
+JsonValue js(const Arguments& arguments) {
+    std::string out;
+    for (const char32_t c : points_in(text_to_escape(arguments))) {
+        if (c == '\\' || c == '\'' || c == '"') out += '\\';
+        if (c == '<' || c == '>' || c == '&' || c == '=' || (c != 0x7F && !is_printable(c))) {
+            const std::string code{static_cast<char>(c >> 16U), static_cast<char>(c >> 8U),
+                                   static_cast<char>(c)};
+            out += "\\u" + hex_text(code, true).substr(c > 0xFFFFF ? 0 : c > 0xFFFF ? 1 : 2);
+        } else {
+            out += text_of_character(c);
+        }
         check_text_size(out.size());
     }
     return out;
 }
 
 JsonValue urlquery(const Arguments& arguments) {
-    constexpr std::string_view hex = "0123456789ABCDEF";
-    constexpr std::string_view plain = "-_.~";
-    std::string out;
-    for (const char c : printed(arguments, false, {})) {
-        const bool letter =
-            (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-        if (letter || plain.find(c) != std::string_view::npos) {
-            out += c;
-        } else if (c == ' ') {
-            out += '+';
-        } else {
-            out += '%';
-            out += hex[static_cast<unsigned char>(c) >> 4U];
-            out += hex[static_cast<unsigned char>(c) & 15U];
-        }
-        check_text_size(out.size());
-    }
+    std::string out = percent_encoded(text_to_escape(arguments), "-_.~ ");
+    std::ranges::replace(out, ' ', '+');
     return out;
 }
 
@@ -131,21 +159,25 @@ Functions comparisons() {
 
 }  // namespace
 
+void define(Functions& all, std::initializer_list<Definition> rows) {
+    for (const Definition& one : rows)
+        all[one.name] = {one.least, one.most, one.run, {}, one.takes, one.is_shallow};
+}
+
 Functions language_functions(const Style& style) {
     Functions all = comparisons();
     // Whoever runs them evaluates no more arguments than they need.
     all["and"] = all["or"] = {1, Function::any, [](const Arguments& one) { return one.back(); }};
     all["not"] = {1, 1, [](const Arguments& one) { return JsonValue{!is_true(one[0])}; }};
     all["len"] = {1, 1, [](const Arguments& one) { return JsonValue{length(one[0])}; }};
-    all["index"] = {.least = 1, .is_shallow = true, .pick = index};
-    all["slice"] = {1, 3, slice};
+    all["index"] = picking(1, Function::any, index);
+    all["slice"] = {1, 4, slice};
     all["urlquery"] = {0, Function::any, urlquery};
-    all["html"] = {
-        1, 1, [](const Arguments& one) {
-            return JsonValue{replaced(
-                one[0],
-                {{'"', "&#34;"}, {'\'', "&#39;"}, {'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}})};
-        }};
+    all["html"] = {0, Function::any, html};
+    all["js"] = {0, Function::any, js};
+    all["call"] = {1, Function::any, [](const Arguments& one) -> JsonValue {
+                       refuse(std::string{one[0].kind()} + " is no function: call one by its name");
+                   }};
     all["print"] = {0, Function::any,
                     [=](const Arguments& some) { return JsonValue{printed(some, false, style)}; }};
     all["println"] = {0, Function::any,
@@ -153,9 +185,9 @@ Functions language_functions(const Style& style) {
     all["printf"] = {1, Function::any,
                      [=](const Arguments& some) { return JsonValue{printf_text(some, style)}; }};
     for (const char* const name : {"not", "len", "slice"}) all.at(name).is_shallow = true;
-    for (const char* const name : {"index", "slice"}) all.at(name).takes = Function::Takes::fields;
-    for (const char* const name : {"print", "println", "printf", "html", "urlquery"})
-        all.at(name).takes = Function::Takes::printed;
+    for (const char* const name :
+         {"not", "slice", "print", "println", "printf", "html", "js", "urlquery"})
+        all.at(name).takes = Function::Takes::fields;
     return all;
 }
 

@@ -1,10 +1,13 @@
 // Functions that put the instances of services, and pairs of keys and values, into groups.
+#include <cctype>
 #include <map>
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
+#include "agent/go_template/groups.hpp"
 #include "agent/go_template/reading.hpp"
+#include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {
 namespace {
@@ -44,7 +47,7 @@ JsonValue by_port(const Arguments& all) {
         groups[integer_in(needed_member(one, "Port"))].push_back(one);
     JsonValue::Object out;
     for (auto& [port, members] : groups) out.emplace_back(std::to_string(port), std::move(members));
-    return out;
+    return with_fields(std::move(out), {{number_keys_field, true}});
 }
 
 // "shard|int" pads the number, so that the groups are in its order.
@@ -61,6 +64,16 @@ std::string meta_value_in(const JsonValue& meta, std::string_view name) {
     return std::string(digits - std::min(value.size(), digits), '0') + value;
 }
 
+// Other characters than those of a name become _.
+std::string group_name(const std::string& text) {
+    std::string out;
+    for (const char32_t c : points_in(text)) {
+        const bool is_kept = c == '-' || (c < 0x80 && std::isalnum(static_cast<int>(c)) != 0);
+        out += is_kept ? static_cast<char>(c) : '_';
+    }
+    return out;
+}
+
 JsonValue by_meta(const Arguments& all) {
     const std::string names = text_in(content_of(all[0]));
     Groups groups;
@@ -68,14 +81,16 @@ JsonValue by_meta(const Arguments& all) {
     for (const JsonValue& one : list_in(content_of(all[1]))) {
         std::string group;
         const Size size = size_of(one);
-        for (std::string_view rest = names; !rest.empty();) {
+        for (std::string_view rest = names;;) {
             const std::size_t end = std::min(rest.find(','), rest.size());
             spend_steps();
             spend_reading(size);
             if (!group.empty()) group += '_';
-            group += meta_value_in(needed_member(one, "ServiceMeta"), rest.substr(0, end));
+            group +=
+                group_name(meta_value_in(needed_member(one, "ServiceMeta"), rest.substr(0, end)));
             check_text_size(bytes + group.size());
-            rest.remove_prefix(std::min(end + 1, rest.size()));
+            if (end == rest.size()) break;
+            rest.remove_prefix(end + 1);
         }
         bytes += group.size();
         groups[group].push_back(one);
@@ -83,9 +98,10 @@ JsonValue by_meta(const Arguments& all) {
     return map_of_groups(std::move(groups));
 }
 
-// By the first part of each key, which the pairs lose. Keys of one part are left out.
+// By the first part of each key, and then by the rest, which the pairs keep as their key. Keys of
+// one part are left out.
 JsonValue by_key(const Arguments& all) {
-    Groups groups;
+    JsonValue groups{JsonValue::Object{}};
     for (const JsonValue& pair : list_in(content_of(all[0]))) {
         const std::string key = text_in(needed_member(pair, "Key"));
         const std::size_t slash = key.find('/');
@@ -93,14 +109,15 @@ JsonValue by_key(const Arguments& all) {
         JsonValue shorter = content_of(pair);
         if (shorter.object() == nullptr) refuse("the elements of the list must be pairs");
         shorter.set("Key", key.substr(slash + 1));
-        groups[key.substr(0, slash)].push_back(std::move(shorter));
+        JsonValue& group = member_slot(groups, key.substr(0, slash));
+        if (group.is_null()) group = JsonValue::Object{};
+        member_slot(group, key.substr(slash + 1)) = std::move(shorter);
     }
-    return sorted(map_of_groups(std::move(groups)));
+    return groups;
 }
 
 }  // namespace
 
-// After add_data_functions().
 void add_grouping_functions(Functions& all) {
     all["byTag"] = {1, 1, by_tag};
     all["byPort"] = {1, 1, by_port};

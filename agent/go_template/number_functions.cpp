@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "agent/go_template/groups.hpp"
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 
@@ -16,11 +17,18 @@ template <class Number>
 JsonValue parsed(const std::string& text, const char* what) {
     if (text.empty()) return Number{};
     Number value{};
-    const std::size_t sign = text[0] == '+' ? 1 : 0;
+    const std::size_t sign = text[0] == '+' && !text.starts_with("+-") ? 1 : 0;
     const char* const end = text.data() + text.size();
     const auto read = std::from_chars(text.data() + sign, end, value);
     if (read.ptr != end || read.ec != std::errc{}) refuse("\"" + text + "\" is no " + what);
     return value;
+}
+
+JsonValue parse_float(const Arguments& all) {
+    const std::string text = text_in(all[0]);
+    const auto number = text.empty() ? 0.0 : parse_real(text);
+    if (!number) refuse("\"" + text + "\" is no number");
+    return *number;
 }
 
 JsonValue parse_bool(const Arguments& all) {
@@ -61,7 +69,6 @@ double real(Operation operation, double a, double b) {
         case Operation::multiply:
             return a * b;
         case Operation::divide:
-            if (b == 0) refuse("nothing can be divided by 0");
             return a / b;
         case Operation::modulo:
             break;
@@ -82,18 +89,25 @@ JsonValue calculated(const Arguments& all) {
     const JsonValue &b = all[0], &a = all[1];
     if (a.integer() != nullptr && b.integer() != nullptr)
         return whole(operation, *a.integer(), *b.integer());
+    if (operation == Operation::modulo) return whole(operation, integer_in(a), integer_in(b));
     return real(operation, number_in(a), number_in(b));
 }
 
 template <bool smaller>
 JsonValue extreme(const Arguments& all) {
-    const bool first = smaller == (number_in(all[0]) < number_in(all[1]));
+    (void)number_in(all[0]);
+    (void)number_in(all[1]);
+    const bool first = smaller == less(all[0], all[1]);
     return first ? all[0] : all[1];
 }
 
 JsonValue loop(const Arguments& all) {
-    const std::int64_t from = all.size() > 1 ? integer_in(all[0]) : 0;
-    const std::int64_t to = integer_in(all.back());
+    const auto bound = [](const JsonValue& one) {
+        return integer_in(
+            one.text() == nullptr ? one : parsed<std::int64_t>(*one.text(), "whole number"));
+    };
+    const std::int64_t from = all.size() > 1 ? bound(all[0]) : 0;
+    const std::int64_t to = bound(all.back());
     constexpr std::int64_t count_max = 500'000;
     if (to > from && (from < -count_max || to - count_max > from))
         refuse("more than " + std::to_string(count_max) + " rounds are too many");
@@ -112,8 +126,7 @@ void add_number_functions(Functions& all) {
     all["parseUint"] = {1, 1, [](const Arguments& one) {
                             return parsed<std::uint64_t>(text_in(one[0]), "whole number from 0 on");
                         }};
-    all["parseFloat"] = {
-        1, 1, [](const Arguments& one) { return parsed<double>(text_in(one[0]), "number"); }};
+    all["parseFloat"] = {1, 1, parse_float};
     all["add"] = {2, 2, calculated<Operation::add>};
     all["subtract"] = {2, 2, calculated<Operation::subtract>};
     all["multiply"] = {2, 2, calculated<Operation::multiply>};

@@ -12,9 +12,18 @@
 namespace drover::agent::go_template {
 
 struct Expression {
-    enum class Kind : std::uint8_t { dot, variable, literal, call, group };
+    enum class Kind : std::uint8_t {
+        dot,
+        variable,
+        literal,
+        call,
+        method,  // its first argument is the value whose method it is
+        group,
+        declare,  // a group that sets a variable: ($x := 1)
+        assign,
+    };
     Kind kind{};
-    std::string name;  // of a variable, with its $, or of a function
+    std::string name;  // of a variable, with its $, or of a function or method
     const Function* function{};
     schema::JsonValue literal;
     std::vector<Expression> arguments;  // of a call; a group has one
@@ -45,6 +54,7 @@ struct Node {
 struct Template {
     std::vector<Node> nodes;
     std::map<std::string, std::vector<Node>, std::less<>> defined;
+    bool changes_maps{};  // it names a function that does (shared.hpp)
 };
 
 // The functions must outlive the template.

@@ -1,11 +1,15 @@
 // printf, as Go's package fmt has it.
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <cstdio>
+#include <optional>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/reading.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
-#include "engine/jobspec/hcl/characters.hpp"
 
 namespace drover::agent::go_template {
 namespace {
@@ -18,33 +22,28 @@ struct Verb {
     bool minus{}, plus{}, blank{}, zero{}, sharp{};
     std::int64_t width = 0, precision = -1;
     char letter = 'v';
-    std::string text{};  // as it stands
+
+    [[nodiscard]] bool is(std::string_view letters) const {
+        return letters.find(letter) != std::string_view::npos;
+    }
+    [[nodiscard]] Verb with(char other) const {
+        Verb verb = *this;
+        verb.letter = other;
+        return verb;
+    }
 };
-
-const char* type_of(const JsonValue& value) {
-    if (value.boolean() != nullptr) return "bool";
-    if (value.integer() != nullptr || value.large() != nullptr) return "int";
-    if (value.real() != nullptr) return "float64";
-    if (value.text() != nullptr) return "string";
-    return value.array() != nullptr ? "[]interface {}" : "map[string]interface {}";
-}
-
-std::string misplaced(char letter, const JsonValue& value) {
-    if (value.is_null()) return std::string{"%!"} + letter + "(<nil>)";
-    return std::string{"%!"} + letter + "(" + type_of(value) + "=" + shown(value) + ")";
-}
 
 // Zeros stand between sign and digits.
 std::string padded(const Verb& verb, std::string text, bool number) {
     // Counting characters is slow, and none has more than four bytes.
     if (text.size() >= 4 * static_cast<std::size_t>(verb.width)) return text;
     spend_steps(text.size() / 4);
-    const auto size = static_cast<std::int64_t>(hcl::character_count(text));
+    std::int64_t size = 0;
+    for (std::string_view rest = text; !rest.empty(); ++size) (void)take_character(rest);
     const auto missing = static_cast<std::size_t>(std::max<std::int64_t>(verb.width - size, 0));
     if (verb.minus) return text + std::string(missing, ' ');
-    if (!verb.zero || !number) return std::string(missing, ' ') + text;
-    const bool has_sign =
-        !text.empty() && std::string_view{"+- "}.find(text[0]) != std::string::npos;
+    if (!verb.zero) return std::string(missing, ' ') + text;
+    const bool has_sign = number && text.find_first_of("+- ") == 0;
     return text.insert(has_sign ? 1 : 0, missing, '0');
 }
 
@@ -53,97 +52,163 @@ std::string with_sign(const Verb& verb, std::string text) {
     return (verb.plus ? "+" : verb.blank ? " " : "") + text;
 }
 
-std::string integer(const Verb& verb, std::int64_t value) {
-    const int base = verb.letter == 'b' ? 2 : verb.letter == 'o' ? 8 : verb.letter == 'd' ? 10 : 16;
+std::string in_capitals(std::string text) {
+    for (char& c : text) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+    return text;
+}
+
+std::string integer(Verb verb, std::uint64_t magnitude, bool is_negative) {
+    const int base = verb.is("b") ? 2 : verb.is("oO") ? 8 : verb.is("xX") ? 16 : 10;
     std::array<char, 72> room{};
-    const auto magnitude =
-        value < 0 ? 0 - static_cast<std::uint64_t>(value) : static_cast<std::uint64_t>(value);
-    const auto end = std::to_chars(room.begin(), room.end(), magnitude, base).ptr;
-    std::string digits{room.data(), end};
-    if (verb.letter == 'X')
-        std::ranges::transform(digits, digits.begin(),
-                               [](char c) { return c >= 'a' ? static_cast<char>(c - 32) : c; });
-    if (verb.precision > static_cast<std::int64_t>(digits.size()))
-        digits.insert(0, static_cast<std::size_t>(verb.precision) - digits.size(), '0');
-    if (verb.sharp && base == 16) digits.insert(0, verb.letter == 'X' ? "0X" : "0x");
-    return padded(verb, with_sign(verb, (value < 0 ? "-" : "") + digits), verb.precision < 0);
+    std::string digits{room.data(), std::to_chars(room.begin(), room.end(), magnitude, base).ptr};
+    const std::string sign = with_sign(verb, is_negative ? "-" : "");
+    std::int64_t least = verb.precision;
+    if (least == 0 && magnitude == 0) digits.clear();
+    if (least < 0 && verb.zero && !verb.minus) least = verb.width - std::ssize(sign);
+    if (least > std::ssize(digits))
+        digits.insert(0, static_cast<std::size_t>(least) - digits.size(), '0');
+    if (verb.sharp && verb.is("bxX")) digits.insert(0, {'0', verb.letter});
+    if (verb.sharp && verb.is("o") && !digits.starts_with('0')) digits.insert(0, "0");
+    if (verb.is("O")) digits.insert(0, "0o");
+    verb.zero = false;
+    return padded(verb, sign + (verb.is("X") ? in_capitals(digits) : digits), true);
 }
 
 std::string fraction(const Verb& verb, double value) {
-    const bool general = verb.letter == 'g' || verb.letter == 'G';
-    if (general && verb.precision < 0)
-        return padded(verb, with_sign(verb, number_text(value)), true);
-    const std::string format = std::string{"%.*"} + verb.letter;
-    const int precision = verb.precision < 0 ? 6 : static_cast<int>(verb.precision);
+    if (!std::isfinite(value))
+        return padded({.minus = verb.minus, .width = verb.width}, number_text(value), false);
+    if (verb.is("gG") && verb.precision < 0) {
+        const std::string text = with_sign(verb, number_text(value));
+        return padded(verb, verb.is("G") ? in_capitals(text) : text, true);
+    }
+    const std::string format = std::string{"%.*"} + (verb.is("xX") ? 'a' : verb.letter);
+    const auto precision = static_cast<int>(verb.precision);
     const int size = std::snprintf(nullptr, 0, format.c_str(), precision, value);
     std::string out(static_cast<std::size_t>(std::max(size, 0)) + 1, '\0');
     (void)std::snprintf(out.data(), out.size(), format.c_str(), precision, value);
     out.pop_back();
-    return padded(verb, with_sign(verb, std::move(out)), true);
+    // An exponent has two digits at least.
+    if (verb.is("xX") && out.find('p') + 3 == out.size()) out.insert(out.size() - 1, "0");
+    return padded(verb, with_sign(verb, verb.is("X") ? in_capitals(out) : out), true);
 }
 
-std::string cut(const Verb& verb, std::string text) {
+std::string_view cut(const Verb& verb, std::string_view text) {
     if (verb.precision < 0) return text;
+    std::string_view rest = text;
+    for (std::int64_t i = 0; i < verb.precision && !rest.empty(); ++i) (void)take_character(rest);
+    return text.substr(0, text.size() - rest.size());
+}
+
+std::string hexadecimal(const Verb& verb, std::string_view text) {
+    if (verb.precision >= 0) text = text.substr(0, static_cast<std::size_t>(verb.precision));
+    const std::string prefix = verb.sharp ? std::string{'0', verb.letter} : "";
+    const std::size_t step = verb.blank ? 1 : text.size();
     std::string out;
-    std::int64_t count = 0;
-    for (const char c : text) {
-        const bool begins = (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;
-        if (begins && ++count > verb.precision) break;
-        out += c;
+    for (std::size_t at = 0; at < text.size(); at += step) {
+        spend_steps();
+        out += (at > 0 ? " " : "") + prefix + hex_text(text.substr(at, step), verb.is("X"));
     }
     return out;
 }
 
-std::string hexadecimal(const Verb& verb, const std::string& text) {
-    check_text_size(2 * text.size());
-    const std::string_view digits = verb.letter == 'X' ? "0123456789ABCDEF" : "0123456789abcdef";
-    std::string out;
-    for (const char c : text) {
-        out += digits[static_cast<unsigned char>(c) >> 4U];
-        out += digits[static_cast<unsigned char>(c) & 15U];
-    }
-    return out;
+std::string character(const Verb& verb, std::int64_t number) {
+    const bool is_valid = number >= 0 && number <= 0x10FFFF && (number < 0xD800 || number > 0xDFFF);
+    const char32_t point = is_valid ? static_cast<char32_t>(number) : replacement_character;
+    const std::string text = text_of_character(point);
+    if (!verb.is("U")) return verb.is("q") ? quoted_text(text, '\'', verb.plus) : text;
+    const std::string code =
+        integer({.precision = 4, .letter = 'X'}, static_cast<std::uint64_t>(number), false);
+    return "U+" + code + (verb.sharp && is_valid && is_printable(point) ? " '" + text + "'" : "");
 }
 
-std::string character(char letter, char32_t point) {
-    const std::string text = hcl::utf8_of(std::u32string(1, point));
-    return letter == 'q' ? "'" + text + "'" : text;
-}
-
-std::string formatted(const Verb& verb, const JsonValue& value, const Style& style) {
-    const auto is = [&](std::string_view letters) {
-        return letters.find(verb.letter) != std::string_view::npos;
+std::string quoted_string(const Verb& verb, std::string_view text) {
+    const auto needs_escape = [](unsigned char c) {
+        return c == '`' || c == 0x7F || (c < ' ' && c != '\t');
     };
-    if (is("T")) return padded(verb, value.is_null() ? "<nil>" : type_of(value), false);
-    if (is("v") && value.integer() != nullptr) {
-        Verb decimal = verb;
-        decimal.letter = 'd';
-        return integer(decimal, *value.integer());
+    if (verb.is("q") && verb.sharp && std::ranges::none_of(text, needs_escape))
+        return '`' + std::string{text} + '`';
+    return quoted_text(text, '"', verb.plus);
+}
+
+// None where the verb does not suit the value. Unlike in Go, %s takes numbers and booleans, and %d
+// and %f take any number that they can show: the data of -t have lost their types.
+std::optional<std::string> scalar(const Verb& verb, const JsonValue& value) {
+    if (const auto* const text = value.text()) {
+        if (verb.is("q") || (verb.is("v") && verb.sharp))
+            return padded(verb, quoted_string(verb, cut(verb, *text)), false);
+        if (verb.is("xX")) return padded(verb, hexadecimal(verb, *text), false);
+        if (verb.is("vs")) return padded(verb, std::string{cut(verb, *text)}, false);
+    } else if (const auto* const whole = value.integer()) {
+        const auto bits = static_cast<std::uint64_t>(*whole);
+        if (verb.is("vsbdoOxX")) return integer(verb, *whole < 0 ? 0 - bits : bits, *whole < 0);
+        if (verb.is("cqU")) return padded(verb, character(verb, *whole), false);
+        if (verb.is("eEfFgG")) return fraction(verb, static_cast<double>(*whole));
+    } else if (value.large() != nullptr) {
+        if (verb.is("vsbdoOxX")) return integer(verb, *value.large(), false);
+    } else if (const auto* const real = value.real()) {
+        if (verb.is("vseEfFgGxX")) return fraction(verb.is("vs") ? verb.with('g') : verb, *real);
+        if (verb.is("d") && std::abs(*real) < 9e18 && *real == std::trunc(*real))
+            return scalar(verb, integer_in(value));
+    } else if (verb.is(value.is_null() ? "v" : "vst")) {
+        return padded(verb, shown(value), false);
     }
-    if (is("v") && value.real() != nullptr) {
-        Verb general = verb;
-        general.letter = 'g';
-        return fraction(general, *value.real());
+    return std::nullopt;
+}
+
+void append_formatted(std::string& out, const Verb& verb, const JsonValue& given, bool is_element);
+
+// The verb applies to each element. %#v writes Go's syntax.
+void append_collection(std::string& out, const Verb& verb, const JsonValue& value) {
+    const bool is_syntax = verb.is("v") && verb.sharp;
+    const char* const separator = is_syntax ? ", " : " ";
+    out += is_syntax ? type_name(value) + '{' : value.array() != nullptr ? "[" : "map[";
+    if (const auto* const list = value.array()) {
+        for (const JsonValue& one : *list) {
+            if (&one != &list->front()) out += separator;
+            append_formatted(out, verb, one, true);
+        }
+    } else {
+        for (const auto& one : *value.object()) {
+            if (&one != &value.object()->front()) out += separator;
+            append_formatted(out, verb, one.first, true);
+            out += ':';
+            append_formatted(out, verb, one.second, true);
+        }
     }
-    if (is("vs")) return padded(verb, cut(verb, shown(value, style)), false);
-    if (is("t") && value.boolean() != nullptr) return padded(verb, shown(value), false);
-    if (is("bdoxX") && value.integer() != nullptr) return integer(verb, *value.integer());
-    if (is("eEfFgG") && number_of(value) && (value.real() != nullptr || value.integer() != nullptr))
-        return fraction(verb, *number_of(value));
-    if (is("q") && value.text() != nullptr)
-        return padded(verb, quoted_text(cut(verb, *value.text())), false);
-    if (is("xX") && value.text() != nullptr)
-        return padded(verb, hexadecimal(verb, *value.text()), false);
-    if (is("cq") && value.integer() != nullptr && *value.integer() > 0 &&
-        *value.integer() <= 0x10FFFF)
-        return padded(verb, character(verb.letter, static_cast<char32_t>(*value.integer())), false);
-    return misplaced(verb.letter, value);
+    out += is_syntax ? '}' : ']';
+}
+
+void append_formatted(std::string& out, const Verb& verb, const JsonValue& given, bool is_element) {
+    spend_steps(1 + static_cast<std::size_t>(std::max(verb.width, verb.precision)) / 64);
+    const JsonValue* const printed = verb.is("vsqxX") ? field_of(given, printed_field) : nullptr;
+    const JsonValue& value = printed != nullptr ? *printed : content_of(given);
+    if (value.array() != nullptr || value.object() != nullptr) {
+        append_collection(out, verb, value);
+    } else if (value.is_null() && is_element) {
+        out += verb.is("v") && verb.sharp ? "interface {}(nil)" : "<nil>";
+    } else if (const auto text = scalar(verb, value)) {
+        out += *text;
+    } else {
+        const std::string type = value.is_null() ? "" : type_name(value) + '=';
+        out += std::string{"%!"} + verb.letter + '(' + type + *scalar(verb.with('v'), value) + ')';
+    }
+    check_text_size(out.size());
+}
+
+std::string formatted(Verb verb, const JsonValue& value, const Style& style) {
+    if (verb.is("T")) return padded(verb, type_name(value), false);
+    if (verb.is("v")) verb.plus = false;  // it asks for the names of a struct's fields
+    if (verb.is("v") && !verb.sharp && verb.width == 0 && verb.precision < 0)
+        return shown(value, style);
+    std::string out;
+    append_formatted(out, verb, value, false);
+    return out;
 }
 
 class Printf {
 public:
     Printf(const Arguments& arguments, const Style& style)
-        : arguments_{&arguments}, style_{&style}, format_{*arguments[0].text()} {}
+        : arguments_{&arguments}, style_{&style}, format_{string_in(arguments[0])} {}
 
     std::string text() {
         std::string out;
@@ -162,22 +227,36 @@ private:
     std::string one() {
         spend_steps(2);
         Verb verb = flags();
+        std::string complaint;
+        is_bad_index_ = false;
         index();
-        verb.width = count(verb.width, verb.minus);
+        if (const auto width = count(verb.minus))
+            verb.width = *width;
+        else
+            complaint += "%!(BADWIDTH)";
         if (take('.')) {
             index();
             bool ignored = false;
-            verb.precision = count(0, ignored);
+            verb.precision = count(ignored).value_or(-1);
+            if (verb.precision < 0) complaint += "%!(BADPREC)";
         }
         index();
-        if (at_ >= format_.size()) return "%!(NOVERB)";
+        if (at_ >= format_.size()) return complaint + "%!(NOVERB)";
         verb.letter = format_[at_++];
-        if (verb.letter == '%') return "%";
-        if (next_ >= arguments_->size()) return std::string{"%!"} + verb.letter + "(MISSING)";
+        if (verb.letter == '%') return complaint + "%";
+        // A verb of several bytes suits no value, and is named in full.
+        std::string_view rest = format_.substr(at_ - 1);
+        (void)take_character(rest);
+        const std::string tail{format_.substr(at_, format_.size() - rest.size() - at_)};
+        at_ += tail.size();
+        if (is_bad_index_ || next_ >= arguments_->size())
+            return complaint + "%!" + verb.letter + tail +
+                   (is_bad_index_ ? "(BADINDEX)" : "(MISSING)");
         const JsonValue& value = (*arguments_)[next_++];
         spend_reading(size_of(value), 2);  // "%[1]v" may name it any number of times
-        spend_steps(static_cast<std::size_t>(std::max(verb.width, verb.precision)) / 64);
-        return formatted(verb, value, *style_);
+        std::string text = formatted(verb, value, *style_);
+        if (!tail.empty() && text.starts_with("%!")) text.insert(3, tail);
+        return complaint + text;
     }
 
     Verb flags() {
@@ -206,13 +285,14 @@ private:
         return true;
     }
 
-    // Digits, or the next argument for a star.
-    std::int64_t count(std::int64_t otherwise, bool& minus) {
-        std::int64_t value = otherwise;
+    // Digits, or the next argument for a star; none if that is no whole number.
+    std::optional<std::int64_t> count(bool& minus) {
+        std::int64_t value = 0;
         if (take('*')) {
-            const bool there = next_ < arguments_->size();
-            const auto* const given = there ? (*arguments_)[next_++].integer() : nullptr;
-            if (given != nullptr) value = *given;
+            if (next_ >= arguments_->size()) return std::nullopt;
+            const JsonValue& given = content_of((*arguments_)[next_++]);
+            if (!number_of(given)) return std::nullopt;
+            value = integer_of(given);
             minus = minus || value < 0;
             value = value < 0 && value > -width_max ? -value : value;
         } else {
@@ -231,10 +311,12 @@ private:
         std::size_t value = 0;
         const char* const end = format_.data() + format_.size();
         const auto read = std::from_chars(format_.data() + at_ + 1, end, value);
-        if (read.ptr == end || *read.ptr != ']' || value == 0 || value >= arguments_->size())
-            refuse("there is no such argument: " + std::string{format_.substr(at_)});
-        at_ = static_cast<std::size_t>(read.ptr - format_.data()) + 1;
-        next_ = value;
+        const bool is_closed = read.ptr != end && *read.ptr == ']';
+        at_ = static_cast<std::size_t>(read.ptr - format_.data()) + (is_closed ? 1 : 0);
+        if (is_closed && value != 0 && value < arguments_->size())
+            next_ = value;
+        else
+            is_bad_index_ = true;
         named_ = true;
     }
 
@@ -243,7 +325,7 @@ private:
         for (std::size_t i = next_; i < arguments_->size(); ++i) {
             const JsonValue& one = (*arguments_)[i];
             out += (out.empty() ? "" : ", ") +
-                   (one.is_null() ? "<nil>" : std::string{type_of(one)} + "=" + shown(one));
+                   (one.is_null() ? "<nil>" : type_name(one) + "=" + shown(one));
         }
         return "%!(EXTRA " + out + ")";
     }
@@ -252,13 +334,13 @@ private:
     const Style* style_;
     std::string_view format_;
     std::size_t at_ = 0, next_ = 1;
-    bool named_ = false;
+    bool named_ = false, is_bad_index_ = false;
 };
 
 }  // namespace
 
 std::string printf_text(const Arguments& arguments, const Style& style) {
-    if (arguments.empty() || arguments[0].text() == nullptr) refuse("needs a format");
+    if (arguments.empty() || content_of(arguments[0]).text() == nullptr) refuse("needs a format");
     return Printf{arguments, style}.text();
 }
 

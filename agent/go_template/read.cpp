@@ -6,6 +6,7 @@
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/parts.hpp"
 #include "agent/go_template/pieces.hpp"
+#include "agent/go_template/shared.hpp"
 #include "engine/base/near.hpp"
 
 namespace drover::agent::go_template {
@@ -28,8 +29,8 @@ struct Targets {
 // Reads what stands within one action.
 class Reader {
 public:
-    Reader(const Piece& piece, const Functions& functions)
-        : place_{&piece.place}, left_{piece.text}, functions_{&functions} {}
+    Reader(const Piece& piece, const Functions& functions, Template& whole)
+        : place_{&piece.place}, left_{piece.text}, functions_{&functions}, whole_{&whole} {}
 
     [[nodiscard]] bool done() {
         left_ = without_front(left_);
@@ -69,12 +70,12 @@ public:
 
     // What the stages before give is the last argument of the next.
     Expression pipeline() {
-        Expression value = command();
+        Expression value = command(false);
         for (int stages = 0; take("|");) {
             if (++stages > depth_max || ++stages_ > stages_of_action_max)
                 fail("too many stages: 100 may follow each other, and an action may have 300");
-            Expression next = command();
-            if (next.kind != Expression::Kind::call) fail("only a function can follow a |");
+            Expression next = command(true);
+            if (!takes_arguments(next)) fail("only a function can follow a |");
             next.arguments.push_back(std::move(value));
             value = std::move(next);
         }
@@ -104,27 +105,42 @@ private:
         }
     }
 
-    Expression command() {
+    static bool takes_arguments(const Expression& one) {
+        return one.fields.empty() &&
+               (one.kind == Expression::Kind::call || one.kind == Expression::Kind::method);
+    }
+
+    Expression command(bool follows_pipe) {
         Expression first = operand();
-        if (has_operand() && !first.fields.empty() && first.fields.back() == "Contains")
-            first = contains_call(std::move(first));
-        if (first.kind != Expression::Kind::call) return first;
+        if ((follows_pipe || has_operand()) && !first.fields.empty())
+            first = method_call(std::move(first));
+        if (!takes_arguments(first)) return first;
         while (has_operand()) first.arguments.push_back(operand());
         return first;
     }
 
     bool has_operand() { return !done() && left_[0] != ')' && left_[0] != '|'; }
 
-    // The one method that takes an argument: `.Tags.Contains "a"` is `in .Tags "a"`.
-    [[nodiscard]] Expression contains_call(Expression list) const {
-        const auto found = functions_->find("in");
-        if (found == functions_->end() || !found->second.refusal.empty()) return list;
-        list.fields.pop_back();
+    // The last field is a method if some type has one of that name. Lists have no type, so
+    // `.Tags.Contains "a"` is `in .Tags "a"`.
+    [[nodiscard]] Expression method_call(Expression value) const {
         Expression call;
-        call.kind = Expression::Kind::call;
-        call.name = "Contains";
-        call.function = &found->second;
-        call.arguments.push_back(std::move(list));
+        call.kind = Expression::Kind::method;
+        call.name = value.fields.back();
+        const std::string suffix = "." + call.name;
+        const auto is_it = [&](const auto& one) {
+            return one.second.refusal.empty() &&
+                   (call.name == "Contains" ? one.first == "in" : one.first.ends_with(suffix));
+        };
+        spend_steps(functions_->size() / 8);
+        const auto found = std::ranges::find_if(*functions_, is_it);
+        if (found == functions_->end()) return value;
+        if (call.name == "Contains") {
+            call.kind = Expression::Kind::call;
+            call.function = &found->second;
+        }
+        value.fields.pop_back();
+        call.arguments.push_back(std::move(value));
         return call;
     }
 
@@ -143,7 +159,12 @@ private:
             value.name = "$" + name();
         } else if (c == '(') {
             left_.remove_prefix(1);
-            value.kind = Expression::Kind::group;
+            const Targets set = targets();
+            if (set.names.size() > 1) fail("too many variables");
+            value.kind = set.names.empty() ? Expression::Kind::group
+                         : set.assigns     ? Expression::Kind::assign
+                                           : Expression::Kind::declare;
+            if (!set.names.empty()) value.name = set.names[0];
             value.arguments.push_back(pipeline());
             if (!take(")")) fail("a parenthesis is not closed");
         } else if (c == '"' || c == '`' || c == '\'') {
@@ -176,11 +197,17 @@ private:
                std::string_view{"()|,"}.find(left_[size]) == std::string_view::npos) {
             ++size;
         }
+        // Fields may follow a function: sprig_now.Year
+        const std::size_t dot = left_.substr(0, size).find('.');
+        if (dot != std::string_view::npos && !functions_->contains(left_.substr(0, size)) &&
+            functions_->contains(left_.substr(0, dot)))
+            size = dot;
         const std::string word{left_.substr(0, size)};
         left_.remove_prefix(size);
         if (word == "nil") return literal({});
         if (const auto found = functions_->find(word); found != functions_->end()) {
             if (!found->second.refusal.empty()) fail(word + " " + found->second.refusal);
+            if (changes_map(found->second)) whole_->changes_maps = true;
             Expression call;
             call.kind = Expression::Kind::call;
             call.name = word;
@@ -205,6 +232,7 @@ private:
     const std::string* place_;
     std::string_view left_;
     const Functions* functions_;
+    Template* whole_;
     int depth_ = 0, stages_ = 0;
 };
 
@@ -223,8 +251,8 @@ private:
     using Kind = Node::Kind;
 
     [[nodiscard]] const std::string& place() const { return pieces_[at_].place; }
-    [[nodiscard]] Reader reader() const { return {pieces_[at_], *functions_}; }
-    [[nodiscard]] bool at_word(std::string_view word) const {
+    [[nodiscard]] Reader reader() { return {pieces_[at_], *functions_, template_}; }
+    [[nodiscard]] bool at_word(std::string_view word) {
         return at_ < pieces_.size() && pieces_[at_].action && reader().take_word(word);
     }
 
@@ -286,7 +314,7 @@ private:
         return nodes;
     }
 
-    void expect_end(const Node& of) const {
+    void expect_end(const Node& of) {
         if (!at_word("end")) refuse(of.text + " has no {{end}}");
     }
 

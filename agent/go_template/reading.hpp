@@ -1,8 +1,11 @@
-// Arguments as functions want them. What cannot be read so is refused.
+// Arguments as functions want them. What cannot be read so is refused. Of a value with fields they
+// read the content.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "agent/go_template/go_template.hpp"
 
@@ -10,6 +13,8 @@ namespace drover::agent::go_template {
 
 // Numbers and booleans too, as they are printed.
 [[nodiscard]] std::string text_in(const schema::JsonValue& value);
+// Strings alone.
+[[nodiscard]] const std::string& string_in(const schema::JsonValue& value);
 [[nodiscard]] std::int64_t integer_in(const schema::JsonValue& value);
 // null is an empty one.
 [[nodiscard]] const schema::JsonValue::Array& list_in(const schema::JsonValue& value);
@@ -20,17 +25,11 @@ namespace drover::agent::go_template {
 // Objects in the order of their keys, all the way down, as Go goes through maps.
 [[nodiscard]] schema::JsonValue sorted(schema::JsonValue value);
 
-// Refuses a value whose JSON, YAML or TOML would be too long. Each level is indented by `margin`.
-void check_written_size(const schema::JsonValue& value, std::size_t margin);
-[[nodiscard]] schema::JsonValue parse_yaml(const std::string& text);
-[[nodiscard]] std::string yaml_text(const schema::JsonValue& value);
-[[nodiscard]] std::string toml_text(const schema::JsonValue& value);
-
-// The groups that task_functions() is made of.
-void add_text_functions(Functions& all);
-void add_data_functions(Functions& all);
-void add_grouping_functions(Functions& all);
-void add_number_functions(Functions& all);
-void add_sprig_functions(Functions& all);
+// Numbers as Go's package strconv reads them. With base 0 a prefix names the base, as 0x does.
+[[nodiscard]] std::optional<std::int64_t> parse_whole(std::string_view text, int base);
+[[nodiscard]] std::optional<double> parse_real(std::string_view text);
+// As Sprig converts: strings and booleans too, and 0 for all else.
+[[nodiscard]] std::int64_t integer_of(const schema::JsonValue& value);
+[[nodiscard]] double real_of(const schema::JsonValue& value);
 
 }  // namespace drover::agent::go_template

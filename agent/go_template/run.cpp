@@ -1,11 +1,13 @@
 // Runs the parts of a template. See go_template.hpp.
 #include <algorithm>
-#include <memory>
+#include <span>
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/parts.hpp"
+#include "agent/go_template/reading.hpp"
+#include "agent/go_template/shared.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/base/text.hpp"
 
@@ -14,15 +16,9 @@ namespace {
 
 using schema::JsonValue;
 
-// Values never change, so variables, arguments and parts of values share them. What outlives the
-// run, as its data and constants do, has no owner.
-using Shared = std::shared_ptr<const JsonValue>;
-
 constexpr std::size_t output_bytes_max = 64UL << 20U, message_bytes_max = 2048;
 constexpr std::size_t variables_max = 100'000;
 constexpr int depth_max = 500;
-
-Shared borrowed(const JsonValue& value) { return {Shared{}, &value}; }
 
 const JsonValue& null_value() {
     static const JsonValue nothing;
@@ -32,17 +28,18 @@ const JsonValue& null_value() {
 // A copy only where there are fields to drop.
 Shared without_fields(Shared value, bool for_printing) {
     if (!holds_fields(*value)) return value;
-    auto copy = std::make_shared<JsonValue>(*value);
-    drop_fields(*copy, for_printing);
-    return copy;
+    JsonValue copy = *value;
+    drop_fields(copy, for_printing);
+    return Shared{std::move(copy)};
 }
 
 enum class Flow : std::uint8_t { on, leave, next };
 
 class Run {
 public:
-    Run(const Template& whole, const JsonValue& data, const Options& options)
-        : template_{&whole}, options_{&options}, variables_{{"$", borrowed(data)}} {}
+    Run(const Template& whole, const Shared& data, const Functions& functions,
+        const Options& options)
+        : template_{&whole}, functions_{&functions}, options_{&options}, variables_{{"$", data}} {}
 
     Flow nodes(const std::vector<Node>& nodes, const Shared& dot) {
         if (++depth_ > depth_max)
@@ -52,7 +49,7 @@ public:
         for (auto node = nodes.begin(); node != nodes.end() && flow == Flow::on; ++node) {
             flow = one(*node, dot);
         }
-        variables_.resize(known);
+        forget_variables(known);
         --depth_;
         return flow;
     }
@@ -104,9 +101,8 @@ private:
         const std::size_t known = variables_.size();
         set(node, node.name, value);
         const Shared& inner = node.kind == Kind::branch_with ? value : dot;
-        const Flow flow =
-            is_true(content_of(*value)) ? nodes(node.body, inner) : nodes(node.otherwise, dot);
-        variables_.resize(known);
+        const Flow flow = is_true(*value) ? nodes(node.body, inner) : nodes(node.otherwise, dot);
+        forget_variables(known);
         return flow;
     }
 
@@ -125,7 +121,7 @@ private:
     }
 
     Shared value_of(const Node& node, const Shared& dot) {
-        if (!node.expression) return borrowed(null_value());
+        if (!node.expression) return Shared::borrowed(null_value());
         try {
             return evaluate(*node.expression, dot);
         } catch (Problem& problem) {
@@ -134,32 +130,74 @@ private:
         }
     }
 
-    // Over the elements of a list, or over the members of an object, which have a key each.
+    // Over the elements of a list, the members of an object, or the numbers below a whole one.
     Flow range(const Node& node, const Shared& whole, const Shared& dot) {
         const JsonValue& over = content_of(*whole);
-        const auto* const list = over.array();
-        const auto* const members = over.object();
-        if (list == nullptr && members == nullptr && !over.is_null())
-            refuse(node.text + ": no field can be read from " + over.kind());
-        if (!is_true(over)) return nodes(node.otherwise, dot);
-        const std::size_t count = list != nullptr ? list->size() : members->size();
-        for (std::size_t i = 0; i < count; ++i) {
-            spend_steps();
+        const auto* const count = over.integer();
+        if (over.array() == nullptr && over.object() == nullptr && count == nullptr &&
+            !over.is_null())
+            refuse(node.text + ": range needs a list, a map or a whole number, not " + over.kind());
+        if (count != nullptr && !node.key.empty())
+            refuse(node.text + ": a range over a number sets one variable");
+        if (!is_true(over) || (count != nullptr && *count < 0)) {
             const std::size_t known = variables_.size();
-            const Shared element{whole, list != nullptr ? &(*list)[i] : &(*members)[i].second};
-            if (!node.key.empty()) {
-                // Unlike a number, a copy of a key may be large, and a variable may keep it.
-                if (list == nullptr) spend_memory((*members)[i].first.size());
-                set(node, node.key,
-                    list != nullptr ? std::make_shared<JsonValue>(static_cast<std::int64_t>(i))
-                                    : std::make_shared<JsonValue>((*members)[i].first));
+            if (!node.assigns) set(node, node.name, whole);
+            const Flow flow = nodes(node.otherwise, dot);
+            forget_variables(known);
+            return flow;
+        }
+        if (count != nullptr) {
+            for (std::int64_t i = 0, end = *count; i < end && round(node, {}, Shared{i});) ++i;
+        } else if (over.array() != nullptr) {
+            // The elements stay where they are, even if a change of a map moves the list.
+            std::int64_t i = 0;
+            for (const JsonValue& one : std::span{*over.array()}) {
+                if (!round(node, i++, {whole, one, 1})) break;
             }
-            set(node, node.name, element);
-            const Flow flow = nodes(node.body, element);
-            variables_.resize(known);
-            if (flow == Flow::leave) break;
+        } else {
+            range_over_map(node, whole);
         }
         return Flow::on;
+    }
+
+    void range_over_map(const Node& node, const Shared& whole) {
+        const bool has_numbers = field_of(*whole, number_keys_field) != nullptr;
+        const auto key_of = [&](const std::string& key) -> JsonValue {
+            if (node.key.empty()) return {};
+            spend_memory(key.size());  // a variable may keep the copy
+            return has_numbers ? JsonValue{parse_whole(key, 10).value_or(0)} : JsonValue{key};
+        };
+        const JsonValue::Object& members = *content_of(*whole).object();
+        if (!template_->changes_maps) {
+            for (const auto& [key, value] : members) {
+                if (!round(node, key_of(key), {whole, value, 1})) break;
+            }
+            return;
+        }
+        // The rounds see the members that the map has now.
+        std::vector<std::pair<JsonValue, Shared>> rounds;
+        spend_memory(members.size() * sizeof rounds[0]);
+        rounds.reserve(members.size());
+        for (const auto& [key, value] : members)
+            rounds.emplace_back(key_of(key), Shared{whole, value, 1});
+        for (auto& [key, value] : rounds) {
+            if (!round(node, std::move(key), value)) break;
+        }
+    }
+
+    // Whether the range goes on.
+    bool round(const Node& node, JsonValue key, const Shared& element) {
+        spend_steps();
+        const std::size_t known = variables_.size();
+        if (!node.key.empty()) set(node, node.key, Shared{std::move(key)});
+        set(node, node.name, element);
+        const Flow flow = nodes(node.body, element);
+        forget_variables(known);
+        return flow != Flow::leave;
+    }
+
+    void forget_variables(std::size_t keep) {
+        while (variables_.size() > keep) variables_.pop_back();
     }
 
     void set(const Node& node, const std::string& name, Shared value) {
@@ -187,11 +225,14 @@ private:
 
     Shared evaluate(const Expression& expression, const Shared& dot) {
         spend_steps(1 + expression.fields.size());
-        Shared start = start_of(expression, dot);
-        if (expression.fields.empty()) return start;
-        const JsonValue* value = start.get();
-        for (const std::string& field : expression.fields) value = &member(*value, field);
-        return {start, value};
+        Shared value = start_of(expression, dot);
+        for (const std::string& field : expression.fields) {
+            if (const Function* const method = method_of(*value, field))
+                value = run(field, *method, {value}, 1, false);
+            else
+                value = Shared{value, member(*value, field), 1};
+        }
+        return value;
     }
 
     Shared start_of(const Expression& expression, const Shared& dot) {
@@ -199,34 +240,66 @@ private:
             case Expression::Kind::dot:
                 return dot;
             case Expression::Kind::literal:
-                return borrowed(expression.literal);
+                return Shared::borrowed(expression.literal);
             case Expression::Kind::variable:
                 return variable(expression.name, "");
             case Expression::Kind::group:
                 return evaluate(expression.arguments[0], dot);
+            case Expression::Kind::declare:
+            case Expression::Kind::assign:
+                return set_in_group(expression, dot);
             case Expression::Kind::call:
+            case Expression::Kind::method:
                 break;
         }
         return call(expression, dot);
     }
 
+    Shared set_in_group(const Expression& expression, const Shared& dot) {
+        Shared value = evaluate(expression.arguments[0], dot);
+        if (expression.kind == Expression::Kind::assign)
+            variable(expression.name, "") = value;
+        else
+            declare(expression.name, value);
+        return value;
+    }
+
+    [[nodiscard]] const Function* method_of(const JsonValue& value, const std::string& name) const {
+        const JsonValue* const type = field_of(value, type_field);
+        if (type == nullptr || type->text() == nullptr) return nullptr;
+        spend_reading({8, type->text()->size() + name.size()});
+        const auto found = functions_->find(*type->text() + '.' + name);
+        const bool is_usable = found != functions_->end() && found->second.refusal.empty();
+        return is_usable ? &found->second : nullptr;
+    }
+
     Shared call(const Expression& expression, const Shared& dot) {
-        const Function& function = *expression.function;
-        const std::size_t count = expression.arguments.size();
-        if (count < function.least || count > function.most) {
-            const bool few = count < function.least;
-            const std::size_t bound = few ? function.least : function.most;
-            refuse(expression.name + ": takes " + (few ? "at least " : "at most ") +
-                   std::to_string(bound) + (bound == 1 ? " argument" : " arguments") +
-                   ", and has " + std::to_string(count));
-        }
         if (expression.name == "and" || expression.name == "or")
             return first_that_decides(expression, dot);
         std::vector<Shared> values;
-        values.reserve(count);
+        values.reserve(expression.arguments.size());
         for (const auto& one : expression.arguments) values.push_back(evaluate(one, dot));
-        prepare(function, values);
-        return run(expression, values);
+        if (expression.kind == Expression::Kind::method) {
+            const Function* const method = method_of(*values[0], expression.name);
+            if (method == nullptr)
+                refuse(content_of(*values[0]).kind() + (" has no method ." + expression.name));
+            return run(expression.name, *method, std::move(values), 1, false);
+        }
+        const bool is_written = std::ranges::all_of(expression.arguments, [](const auto& one) {
+            return one.kind == Expression::Kind::literal;
+        });
+        return run(expression.name, *expression.function, std::move(values), 0, is_written);
+    }
+
+    // The value whose method is called is `implied`, and does not count in the message.
+    static void check_count(const std::string& name, const Function& function, std::size_t count,
+                            std::size_t implied) {
+        if (count >= function.least && count <= function.most) return;
+        const bool few = count < function.least;
+        const std::size_t bound = (few ? function.least : function.most) - implied;
+        refuse(name + ": takes " + (few ? "at least " : "at most ") + std::to_string(bound) +
+               (bound == 1 ? " argument" : " arguments") + ", and has " +
+               std::to_string(count - implied));
     }
 
     // The same value may be named any number of times, so the sum of all has a limit.
@@ -234,7 +307,7 @@ private:
         const bool keeps_fields = function.takes == Function::Takes::fields;
         if (function.is_shallow) {
             if (keeps_fields) return;
-            for (Shared& one : values) one = Shared{one, &content_of(*one)};
+            for (Shared& one : values) one = Shared{one, content_of(*one), 0};
             return;
         }
         Size all;
@@ -252,41 +325,48 @@ private:
     static Shared result_of(const Function& function, const std::vector<Shared>& values) {
         Arguments::Pointers pointers;
         pointers.reserve(values.size());
-        for (const Shared& one : values) pointers.push_back(one.get());
+        for (const Shared& one : values) pointers.push_back(&*one);
         const Arguments arguments{std::move(pointers)};
         if (function.pick == nullptr) {
-            auto made = std::make_shared<JsonValue>(function.run(arguments));
+            Shared made{function.run(arguments)};
             spend_memory_for(*made);
             return made;
         }
-        Shared part{values.front(), &function.pick(arguments)};
-        if (function.takes == Function::Takes::fields) return part;
-        spend_reading({size_of(*part).values, 0});
-        if (holds_fields(*part)) spend_memory_for(*part);
-        return without_fields(std::move(part), false);
+        // Otherwise maps could be put within maps without end, and nothing would measure the whole.
+        constexpr std::size_t changed_depth_max = 128;
+        if (changes_map(function) && values.front().depth() > changed_depth_max)
+            refuse_at_limit("a value is nested more than 128 levels deep");
+        const JsonValue& picked = function.pick(arguments);
+        for (const Shared& one : values) {
+            if (&*one == &picked) return one;
+        }
+        if (values.empty()) return Shared::borrowed(picked);
+        return {values.front(), picked, std::max<std::size_t>(values.size() - 1, 1)};
     }
 
-    Shared run(const Expression& call, const std::vector<Shared>& values) const {
+    // `is_written`: all arguments stand in the template, so an error may repeat them.
+    Shared run(const std::string& name, const Function& function, std::vector<Shared> values,
+               std::size_t implied, bool is_written) const {
+        check_count(name, function, values.size(), implied);
+        prepare(function, values);
         try {
-            return result_of(*call.function, values);
+            return result_of(function, values);
         } catch (const Problem& problem) {
-            const bool is_written = std::ranges::all_of(call.arguments, [](const Expression& one) {
-                return one.kind == Expression::Kind::literal;
-            });
             if (is_written || problem.is_limit || !options_->has_read_secrets ||
                 !options_->has_read_secrets())
-                refuse(call.name + ": " + problem.message);
-            refuse(call.name + ": it cannot use its arguments, which may be secrets");
+                refuse(name + ": " + problem.message);
+            refuse(name + ": it cannot use its arguments, which may be secrets");
         }
     }
 
     // Arguments behind the one that decides are not evaluated: they may name fields that are
     // missing.
     Shared first_that_decides(const Expression& expression, const Shared& dot) {
-        Shared value;
+        Shared value = dot;
+        check_count(expression.name, *expression.function, expression.arguments.size(), 0);
         for (const auto& one : expression.arguments) {
             value = evaluate(one, dot);
-            if (is_true(content_of(*value)) == (expression.name == "or")) break;
+            if (is_true(*value) == (expression.name == "or")) break;
         }
         return value;
     }
@@ -303,7 +383,7 @@ private:
         if (const JsonValue* const found = field_of(whole, field)) return *found;
         const JsonValue& of = content_of(whole);
         // An item of a variable that has passed through a function has lost its fields.
-        if (of.text() != nullptr && field == "Value") return of;
+        if (of.text() != nullptr && (field == "Value" || field == "String")) return of;
         const bool lenient = options_->missing == Options::Missing::null;
         if (lenient && of.is_null()) return nothing;
         if (of.object() == nullptr) refuse("." + field + " cannot be found in " + of.kind());
@@ -319,6 +399,7 @@ private:
     }
 
     const Template* template_;
+    const Functions* functions_;
     const Options* options_;
     std::vector<std::pair<std::string_view, Shared>> variables_;
     std::size_t first_visible_ = 0;  // those before belong to the templates that include this one
@@ -335,8 +416,9 @@ Result<std::string> render(std::string_view text, const schema::JsonValue& data,
     try {
         const Template whole = read(text, functions, options.left, options.right);
         code = Errc::invalid_argument;
-        Run run{whole, data, options};
-        (void)run.nodes(whole.nodes, borrowed(data));
+        const Shared dot = whole.changes_maps ? Shared{data} : Shared::borrowed(data);
+        Run run{whole, dot, functions, options};
+        (void)run.nodes(whole.nodes, dot);
         return run.take();
     } catch (const Problem& problem) {
         return fail(code, clean_text(problem.message, message_bytes_max));

@@ -2,10 +2,11 @@
 #include "agent/go_template/task_functions.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <memory>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/groups.hpp"
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 
@@ -27,7 +28,7 @@ constexpr std::array absent{
            "key keyExists keyOrDefault ls safeLs tree safeTree service services node nodes "
            "datacenters"},
     Absent{"comes with Consul, but this release does not have it",
-           "keyExistsGet connect partitions peerings exportedServices caLeaf caRoots"},
+           "connect partitions peerings exportedServices importedServices caLeaf caRoots"},
     Absent{
         "comes with Vault, which this node does not ask: give its agent and the task a vault block",
         "secret secrets pkiCert"},
@@ -48,80 +49,22 @@ void refuse_absent(Functions& all) {
     }
 }
 
-// By the reference date, Mon Jan 2 15:04:05 2006, as Go writes forms of time. In UTC.
-std::string formatted(WallTime now, std::string_view form) {
-    using namespace std::chrono;
-    const sys_time<nanoseconds> at{nanoseconds{now.value()}};
-    const auto day = floor<days>(at);
-    const year_month_day date{day};
-    const hh_mm_ss time{floor<milliseconds>(at - day)};
-    const auto text = [](const char* format, auto value) {
-        std::array<char, 24> room{};
-        (void)std::snprintf(room.data(), room.size(), format, static_cast<int>(value));
-        return std::string{room.data()};
-    };
-    constexpr std::array months{"January",   "February", "March",    "April",
-                                "May",       "June",     "July",     "August",
-                                "September", "October",  "November", "December"};
-    constexpr std::array weekdays{"Sunday",   "Monday", "Tuesday", "Wednesday",
-                                  "Thursday", "Friday", "Saturday"};
-    const std::string month = months.at(unsigned{date.month()} - 1);
-    const std::string weekday = weekdays.at(std::chrono::weekday{day}.c_encoding());
-    const auto hour = time.hours().count();
-    const auto twelve = hour % 12 == 0 ? 12 : hour % 12;
-    const std::array<std::pair<std::string_view, std::string>, 26> parts{{
-        {"2006", text("%04d", int{date.year()})},
-        {"January", month},
-        {"Monday", weekday},
-        {"Z07:00", "Z"},
-        {"Z0700", "Z"},
-        {"-07:00", "+00:00"},
-        {"-0700", "+0000"},
-        {".000", text(".%03d", time.subseconds().count())},
-        {"Jan", month.substr(0, 3)},
-        {"Mon", weekday.substr(0, 3)},
-        {"MST", "UTC"},
-        {"01", text("%02d", unsigned{date.month()})},
-        {"02", text("%02d", unsigned{date.day()})},
-        {"03", text("%02d", twelve)},
-        {"04", text("%02d", time.minutes().count())},
-        {"05", text("%02d", time.seconds().count())},
-        {"06", text("%02d", int{date.year()} % 100)},
-        {"15", text("%02d", hour)},
-        {"PM", hour < 12 ? "AM" : "PM"},
-        {"pm", hour < 12 ? "am" : "pm"},
-        {"_2", text("%2d", unsigned{date.day()})},
-        {"1", text("%d", unsigned{date.month()})},
-        {"2", text("%d", unsigned{date.day()})},
-        {"3", text("%d", twelve)},
-        {"4", text("%d", time.minutes().count())},
-        {"5", text("%d", time.seconds().count())},
-    }};
-    spend_steps(40 + form.size() * 2);
-    std::string out;
-    while (!form.empty()) {
-        const auto* const part = std::ranges::find_if(
-            parts, [&](const auto& one) { return form.starts_with(one.first); });
-        out += part == parts.end() ? std::string{form[0]} : part->second;
-        form.remove_prefix(part == parts.end() ? 1 : part->first.size());
-    }
-    return out;
-}
-
 void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around) {
     all["env"] = {1, 1, [around](const Arguments& one) {
                       return JsonValue{around->variable(text_in(one[0])).value_or("")};
                   }};
     all["envOrDefault"] = {2, 2, [around](const Arguments& one) {
                                const auto value = around->variable(text_in(one[0]));
-                               return value && !value->empty() ? JsonValue{*value} : one[1];
+                               return value ? JsonValue{*value} : one[1];
                            }};
     all["mustEnv"] = {1, 1, [around](const Arguments& one) {
                           const auto value = around->variable(text_in(one[0]));
                           if (!value) refuse("there is no variable " + text_in(one[0]));
+                          if (value->empty()) refuse(text_in(one[0]) + " is empty");
                           return JsonValue{*value};
                       }};
     all["file"] = {1, 1, [around](const Arguments& one) {
+                       if (text_in(one[0]).empty()) return JsonValue{""};
                        spend_steps(steps_of_a_file);
                        auto content = around->read_file(text_in(one[0]));
                        if (!content) refuse(content.error().message);
@@ -135,34 +78,25 @@ void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around
                            if (!found) refuse(found.error().message);
                            return JsonValue{std::move(*found)};
                        }};
-    all["timestamp"] = {
-        0, 1, [around](const Arguments& one) {
-            const std::string form = one.empty() ? "2006-01-02T15:04:05Z07:00" : text_in(one[0]);
-            if (form == "unix")
-                return JsonValue{std::to_string(around->now.value() / 1'000'000'000)};
-            return JsonValue{formatted(around->now, form)};
-        }};
+    // In Nomad these write to the agent's own output, which a job must not reach.
+    all["spew_dump"] = all["spew_printf"] = {0, any_count, [](Given) { return JsonValue{""}; }};
 }
 
-// A time is the text that Go prints of it; `sprig_date` takes that of now, or seconds since 1970.
-void add_sprig_times(Functions& all, WallTime now) {
-    constexpr std::int64_t second = 1'000'000'000;
-    const JsonValue now_text{formatted(now, "2006-01-02 15:04:05 -0700 MST")};
-    const auto time_in = [now, now_text](const JsonValue& value) {
-        if (value == now_text) return now;
-        std::int64_t nanoseconds = 0;
-        if (__builtin_mul_overflow(integer_in(value), second, &nanoseconds))
-            refuse("the time is too far from 1970");
-        return WallTime{nanoseconds};
-    };
-    all["sprig_now"] = {0, 0, [now_text](const Arguments&) { return JsonValue{now_text}; }};
-    all["sprig_date"] = {2, 2, [time_in](const Arguments& one) {
-                             return JsonValue{formatted(time_in(one[1]), text_in(one[0]))};
-                         }};
-    all["sprig_unixEpoch"] = {
-        1, 1, [time_in](const Arguments& one) {
-            return JsonValue{std::to_string(time_in(one[0]).value() / second)};
-        }};
+// The same functions as methods of the value `scratch`.
+void add_scratch_methods(Functions& all) {
+    for (const std::string name : {"Key", "Get", "Set", "SetX", "MapSet", "MapSetX", "MapValues"}) {
+        Function& function = all.at("scratch." + name);
+        function.takes = Takes::fields;
+        Function& method = all["*template.Scratch." + name] = function;
+        method.least = method.most = function.least + 1;
+        method.run = [run = function.run](Given given) {
+            Arguments::Pointers rest;
+            for (std::size_t i = 1; i < given.size(); ++i) rest.push_back(&given[i]);
+            return run(Arguments{std::move(rest)});
+        };
+    }
+    all["scratch"] = {0, 0,
+                      [](Given) { return with_fields({}, {{type_field, "*template.Scratch"}}); }};
 }
 
 // Notes that a template keeps by name while it is filled in.
@@ -171,7 +105,7 @@ void add_scratch(Functions& all) {
     const auto kept = [](const std::string& name, const JsonValue& value) {
         spend_memory(sizeof(JsonValue::Member) + name.size());
         spend_memory_for(value);
-        return sorted(value);
+        return value;
     };
     const auto set = [notes, kept](const Arguments& one, bool replaces) {
         const std::string name = text_in(one[0]);
@@ -182,6 +116,7 @@ void add_scratch(Functions& all) {
         const std::string name = text_in(one[0]), key = text_in(one[1]);
         if (!notes->contains(name)) (*notes)[name] = kept(name, JsonValue::Object{});
         JsonValue& map = notes->at(name);
+        if (&content_of(map) != &map) map = JsonValue{content_of(map)};
         if (map.object() == nullptr) refuse("\"" + name + "\" is no map");
         bool is_new = false;
         JsonValue& slot = member_slot(map, key, &is_new);
@@ -201,25 +136,27 @@ void add_scratch(Functions& all) {
                              [set_in_map](const Arguments& one) { return set_in_map(one, true); }};
     all["scratch.MapSetX"] = {
         3, 3, [set_in_map](const Arguments& one) { return set_in_map(one, false); }};
-    all["scratch.MapValues"] = {1, 1, [notes](const Arguments& one) {
-                                    JsonValue::Array out;
-                                    const auto map = notes->find(text_in(one[0]));
-                                    if (map == notes->end()) return JsonValue{out};
-                                    for (const auto& [key, value] : object_in(map->second))
-                                        out.push_back(value);
-                                    return JsonValue{std::move(out)};
-                                }};
+    all["scratch.MapValues"] = {
+        1, 1, [notes](const Arguments& one) {
+            JsonValue::Array out;
+            const auto map = notes->find(text_in(one[0]));
+            if (map == notes->end() || content_of(map->second).object() == nullptr)
+                return nil_list();
+            for (const auto& [key, value] : object_in(map->second)) out.push_back(value);
+            return JsonValue{std::move(out)};
+        }};
 }
 
 }  // namespace
 
 Functions pure_functions(const Style& style) {
     Functions all = language_functions(style);
-    add_text_functions(all);
-    add_number_functions(all);
-    add_data_functions(all);
-    add_grouping_functions(all);
-    add_sprig_functions(all);
+    for (const auto add :
+         {add_text_functions, add_word_functions, add_regex_functions, add_encoding_functions,
+          add_path_functions, add_number_functions, add_sprig_number_functions, add_data_functions,
+          add_list_functions, add_map_functions, add_grouping_functions, add_time_functions,
+          add_version_functions, add_secret_functions, add_sprig_functions})
+        add(all);
     all["spew_sprintf"] = all.at("printf");
     return all;
 }
@@ -229,8 +166,10 @@ Functions task_functions(Surroundings surroundings, const Style& style) {
     refuse_absent(all);
     const auto around = std::make_shared<const Surroundings>(std::move(surroundings));
     add_surroundings(all, around);
-    add_sprig_times(all, around->now);
+    add_clock_functions(all, around->now);
+    add_certificate_functions(all, around->now);
     add_scratch(all);
+    add_scratch_methods(all);
     if (around->add_functions) around->add_functions(all);
     for (const std::string& name : around->denied) {
         // A function that no node has keeps its own reason, which names what to write instead.

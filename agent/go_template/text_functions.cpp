@@ -1,232 +1,84 @@
-// Strings: their case, parts and encodings.
-#include <openssl/hmac.h>
-#include <re2/re2.h>
-
+// Strings: trimming, cutting, joining and indenting.
 #include <algorithm>
-#include <array>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/groups.hpp"
 #include "agent/go_template/reading.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
-#include "engine/jobspec/hcl/digest.hpp"
-#include "engine/jobspec/hcl/text.hpp"
 
 namespace drover::agent::go_template {
 namespace {
 
 using schema::JsonValue;
 
-std::string hex(std::string_view bytes) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    for (const char c : bytes) {
-        text += digits[static_cast<unsigned char>(c) >> 4U];
-        text += digits[static_cast<unsigned char>(c) & 15U];
-    }
-    return text;
+JsonValue trim_prefix(Given all) {
+    const std::string prefix = text_in(all[0]), text = text_in(all[1]);
+    return text.starts_with(prefix) ? text.substr(prefix.size()) : text;
 }
 
-std::string hmac(const std::string& message, const std::string& key) {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> sum{};
-    unsigned size = 0;
-    HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-         reinterpret_cast<const unsigned char*>(message.data()), message.size(), sum.data(), &size);
-    return hex({reinterpret_cast<const char*>(sum.data()), size});
+JsonValue trim_suffix(Given all) {
+    const std::string suffix = text_in(all[0]), text = text_in(all[1]);
+    return text.ends_with(suffix) ? text.substr(0, text.size() - suffix.size()) : text;
 }
 
-template <char32_t (*Convert)(char32_t)>
-std::string in_case(const std::string& text) {
-    std::u32string points = points_in(text);
-    for (char32_t& point : points) point = Convert(point);
-    return hcl::utf8_of(points);
+// consul-template trims the text first, and an empty one has no parts.
+JsonValue::Array trimmed_parts(const JsonValue& separator, const JsonValue& whole) {
+    const std::string between = text_in(separator), text = without_spaces(text_in(whole));
+    return text.empty() ? JsonValue::Array{} : split_text(text, between);
 }
 
-std::string title(const std::string& text) {
-    std::u32string points = points_in(text);
-    bool within = false;
-    for (char32_t& point : points) {
-        if (!within) point = hcl::upper_case(point);
-        within = point > 0x7F || point == '_' || point == '\'' || (point >= '0' && point <= '9') ||
-                 hcl::upper_case(point) != hcl::lower_case(point);
-    }
-    return hcl::utf8_of(points);
-}
-
-constexpr std::string_view blanks = " \t\r\n\v\f";
-
-std::string trimmed(std::string text, std::string_view cut) {
-    std::array<bool, 256> in_cut{};
-    for (const char c : cut) in_cut[static_cast<unsigned char>(c)] = true;
-    const auto is_cut = [&](char c) { return in_cut[static_cast<unsigned char>(c)]; };
-    while (!text.empty() && is_cut(text.back())) text.pop_back();
-    text.erase(text.begin(), std::ranges::find_if_not(text, is_cut));
-    return text;
-}
-
-std::string replaced(const std::string& from, const std::string& to, const std::string& text) {
-    if (from.empty()) refuse("what is to be replaced is empty");
-    std::string out;
-    for (std::size_t at = 0;;) {
-        const std::size_t found = find_text(text, from, at);
-        out.append(text, at, found - at);
-        if (found == std::string::npos) return out;
-        spend_steps();
-        check_text_size(out.size() + to.size());
-        out += to;
-        at = found + from.size();
-    }
-}
-
-JsonValue split(const Arguments& all) {
-    const std::string separator = text_in(all[0]), text = text_in(all[1]);
-    JsonValue::Array parts;
-    if (separator.empty()) {
-        for (const char32_t point : points_in(text)) {
-            check_size({parts.size(), 0});
-            parts.emplace_back(hcl::utf8_of(std::u32string(1, point)));
-        }
-        return parts;
-    }
-    for (std::size_t at = 0;;) {
-        const std::size_t found = find_text(text, separator, at);
-        check_size({parts.size(), 0});
-        parts.emplace_back(text.substr(at, found - at));
-        if (found == std::string::npos) return parts;
-        at = found + separator.size();
-    }
-}
-
-JsonValue split_to_map(const Arguments& all) {
+JsonValue split_to_map(Given all) {
     const std::string between = text_in(all[1]);
     JsonValue map{JsonValue::Object{}};
-    const JsonValue parts = split({all[0], all[2]});
-    spend_steps(parts.array()->size());
-    for (const JsonValue& part : *parts.array()) {
-        const std::size_t at = find_text(*part.text(), between);
-        if (part.text()->empty()) continue;
-        if (at == std::string::npos || between.empty())
-            refuse("there is no \"" + between + "\" in \"" + *part.text() + "\"");
-        member_slot(map, part.text()->substr(0, at)) = part.text()->substr(at + between.size());
+    for (const JsonValue& part : trimmed_parts(all[0], all[2])) {
+        spend_steps();
+        const std::string& pair = *part.text();
+        const std::size_t at = find_text(pair, between);
+        if (at != std::string::npos)
+            member_slot(map, pair.substr(0, at)) = pair.substr(at + between.size());
     }
-    return map;
+    return string_map(std::move(map));
 }
 
-std::string url_form(std::string text) {
-    std::ranges::replace(text, '+', '-');
-    std::ranges::replace(text, '/', '_');
-    return text;
+// With the keys _0, _1 and so on.
+JsonValue numbered_parts(Given all) {
+    JsonValue::Object members;
+    const std::int64_t most = all.size() > 2 ? integer_in(all[1]) : -1;
+    for (JsonValue& part : split_text(string_in(all.back()), string_in(all[0]), most))
+        members.emplace_back("_" + std::to_string(members.size()), std::move(part));
+    return string_map(sorted(std::move(members)));
 }
 
-std::string decoded(std::string text, bool url) {
-    if (url) {
-        std::ranges::replace(text, '-', '+');
-        std::ranges::replace(text, '_', '/');
-    }
-    const auto bytes = hcl::base64_decoded(text);
-    if (!bytes) refuse(bytes.error());
-    return *bytes;
-}
-
-// RE2 bounds the program that it compiles, but not the memory with which it parses a pattern.
-std::string pattern_in(const JsonValue& value) {
-    constexpr std::size_t pattern_bytes_max = 32UL << 10U;
-    std::string pattern = text_in(value);
-    if (pattern.size() > pattern_bytes_max)
-        refuse_at_limit("the regular expression is longer than 32 KiB; use several shorter ones");
-    return pattern;
-}
-
-// A match cannot be interrupted, so its worst case is paid for before it begins.
-void check(const RE2& pattern, const std::string& text) {
-    if (!pattern.ok()) refuse(pattern.pattern() + ": " + pattern.error());
-    const auto program = static_cast<std::size_t>(pattern.ProgramSize());
-    const auto groups = static_cast<std::size_t>(pattern.NumberOfCapturingGroups());
-    constexpr std::size_t groups_max = 256;
-    if (groups > groups_max)
-        refuse_at_limit("the regular expression has more than 256 groups; write (?:...) for some");
-    spend_steps(20 + pattern.pattern().size() + program +
-                text.size() * program * (1 + groups / 16) / 32);
-}
-
-// $1, ${1} and ${name}, as Go's regexp expands them. What names no group is empty.
-std::string expanded(const std::string& to, const RE2& pattern,
-                     const std::vector<re2::StringPiece>& groups) {
+JsonValue join_texts(Given all) {
+    const std::string between = text_in(all[0]);
     std::string out;
-    for (std::size_t at = 0; at < to.size(); ++at) {
-        if (to[at] != '$' || at + 1 == to.size()) {
-            out += to[at];
-            continue;
-        }
-        const bool braces = to[at + 1] == '{';
-        const std::size_t begin = at + (braces ? 2 : 1);
-        std::size_t end = begin;
-        while (end < to.size() &&
-               (std::isalnum(static_cast<unsigned char>(to[end])) != 0 || to[end] == '_'))
-            ++end;
-        if (to[begin] == '$' || end == begin || (braces && (end == to.size() || to[end] != '}'))) {
-            out += '$';
-            at += to[begin] == '$' ? 1 : 0;
-            continue;
-        }
-        const std::string name = to.substr(begin, end - begin);
-        std::size_t group = groups.size();
-        if (name.find_first_not_of("0123456789") == std::string::npos && name.size() < 5)
-            group = std::stoul(name);
-        else if (const auto& names = pattern.NamedCapturingGroups(); names.contains(name))
-            group = static_cast<std::size_t>(names.at(name));
-        if (group < groups.size()) out += std::string{groups[group]};
+    const auto& list = list_in(all[1]);
+    for (const auto& one : list) {
+        if (&one != &list.front()) out += between;
+        out += text_in(one);
         check_text_size(out.size());
-        at = end - (braces ? 0 : 1);
     }
     return out;
 }
 
-JsonValue regex_replace(const Arguments& all) {
-    const RE2 pattern{pattern_in(all[0]), RE2::Quiet};
-    const std::string to = text_in(all[1]), text = text_in(all[2]);
-    check(pattern, text);
-    std::vector<re2::StringPiece> groups(
-        static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1);
-    std::string out;
-    std::size_t at = 0, done = 0, scanned = 0;
-    while (at <= text.size() && pattern.Match(text, at, text.size(), RE2::UNANCHORED, groups.data(),
-                                              static_cast<int>(groups.size()))) {
-        const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
-        const std::size_t end = begin + groups[0].size();
-        out += text.substr(done, begin - done);
-        if (end > begin || begin != done || done == 0) out += expanded(to, pattern, groups);
-        check_text_size(out.size());
-        spend_steps(2 + to.size() / 8);
-        // Each match may have scanned all the rest of the text.
-        constexpr std::size_t scanned_between_checks = 4UL << 20U;
-        scanned += (text.size() - at) * static_cast<std::size_t>(pattern.ProgramSize());
-        if (scanned > scanned_between_checks) {
-            scanned = 0;
-            check_clock();
-        }
-        done = end;
-        at = end > begin ? end : end + 1;
-    }
-    return out + text.substr(std::min(done, text.size()));
+std::string margin_of(std::int64_t count) {
+    if (count < 0) refuse("the number of blanks must not be negative");
+    check_text_size(static_cast<std::size_t>(count));
+    spend_reading({0, static_cast<std::size_t>(count)});
+    return std::string(static_cast<std::size_t>(count), ' ');
 }
 
-JsonValue regex_match(const Arguments& all) {
-    const RE2 pattern{pattern_in(all[0]), RE2::Quiet};
-    const std::string text = text_in(all[1]);
-    check(pattern, text);
-    return RE2::PartialMatch(text, pattern);
-}
-
-JsonValue indented(const Arguments& all) {
-    const std::int64_t count = integer_in(all[0]);
-    if (count < 0 || count > 1000) refuse("between 0 and 1000 blanks can stand before a line");
-    const std::string margin(static_cast<std::size_t>(count), ' ');
+// Empty lines stay empty.
+JsonValue indented(Given all) {
+    const std::string margin = margin_of(integer_in(all[0]));
     std::string out;
     bool begins = true;
     for (const char c : text_in(all[1])) {
         if (begins && c != '\n') {
-            check_text_size(out.size());
+            check_text_size(out.size() + margin.size());
             out += margin;
         }
         out += c;
@@ -235,53 +87,148 @@ JsonValue indented(const Arguments& all) {
     return out;
 }
 
-// A function of strings alone.
-template <class Of>
-Function of_text(Of of) {
-    return {1, 1, [of](const Arguments& all) {
-                const std::string text = text_in(all[0]);
-                spend_steps(text.size() / 16);  // digests and encodings are slower than a copy
-                return JsonValue{of(text)};
-            }};
+std::string all_lines_indented(Given all) {
+    const std::string margin = margin_of(integer_in(all[0]));
+    return margin + replaced_text(text_in(all[1]), "\n", '\n' + margin);
 }
-template <class Of>
-Function of_texts(Of of) {
-    return {2, 2,
-            [of](const Arguments& all) { return JsonValue{of(text_in(all[0]), text_in(all[1]))}; }};
+
+// It counts bytes, from the end where the number is negative.
+JsonValue truncated(Given all) {
+    const std::int64_t count = integer_of(all[0]);
+    const std::string text = text_in(all[1]);
+    if (count >= 0) return text.substr(0, static_cast<std::size_t>(count));
+    return text.substr(
+        static_cast<std::size_t>(std::max<std::int64_t>(std::ssize(text) + count, 0)));
 }
-using Text = const std::string&;
+
+JsonValue substring(Given all) {
+    const std::string text = text_in(all[2]);
+    const std::int64_t size = std::ssize(text);
+    const std::int64_t begin = std::clamp<std::int64_t>(integer_of(all[0]), 0, size);
+    const std::int64_t end =
+        integer_of(all[1]) < 0 ? size : std::clamp(integer_of(all[1]), begin, size);
+    return text.substr(static_cast<std::size_t>(begin), static_cast<std::size_t>(end - begin));
+}
+
+JsonValue repeated(Given all) {
+    const std::int64_t count = integer_of(all[0]);
+    const std::string text = text_in(all[1]);
+    constexpr std::size_t bytes_max = 16UL << 20U;
+    if (count > 0 && text.size() > bytes_max / static_cast<std::size_t>(count))
+        refuse("the string becomes longer than 16 MiB");
+    std::string out;
+    for (std::int64_t i = 0; i < count && !text.empty(); ++i) out += text;
+    return out;
+}
+
+// At most `width` bytes, dots included, among which is the one at `from`.
+JsonValue abbreviated(Given all) {
+    const std::string& text = string_in(all.back());
+    const std::int64_t from = all.size() > 2 ? integer_in(all[0]) : 0;
+    const std::int64_t width = integer_in(all[all.size() - 2]);
+    if (width < (from > 0 ? 7 : 4) || std::ssize(text) <= width) return text;
+    const auto kept = static_cast<std::size_t>(width) - 3, last = text.size() - kept;
+    const std::size_t begin =
+        std::min(static_cast<std::size_t>(std::max<std::int64_t>(from, 0)), last);
+    if (begin <= 4) return text.substr(0, kept) + "...";
+    return "..." + (begin == last ? text.substr(last) : text.substr(begin, kept - 3) + "...");
+}
+
+JsonValue wrapped(Given all) {
+    const bool cuts_words = all.size() > 2;
+    const auto width = static_cast<std::size_t>(std::max<std::int64_t>(integer_in(all[0]), 1));
+    const std::string line_end =
+        cuts_words && !string_in(all[1]).empty() ? string_in(all[1]) : "\n";
+    std::string_view rest = string_in(all.back());
+    std::string out;
+    while (rest.size() > width) {
+        spend_steps();
+        std::size_t end = rest[0] == ' ' ? 0 : rest.rfind(' ', width);
+        const bool is_in_word = end == rest.npos && cuts_words;
+        if (end == rest.npos) end = cuts_words ? width : rest.find(' ', width);
+        if (end == rest.npos) break;
+        if (end > 0) out.append(rest.substr(0, end)).append(line_end);
+        check_text_size(out.size());
+        rest.remove_prefix(end + (is_in_word ? 0 : 1));
+    }
+    return out.append(rest);
+}
+
+// The arguments that are not null, with blanks between them.
+template <char quote>
+JsonValue listed(Given all) {
+    std::string out;
+    bool is_first = true;
+    for (const auto& one : all) {
+        if (one.is_null()) continue;
+        if (!std::exchange(is_first, false)) out += ' ';
+        out += quote == '"' ? quoted_text(shown(one))
+               : quote == 0 ? shown(one)
+                            : quote + shown(one) + quote;
+        check_text_size(out.size());
+    }
+    return out;
+}
+
+JsonValue plural(Given all) {
+    const std::string &one = string_in(all[0]), &many = string_in(all[1]);
+    return integer_in(all[2]) == 1 ? one : many;
+}
+
+JsonValue shuffled(Given all) {
+    std::u32string points = points_in(string_in(all[0]));
+    for (std::size_t left = points.size(); left > 1; --left)
+        std::swap(points[left - 1], points[random_below(left)]);
+    return hcl::utf8_of(points);
+}
 
 }  // namespace
 
 void add_text_functions(Functions& all) {
-    all["toLower"] = of_text(in_case<hcl::lower_case>);
-    all["toUpper"] = of_text(in_case<hcl::upper_case>);
-    all["toTitle"] = of_text(title);
-    all["trimSpace"] = of_text([](Text text) { return trimmed(text, blanks); });
-    all["trim"] = of_texts([](Text cut, Text text) { return trimmed(text, cut); });
-    all["trimPrefix"] = of_texts([](Text prefix, Text text) {
-        return text.starts_with(prefix) ? text.substr(prefix.size()) : text;
-    });
-    all["trimSuffix"] = of_texts([](Text suffix, Text text) {
-        return text.ends_with(suffix) ? text.substr(0, text.size() - suffix.size()) : text;
-    });
-    all["replaceAll"] = {
-        3, 3, [](const Arguments& one) {
-            return JsonValue{replaced(text_in(one[0]), text_in(one[1]), text_in(one[2]))};
-        }};
-    all["split"] = {2, 2, split};
-    all["splitToMap"] = {3, 3, split_to_map};
-    all["indent"] = {2, 2, indented};
-    all["regexReplaceAll"] = {3, 3, regex_replace};
-    all["regexMatch"] = {2, 2, regex_match};
-    all["base64Encode"] = of_text([](Text text) { return hcl::base64_encoded(text); });
-    all["base64Decode"] = of_text([](Text text) { return decoded(text, false); });
-    all["base64URLEncode"] = of_text([](Text text) { return url_form(hcl::base64_encoded(text)); });
-    all["base64URLDecode"] = of_text([](Text text) { return decoded(text, true); });
-    all["md5sum"] = of_text([](Text text) { return hex(hcl::md5(text)); });
-
-    all["sha256Hex"] = of_text([](Text text) { return hex(hcl::sha256(text)); });
-    all["hmacSHA256Hex"] = of_texts(hmac);
+    define(
+        all,
+        {
+            {"trimSpace", 1, 1, [](Given a) -> JsonValue { return without_spaces(text_in(a[0])); }},
+            {"trim", 2, 2,
+             [](Given a) -> JsonValue { return without_ends(text_in(a[1]), text_in(a[0])); }},
+            {"trimPrefix", 2, 2, trim_prefix},
+            {"trimSuffix", 2, 2, trim_suffix},
+            {"replaceAll", 3, 3,
+             [](Given a) -> JsonValue {
+                 return replaced_text(text_in(a[2]), text_in(a[0]), text_in(a[1]));
+             }},
+            {"split", 2, 2, [](Given a) -> JsonValue { return trimmed_parts(a[0], a[1]); }},
+            {"splitToMap", 3, 3, split_to_map},
+            {"join", 2, 2, join_texts},
+            {"indent", 2, 2, indented},
+        });
+    define(all,
+           {
+               {"sprig_hello", 0, 0, [](Given) -> JsonValue { return "Hello!"; }},
+               {"sprig_split", 2, 2, numbered_parts},
+               {"sprig_splitn", 3, 3, numbered_parts},
+               {"sprig_splitList", 2, 2,
+                [](Given a) -> JsonValue { return split_text(text_in(a[1]), text_in(a[0])); }},
+               {"sprig_indent", 2, 2, [](Given a) -> JsonValue { return all_lines_indented(a); }},
+               {"sprig_nindent", 2, 2,
+                [](Given a) -> JsonValue { return '\n' + all_lines_indented(a); }},
+               {"sprig_trunc", 2, 2, truncated},
+               {"sprig_substr", 3, 3, substring},
+               {"sprig_repeat", 2, 2, repeated},
+               {"sprig_abbrev", 2, 2, abbreviated},
+               {"sprig_abbrevboth", 3, 3, abbreviated},
+               {"sprig_wrap", 2, 2, wrapped},
+               {"sprig_wrapWith", 3, 3, wrapped},
+               {"sprig_cat", 0, any_count, listed<'\0'>, Takes::printed},
+               {"sprig_quote", 0, any_count, listed<'"'>, Takes::printed},
+               {"sprig_squote", 0, any_count, listed<'\''>, Takes::printed},
+               {"sprig_plural", 3, 3, plural},
+               {"sprig_shuffle", 1, 1, shuffled},
+               {"sprig_hasPrefix", 2, 2,
+                [](Given a) -> JsonValue { return text_in(a[1]).starts_with(text_in(a[0])); }},
+               {"sprig_hasSuffix", 2, 2,
+                [](Given a) -> JsonValue { return text_in(a[1]).ends_with(text_in(a[0])); }},
+           });
 }
 
 }  // namespace drover::agent::go_template

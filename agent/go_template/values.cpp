@@ -1,11 +1,14 @@
 // See values.hpp.
 #include "agent/go_template/values.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstring>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/unicode.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::agent::go_template {
@@ -19,7 +22,9 @@ std::optional<double> number_of(const JsonValue& value) {
     return std::nullopt;
 }
 
-bool is_true(const JsonValue& value) {
+bool is_true(const JsonValue& given) {
+    if (field_of(given, type_field) != nullptr) return true;
+    const JsonValue& value = content_of(given);
     if (value.boolean() != nullptr) return *value.boolean();
     if (const auto number = number_of(value)) return *number != 0;
     if (value.text() != nullptr) return !value.text()->empty();
@@ -49,30 +54,35 @@ std::size_t place_behind(const JsonValue::Object& members, std::string_view name
     return low;
 }
 
-void append_shown(std::string& out, const JsonValue& value, const Style& style,
+void append_shown(std::string& out, const JsonValue& given, const Style& style,
                   std::string_view name) {
+    const JsonValue* const printed = field_of(given, printed_field);
+    const JsonValue& value = printed != nullptr ? *printed : content_of(given);
     if (const auto* list = value.array()) {
         out += '[';
-        const std::size_t begin = out.size();
         for (const auto& one : *list) {
-            if (out.size() > begin) out += ' ';
+            if (&one != &list->front()) out += ' ';
             append_shown(out, one, style, {});
         }
         out += ']';
     } else if (const auto* members = value.object()) {
         out += "map[";
-        const std::size_t begin = out.size();
-        for (const auto& [key, member] : *members) {
-            if (out.size() > begin) out += ' ';
-            out.append(key).push_back(':');
-            append_shown(out, member, style, key);
+        for (const auto& one : *members) {
+            if (&one != &members->front()) out += ' ';
+            out.append(one.first).push_back(':');
+            append_shown(out, one.second, style, one.first);
         }
         out += ']';
     } else if (value.text() != nullptr) {
         out += *value.text();
-    } else {
+    } else if (value.integer() != nullptr && style.is_duration != nullptr &&
+               style.is_duration(name)) {
+        out += duration_text(Duration{*value.integer()});
+    } else if (value.real() != nullptr) {
         spend_steps();
-        out += shown(value, style, name);
+        out += number_text(*value.real());
+    } else {
+        out += value.is_null() ? "<nil>" : schema::print_json(value);
     }
 }
 
@@ -91,14 +101,26 @@ const JsonValue* member_named(const JsonValue& value, std::string_view name) {
     return value.find(name);
 }
 
+std::pair<std::size_t, bool> member_place(const JsonValue::Object& members, std::string_view name) {
+    const std::size_t behind = place_behind(members, name);
+    if (behind > 0 && members[behind - 1].first == name) return {behind - 1, true};
+    constexpr std::size_t few = 32;  // as many as a struct has, whose members are not in order
+    if (members.size() <= few) {
+        spend_reading({1, name.size()}, members.size() / 2);
+        const auto found = std::ranges::find(members, name, &JsonValue::Member::first);
+        if (found != members.end())
+            return {static_cast<std::size_t>(found - members.begin()), true};
+    }
+    return {behind, false};
+}
+
 JsonValue& member_slot(JsonValue& map, std::string_view name, bool* is_new) {
     JsonValue::Object& members = *map.object();
-    const std::size_t behind = place_behind(members, name);
-    const bool is_there = behind > 0 && members[behind - 1].first == name;
+    const auto [place, is_there] = member_place(members, name);
     if (is_new != nullptr) *is_new = !is_there;
-    if (is_there) return members[behind - 1].second;
-    spend_reading({(members.size() - behind) / 2, 0});
-    const auto at = members.begin() + static_cast<std::ptrdiff_t>(behind);
+    if (is_there) return members[place].second;
+    spend_reading({(members.size() - place) / 2, 0});
+    const auto at = members.begin() + static_cast<std::ptrdiff_t>(place);
     return members.emplace(at, std::string{name}, JsonValue{})->second;
 }
 
@@ -112,6 +134,7 @@ std::size_t find_text(std::string_view text, std::string_view part, std::size_t 
 
 bool equal(const JsonValue& a, const JsonValue& b) {
     if (a.integer() != nullptr && b.integer() != nullptr) return *a.integer() == *b.integer();
+    if (a.large() != nullptr && b.large() != nullptr) return *a.large() == *b.large();
     const auto x = number_of(a), y = number_of(b);
     if (x && y) return *x == *y;
     const bool alike = (a.text() != nullptr) == (b.text() != nullptr) &&
@@ -124,6 +147,7 @@ bool equal(const JsonValue& a, const JsonValue& b) {
 
 bool less(const JsonValue& a, const JsonValue& b) {
     if (a.integer() != nullptr && b.integer() != nullptr) return *a.integer() < *b.integer();
+    if (a.large() != nullptr && b.large() != nullptr) return *a.large() < *b.large();
     const auto x = number_of(a), y = number_of(b);
     if (x && y) return *x < *y;
     if (a.text() != nullptr && b.text() != nullptr) return *a.text() < *b.text();
@@ -143,46 +167,50 @@ std::string number_text(double number) {
     return {room.data(), plain.ptr};
 }
 
-std::string quoted_text(std::string_view text) {
-    constexpr std::string_view letters = "abfnrtv\\\"";
-    constexpr std::string_view meant = "\a\b\f\n\r\t\v\\\"";
-    constexpr std::string_view hex = "0123456789abcdef";
-    std::string out = "\"";
-    for (const char c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (const auto known = meant.find(c); known != std::string_view::npos) {
+std::string quoted_text(std::string_view text, char quote, bool only_ascii) {
+    constexpr std::string_view letters = "abfnrtv\\";
+    constexpr std::string_view meant = "\a\b\f\n\r\t\v\\";
+    spend_steps(text.size() / 8);
+    std::string out{quote};
+    while (!text.empty()) {
+        const std::string_view before = text;
+        const char32_t point = take_character(text);
+        const std::string_view bytes = before.substr(0, before.size() - text.size());
+        if (const auto known = meant.find(bytes[0]); known != meant.npos || bytes[0] == quote) {
             out += '\\';
-            out += letters[known];
-        } else if (byte < 0x20 || byte == 0x7F) {
-            out += "\\x";
-            out += hex[byte >> 4U];
-            out += hex[byte & 15U];
+            out += bytes[0] == quote ? quote : letters[known];
+        } else if (bytes.size() == 1 && (point < ' ' || point >= 0x7F)) {
+            out += "\\x" + hex_text(bytes);
+        } else if (bytes.size() == 1 || (!only_ascii && is_printable(point))) {
+            out += bytes;
         } else {
-            out += c;
+            const std::string code{'\0', static_cast<char>(point >> 16U),
+                                   static_cast<char>(point >> 8U), static_cast<char>(point)};
+            out += point > 0xFFFF ? "\\U" + hex_text(code) : "\\u" + hex_text(code.substr(2));
         }
         check_text_size(out.size());
     }
-    return out + '"';
+    return out + quote;
+}
+
+std::string type_name(const JsonValue& given) {
+    constexpr std::size_t name_bytes_max = 64;  // a template can write any bytes as keys
+    const JsonValue* const type = field_of(given, type_field);
+    if (type != nullptr && type->text() != nullptr) return type->text()->substr(0, name_bytes_max);
+    const JsonValue& value = content_of(given);
+    if (value.boolean() != nullptr) return "bool";
+    if (value.integer() != nullptr) return "int";
+    if (value.large() != nullptr) return "uint64";
+    if (value.real() != nullptr) return "float64";
+    if (value.text() != nullptr) return "string";
+    if (value.object() != nullptr) return "map[string]interface {}";
+    return given.is_null() ? "<nil>" : "[]interface {}";
 }
 
 std::string shown(const JsonValue& value, const Style& style, std::string_view name) {
-    if (value.integer() != nullptr && style.is_duration != nullptr && style.is_duration(name))
-        return duration_text(Duration{*value.integer()});
-    if (value.is_null()) return "<nil>";
-    if (value.text() != nullptr) return *value.text();
-    if (value.real() != nullptr) return number_text(*value.real());
     std::string out;
-    if (const auto* list = value.array()) {
-        for (const auto& one : *list) out += (out.empty() ? "" : " ") + shown(one, style);
-        return "[" + out + "]";
-    }
-    if (const auto* members = value.object()) {
-        for (const auto& [key, member] : *members) {
-            out += (out.empty() ? "" : " ") + key + ":" + shown(member, style, key);
-        }
-        return "map[" + out + "]";
-    }
-    return schema::print_json(value);
+    append_shown(out, value, style, name);
+    return out;
 }
 
 }  // namespace drover::agent::go_template

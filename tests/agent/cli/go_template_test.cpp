@@ -48,6 +48,8 @@ TEST(GoTemplate, fills_in_what_go_would) {
              Row{R"({{$last := ""}}{{range .Events}}{{$last = .Message}}{{end}}{{$last}})", "down"},
              Row{"{{range .Events}}{{if eq .Time 2}}{{break}}{{end}}{{.Time}}{{end}}", "1"},
              Row{"{{range .Events}}{{if eq .Time 1}}{{continue}}{{end}}{{.Time}}{{end}}", "2"},
+             Row{R"({{$_ := set .Target "Job" "db"}}{{.Target.Job}})", "db"},
+             Row{"{{range .Count}}{{.}}{{end}} {{.Target.Job}}", "012 web"},
              Row{R"({{println "a" 1 `}}`}})", "a 1 }}\n"},
          }) {
         const auto rendered = render_template(text, data());
@@ -73,7 +75,7 @@ TEST(GoTemplate, names_the_action_that_is_wrong_and_what_there_is) {
              Row{"{{index .Events 2}}", "2 is out of range: there are 2"},
              Row{"{{lt .ID 3}}", "numbers and strings"},
              Row{"{{$x}}", "$x was never set"},
-             Row{"{{range .Count}}{{end}}", "no field can be read from"},
+             Row{"{{range .ID}}{{end}}", "range needs a list, a map or a whole number"},
              Row{"{{(.ID}}", "parenthesis"},
              Row{"{{eq .ID}}", "at least 2 arguments"},
              Row{"{{}}", "a value is missing"},

@@ -1,1 +1,3 @@
 drover_test(agent_go_template_test drover_go_template)
+target_link_libraries(agent_go_template_test PRIVATE OpenSSL::Crypto)
+set_source_files_properties(table_test.cpp PROPERTIES COMPILE_DEFINITIONS DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

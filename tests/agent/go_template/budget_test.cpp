@@ -47,6 +47,9 @@ TEST(TemplateBudget, large_values_are_shared) {
              {map +
                   "{{range $k, $v := $m}}{{$n = add (index $m $k) (sprig_get $m $k)}}{{end}}{{$n}}",
               "59998"},
+             {R"({{$d := sprig_dict}})"
+              R"({{range 30000}}{{$_ := sprig_set $d (printf "%06d" .) .}}{{end}}{{len $d}})",
+              "30000"},
          }) {
         const auto got = rendered_in_budget(text);
         ASSERT_TRUE(got) << got.error().message;
@@ -92,11 +95,58 @@ TEST(TemplateBudget, no_function_multiplies_its_arguments_without_limit) {
     });
 }
 
+TEST(TemplateBudget, sequences_and_layouts_have_limits) {
+    const std::string a = R"({{$a := sprig_repeat 1000 (sprig_repeat 100 "a")}})";
+    expect_refusals({
+        {"{{sprig_until 9223372036854775807}}", "too large"},
+        {"{{sprig_seq -9223372036854775808 9223372036854775807}}", "too large"},
+        {R"({{sprig_nindent 9223372036854775807 "a"}})", "too large"},
+        {a + R"({{sprig_indent 99999 (sprig_replace "a" "\n" $a)}})", "too large"},
+        {a + R"({{sprig_replace "" $a $a}})", "too large"},
+        {a + "{{sprig_wrapWith 1 $a $a}}", "too large"},
+        {a + "{{sprig_join $a (loop 99999)}}", "too large"},
+        {a + R"({{sprig_regexReplaceAllLiteral "" $a $a}})", "too large"},
+        {R"({{printf "%999999d" (loop 999)}})", "too large"},
+        {R"({{parseYAML "&a [*a]"}})", "128 levels"},
+        {R"({{(sprig_toDate "" "").AddDate 9223372036854775807 0 0}})", "20,000 years"},
+        {R"({{sprig_genCAWithKey "a" 1 (sprig_repeat 9999 "a")}})", "8 KiB"},
+        {R"({{$d := sprig_dict}}{{range 99}}{{$_ := sprig_set $d (print .) $d}}{{end}})",
+         "too large"},
+        {R"({{$d := sprig_dict}}{{$at := $d}})"
+         R"({{range 99999}}{{$at = (sprig_set $at "a" sprig_dict).a}}{{end}})",
+         "128 levels"},
+    });
+}
+
+TEST(TemplateBudget, keys_and_hashes_are_paid_for_before_they_are_made) {
+    // This leaves less than 100,000 steps.
+    const std::string spent = R"({{$a := sprig_repeat 1000 (sprig_repeat 1000 "a")}})"
+                              R"({{range 1270}}{{$_ := eq $a ""}}{{end}})";
+    ASSERT_TRUE(rendered_in_budget(spent));
+    expect_refusals({
+        {spent + R"({{sprig_genPrivateKey "rsa"}})", "10,000,000 steps"},
+        {spent + R"({{sprig_genPrivateKey "dsa"}})", "10,000,000 steps"},
+        {spent + R"({{sprig_genCA "a" 1}})", "10,000,000 steps"},
+        {spent + R"({{sprig_bcrypt "a"}})", "10,000,000 steps"},
+        {spent + R"({{sprig_derivePassword 1 "pin" "a" "b" "c"}})", "10,000,000 steps"},
+    });
+}
+
+TEST(TemplateBudget, the_search_for_a_key_ends_when_it_is_cancelled) {
+    int asked = 0;
+    Options options;
+    options.is_cancelled = [&] { return ++asked >= 4; };
+    const auto got = rendered_in_budget(R"({{sprig_genPrivateKey "rsa"}})", options);
+    ASSERT_FALSE(got);
+    EXPECT_NE(got.error().message.find("cancelled"), std::string::npos) << got.error().message;
+}
+
 TEST(TemplateBudget, work_has_a_limit) {
     const std::string list = "{{$l := loop 100000}}";
     expect_refusals({
         {list + "{{range $l}}{{range $l}}{{end}}{{end}}", "too long"},
         {list + "{{containsAll $l $l}}", "too long"},
+        {R"({{range 9223372036854775807}}{{file "a"}}{{end}})", "too long"},
         {list + R"({{range $l}}{{file "a"}}{{end}})", "too long"},
         {R"({{regexMatch "(a{30}){30}b" (sprig_repeat 9999 (sprig_repeat 999 "a"))}})", "too long"},
         {R"({{regexMatch (sprig_repeat 99999 "\\pL") "a"}})", "32 KiB"},

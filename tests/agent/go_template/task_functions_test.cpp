@@ -2,7 +2,10 @@
 #include "agent/go_template/task_functions.hpp"
 
 #include <gtest/gtest.h>
+#include <openssl/x509v3.h>
 #include <rapidcheck/gtest.h>
+
+#include "io/openssl.hpp"
 
 namespace drover::agent::go_template {
 namespace {
@@ -98,13 +101,13 @@ TEST(TaskFunctions, data) {
     expect_all({
         {R"({{$d := parseJSON "{\"b\":[1,2],\"a\":1000000}"}})"
          R"({{$d.a}} {{index $d.b 1}} {{$d | toJSON}})",
-         R"(1000000 2 {"a":1000000,"b":[1,2]})"},
+         R"(1e+06 2 {"a":1000000,"b":[1,2]})"},
         {R"({{parseYAML "a: [x, z]\nb: yes" | toJSONPretty}})",
          "{\n  \"a\": [\n    \"x\",\n    \"z\"\n  ],\n  \"b\": true\n}"},
         {R"({{parseJSON "{\"a\":{\"b\":\"1\",\"c\":[\"x: y\",true]},\"d\":\"p\\nq\"}" | toYAML}})",
          "a:\n  b: \"1\"\n  c:\n  - 'x: y'\n  - true\nd: |-\n  p\n  q"},
         {R"({{parseJSON "{\"max\":\"5\",\"admin\":{\"port\":1}}" | toTOML}})",
-         "max = \"5\"\n\n[admin]\n  port = 1"},
+         "max = \"5\"\n\n[admin]\n  port = 1.0"},
         {R"({{toJSON "<a>"}} {{toUnescapedJSON "<a>"}})", R"("\u003ca\u003e" "<a>")"},
         {R"({{$l := split "," "a,b"}}{{in $l "b"}} {{$l | contains "c"}} {{containsAll $l $l}})",
          "true false true"},
@@ -144,10 +147,67 @@ TEST(TaskFunctions, instances_and_pairs_are_put_into_groups) {
          R"({{$m}}{{end}})",
          "00007__no_x_"},
         {R"({{parseJSON `[{"Key":"a/b","Value":"1"},{"Key":"c","Value":""}]` | byKey | toJSON}})",
-         R"({"a":[{"Key":"b","Value":"1"}]})"},
+         R"({"a":{"b":{"Key":"b","Value":"1"}}})"},
         {R"({{parseJSON `[{"Key":"a/b","Value":"1"}]` | explode | toJSON}})", R"({"a":{"b":"1"}})"},
         {R"({{with parseJSON `{"Tags":["a"]}`}}{{.Tags.Contains "a"}}{{end}})", "true"},
     });
+}
+
+TEST(TaskFunctions, ports_are_numbers_and_groups_have_plain_names) {
+    expect_all({
+        {R"({{$g := parseJSON `[{"Port":80}]` | byPort}}{{range $p, $l := $g}}{{add 1 $p}}{{end}})"
+         R"( {{len (index $g 80)}})",
+         "81 1"},
+        {R"({{range $m, $l := parseJSON `[{"ServiceMeta":{"v":"1.2"}}]` | byMeta "v"}})"
+         R"({{$m}}{{end}})",
+         "1_2"},
+    });
+}
+
+TEST(TaskFunctions, a_signed_certificate_is_valid_for_its_names) {
+    const auto got =
+        filled(R"({{$ca := sprig_genCAWithKey "ca" 9 (sprig_genPrivateKey "ecdsa")}})"
+               R"({{$key := sprig_genPrivateKey "ed25519"}})"
+               R"({{$own := sprig_genSignedCertWithKey "web" (sprig_list "10.0.0.1" "fd00::1"))"
+               R"( (sprig_list "web.example") 2 $ca $key}}{{$own.Cert}}{{$ca.Cert}}{{$own.Key}})");
+    ASSERT_TRUE(got) << got.error().message;
+    const auto chain = io::openssl::certificates_in(*got);
+    ASSERT_EQ(chain.size(), 2U);
+    X509 *const own = chain[0].get(), *const authority = chain[1].get();
+    EXPECT_EQ(::X509_check_issued(authority, own), X509_V_OK);
+    EXPECT_EQ(::X509_verify(own, ::X509_get0_pubkey(authority)), 1);
+    EXPECT_EQ(::X509_check_private_key(own, io::openssl::key_in(*got).get()), 1);
+    EXPECT_EQ(::X509_check_ca(authority), 1);
+    EXPECT_EQ(::X509_check_ca(own), 0);
+    EXPECT_EQ(::X509_check_host(own, "web.example", 0, 0, nullptr), 1);
+    EXPECT_EQ(::X509_check_ip_asc(own, "fd00::1", 0), 1);
+    EXPECT_EQ(::X509_check_ip_asc(own, "10.0.0.2", 0), 0);
+    EXPECT_EQ(::ASN1_TIME_cmp_time_t(::X509_get0_notAfter(own), 1'700'000'000 + 2 * 86'400), 0);
+}
+
+// Each change may move the members of the map in memory.
+RC_GTEST_PROP(TaskFunctions, variables_keep_their_members_while_a_map_changes, ()) {
+    std::map<char, int> map;
+    std::string text = "{{$d := sprig_dict}}", reads, expected;
+    const int changes = *rc::gen::inRange(0, 60);
+    for (int i = 0; i < changes; ++i) {
+        const char key = *rc::gen::elementOf(std::string{"abcdefghijkl"});
+        const std::string quoted{'"', key, '"'}, number = std::to_string(i);
+        if (*rc::gen::inRange(0, 3) == 0) {
+            map.erase(key);
+            text += "{{$_ := sprig_unset $d " + quoted + "}}";
+            continue;
+        }
+        map[key] = i;
+        text += "{{$_ := sprig_set $d " + quoted + " (sprig_list " + number + ")}}{{$l" + number +
+                " := index $d " + quoted + "}}{{$e" + number + " := index $l" + number + " 0}}";
+        reads += "{{$l" + number + "}}{{$e" + number + "}}";
+        expected += "[" + number + "]" + number;
+    }
+    for (const auto& [key, value] : map) expected += key + ("[" + std::to_string(value) + "]");
+    const auto got = filled(text + reads + "{{range $k, $v := $d}}{{$k}}{{$v}}{{end}}");
+    RC_ASSERT(got.has_value());
+    RC_ASSERT(*got == expected);
 }
 
 TEST(TaskFunctions, those_that_are_not_there_say_why) {
@@ -169,12 +229,14 @@ TEST(TaskFunctions, those_that_are_not_there_say_why) {
     }
 }
 
-// What toYAML and toJSON write reads as the same text again, whatever stands in it.
+// What toYAML and toJSON write reads as the same text again, whatever stands in it. Another member
+// follows, since toYAML trims the end of its text.
 RC_GTEST_PROP(TaskFunctions, yaml_and_json_keep_every_string, ()) {
     const auto letters = *rc::gen::container<std::string>(
         rc::gen::elementOf(std::string{"ab: #-'\"\n\\{}[]1.0yes~|>&*!%@`,?=<"}));
     const std::string quoted = schema::print_json(schema::JsonValue{letters});
-    const std::string source = schema::print_json(schema::JsonValue{"{\"k\":" + quoted + "}"});
+    const std::string source =
+        schema::print_json(schema::JsonValue{"{\"k\":" + quoted + ",\"z\":1}"});
     const auto yaml = filled("{{(parseJSON " + source + " | toYAML | parseYAML).k}}");
     const auto json = filled("{{(parseJSON " + source + " | toJSON | parseJSON).k}}");
     RC_ASSERT(yaml.has_value());
