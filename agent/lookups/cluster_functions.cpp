@@ -2,14 +2,13 @@
 #include "agent/lookups/cluster_functions.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
-#include <ctime>
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/reading.hpp"
+#include "agent/go_template/times.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/catalog.pb.h"
 #include "engine/schema/services.hpp"
@@ -156,19 +155,10 @@ VariableQuery variable_query(const ClusterReader& reader, const Arguments& all) 
 
 // A number of nanoseconds that is printed as Go prints a time.
 JsonValue time_value(const JsonValue& nanoseconds) {
-    constexpr std::int64_t second = 1'000'000'000;
-    const std::int64_t whole = std::max<std::int64_t>(*nanoseconds.integer(), 0);
-    const std::time_t seconds = whole / second;
-    std::tm parts{};
-    std::array<char, 32> room{};
-    (void)std::strftime(room.data(), room.size(), "%F %T", ::gmtime_r(&seconds, &parts));
-    std::string fraction = "." + std::to_string(second + whole % second).substr(1);
-    fraction.erase(fraction.find_last_not_of(".0") + 1);
-    const std::string text = room.data() + fraction + " +0000 UTC";
-    return with_fields(
-        nanoseconds,
-        {{go_template::printed_field, text},
-         {"Time", with_fields(text, {{"Unix", whole / second}, {"UnixNano", whole}})}});
+    const JsonValue time =
+        go_template::value_of_time(go_template::time_at(WallTime{*nanoseconds.integer()}));
+    const JsonValue& text = *go_template::field_of(time, go_template::printed_field);
+    return with_fields(nanoseconds, {{go_template::printed_field, text}, {"Time", time}});
 }
 
 JsonValue with_times(JsonValue variable) {
@@ -182,10 +172,14 @@ JsonValue metadata_value(const JsonValue& metadata) {
                        {{go_template::printed_field, *metadata.find("Path")}});
 }
 
-// Its parent lacks the items, or a variable would grow with the square of their number.
+// Its parent lacks the items, or a variable would grow with the square of their number. It is a
+// struct in Nomad, so it counts as true even where it is empty or missing.
 JsonValue item_value(const std::string& key, const JsonValue& value, const JsonValue& metadata) {
-    return with_fields(
-        value, {{"Key", key}, {"Value", value}, {"Metadata", metadata}, {"Parent", metadata}});
+    return with_fields(value, {{"Key", key},
+                               {"Value", value},
+                               {"Metadata", metadata},
+                               {"Parent", metadata},
+                               {go_template::type_field, "dependency.NomadVarItem"}});
 }
 
 JsonValue variable_value(const JsonValue& whole) {
@@ -194,6 +188,8 @@ JsonValue variable_value(const JsonValue& whole) {
     metadata.remove("Items");
     const JsonValue of_item =
         with_fields(metadata, {{go_template::printed_field, *whole.find("Path")}});
+    JsonValue parent = with_times(whole);
+    parent.set("Items", go_template::string_map(plain));
     JsonValue::Object items;
     JsonValue::Array keys, values, tuples;
     for (const auto& [key, value] : *plain.object()) {
@@ -207,13 +203,13 @@ JsonValue variable_value(const JsonValue& whole) {
                                           {"Tuples", std::move(tuples)},
                                           {"ItemsMap", plain},
                                           {"Metadata", metadata_value(metadata)},
-                                          {"Parent", with_times(whole)},
+                                          {"Parent", std::move(parent)},
                                           {go_template::missing_field, item_value("", "", {})}});
 }
 
 JsonValue nomad_var(ClusterReader& reader, Asker& asker, const Arguments& all) {
     const auto [space, path] = variable_query(reader, all);
-    if (path.empty()) return {};
+    if (path.empty()) return with_fields({}, {{go_template::printed_field, "<nil>"}});
     const JsonValue* const known = asker.ask(reader.variable(space, path, Form::whole));
     return known == nullptr ? JsonValue{} : variable_value(*known);
 }

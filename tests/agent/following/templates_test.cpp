@@ -120,12 +120,18 @@ TEST_F(Following, variables_have_the_forms_of_consul_template) {
             "{{ len . }}|{{ toJSON . }}|{{ .Parent.Items.k }}|{{ (index . `a`).Key }}|"
             "{{ range $k, $v := . }}{{ $k }}={{ $v }};{{ end }}|{{ .a | parseInt | add 1 }}"
             "{{ end }}|{{ nomadVarExists `/forms/b/` }}|{{ nomadVarExists `forms/no@default` }}") +
+            block("{{ with nomadVar `forms/b` }}{{ if .nope }}item{{ end }}"
+                  "{{ if .nope.Value }}value{{ end }}|{{ .nope | sprig_default `d` }}|"
+                  "{{ .Parent.Items.nope }}|{{ .Metadata.ModifyTime.Time.Format `2006` | len }}"
+                  "{{ end }}",
+                  "change_mode = \"noop\"", "local/missing") +
             block("{{ range nomadVarList `forms` }}{{ . }}={{ (nomadVar .Path).k }} {{ end }}",
                   "change_mode = \"noop\"", "local/list"));
     expect_file(
         "forms", "local/a",
         R"(map[a:1 k:v<]|v<|v<|forms/b|[a k]|[1 v<]|[{"K":"a","V":"1"},{"K":"k","V":"v\u003c"}]|)"
         R"(forms/b||2|{"a":"1","k":"v\u003c"}|v<|a|a=1;k=v<;|2|true|false)");
+    expect_file("forms", "local/missing", "item|||4");
     expect_file("forms", "local/list", "forms/b=v< forms/c=w ");
     agents_->set_variable("forms/d", "k", "x");
     EXPECT_EQ(agents_->send("DELETE", "/v1/var/forms/c").status, 204U);
