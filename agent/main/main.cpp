@@ -2,6 +2,7 @@
 #include <google/protobuf/stubs/logging.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,7 @@ int main(int argc, char** argv) {
         return drover::agent::fetch::fetch_main();
     // Hidden: what lets a further command into a task.
     if (argc > 1 && std::string{argv[1]} == "entrance") {
-        return drover::drivers::entrance_main(argc - 1, argv + 1);
+        std::_Exit(drover::drivers::entrance_main(argc - 1, argv + 1));  // see executor_program.cpp
     }
     google::protobuf::SetLogHandler(log_for_protobuf);
     return drover::agent::cli::run_command_line({argv + 1, argv + argc});
