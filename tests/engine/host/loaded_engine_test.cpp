@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <map>
 #include <vector>
 
 #include "tests/engine/host/group.hpp"
@@ -41,12 +42,17 @@ class LoadedEngines : public testing::TestWithParam<fs::path> {
 protected:
     void SetUp() override {
         if (sanitized) GTEST_SKIP() << "a sanitizer's runtime cannot be loaded a second time";
-        auto opened = LoadedEngine::open(GetParam());
-        ASSERT_TRUE(opened) << opened.error().message;
-        other.emplace(std::move(*opened));
+        // Each load takes static TLS that glibc does not give back, and the twelfth would fail.
+        static std::map<fs::path, LoadedEngine> loaded;
+        if (!loaded.contains(GetParam())) {
+            auto opened = LoadedEngine::open(GetParam());
+            ASSERT_TRUE(opened) << opened.error().message;
+            loaded.emplace(GetParam(), std::move(*opened));
+        }
+        other = &loaded.at(GetParam());
     }
 
-    std::optional<LoadedEngine> other;
+    const LoadedEngine* other = nullptr;
     const drover_engine_table& today = *drover_engine_table_v1();
 };
 
