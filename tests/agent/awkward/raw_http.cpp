@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
+#include <tuple>
 
 #include "io/http.hpp"
 
@@ -42,7 +43,8 @@ public:
         to.sin_family = AF_INET;
         to.sin_port = htons(http_port);
         ::inet_pton(AF_INET, address.c_str(), &to.sin_addr);
-        (void)::connect(socket_, reinterpret_cast<const sockaddr*>(&to), sizeof to);
+        // A failure shows at the first write.
+        std::ignore = ::connect(socket_, reinterpret_cast<const sockaddr*>(&to), sizeof to);
     }
     ~Connection() { ::close(socket_); }
     Connection(const Connection&) = delete;
