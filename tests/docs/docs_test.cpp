@@ -24,7 +24,7 @@ namespace hosts = agent::hosts;
 using Clock = std::chrono::steady_clock;
 using std::chrono::seconds;
 
-constexpr seconds patience{60};  // for one command
+constexpr seconds patience{300};  // for one command; an upgrade proof takes half a CPU minute
 constexpr seconds look_again{20};
 constexpr std::chrono::microseconds pause{50'000};
 
@@ -94,7 +94,7 @@ protected:
         const auto until = Clock::now() + patience;
         while (command.stays ? !shown().empty() : !typed.ended()) {
             if (Clock::now() > until)
-                return "after a minute \"" + shown() + "\" is not in:\n" + typed.output();
+                return "after five minutes \"" + shown() + "\" is not in:\n" + typed.output();
             ::usleep(pause.count());
         }
         if (command.stays) return {};
