@@ -10,6 +10,7 @@
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/text.hpp"
 
 namespace drover::agent::go_template {
 
@@ -196,7 +197,8 @@ std::string quoted_text(std::string_view text, char quote, bool only_ascii) {
 std::string type_name(const JsonValue& given) {
     constexpr std::size_t name_bytes_max = 64;  // a template can write any bytes as keys
     const JsonValue* const type = field_of(given, type_field);
-    if (type != nullptr && type->text() != nullptr) return type->text()->substr(0, name_bytes_max);
+    if (type != nullptr && type->text() != nullptr)
+        return std::string{cut_text(*type->text(), name_bytes_max)};
     const JsonValue& value = content_of(given);
     if (value.boolean() != nullptr) return "bool";
     if (value.integer() != nullptr) return "int";
