@@ -57,13 +57,15 @@ std::string without_slashes(std::string path) {
 
 struct ServiceQuery {
     std::string tag, name;
-    std::string statuses;  // each between commas; empty: any
+    std::string statuses{};  // each between commas; empty: any
+    bool has_filter{};
 };
 
 // "tag.name@region|status,status"
 ServiceQuery service_query(const ClusterReader& reader, std::string text) {
-    ServiceQuery query{{}, {}, ",passing,warning,"};
+    ServiceQuery query;
     if (std::string filter = cut_at(text, '|'); !filter.empty()) {
+        query.has_filter = true;
         query.statuses = filter == "any" ? "" : "," + filter + ",";
         while (!query.statuses.empty() && !filter.empty()) {
             std::string rest = cut_at(filter, ',');
@@ -88,6 +90,19 @@ bool is_asked_for(const JsonValue& instance, const ServiceQuery& query) {
     if (!query.statuses.empty() && query.statuses.find(status) == std::string::npos) return false;
     const JsonValue::Array& tags = *instance.find("Tags")->array();
     return query.tag.empty() || std::ranges::count(tags, JsonValue{query.tag}) != 0;
+}
+
+// Checks must not make a template change where Nomad's would not, unless that spares traffic. A group
+// that lost its own instances from a list would restart for ever, and an empty list would restart
+// the clients of a database whenever the database restarts.
+void hide_failing(std::vector<const JsonValue*>& instances, const ClusterReader& reader) {
+    const auto is_failing = [](const JsonValue* one) {
+        return *one->find("Status")->text() == "critical";
+    };
+    if (std::ranges::all_of(instances, is_failing)) return;
+    std::erase_if(instances, [&](const JsonValue* one) {
+        return is_failing(one) && !reader.is_of_own_group(*one);
+    });
 }
 
 // The same ones as `choose` of the HTTP API.
@@ -119,6 +134,7 @@ JsonValue nomad_service(ClusterReader& reader, Asker& asker, const Arguments& al
     for (const JsonValue& one : *known->array()) {
         if (is_asked_for(one, query)) instances.push_back(&one);
     }
+    if (!query.has_filter) hide_failing(instances, reader);
     if (all.size() == 3) instances = chosen_of(instances, all[0], text_in(all[1]));
     JsonValue::Array out;
     for (const JsonValue* const one : instances) {

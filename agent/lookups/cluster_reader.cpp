@@ -162,6 +162,18 @@ Lookup ClusterReader::service(const std::string& name) {
             access_->retry, as_node(std::move(question), instances_in), false};
 }
 
+// Only its id says whose an instance is: the allocation, the group or task, the service, the port.
+bool ClusterReader::is_of_own_group(const JsonValue& instance) const {
+    if (*instance.find("JobID")->text() != workload_.job) return false;
+    static const std::size_t prefix_size = schema::instance_id_prefix(Uuid{}).size();
+    std::string_view id = *instance.find("ID")->text();
+    id.remove_prefix(std::min(prefix_size, id.size()));
+    const std::string service = "-" + *instance.find("Name")->text() + "-";
+    const auto is_owner = [&](const std::string& owner) { return id.starts_with(owner + service); };
+    return is_owner("group-" + workload_.group) || is_owner(workload_.task) ||
+           std::ranges::any_of(workload_.tasks_with_services, is_owner);
+}
+
 Lookup ClusterReader::services() {
     schema::Request question = question_in(own_namespace());
     question.mutable_query()->mutable_list_services();

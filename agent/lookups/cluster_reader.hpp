@@ -32,6 +32,7 @@ struct ClusterAccess {
 // Tasks that agree in all but the allocation have the same rights, and share their lookups.
 struct Workload {
     std::string allocation, namespace_, job, group, task;
+    std::vector<std::string> tasks_with_services{};  // of the group
 };
 
 class ClusterReader : public std::enable_shared_from_this<ClusterReader> {
@@ -50,6 +51,8 @@ public:
 
     // Every instance, by id, with Status and Weight after the members that templates print.
     [[nodiscard]] Lookup service(const std::string& name);
+    // `instance` is an element of what service() gives.
+    [[nodiscard]] bool is_of_own_group(const schema::JsonValue& instance) const;
     [[nodiscard]] Lookup services();
     [[nodiscard]] Lookup variable(const std::string& space, const std::string& path,
                                   VariableForm form);

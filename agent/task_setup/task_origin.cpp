@@ -32,10 +32,10 @@ void add_secret_names(const schema::Value& value, std::set<std::string>& names) 
 TaskOrigin origin_of(const client::StartTask& start) {
     const schema::Allocation& allocation = *start.allocation;
     TaskOrigin origin{allocation.namespace_(), allocation.job_id(), allocation.task_group()};
-    if (start.task->secrets().empty()) return origin;
     const auto group = start.job->group(origin.group).value_or(schema::TaskGroup{});
     for (const schema::Task& written : group.tasks()) {
-        if (written.name() != start.key.task) continue;
+        if (!written.services().empty()) origin.tasks_with_services.push_back(written.name());
+        if (written.name() != start.key.task || written.secrets().empty()) continue;
         for (const auto& pair : written.env()) {
             if (auto names = secret_names_in(pair.value()); !names.empty())
                 origin.secrets_in_env[client::variable_name(pair.key())] = std::move(names);
@@ -55,12 +55,14 @@ void OriginNotes::save(const client::TaskKey& key, const TaskOrigin& origin) con
     JsonValue::Object env;
     for (const auto& [variable, names] : origin.secrets_in_env)
         env.emplace_back(variable, JsonValue::Array(names.begin(), names.end()));
+    JsonValue::Array tasks(origin.tasks_with_services.begin(), origin.tasks_with_services.end());
     std::error_code ignored;
     std::filesystem::create_directories(file_of(key).parent_path(), ignored);
     std::ofstream{file_of(key)} << schema::print_json(
         JsonValue::Object{{"Namespace", origin.namespace_},
                           {"Job", origin.job},
                           {"Group", origin.group},
+                          {"TasksWithServices", std::move(tasks)},
                           {"Env", std::move(env)}});
 }
 
@@ -78,6 +80,12 @@ TaskOrigin OriginNotes::load(const client::RecoverTask& task) const {
     }
     TaskOrigin origin{secrets::text_member(*note, "Namespace"), secrets::text_member(*note, "Job"),
                       secrets::text_member(*note, "Group")};
+    const JsonValue* const tasks = note->find("TasksWithServices");  // 0.3.0 wrote none
+    if (tasks != nullptr && tasks->array() != nullptr) {
+        for (const JsonValue& name : *tasks->array()) {
+            if (name.text() != nullptr) origin.tasks_with_services.push_back(*name.text());
+        }
+    }
     for (const auto& [variable, names] : *env->object()) {
         if (names.array() == nullptr) continue;
         for (const JsonValue& name : *names.array()) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "engine/client/boundary.hpp"
 
@@ -18,6 +19,7 @@ struct TaskOrigin {
     // there.
     std::map<std::string, std::set<std::string>> secrets_in_env{};
     std::set<std::string> secrets_in_config{};  // not in the note
+    std::vector<std::string> tasks_with_services{};  // of the group
 };
 
 [[nodiscard]] TaskOrigin origin_of(const client::StartTask& start);

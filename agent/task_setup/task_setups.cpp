@@ -221,7 +221,7 @@ TemplateSources TaskSetups::sources_of(const client::TaskKey& key, const schema:
     TemplateSources sources;
     const auto reader = std::make_shared<lookups::ClusterReader>(
         cluster_, lookups::Workload{key.allocation.text(), origin.namespace_, origin.job,
-                                    origin.group, task.name()});
+                                    origin.group, task.name(), origin.tasks_with_services});
     sources.functions.push_back(lookups::cluster_functions(reader));
     sources.secret_providers["nomad"] = [reader](const schema::Secret& block) {
         return lookups::cluster_secret(*reader, block);

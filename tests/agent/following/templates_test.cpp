@@ -163,6 +163,25 @@ TEST_F(Following, services_are_chosen_by_tag_health_and_key) {
     expect_file("reader", "local/a", "0 0 0 0  ");
 }
 
+TEST_F(Following, failing_instances_are_listed_for_their_own_group_and_where_none_passes) {
+    const auto service = [](const std::string& name, const std::string& port, bool fails) {
+        return "service {\n name = \"" + name + "\"\n provider = \"nomad\"\n port = \"" + port +
+               "\"\n" +
+               (fails ? "check {\n type = \"tcp\"\n interval = \"1s\"\n timeout = \"1s\"\n}" : "") +
+               "\n}\n";
+    };
+    const std::string counts = block(
+        "{{ len (nomadService `ring`) }} {{ len (nomadService `ring|passing`) }} "
+        "{{ len (nomadService `db`) }} {{ len (nomadService `db|passing`) }}",
+        "change_mode = \"noop\"");
+    run("ring", counts + service("ring", "c", true),
+        "network {\n port \"a\" {}\n port \"b\" {}\n port \"c\" {}\n}\n" +
+            service("ring", "a", false) + service("ring", "b", true) + service("db", "a", true));
+    run("stranger", counts);
+    expect_file("ring", "local/a", "3 1 1 0");
+    expect_file("stranger", "local/a", "1 1 1 0");
+}
+
 TEST_F(Following, a_variable_reaches_only_tasks_that_may_read_it) {
     set("owner", "hunter2");
     run("owner", block(own("owner")));
