@@ -188,8 +188,9 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
         pair.set_value(value);
     }
     const client::TaskHandle told{handle.driver, handle.opaque};
-    setups_->recovered({effect.key, told, std::move(task)});
-    engine_->deliver(client::TaskStarted{effect.key, told, network_of((*found)->address)});
+    const auto variables = setups_->recovered({effect.key, told, std::move(task)});
+    engine_->deliver(
+        client::TaskStarted{effect.key, told, network_of((*found)->address), variables});
     setups_->follow(effect.key);
     return true;
 }
@@ -259,7 +260,8 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
     note_running(effect.key, started->handle);
     setups_->started(effect);
     const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
-    engine_->deliver(client::TaskStarted{effect.key, handle, network_of(started->address)});
+    engine_->deliver(
+        client::TaskStarted{effect.key, handle, network_of(started->address), prepared.variables});
     setups_->follow(effect.key);
     if (!prepared.scripts.empty()) run_scripts({effect.key, handle, prepared.scripts});
 }
@@ -281,8 +283,7 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
             engine_->deliver(client::TaskRecoveryFailed{effect.key, recovered.error().message});
         } else if (recovered->state == State::running) {
             note_running(effect.key, to_driver(effect.handle));
-            setups_->recovered(effect);
-            engine_->deliver(client::TaskRecovered{effect.key});
+            engine_->deliver(client::TaskRecovered{effect.key, setups_->recovered(effect)});
             setups_->follow(effect.key);
         } else if (recovered->state == State::exited) {
             exited(effect.key, recovered->exit);

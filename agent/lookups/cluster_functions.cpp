@@ -92,9 +92,9 @@ bool is_asked_for(const JsonValue& instance, const ServiceQuery& query) {
     return query.tag.empty() || std::ranges::count(tags, JsonValue{query.tag}) != 0;
 }
 
-// Checks must not make a template change where Nomad's would not, unless that spares traffic. A group
-// that lost its own instances from a list would restart for ever, and an empty list would restart
-// the clients of a database whenever the database restarts.
+// Checks must not make a template change where Nomad's would not, unless that spares traffic. A
+// group that lost its own instances from a list would restart for ever, and an empty list would
+// restart the clients of a database whenever the database restarts.
 void hide_failing(std::vector<const JsonValue*>& instances, const ClusterReader& reader) {
     const auto is_failing = [](const JsonValue* one) {
         return *one->find("Status")->text() == "critical";

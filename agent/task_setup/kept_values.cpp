@@ -13,22 +13,24 @@
 namespace drover::agent {
 namespace {
 
-constexpr const char* kept_file_name = ".drover-last-values";
+constexpr const char* last_values_name = ".drover-last-values";
+constexpr const char* variables_name = ".drover-variables";
 // The file takes room from the task's own secrets.
 constexpr std::size_t kept_bytes_max = 256UL << 10U;
 
-Place kept_place(const KeptValuesFile& file) {
-    return {file.directory.task(file.task), std::string{"secrets/"} + kept_file_name};
+Place kept_place(const KeptValuesFile& file, const char* name) {
+    return {file.directory.task(file.task), std::string{"secrets/"} + name};
 }
 
 secrets::SecretBytes kept_key(const KeptValuesFile& file) {
     return secrets::SecretBytes::copy_of(hcl::sha256("last values of tasks\n" + file.node_secret));
 }
 
-// The file of one task is of no use in the folder of another.
-std::string kept_context(const KeptValuesFile& file) {
+// The file of one task is of no use in the folder of another, or under the other name.
+std::string kept_context(const KeptValuesFile& file, std::string_view name) {
     const std::string& path = file.directory.path();
-    return path.substr(path.rfind('/') + 1) + "/" + file.task;
+    return path.substr(path.rfind('/') + 1) + "/" + file.task +
+           (name == variables_name ? "/variables" : "");
 }
 
 void add_kept_pairs(drivers::Record& record, const char* key,
@@ -46,22 +48,20 @@ std::map<std::string, std::string> kept_pairs(const drivers::Record& record, con
     return pairs;
 }
 
-}  // namespace
-
-KeptValues KeptValuesFile::load() const {
-    const auto sealed = read_place(kept_place(*this));
+KeptValues load_kept(const KeptValuesFile& file, const char* name) {
+    const auto sealed = read_place(kept_place(file, name));
     if (!sealed) return {};
-    const auto plain = secrets::decrypt_bytes(kept_key(*this), *sealed, kept_context(*this));
+    const auto plain = secrets::decrypt_bytes(kept_key(file), *sealed, kept_context(file, name));
     if (!plain) return {};
-    const auto record = drivers::Record::parse(plain->reveal(), kept_file_name);
+    const auto record = drivers::Record::parse(plain->reveal(), name);
     if (!record) return {};
     KeptValues values{std::nullopt, kept_pairs(*record, "text")};
     if (record->has("secret")) values.secrets = kept_pairs(*record, "secret");
     return values;
 }
 
-Result<void> KeptValuesFile::save(const KeptValues& values) const {
-    const auto folder = open_place({directory.task(task), "secrets"});
+Result<void> save_kept(const KeptValuesFile& file, const char* name, const KeptValues& values) {
+    const auto folder = open_place({file.directory.task(file.task), "secrets"});
     if (!folder) return tl::unexpected{folder.error()};
     struct statfs system{};
     const bool is_in_memory =
@@ -75,12 +75,31 @@ Result<void> KeptValuesFile::save(const KeptValues& values) const {
     if (plain.size() > kept_bytes_max) {
         saved = fail(Errc::invalid_argument, "they are larger than 256 KiB");
     } else if (!is_empty) {
-        saved = write_place(kept_place(*this),
-                            secrets::encrypt_bytes(kept_key(*this), plain, kept_context(*this)),
+        saved = write_place(kept_place(file, name),
+                            secrets::encrypt_bytes(kept_key(file), plain, kept_context(file, name)),
                             {.user = ::geteuid(), .group = ::getegid()});
     }
-    if (is_empty || !saved) (void)::unlinkat(folder->get(), kept_file_name, 0);
+    if (is_empty || !saved) (void)::unlinkat(folder->get(), name, 0);
     return saved;
+}
+
+}  // namespace
+
+KeptValues KeptValuesFile::load() const { return load_kept(*this, last_values_name); }
+
+Result<void> KeptValuesFile::save(const KeptValues& values) const {
+    return save_kept(*this, last_values_name, values);
+}
+
+KeptValuesFile::Variables KeptValuesFile::load_variables() const {
+    KeptValues values = load_kept(*this, variables_name);
+    if (values.secrets) values.env_texts.merge(*values.secrets);
+    return std::move(values.env_texts);
+}
+
+Result<void> KeptValuesFile::save_variables(const Variables& of_templates,
+                                            const Variables& of_secrets) const {
+    return save_kept(*this, variables_name, {of_secrets, of_templates});
 }
 
 }  // namespace drover::agent

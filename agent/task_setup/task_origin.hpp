@@ -18,7 +18,7 @@ struct TaskOrigin {
     // By variable of the `env` block: the names such as "secret.db.password" that the job wrote
     // there.
     std::map<std::string, std::set<std::string>> secrets_in_env{};
-    std::set<std::string> secrets_in_config{};  // not in the note
+    std::set<std::string> secrets_in_config{};       // not in the note
     std::vector<std::string> tasks_with_services{};  // of the group
 };
 

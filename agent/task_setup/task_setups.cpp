@@ -279,6 +279,7 @@ void TaskSetups::fill(const PreparingPtr& one) {
         one->request.run([this, one, filled = std::move(outcome)]() mutable {
             if (one->ends_with(filled ? Step{} : tl::unexpected{filled.error()})) return;
             one->prepared.scripts = std::move(filled->scripts);
+            one->prepared.variables = keep_variables(*one->request.start, *filled);
             if (one->ends_with(add_variables(*one->request.start, std::move(filled->variables),
                                              one->prepared, filled->secrets)))
                 return;
@@ -287,6 +288,26 @@ void TaskSetups::fill(const PreparingPtr& one) {
     };
     watch_.fill(std::move(task),
                 {one->redacted(request.on_missing), request.given_up, std::move(on_filled)});
+}
+
+KeptValuesFile TaskSetups::kept_file_of(const client::TaskKey& key) const {
+    return {{rules_.alloc_dir, key.allocation.text()}, key.task, node_()->secret_id()};
+}
+
+// A task without services needs them too: an update may add a service while it runs.
+client::VariablesPtr TaskSetups::keep_variables(const client::StartTask& start,
+                                                const FilledTask& filled) const {
+    KeptValuesFile::Variables of_templates = filled.variables, of_secrets = filled.secrets;
+    for (const auto& [variable, names] : origin_of(start).secrets_in_env)
+        of_secrets.insert(of_templates.extract(variable));
+    const auto saved = kept_file_of(start.key).save_variables(of_templates, of_secrets);
+    if (!saved && !start.task->services().empty()) {
+        log(LogLevel::warn, "client.template",
+            start.key.task + ": its services lose its variables at a restart of the agent: " +
+                saved.error().message);
+    }
+    of_templates.merge(of_secrets);
+    return std::make_shared<const KeptValuesFile::Variables>(std::move(of_templates));
 }
 
 // The config is interpolated anew from the job's own text: a template's variable wins over one of
@@ -330,15 +351,19 @@ void TaskSetups::started(const client::StartTask& start) {
     if (rules_.external != nullptr) rules_.external->runs(start.key, *start.task, is_root);
 }
 
-void TaskSetups::recovered(const client::RecoverTask& task) {
+client::VariablesPtr TaskSetups::recovered(const client::RecoverTask& task) {
     const bool is_root = isolation_of(*task.task) == "chroot";
     auto environment = identities_.runs({task.key, *task.task, is_root});
     if (rules_.external != nullptr)
         environment.merge(rules_.external->runs(task.key, *task.task, is_root));
-    if (task.task->templates().empty()) return;
+    if (task.task->templates().empty() && task.task->secrets().empty()) return nullptr;
+    auto variables =
+        std::make_shared<const KeptValuesFile::Variables>(kept_file_of(task.key).load_variables());
+    if (task.task->templates().empty()) return variables;
     for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
     watch_.find_again(
         templates_of(task.key, *task.task, std::move(environment), origins_.load(task)));
+    return variables;
 }
 
 void TaskSetups::follow(const client::TaskKey& key) {

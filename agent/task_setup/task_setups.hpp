@@ -13,6 +13,7 @@
 
 #include "agent/lookups/cluster_reader.hpp"
 #include "agent/task_setup/artifacts.hpp"
+#include "agent/task_setup/kept_values.hpp"
 #include "agent/task_setup/redaction.hpp"
 #include "agent/task_setup/task_identities.hpp"
 #include "agent/task_setup/template_file.hpp"
@@ -35,6 +36,7 @@ struct PreparedTask {
     std::vector<drivers::TaskMount> mounts;
     std::vector<client::ScriptPtr> scripts{};  // to run once it has started
     Redaction redaction{};                     // for every message of its driver
+    client::VariablesPtr variables{};          // that templates and secrets have added
 };
 
 struct SetupRules {
@@ -75,8 +77,8 @@ public:
     [[nodiscard]] Redaction redaction_of(const client::StartTask& start) const;
     // The task runs: its identities are kept up to date from now on.
     void started(const client::StartTask& start);
-    // It ran already when this agent started.
-    void recovered(const client::RecoverTask& task);
+    // It ran already when this agent started. Returns what PreparedTask::variables was then.
+    [[nodiscard]] client::VariablesPtr recovered(const client::RecoverTask& task);
     // The engine has been told that it runs, and so heeds what its templates want.
     void follow(const client::TaskKey& key);
     void ended(const client::TaskKey& key);
@@ -109,6 +111,9 @@ private:
                                      std::map<std::string, std::string> added,
                                      PreparedTask& prepared,
                                      const SecretValues& secrets = {}) const;
+    [[nodiscard]] KeptValuesFile kept_file_of(const client::TaskKey& key) const;
+    [[nodiscard]] client::VariablesPtr keep_variables(const client::StartTask& start,
+                                                      const FilledTask& filled) const;
     [[nodiscard]] std::string_view isolation_of(const schema::Task& task) const;
 
     SetupRules rules_;

@@ -80,7 +80,8 @@ void AllocationRunner::follow_services(Turn& turn) {
         if (stopping_) break;
         if (task.is_recovering()) return;
         const TaskKind kind = task.facts().kind;
-        if (task.serves()) serving.tasks.push_back({name, kind, task.attempt(), task.network()});
+        if (task.serves())
+            serving.tasks.push_back({name, kind, task.attempt(), task.network(), task.variables()});
         if (!task.is_dead() && kind != TaskKind::poststop) serving.is_group_open = true;
     }
     const bool is_leaving =

@@ -7,6 +7,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,6 +43,7 @@ using RequestPtr = std::shared_ptr<const schema::Request>;
 using ResponsePtr = std::shared_ptr<const schema::Response>;
 using ScriptPtr = std::shared_ptr<const schema::ChangeScript>;
 using DriverNetworkPtr = std::shared_ptr<const schema::DriverNetwork>;
+using VariablesPtr = std::shared_ptr<const std::map<std::string, std::string>>;
 using CheckTargetPtr = std::shared_ptr<const CheckTarget>;
 using ServiceInstancePtr = std::shared_ptr<const ServiceInstance>;
 
@@ -133,6 +135,7 @@ struct TaskStarted {
     TaskKey key;
     TaskHandle handle;
     DriverNetworkPtr network{};  // where the driver gave it an address
+    VariablesPtr variables{};    // that its env templates and secrets added; its services see them
 };
 // What a start that takes long is at, as the download of an image: an event of the task.
 struct TaskProgress {
@@ -153,6 +156,7 @@ struct TaskExited {
 // A task that ended while nobody watched is told as TaskExited at once.
 struct TaskRecovered {
     TaskKey key;
+    VariablesPtr variables{};  // as in TaskStarted
 };
 struct TaskRecoveryFailed {
     TaskKey key;

@@ -14,6 +14,9 @@
 namespace drover::client {
 namespace {
 
+// A service goes into every report of its allocation.
+constexpr std::size_t service_growth_bytes_max = 256UL << 10U;
+
 void fill_in_texts(const Interpolation& known, std::initializer_list<std::string*> texts) {
     for (std::string* const text : texts) *text = known.text(*text);
 }
@@ -57,13 +60,15 @@ std::string check_id(const CheckTarget& target) {
 class ServicePlanner {
 public:
     ServicePlanner(const Config& config, const Assignment& assignment, const std::string& owner,
-                   const schema::DriverNetwork* network)
+                   const schema::DriverNetwork* network, const VariablesPtr& variables)
         : config_{config},
           assignment_{assignment},
           task_{owner.empty() ? nullptr : assignment.task(owner)},
           networks_{*config.node, *assignment.allocation(), owner, network},
           known_{task_ ? task_environment(config, assignment, owner).interpolation
-                       : group_interpolation(config, assignment)} {}
+                       : group_interpolation(config, assignment)} {
+        if (variables) known_.add_environment(*variables);
+    }
 
     [[nodiscard]] Result<ServiceInstance> instance_of(const schema::Service& written) const {
         ServiceInstance made{{}, networks_.task, written};
@@ -73,7 +78,12 @@ public:
             if (!service.canary_tags().empty()) *service.mutable_tags() = service.canary_tags();
             if (!service.canary_meta().empty()) *service.mutable_meta() = service.canary_meta();
         }
+        const std::size_t written_bytes = service.ByteSizeLong();
         fill_in_service(known_, service);
+        if (service.ByteSizeLong() > written_bytes + service_growth_bytes_max) {
+            return fail(Errc::invalid_argument,
+                        "the values of its ${...} come to more than 256 KiB; name shorter ones");
+        }
         made.id = schema::instance_id_prefix(assignment_.id()) +
                   (task_ ? made.owner : "group-" + assignment_.group().name()) + "-" +
                   service.name() + "-" + service.port_label();
@@ -150,12 +160,13 @@ private:
 }  // namespace
 
 ServicePlan plan_services(const Config& config, const Assignment& assignment,
-                          const std::string& owner, const schema::DriverNetwork* network) {
+                          const std::string& owner, const schema::DriverNetwork* network,
+                          const VariablesPtr& variables) {
     const auto& services =
         owner.empty() ? assignment.group().services() : assignment.task(owner)->services();
     ServicePlan plan;
     if (services.empty()) return plan;
-    const ServicePlanner planner{config, assignment, owner, network};
+    const ServicePlanner planner{config, assignment, owner, network, variables};
     for (const schema::Service& service : services) {
         if (auto made = planner.instance_of(service)) {
             plan.instances.push_back(std::make_shared<const ServiceInstance>(std::move(*made)));

@@ -24,8 +24,10 @@ struct ServicePlan {
 };
 
 // `owner` is a task, or empty for the group. `network` is null unless the task's driver gave one.
+// `variables` are those of TaskStarted, and win over the job's.
 [[nodiscard]] ServicePlan plan_services(const Config& config, const Assignment& assignment,
                                         const std::string& owner,
-                                        const schema::DriverNetwork* network);
+                                        const schema::DriverNetwork* network,
+                                        const VariablesPtr& variables);
 
 }  // namespace drover::client

@@ -54,13 +54,14 @@ std::vector<std::string> ServiceSet::follow(Serving serving, const Assignment& a
     serving_ = std::move(serving);
     instances_.clear();
     const std::vector<ServiceProblem> known = std::exchange(problems_, {});
-    const auto add = [&](const std::string& owner, const schema::DriverNetwork* network) {
-        const ServicePlan plan = plan_services(turn.config, assignment, owner, network);
+    const auto add = [&](const ServingTask& owner) {
+        const ServicePlan plan = plan_services(turn.config, assignment, owner.name,
+                                               owner.network.get(), owner.variables);
         instances_.insert(instances_.end(), plan.instances.begin(), plan.instances.end());
         problems_.insert(problems_.end(), plan.problems.begin(), plan.problems.end());
     };
-    if (serving_->is_group_open) add({}, nullptr);
-    for (const ServingTask& task : serving_->tasks) add(task.name, task.network.get());
+    if (serving_->is_group_open) add({});
+    for (const ServingTask& task : serving_->tasks) add(task);
     announce(assignment.id(), turn);
     follow_checks(turn);
     is_resumed_ = false;

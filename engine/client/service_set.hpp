@@ -23,6 +23,7 @@ struct ServingTask {
     TaskKind kind{};
     std::uint64_t attempt{};
     DriverNetworkPtr network{};
+    VariablesPtr variables{};
 
     friend bool operator==(const ServingTask&, const ServingTask&) = default;
 };

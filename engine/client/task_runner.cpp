@@ -200,6 +200,7 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
     handle_ = news.handle;
     handle_attempt_ = attempt_;
     network_ = news.network;
+    variables_ = news.variables;
     is_leaving_ = false;
     phase_ = Running{};
     edit().set_state("running");
@@ -342,6 +343,7 @@ void TaskRunner::on(const TaskExited& news, const Assignment& assignment, Turn& 
 
 void TaskRunner::on(const TaskRecovered& news, const Assignment& assignment, Turn& turn) {
     if (!is<Recovering>() || !is_latest(news.key)) return;
+    variables_ = news.variables;
     phase_ = Running{};
     if (kill_) {
         begin_stop(assignment, turn);

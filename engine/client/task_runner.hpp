@@ -56,6 +56,8 @@ public:
     [[nodiscard]] bool is_leaving() const { return is_leaving_ && !is<Dead>(); }
     // Null unless its driver gave the latest attempt an address.
     [[nodiscard]] const DriverNetworkPtr& network() const { return network_; }
+    // Null unless templates or secrets gave the latest attempt variables. They are never stored.
+    [[nodiscard]] const VariablesPtr& variables() const { return variables_; }
 
     // Re-attaches to what may still run. Once, in the first step after a restart.
     void recover(const Assignment& assignment, Turn& turn);
@@ -175,6 +177,7 @@ private:
     std::optional<TaskHandle> handle_;
     std::optional<std::uint64_t> handle_attempt_;
     DriverNetworkPtr network_;
+    VariablesPtr variables_;
     Packed<schema::TaskState> state_;
     std::uint64_t revision_{};
     schema::ClientTaskRecord::Stage stage_ = schema::ClientTaskRecord::IDLE;

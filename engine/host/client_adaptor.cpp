@@ -45,9 +45,22 @@ client::Input to_data_news(const wire::ClientInput& from) {
     return client::DataFetchFailed{to_uuid(news.allocation()), news.reason(), news.for_good()};
 }
 
+client::VariablesPtr to_variables(
+    const google::protobuf::RepeatedPtrField<schema::StringPair>& from) {
+    if (from.empty()) return nullptr;
+    auto variables = std::make_shared<std::map<std::string, std::string>>();
+    for (const schema::StringPair& pair : from) (*variables)[pair.key()] = pair.value();
+    return variables;
+}
+
+client::TaskRecovered to_recovered(const wire::ClientInput::TaskRecovered& from) {
+    return {to_key(from.key()), to_variables(from.variables())};
+}
+
 client::TaskStarted to_started(const wire::ClientInput::TaskStarted& from) {
     client::TaskStarted news{to_key(from.key()), {from.handle().driver(), from.handle().opaque()}};
     if (from.has_network()) news.network = std::make_shared<schema::DriverNetwork>(from.network());
+    news.variables = to_variables(from.variables());
     return news;
 }
 
@@ -172,6 +185,8 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
             return to_exit(from.task_exited());
         case Kind::kTaskRecovered:
             return client::TaskRecovered{to_key(from.task_recovered())};
+        case Kind::kTaskRecoveredWithVariables:
+            return to_recovered(from.task_recovered_with_variables());
         case Kind::kTaskRecoveryFailed:
             return client::TaskRecoveryFailed{to_key(from.task_recovery_failed().key()),
                                               from.task_recovery_failed().reason()};

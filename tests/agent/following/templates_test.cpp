@@ -313,6 +313,25 @@ TEST_F(Following, a_deleted_secret_holds_up_only_templates_that_use_it_and_the_n
     expect_file("gone", "starts", "1s\n2u\n");
 }
 
+TEST_F(Following, a_service_has_the_variables_of_its_task_also_after_a_restart_of_the_agent) {
+    set("site", "s3");
+    const auto site = [](const std::string& tag) {
+        run("site", block("DOMAIN=example.org", "env = true") +
+                        "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/site\"\n}\n"
+                        "service {\n provider = \"nomad\"\n name = \"site\"\n tags = [\"" +
+                        tag + "=${DOMAIN},${secret.s.k}\"]\n}\n");
+        EXPECT_TRUE(eventually([&] {
+            return agents_->send("GET", "/v1/service/site").body.find(tag + "=example.org,s3") !=
+                   std::string::npos;
+        })) << agents_->send("GET", "/v1/service/site").body;
+    };
+    site("before");
+    agents_->node().kill();
+    agents_->node().start();
+    site("after");
+    expect_file("site", "starts", "DOMAIN=example.org\n");
+}
+
 TEST_F(Following, a_restarted_agent_disturbs_only_tasks_whose_templates_have_changed) {
     const std::string secret =
         "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/same\"\n}\n"

@@ -120,6 +120,37 @@ TEST(Services, a_restarted_agent_says_nothing_of_health_before_it_has_probed) {
     EXPECT_EQ(host.health(), Health::UNCHANGED);
 }
 
+// The agent restarts, and its host finds the task again with these variables.
+void recover_with(Served& host, std::map<std::string, std::string> variables) {
+    host.advance(seconds{2});
+    const TaskKey key = host.last<StartTask>().key;
+    host.recovers_late = true;
+    host.restart_agent();
+    host.advance(seconds{1});
+    host.happened.emplace_back(TaskRecovered{
+        key, std::make_shared<std::map<std::string, std::string>>(std::move(variables))});
+    host.advance(seconds{2});
+}
+
+TEST(Services, the_variables_of_env_templates_reach_tags_and_checks) {
+    Served host{[](auto& service) {
+        service.add_tags("host=${DOMAIN}");
+        service.mutable_checks(0)->add_header()->add_value("Bearer ${secret.api.token}");
+    }};
+    recover_with(host, {{"DOMAIN", "example.org"}, {"secret.api.token", "s3"}});
+    ASSERT_EQ(host.told().instances_size(), 1);
+    EXPECT_EQ(host.told().instances(0).tags(0), "host=example.org");
+    EXPECT_EQ(host.last<RunProbe>().target->check.header(0).value(0), "Bearer s3");
+}
+
+TEST(Services, one_that_variables_make_huge_is_not_registered) {
+    Served host{[](auto& service) { service.add_tags("${LARGE}"); }};
+    recover_with(host, {{"LARGE", std::string(300UL << 10U, 'x')}});
+    EXPECT_EQ(host.told().instances_size(), 0);
+    const auto& events = host.reports.at(id_of(1)).task_states(0).events();
+    EXPECT_NE(events.rbegin()->display_message().find("more than 256 KiB"), std::string::npos);
+}
+
 TEST(Services, they_are_reported_again_when_the_servers_may_have_dropped_them) {
     Served host;
     host.advance(minutes{1});
