@@ -180,6 +180,7 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
     const drivers::TaskHandle& handle = (*found)->handle;
     starting_.end(effect.key);
     note_running(effect.key, handle);
+    driver.watch_output(handle, progress_of(effect.key, client::output_gap_event));
     auto task = std::make_shared<schema::Task>(*effect.task);
     task->clear_env();
     for (const auto& [name, value] : effect.environment) {
@@ -258,6 +259,7 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
     }
     starting_.end(effect.key);
     note_running(effect.key, started->handle);
+    driver.watch_output(started->handle, progress_of(effect.key, client::output_gap_event));
     setups_->started(effect);
     const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
     engine_->deliver(
@@ -275,6 +277,8 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
                 effect.key, "this node no longer has the driver \"" + effect.handle.driver + "\""});
             return;
         }
+        driver->watch_output(to_driver(effect.handle),
+                             progress_of(effect.key, client::output_gap_event));
         auto recovered = driver->recover(
             to_driver(effect.handle),
             [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });

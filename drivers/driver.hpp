@@ -169,6 +169,7 @@ struct DriverCapabilities {
 };
 
 using ExitCallback = std::function<void(TaskExit)>;
+using OutputGapCallback = std::function<void(std::string message)>;
 
 class Driver {
 public:
@@ -189,6 +190,9 @@ public:
     }
     [[nodiscard]] virtual Result<Recovered> recover(const TaskHandle& handle,
                                                     ExitCallback on_exit) = 0;
+    // From now on until destroy(), `on_gap` hears of output that never reached the task's log files.
+    // It is called as an exit is, and before the exit. Call this before recover().
+    virtual void watch_output(const TaskHandle&, const OutputGapCallback& /*on_gap*/) {}
     // Asks the task to end: its main process gets `signal` now (the driver's default where it is
     // empty or nobody here knows it), all of it gets SIGKILL after the timeout, whatever fails on
     // the way. The exit is reported as always. Stopping a task that has ended is a success.

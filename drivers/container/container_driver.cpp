@@ -404,7 +404,10 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
     if (!task.logs.disabled) {
         if (auto made = make_directories(task.folder); !made) return made;
         logs = std::make_unique<LogCopier>(
-            LogCopier::Place{task.log_dir, task.task, task.folder, task.logs}, task.has_terminal);
+            LogCopier::Place{task.log_dir, task.task, task.folder, task.logs}, task.has_terminal,
+            [this, container = task.container](const std::string& message) {
+                report_gap(container, message);
+            });
         if (auto opened = logs->open(); !opened) return opened;
     }
     auto watch = std::make_shared<ContainerWatch>(
@@ -431,6 +434,19 @@ std::shared_ptr<ContainerWatch> ContainerDriver::watch_of(const std::string& con
     const std::lock_guard lock{mutex_};
     const auto found = watches_.find(container);
     return found == watches_.end() ? nullptr : found->second;
+}
+
+void ContainerDriver::watch_output(const TaskHandle& handle, const OutputGapCallback& on_gap) {
+    const auto task = task_of(handle);
+    const std::lock_guard lock{mutex_};
+    if (task) gap_callbacks_[task->container] = on_gap;
+}
+
+void ContainerDriver::report_gap(const std::string& container, const std::string& message) {
+    const std::lock_guard lock{mutex_};
+    const auto found = gap_callbacks_.find(container);
+    if (found == gap_callbacks_.end()) return;
+    reports_.deliver([on_gap = found->second, message] { on_gap(message); });
 }
 
 // ---- afterwards
@@ -498,6 +514,7 @@ Result<void> ContainerDriver::destroy(const TaskHandle& handle) {
     {
         const std::lock_guard lock{mutex_};
         if (auto known = watches_.extract(task->container)) watched = std::move(known.mapped());
+        gap_callbacks_.erase(task->container);
         helpers_.erase(task->helper);
     }
     if (watched) {

@@ -80,6 +80,7 @@ public:
     Result<StartedTask> start(const TaskSpec& spec, ExitCallback on_exit) override;
     Result<std::optional<StartedTask>> attach(const TaskSpec& spec, ExitCallback on_exit) override;
     Result<Recovered> recover(const TaskHandle& handle, ExitCallback on_exit) override;
+    void watch_output(const TaskHandle& handle, const OutputGapCallback& on_gap) override;
     Result<void> stop(const TaskHandle& handle, const std::string& signal,
                       Duration kill_timeout) override;
     Result<void> signal(const TaskHandle& handle, const std::string& name) override;
@@ -136,12 +137,14 @@ private:
     [[nodiscard]] Result<void> watch(const Task& task, const ContainerProcess& process,
                                      ExitCallback on_exit);
     [[nodiscard]] std::shared_ptr<ContainerWatch> watch_of(const std::string& container);
+    void report_gap(const std::string& container, const std::string& message);
 
     const std::string name_;
     const ContainerOptions options_;
     std::mutex watching_mutex_;  // taken before the other one
     std::mutex mutex_;
     std::map<std::string, std::shared_ptr<ContainerWatch>> watches_;  // by container
+    std::map<std::string, OutputGapCallback> gap_callbacks_;          // likewise
     std::set<std::string> helpers_;  // whose network the watched containers have joined
     std::string node_id_;            // as the agent or a task tells it
     std::atomic<bool> has_answered_{false};

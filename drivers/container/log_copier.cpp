@@ -66,9 +66,10 @@ Message read_message(std::string_view message) {
 
 }  // namespace
 
-LogCopier::LogCopier(Place place, bool has_terminal)
+LogCopier::LogCopier(Place place, bool has_terminal, OnGap on_gap)
     : place_{std::move(place)},
       has_terminal_{has_terminal},
+      on_gap_{std::move(on_gap)},
       outputs_{Output{LogRotator{place_.log_dir, prefix_of(place_.task, 0), place_.limits}},
                Output{LogRotator{place_.log_dir, prefix_of(place_.task, 1), place_.limits}}} {}
 
@@ -120,9 +121,14 @@ void LogCopier::check_start(std::int64_t time, std::string_view message) {
     start_ = is_tail && time >= newest_time() ? Start::too_late : Start::checked;
     if (is_tail || !has_position() || time <= newest_time()) return;
     for (Output& output : outputs_) output.surplus = 0;  // it will not come again
-    (void)outputs_[1].rotator.write(
-        "drover: output is missing before " + std::string{message.substr(0, message.find(' '))} +
-        ": the container runtime rotated its log before the agent read it\n");
+    const std::string until{message.substr(0, message.find(' '))};
+    const std::string cause = ": the container runtime rotated its log before the agent read it";
+    (void)outputs_[1].rotator.write("drover: output is missing before " + until + cause + "\n");
+    if (on_gap_) {
+        const std::int64_t seconds = (time - newest_time() - 1) / second + 1;
+        on_gap_("Output of up to " + std::to_string(seconds) + " s before " + until +
+                " is missing" + cause + ". Raise max_files or max_file_size in the logs block");
+    }
     changed_ = true;
     save();
 }

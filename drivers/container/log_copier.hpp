@@ -9,6 +9,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -25,7 +26,9 @@ public:
         LogLimits limits;
     };
 
-    LogCopier(Place place, bool has_terminal);
+    using OnGap = std::function<void(const std::string& message)>;
+
+    LogCopier(Place place, bool has_terminal, OnGap on_gap = {});
 
     // Opens the files, and goes on where an earlier agent ended.
     [[nodiscard]] Result<void> open();
@@ -66,6 +69,7 @@ private:
 
     Place place_;
     bool has_terminal_;
+    OnGap on_gap_;
     std::array<Output, 2> outputs_;  // stdout, stderr
     std::string pending_;            // the beginning of a message
     std::int64_t unsaved_bytes_ = 0;

@@ -143,6 +143,8 @@ struct TaskProgress {
     std::string message;
     std::string event_type{};  // as "Template"; empty: "Driver"
 };
+// The one type of TaskProgress that also counts after the start.
+inline constexpr const char* output_gap_event = "Output Lost";
 struct TaskStartFailed {
     TaskKey key;
     std::string reason;  // empty: it was given up, as asked

@@ -217,7 +217,8 @@ void TaskRunner::on(const TaskStarted& news, const Assignment& assignment, Turn&
 }
 
 void TaskRunner::on(const TaskProgress& news, const Assignment&, Turn& turn) {
-    if (is<Starting>() && is_latest(news.key)) note(events::progress(news), turn);
+    const bool counts = news.event_type == output_gap_event ? process_expected() : is<Starting>();
+    if (counts && is_latest(news.key)) note(events::progress(news), turn);
 }
 
 void TaskRunner::on(const TaskFilesChanged& news, Turn& turn) {

@@ -191,9 +191,12 @@ TEST_F(ContainerLife, output_of_a_long_absence_is_copied_or_reported_missing) {
         engine.end(task.container(), 0);
         engine.start();
         ExitCatcher exits;
+        std::string event;
         const auto docker = driver();
+        docker->watch_output(handle, [&](const std::string& message) { event += message; });
         ASSERT_TRUE(docker->recover(handle, exits.callback()));
         EXPECT_TRUE(exits.wait().succeeded());
+        EXPECT_EQ(event.starts_with("Output of up to "), is_rotated) << event;
         EXPECT_EQ(task.output(), expected);
         const std::string notice = std::string{"drover: output is missing before "} + late +
                                    ": the container runtime rotated its log before the agent "

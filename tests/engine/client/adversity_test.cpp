@@ -422,6 +422,9 @@ TEST(AgentNews, what_a_driver_says_while_it_starts_a_task_is_an_event_of_the_tas
     host.happened.emplace_back(TaskProgress{key, "late"});
     host.settle();
     EXPECT_EQ(host.task_state(1, "web").events_size(), events);
+    host.happened.emplace_back(TaskProgress{key, "Output is missing", output_gap_event});
+    host.settle();
+    EXPECT_EQ(host.task_state(1, "web").events().rbegin()->type(), "Output Lost");
 }
 
 TEST(AgentNews, an_exit_that_overtakes_its_start_counts_after_it) {
