@@ -28,5 +28,5 @@ check:
     - "count(server.stopped.in_order) >= 4"
     - "count(server.crashed) >= 12"
   always:
-    - "mark(step.stops) && !mark(step.falls) -> leader within 50ms"
+    - "mark(step.stops.started) && !mark(step.falls) -> leader within 50ms"
     - "servers.up >= 2 -> leader within 1100ms"

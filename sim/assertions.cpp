@@ -36,40 +36,57 @@ Assertions::Assertions(const Checks& checks)
 
 Instant Assertions::now_of(const World& world) { return world.now(); }
 
-void Assertions::look(World& world) {
-    look_always(world);
+void Assertions::look(World& world, const Facts& facts) {
+    look_always(world, facts);
     for (std::size_t i = 0; i < sometimes_.size(); ++i) {
-        if (!sometimes_[i]) sometimes_[i] = checks_->sometimes[i].conclusion.holds(world);
+        if (!sometimes_[i]) sometimes_[i] = checks_->sometimes[i].conclusion.holds(facts);
     }
-    if (healed_at_) look_eventually(world);
+    for (std::size_t i = 0; healed_at_ && i < eventually_.size(); ++i) {
+        const Assertion& one = checks_->eventually[i];
+        if (!eventually_[i] && !is_overdue(world, one))
+            eventually_[i] = one.conclusion.holds(facts);
+    }
 }
 
-void Assertions::look_always(World& world) {
+void Assertions::look_always(World& world, const Facts& facts) {
     for (std::size_t i = 0; i < checks_->always.size(); ++i) {
         const Assertion& one = checks_->always[i];
+        std::optional<Instant>& since = unmet_since_[i];
+        // It has been false up to this event, even if the event makes it true.
+        const bool too_long = since && world.now() - *since > one.within;
         const bool unmet =
-            (!one.premise || one.premise->holds(world)) && !one.conclusion.holds(world);
-        if (!unmet) {
-            unmet_since_[i].reset();
-            continue;
-        }
-        if (!unmet_since_[i]) unmet_since_[i] = world.now();
-        if (world.now() - *unmet_since_[i] >= one.within) {
+            (!one.premise || one.premise->holds(facts)) && !one.conclusion.holds(facts);
+        if (too_long || (unmet && one.within.count() == 0))
             world.fail("always", "did not hold: " + one.text);
-        }
+        since = unmet ? std::optional{since.value_or(world.now())} : std::nullopt;
     }
 }
 
-void Assertions::look_eventually(World& world) {
+bool Assertions::is_overdue(const World& world, const Assertion& one) const {
+    return healed_at_ && one.within.count() != 0 && world.now() - *healed_at_ > one.within;
+}
+
+void Assertions::check_deadlines(World& world) const {
     for (std::size_t i = 0; i < eventually_.size(); ++i) {
-        if (eventually_[i]) continue;
         const Assertion& one = checks_->eventually[i];
-        eventually_[i] = one.conclusion.holds(world);
-        if (!eventually_[i] && one.within.count() != 0 && world.now() - *healed_at_ > one.within) {
-            world.fail("eventually",
-                       "has not come true in time: " + one.text + tell_jobs(world, one.conclusion));
-        }
+        if (eventually_[i] || !is_overdue(world, one)) continue;
+        world.fail("eventually",
+                   "has not come true in time: " + one.text + tell_jobs(world, one.conclusion));
     }
+}
+
+const Assertion* Assertions::false_now(const Facts& facts) const {
+    for (const Assertion& one : checks_->eventually) {
+        if (!one.conclusion.holds(facts)) return &one;
+    }
+    return nullptr;
+}
+
+void Assertions::check_end(World& world, const Facts& facts) const {
+    const Assertion* const one = false_now(facts);
+    if (one == nullptr) return;
+    world.fail("eventually", "held for a while, but is false in the end: " + one->text +
+                                 tell_jobs(world, one->conclusion));
 }
 
 std::string Assertions::outstanding(const World& world) const {

@@ -4,9 +4,12 @@
 #include <algorithm>
 
 #include "engine/schema/catalog.pb.h"
+#include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/schema/task.pb.h"
 #include "engine/state/catalog.hpp"
 #include "engine/state/features.hpp"
+#include "sim/stored_job.hpp"
 #include "sim/world.hpp"
 
 namespace drover::sim {
@@ -18,9 +21,10 @@ const NodeProcess& machine_of(const World& world, const Instance& instance) {
     return *std::ranges::find(world.nodes, state::to_uuid(instance.node_id()), &NodeProcess::id);
 }
 
-const JobLoad* load_named(const World& world, std::string_view job) {
-    const auto found = std::ranges::find(world.scenario.jobs, job, &JobLoad::id);
-    return found == world.scenario.jobs.end() ? nullptr : &*found;
+// A simulated group has at most one service: its own, or that of its only task.
+const schema::Service* service_in(const schema::TaskGroup& group) {
+    if (!group.services().empty()) return &group.services(0);
+    return group.tasks(0).services().empty() ? nullptr : &group.tasks(0).services(0);
 }
 
 std::string why_outlived(const World& world, const state::StateView& view,
@@ -34,7 +38,7 @@ std::string why_outlived(const World& world, const state::StateView& view,
     }
     const NodeProcess::Confirmed& known = machine_of(world, instance).confirmed();
     if (known.index > view.applied_index() || known.index < instance.create_index()) return {};
-    const bool of_group = load_named(world, instance.service_name())->service->of_group;
+    const bool of_group = !group_named(*row->job, row->body.task_group())->services().empty();
     if ((of_group ? known.not_ended : known.with_process).contains(id)) return {};
     return "its agent knew of the task's end when it sent the report of index " +
            std::to_string(known.index);
@@ -42,15 +46,16 @@ std::string why_outlived(const World& world, const state::StateView& view,
 
 std::string difference_of_task(const World& world, const state::StateView& view,
                                const NodeProcess& node, const NodeProcess::RunningTask& task) {
-    const JobLoad* const load = load_named(world, task.job);
     const state::AllocationPtr row = view.allocation(task.key.allocation);
-    if (load == nullptr || !row || row->terminal()) return {};
+    if (!row || row->terminal()) return {};
     const std::string name = "allocation " + row->id.text() + " of " + task.job;
     if (row->body.restart_wish() != 0) return name + " is in a rolling restart";
-    if (!load->service) return {};
+    const schema::Service* const service =
+        service_in(*group_named(*row->job, row->body.task_group()));
+    if (service == nullptr) return {};
     const auto instances = state::instances_of(view.tables(), row->id);
     if (instances.empty()) return name + " runs, and the catalogue lacks it";
-    const bool passes = !load->service->check || node.answers(row->id, world.now());
+    const bool passes = service->checks().empty() || node.answers(row->id, world.now());
     if (passes == (instances.first().row()->health() == Instance::PASSING)) return {};
     return name + (passes ? " passes its check" : " fails its check") +
            ", and the catalogue says otherwise";

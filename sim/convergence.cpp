@@ -15,6 +15,7 @@
 #include "engine/state/view.hpp"
 #include "sim/catalog_checker.hpp"
 #include "sim/job_report.hpp"
+#include "sim/stored_job.hpp"
 #include "sim/world.hpp"
 
 namespace drover::sim {
@@ -74,53 +75,51 @@ std::string evaluations_done(const state::StateView& view) {
     return {};
 }
 
-// What one node owes a system job: one running allocation, of this version; a sysbatch job:
-// one that ended well or still runs.
-std::string node_serves(const state::StateView& view, const JobLoad& load, const schema::Node& node,
-                        std::optional<std::uint64_t> version) {
-    std::uint32_t running = 0, complete = 0;
-    for (const auto& row : view.allocations_on(state::to_uuid(node.id()))) {
-        if (row->body.job_id() != load.id) continue;
-        if (row->client_status == state::ClientStatus::complete) ++complete;
-        const bool current =
-            load.type == "sysbatch" || !version || row->body.job_version() == *version;
-        const bool runs = row->client_status == state::ClientStatus::running;
-        if (!row->terminal() && runs && current) ++running;
+// What one node owes each group of a system job: one running allocation, of this version; of a
+// sysbatch job: one that ended well or still runs.
+std::string node_serves(const state::StateView& view, const schema::Job& job,
+                        const schema::Node& node, std::optional<std::uint64_t> version) {
+    const auto rows = view.allocations_on(state::to_uuid(node.id()));
+    for (const auto& group : job.task_groups()) {
+        std::int32_t running = 0, complete = 0;
+        for (const auto& row : rows) {
+            if (row->body.job_id() != job.id() || row->body.task_group() != group.name()) continue;
+            if (row->client_status == state::ClientStatus::complete) ++complete;
+            const bool current =
+                job.type() == "sysbatch" || !version || row->body.job_version() == *version;
+            const bool runs = row->client_status == state::ClientStatus::running;
+            if (!row->terminal() && runs && current) ++running;
+        }
+        if (running == group.count() || (job.type() == "sysbatch" && complete > 0)) continue;
+        return "job " + job.id() + " runs " + std::to_string(running) + " times on node " +
+               state::to_uuid(node.id()).text() + ", where it completed " +
+               std::to_string(complete);
     }
-    const bool served = load.type == "system" ? running == 1 : running == 1 || complete > 0;
-    if (served) return {};
-    return "job " + load.id + " runs " + std::to_string(running) + " times on node " +
-           state::to_uuid(node.id()).text() + ", where it completed " + std::to_string(complete);
+    return {};
 }
 
-std::string served_everywhere(const Sight& sight, const JobLoad& load) {
-    const World& world = sight.world;
+std::string served_everywhere(const Sight& sight, const schema::Job& job) {
     const state::StateView& view = sight.view;
-    const auto job = view.job(world.key_of(load.id));
-    if (!job || job->stop()) return {};
     // A rollout that failed leaves the version before wherever it had not come to.
-    const auto deployment = view.latest_deployment(world.key_of(load.id));
-    std::optional<std::uint64_t> version = job->version();
+    const auto deployment = view.latest_deployment(sight.world.key_of(job.id()));
+    std::optional<std::uint64_t> version = job.version();
     if (deployment && deployment->status() == "failed") version.reset();
     for (const auto& node : view.nodes()) {
-        const bool in_reach =
-            (job->node_pool() == "all" || node->node_pool() == job->node_pool()) &&
-            (load.node_kind.empty() || node->node_class() == load.node_kind);
         const bool in_use = node->status() == "ready" && !node->has_drain_strategy() &&
                             node->scheduling_eligibility() == "eligible";
-        if (!in_reach || !in_use) continue;
-        auto reason = node_serves(view, load, *node, version);
-        if (!reason.empty()) return reason + sight.job(load.id);
+        if (!in_use || !allows_node(job, *node)) continue;
+        auto reason = node_serves(view, job, *node, version);
+        if (!reason.empty()) return reason + sight.job(job.id());
     }
     return {};
 }
 
 // Of a periodic job there may always be one that has just begun, but none that nobody looks after.
-std::string children_served(const Sight& sight, const JobLoad& load) {
+std::string children_served(const Sight& sight, const schema::Job& job) {
     const World& world = sight.world;
     const state::StateView& view = sight.view;
-    for (const auto& child : state::children_of(view.tables(), world.key_of(load.id))) {
-        if (child->status() == "pending" && load.cron.empty()) {
+    for (const auto& child : state::children_of(view.tables(), world.key_of(job.id()))) {
+        if (child->status() == "pending" && !job.has_periodic()) {
             return "job " + child->id() + " is pending" + sight.job(child->id());
         }
     }
@@ -158,18 +157,30 @@ bool was_given_up(const state::AllocationRow& row) {
            row.body.reschedule_tracker().events_size() >= policy.attempts();
 }
 
+// A job leaves the state only once it is dead, or with the whole state.
+bool may_be_gone(const World& world, const JobLoad& load) {
+    const auto seen = [&](MarkName mark) { return world.marks.count(mark.text()) > 0; };
+    if (!world.workload.must_exist(load.id)) return true;
+    if (seen("cluster.restored") || seen("cluster.replaced")) return true;
+    const bool can_end = load.type != "service" || seen("job.stopped");
+    return can_end && seen("garbage.collected");
+}
+
+// The state says what the job is: the scenario only names it.
 std::string job_settled(const Sight& sight, const JobLoad& load) {
     const World& world = sight.world;
     const state::StateView& view = sight.view;
-    const auto wanted = world.workload.wanted(load.id);
-    if (!wanted) return {};
-    if (load.is_parent()) return children_served(sight, load);
-    if (load.on_every_node()) return served_everywhere(sight, load);
+    const state::JobKey key = world.key_of(load.id);
+    const auto job = view.job(key);
+    if (!job) return may_be_gone(world, load) ? "" : "job " + load.id + " is not in the state";
+    if (job->stop()) return {};
+    if (job->has_periodic() || job->has_parameterized_job()) return children_served(sight, *job);
+    if (runs_on_every_node(*job)) return served_everywhere(sight, *job);
+    const std::uint32_t wanted = desired_count(*job);
     std::uint32_t running = 0, complete = 0, outdated = 0, lost_cause = 0;
-    const auto job = view.job(world.key_of(load.id));
-    const auto deployment = view.latest_deployment(world.key_of(load.id));
+    const auto deployment = view.latest_deployment(key);
     const Halt halt = halt_of(deployment);
-    for (const auto& row : view.allocations_of(world.key_of(load.id))) {
+    for (const auto& row : view.allocations_of(key)) {
         if (row->client_status == state::ClientStatus::complete) ++complete;
         if (was_given_up(*row)) ++lost_cause;
         if (row->terminal() || row->client_status != state::ClientStatus::running) continue;
@@ -178,24 +189,23 @@ std::string job_settled(const Sight& sight, const JobLoad& load) {
             std::find(canaries.begin(), canaries.end(), row->id.raw()) != canaries.end();
         if (halt.halted && on_trial) continue;
         ++running;
-        if (job && row->body.job_version() != job->version()) ++outdated;
+        if (row->body.job_version() != job->version()) ++outdated;
     }
     const bool given_up = deployment && deployment->status() == "failed";
     // What has failed in a failed rollout is not placed again, until somebody decides.
-    const bool may_lack = given_up && running < *wanted;
-    if (load.type == "service" && running != *wanted && !may_lack) {
+    const bool may_lack = given_up && running < wanted;
+    if (job->type() == "service" && running != wanted && !may_lack) {
         return "job " + load.id + " runs " + std::to_string(running) + " of " +
-               std::to_string(*wanted) + sight.job(load.id);
+               std::to_string(wanted) + sight.job(load.id);
     }
-    if (load.type == "service" && outdated > 0 && !given_up && !halt.halted) {
+    if (job->type() == "service" && outdated > 0 && !given_up && !halt.halted) {
         return "job " + load.id + " still runs " + std::to_string(outdated) +
                " allocations of older versions" + sight.job(load.id);
     }
-    const bool cleared_away = !job && world.marks.count("garbage.collected") > 0;
-    if (load.type == "batch" && load.exit_code == 0 && complete + running + lost_cause < *wanted &&
-        !cleared_away) {
+    if (job->type() == "batch" && !is_meant_to_fail(*job) &&
+        complete + running + lost_cause < wanted) {
         return "job " + load.id + " completed " + std::to_string(complete) + " of " +
-               std::to_string(*wanted) + sight.job(load.id);
+               std::to_string(wanted) + sight.job(load.id);
     }
     return {};
 }

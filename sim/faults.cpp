@@ -25,10 +25,26 @@ DrainWish wish_of(const Step& step) {
     return {true, at_once ? Duration{-1} : *step.deadline, step.ignore_system};
 }
 
+// False if the change cannot matter: no task runs, and those that start later stay healthy.
+bool change_all_templates(World& world, const Step& step) {
+    for (NodeProcess& node : world.nodes)
+        node.change_templates(world, step.job, step.lasting.value_or(Duration{}), step.broken);
+    return step.broken || world.census.tasks_of(step.job) > 0;
+}
+
+// These verbs do nothing to a server that is down.
+bool needs_running_server(Verb verb) {
+    return verb == Verb::pause || verb == Verb::finalize || verb == Verb::rehearse ||
+           verb == Verb::pause_evaluations || verb == Verb::resume_evaluations;
+}
+
 }  // namespace
 
 Faults::Faults(const Scenario& scenario, const Prng& root)
-    : scenario_{&scenario}, prng_{root.stream("faults")}, progress_(scenario.timeline.size()) {}
+    : scenario_{&scenario},
+      prng_{root.stream("faults")},
+      progress_(scenario.timeline.size()),
+      rounds_{scenario.timeline} {}
 
 void Faults::start(World& world) {
     for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
@@ -42,13 +58,14 @@ void Faults::start(World& world) {
     }
 }
 
-void Faults::look(World& world) {
-    if (over_) return;
-    for (std::size_t i = 0; i < progress_.size(); ++i) {
-        if (!progress_[i].armed || !scenario_->timeline[i].when->holds(world)) continue;
+bool Faults::look(World& world, const Facts& facts) {
+    for (std::size_t i = 0; !over_ && i < progress_.size(); ++i) {
+        if (!progress_[i].armed || !scenario_->timeline[i].when->holds(facts)) continue;
         progress_[i].armed = false;
         due(world, i);
+        return true;
     }
+    return false;
 }
 
 void Faults::due(World& world, std::size_t step) {
@@ -59,14 +76,32 @@ void Faults::due(World& world, std::size_t step) {
     }
 }
 
+void Faults::started(World& world, std::size_t step) {
+    if (progress_[step].started_at) return;
+    progress_[step].started_at = world.now();
+    if (!scenario_->timeline[step].gap) return;
+    const std::string name = scenario_->timeline[step].id + std::string{step_start};
+    world.marks.add_step(name);
+    for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
+        const Step& other = scenario_->timeline[i];
+        if (other.after != name) continue;
+        world.after(other.after_delay, [i](World& later) { later.faults.due(later, i); });
+    }
+}
+
 void Faults::done(World& world, std::size_t step) {
-    if (progress_[step].done++ > 0) return;
+    if (std::exchange(progress_[step].done, true)) return;
     const std::string& id = scenario_->timeline[step].id;
     world.marks.add_step(id);
+    const Duration took = world.now() - progress_[step].started_at.value_or(world.now());
+    const Duration left = Instant{scenario_->phases.chaos} - world.now();
     for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
         const Step& other = scenario_->timeline[i];
         if (other.after != id) continue;
-        world.after(other.after_delay, [i](World& later) { later.faults.due(later, i); });
+        // Files for 0.3.0 and earlier count the delay from the first target. They keep working.
+        Duration delay = other.after_delay;
+        if (delay > left && delay >= took) delay -= took;
+        world.after(delay, [i](World& later) { later.faults.due(later, i); });
     }
 }
 
@@ -74,12 +109,13 @@ void Faults::perform(World& world, std::size_t number) {
     const Step& step = scenario_->timeline[number];
     world.trace.event(world.now(), "timeline", static_cast<std::uint32_t>(number + 1), 0, 0,
                       step.id);
+    bool lacks_target = false, has_effect = true;
     switch (step.verb) {
         case Verb::partition:
-            perform_partition(world, step);
+            if (!perform_partition(world, step, lacks_target)) return;
             break;
         case Verb::heal:
-            world.network.heal();
+            world.network.heal_steps();
             break;
         case Verb::loss:
         case Verb::delay:
@@ -89,10 +125,7 @@ void Faults::perform(World& world, std::size_t number) {
             world.workload.register_again(world, step.job, step.count, step.broken, step.pool);
             break;
         case Verb::change_templates:
-            for (NodeProcess& node : world.nodes) {
-                node.change_templates(world, step.job, step.lasting.value_or(Duration{}),
-                                      step.broken);
-            }
+            has_effect = change_all_templates(world, step);
             break;
         case Verb::save_snapshot:
         case Verb::replace_servers:
@@ -126,48 +159,67 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::delete_namespace:
             if (!world.rollouts.wish(world, step)) return;
             break;
-        default: {
-            std::set<std::uint32_t> servers, nodes;
-            for (const auto& selector : step.targets) {
-                servers.merge(select_servers(world, selector));
-                nodes.merge(select_nodes(world, selector));
-            }
-            if (servers.empty() && nodes.empty()) return;  // nobody was meant: not done
-            perform_on_servers(world, step, {servers.begin(), servers.end()});
-            perform_on_nodes(world, step, {nodes.begin(), nodes.end()});
-        }
+        default:
+            return perform_on_targets(world, number);
     }
+    rounds_.finish_target(rounds_.begin(number, 1, lacks_target), has_effect);
     done(world, number);
 }
 
-void Faults::perform_on_servers(World& world, const Step& step,
-                                const std::vector<std::uint32_t>& servers) {
-    Duration later{};
-    for (const std::uint32_t server : servers) {
-        perform_on_server(world, step, server, later);
-        if (step.gap) later += *step.gap;
+// Servers take their turns beside nodes, each kind in the order of its numbers.
+void Faults::perform_on_targets(World& world, std::size_t number) {
+    const Step& step = scenario_->timeline[number];
+    bool lacks_target = false;
+    const std::set<Endpoint> endpoints = select_endpoints(world, step.targets, lacks_target);
+    if (endpoints.empty()) return;
+    const auto round = rounds_.begin(number, endpoints.size(), lacks_target);
+    const Duration gap = step.gap.value_or(Duration{});
+    const Endpoint first_node = world.endpoint_of_node(0);
+    std::vector<std::pair<Duration, Target>> turns;
+    Duration next_server{}, next_node{};
+    for (const Endpoint endpoint : endpoints) {
+        const bool is_node = endpoint >= first_node;
+        Duration& next = is_node ? next_node : next_server;
+        turns.emplace_back(next,
+                           Target{number, round, endpoint - (is_node ? first_node : 0), is_node});
+        if (next <= scenario_->phases.chaos) next += gap;  // later ones never come
+    }
+    std::ranges::stable_sort(turns, {}, &std::pair<Duration, Target>::first);
+    turns.back().second.is_last = true;
+    started(world, number);
+    for (const auto& turn : turns) {
+        const Target& target = turn.second;
+        if (turn.first == Duration{}) {
+            perform_on_target(world, target);
+            continue;
+        }
+        world.after(turn.first,
+                    [target](World& later) { later.faults.perform_on_target(later, target); });
     }
 }
 
-void Faults::perform_on_server(World& world, const Step& step, std::uint32_t server,
-                               Duration delay) {
-    if (delay.count() != 0) {
-        world.after(delay, [&step, server](World& later) {
-            if (!later.faults.over_)
-                later.faults.perform_on_server(later, step, server, Duration{});
-        });
-        return;
+void Faults::perform_on_target(World& world, const Target& target) {
+    if (over_) return;
+    const Step& step = scenario_->timeline[target.step];
+    if (target.is_node) {
+        perform_on_node(world, step, target);
+    } else {
+        perform_on_server(world, step, target);
     }
+    if (target.is_last) done(world, target.step);
+}
+
+void Faults::perform_on_server(World& world, const Step& step, const Target& target) {
+    const std::uint32_t server = target.number;
     ServerProcess& process = world.servers[server];
+    const bool affected = process.runs() || !needs_running_server(step.verb);
     switch (step.verb) {
         case Verb::crash:
         case Verb::kill:
-            keep_dead(world, server, step.restart);
-            crash(world, server, step.persist, step.restart);
+            crash_for(world, server, step.persist, step.restart);
             break;
         case Verb::stop:
-            stop(world, server, step.restart);
-            break;
+            return stop_server(world, step, target);
         case Verb::restart:
             dead_until_.erase(server);
             keep_dead(world, server, step.restart.value_or(Duration{}));
@@ -179,14 +231,7 @@ void Faults::perform_on_server(World& world, const Step& step, std::uint32_t ser
             break;
         case Verb::upgrade:
         case Verb::downgrade:
-            world.marks.add(step.verb == Verb::upgrade ? MarkName{"server.upgraded"}
-                                                       : MarkName{"server.downgraded"});
-            crash(world, server, step.persist, std::nullopt);
-            if (step.raft_protocol) process.configure_raft_protocol(*step.raft_protocol);
-            if (step.release) process.configure_release(*step.release);
-            if (step.acl) process.configure_acl(*step.acl);
-            if (step.level) process.configure_level(*step.level);
-            restart_server(world, server, step.restart.value_or(std::chrono::milliseconds{500}));
+            upgrade_server(world, step, server);
             break;
         case Verb::finalize:
             ask_about_level(world, server, finalize_request(), "upgrade.finalized");
@@ -210,32 +255,55 @@ void Faults::perform_on_server(World& world, const Step& step, std::uint32_t ser
             world.members.add(world, server);
             break;
         case Verb::move:
-            move(world, server, step.restart);
+            world.connections.begin(world);
+            if (step.restart) return stop_server(world, step, target);
+            process.move(world);
             break;
         case Verb::crash_after_append:
-            process.crash_after_next_append(step.restart.value_or(std::chrono::seconds{1}));
-            break;
+            append_crashes_.emplace(server, target);
+            return;
         default:
             break;
     }
+    rounds_.finish_target(target.round, affected);
 }
 
-void Faults::perform_on_nodes(World& world, const Step& step,
-                              const std::vector<std::uint32_t>& nodes) {
-    Duration later{};
-    for (const std::uint32_t node : nodes) {
-        perform_on_node(world, step, node, later);
-        if (step.gap) later += *step.gap;
-    }
+void Faults::upgrade_server(World& world, const Step& step, std::uint32_t server) {
+    world.marks.add(step.verb == Verb::upgrade ? MarkName{"server.upgraded"}
+                                               : MarkName{"server.downgraded"});
+    crash_for(world, server, step.persist, step.restart.value_or(std::chrono::milliseconds{500}));
+    ServerProcess& process = world.servers[server];
+    if (step.raft_protocol) process.configure_raft_protocol(*step.raft_protocol);
+    if (step.release) process.configure_release(*step.release);
+    if (step.acl) process.configure_acl(*step.acl);
+    if (step.level) process.configure_level(*step.level);
 }
 
-void Faults::perform_on_node(World& world, const Step& step, std::uint32_t node, Duration delay) {
-    if (delay.count() != 0) {
-        world.after(delay, [&step, node](World& later) {
-            if (!later.faults.over_) later.faults.perform_on_node(later, step, node, Duration{});
-        });
-        return;
+// The target is finished when the server is down. A handover may outlast the phase chaos.
+void Faults::stop_server(World& world, const Step& step, const Target& target) {
+    stop_in_order(world, target.number, [&step, target](World& later) {
+        later.faults.crash_for(later, target.number, Persist::all, step.restart);
+        if (step.verb == Verb::move) later.servers[target.number].move(later);
+        later.faults.rounds_.finish_target(target.round, true);
+    });
+}
+
+std::optional<Duration> Faults::take_append_crash(std::uint32_t server) {
+    std::optional<Duration> longest;
+    const auto [first, last] = append_crashes_.equal_range(server);
+    for (auto at = first; at != last; ++at) {
+        const Step& step = scenario_->timeline[at->second.step];
+        const Duration down = step.restart.value_or(std::chrono::seconds{1});
+        longest = std::max(longest.value_or(down), down);
+        rounds_.finish_target(at->second.round, true);
     }
+    append_crashes_.erase(first, last);
+    return longest;
+}
+
+void Faults::perform_on_node(World& world, const Step& step, const Target& target) {
+    const std::uint32_t node = target.number;
+    const bool affected = world.nodes[node].agent_runs() || step.verb != Verb::abandon_cluster;
     switch (step.verb) {
         case Verb::lose:
         case Verb::crash:
@@ -255,14 +323,15 @@ void Faults::perform_on_node(World& world, const Step& step, std::uint32_t node,
         case Verb::kill:
         case Verb::stop:
         case Verb::restart:
-            kill_agent(world, node, step.restart.value_or(std::chrono::seconds{1}));
+            if (step.verb == Verb::restart) agent_dead_until_.erase(node);
+            kill_agent_for(world, node, step.restart.value_or(std::chrono::seconds{1}));
             break;
         case Verb::upgrade:
         case Verb::downgrade:
             world.marks.add(step.verb == Verb::upgrade ? MarkName{"node.upgraded"}
                                                        : MarkName{"node.downgraded"});
+            kill_agent_for(world, node, step.restart.value_or(std::chrono::milliseconds{500}));
             world.nodes[node].configure_release(step.release.value_or(""));
-            kill_agent(world, node, step.restart.value_or(std::chrono::milliseconds{500}));
             break;
         case Verb::restart_engine:
             world.nodes[node].restart_engine(world, step.lasting.value_or(default_absence));
@@ -277,34 +346,38 @@ void Faults::perform_on_node(World& world, const Step& step, std::uint32_t node,
             world.nodes[node].fill_disk(world, step.lasting.value_or(default_absence));
             break;
         case Verb::move:
-            move_node(world, node, step.restart);
+            if (step.restart) kill_agent_for(world, node, *step.restart);
+            world.nodes[node].move(world);
             break;
         default:
             break;
     }
+    rounds_.finish_target(target.round, affected);
 }
 
-void Faults::perform_partition(World& world, const Step& step) {
-    if (!step.from.empty()) {
-        cut(world, select_endpoints(world, step.from), select_endpoints(world, step.to), true,
-            step.lasting);
-        return;
+bool Faults::perform_partition(World& world, const Step& step, bool& lacks_target) {
+    std::set<Endpoint> inside =
+        select_endpoints(world, step.one_way() ? step.from : step.targets, lacks_target);
+    std::set<Endpoint> outside = select_endpoints(world, step.to, lacks_target);
+    if (!step.one_way()) {
+        outside.clear();
+        for (Endpoint one = 0; one < world.servers.size() + world.nodes.size(); ++one) {
+            if (!inside.contains(one)) outside.insert(one);
+        }
     }
-    const std::set<Endpoint> inside = select_endpoints(world, step.targets);
-    std::set<Endpoint> outside;
-    for (Endpoint endpoint = 0; endpoint < world.servers.size() + world.nodes.size(); ++endpoint) {
-        if (!inside.contains(endpoint)) outside.insert(endpoint);
-    }
-    cut(world, inside, outside, false, step.lasting);
+    if (inside.empty() || outside.empty()) return false;
+    cut(world, std::move(inside), std::move(outside), step.one_way(), step.lasting);
+    return true;
 }
 
 void Faults::perform_disturbance(World& world, const Step& step) {
-    const Chance loss = step.verb == Verb::loss ? step.chance : Chance{};
-    const Duration extra = step.distribution ? step.distribution->high : Duration{};
-    world.network.disturb(loss, {}, {}, extra);
-    if (step.lasting) {
-        world.after(*step.lasting, [](World& later) { later.network.disturb({}, {}, {}, {}); });
-    }
+    const Distribution delay = step.distribution.value_or(Distribution{});
+    // Of an exponential, `high` is only the part of the mean above the minimum.
+    const Duration base = delay.kind == Distribution::Kind::exponential ? delay.low : Duration{};
+    const auto id =
+        world.network.add_disturbance({.loss = step.chance, .delay = base + delay.high});
+    if (!step.lasting) return;
+    world.after(*step.lasting, [id](World& later) { later.network.remove_disturbance(id); });
 }
 
 // ---- deeds
@@ -326,6 +399,12 @@ void Faults::crash(World& world, std::uint32_t server, Persist persist,
     if (restart_after) restart_server(world, server, *restart_after);
 }
 
+void Faults::crash_for(World& world, std::uint32_t server, Persist persist,
+                       std::optional<Duration> restart_after) {
+    keep_dead(world, server, restart_after);
+    crash(world, server, persist, restart_after);
+}
+
 // As an agent stops that is told to: a leader sees to it first that there is another one.
 void Faults::stop_in_order(World& world, std::uint32_t server, std::function<void(World&)> then) {
     world.requests.ask(world, std::nullopt, server, step_aside_request(), stop_patience,
@@ -337,13 +416,6 @@ void Faults::stop_in_order(World& world, std::uint32_t server, std::function<voi
                        });
 }
 
-void Faults::stop(World& world, std::uint32_t server, std::optional<Duration> restart_after) {
-    stop_in_order(world, server, [server, restart_after](World& later) {
-        later.faults.keep_dead(later, server, restart_after);
-        later.faults.crash(later, server, Persist::all, restart_after);
-    });
-}
-
 void Faults::move(World& world, std::uint32_t server, std::optional<Duration> restart_after) {
     world.connections.begin(world);
     if (!restart_after) return world.servers[server].move(world);
@@ -351,11 +423,6 @@ void Faults::move(World& world, std::uint32_t server, std::optional<Duration> re
         later.faults.crash(later, server, Persist::all, restart_after);
         later.servers[server].move(later);
     });
-}
-
-void Faults::move_node(World& world, std::uint32_t node, std::optional<Duration> restart_after) {
-    if (restart_after) kill_agent(world, node, *restart_after);
-    world.nodes[node].move(world);
 }
 
 // What became of it is a mark: the name, or the name and ".refused".
@@ -378,17 +445,28 @@ void Faults::restart_server(World& world, std::uint32_t server, Duration delay) 
 void Faults::lose_node(World& world, std::uint32_t node, std::optional<Duration> back_after) {
     world.nodes[node].lose(world);
     if (!back_after) return;
-    world.after(*back_after, [node](World& later) {
-        if (later.faults.stays_dead(later, later.endpoint_of_node(node))) return;
-        later.nodes[node].start(later);
-    });
+    world.after(*back_after, [node](World& later) { later.faults.start_machine(later, node); });
+}
+
+void Faults::start_machine(World& world, std::uint32_t node) {
+    if (stays_dead(world, world.endpoint_of_node(node))) return;
+    const Instant until = agent_dead_until_[node];
+    if (until <= world.now()) return world.nodes[node].start(world);
+    world.at(until, [node](World& later) { later.faults.start_machine(later, node); });
 }
 
 void Faults::kill_agent(World& world, std::uint32_t node, Duration back_after) {
     world.nodes[node].kill_agent(world);
     world.after(back_after, [node](World& later) {
-        if (!later.nodes[node].lost()) later.nodes[node].start(later);
+        const bool is_held = later.now() < later.faults.agent_dead_until_[node];
+        if (!is_held && !later.nodes[node].lost()) later.nodes[node].start(later);
     });
+}
+
+void Faults::kill_agent_for(World& world, std::uint32_t node, Duration back_after) {
+    Instant& until = agent_dead_until_[node];
+    until = std::max(until, world.now() + back_after);
+    kill_agent(world, node, back_after);
 }
 
 void Faults::cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
@@ -411,117 +489,6 @@ void Faults::heal(World& world) {
 void Faults::freeze(World& world, std::uint32_t server) {
     world.servers[server].crash(world, Persist::any);
     frozen_.insert(server);
-}
-
-std::vector<std::string> Faults::never_done() const {
-    std::vector<std::string> ids;
-    for (std::size_t i = 0; i < progress_.size(); ++i) {
-        if (progress_[i].done == 0) ids.push_back(scenario_->timeline[i].id);
-    }
-    return ids;
-}
-
-// ---- selectors
-
-std::set<std::uint32_t> Faults::select_servers(World& world, const Selector& selector) {
-    using Kind = Selector::Kind;
-    std::vector<std::uint32_t> running, all, followers;
-    const ServerProcess* const leader = world.leader();
-    for (const auto& server : world.servers) {
-        all.push_back(server.number());
-        if (!server.runs()) continue;
-        running.push_back(server.number());
-        if (&server != leader) followers.push_back(server.number());
-    }
-    const std::size_t majority = all.size() / 2 + 1;
-    const auto first = [](const std::vector<std::uint32_t>& list, std::size_t count) {
-        return std::set<std::uint32_t>{
-            list.begin(), list.begin() + static_cast<std::ptrdiff_t>(std::min(count, list.size()))};
-    };
-    switch (selector.kind) {
-        case Kind::leader:
-            return leader == nullptr ? std::set<std::uint32_t>{} : std::set{leader->number()};
-        case Kind::follower:
-            if (leader == nullptr || followers.size() < selector.number) return {};
-            return {followers[selector.number - 1]};
-        case Kind::server:
-            return selector.number <= all.size() ? std::set{selector.number - 1}
-                                                 : std::set<std::uint32_t>{};
-        case Kind::server_of_release:
-        case Kind::follower_of_release: {
-            const auto& among = selector.kind == Kind::follower_of_release ? followers : running;
-            const auto found = std::ranges::find_if(among, [&](std::uint32_t one) {
-                return world.servers[one].release() == selector.release;
-            });
-            return found == among.end() ? std::set<std::uint32_t>{} : std::set{*found};
-        }
-        case Kind::servers:
-            return first(all, all.size());
-        // The minority holds the leader: that is the interesting half.
-        case Kind::minority: {
-            auto chosen = first(followers, all.size() - majority - (leader == nullptr ? 0 : 1));
-            if (leader != nullptr && all.size() > 2) chosen.insert(leader->number());
-            return chosen;
-        }
-        case Kind::majority:
-            return first(followers, majority);
-        case Kind::random_server: {
-            std::set<std::uint32_t> chosen;
-            while (!running.empty() &&
-                   chosen.size() <
-                       std::min<std::size_t>(std::max(1U, selector.number), running.size())) {
-                chosen.insert(running[prng_.below(running.size())]);
-            }
-            return chosen;
-        }
-        default:
-            return {};
-    }
-}
-
-std::set<std::uint32_t> Faults::select_nodes(World& world, const Selector& selector) {
-    using Kind = Selector::Kind;
-    std::set<std::uint32_t> chosen;
-    if (selector.kind == Kind::node && selector.number <= world.nodes.size())
-        chosen.insert(selector.number - 1);
-    if (selector.kind == Kind::random_node && !world.nodes.empty()) {
-        chosen.insert(static_cast<std::uint32_t>(prng_.below(world.nodes.size())));
-    }
-    if (selector.kind == Kind::nodes) {
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            if (!selector.pool.empty() && world.nodes[node].pool() != selector.pool) continue;
-            if (selector.number != 0 && chosen.size() == selector.number) break;
-            chosen.insert(node);
-        }
-    }
-    if (selector.kind == Kind::datacenter || selector.kind == Kind::rack) {
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            const NodeProcess& one = world.nodes[node];
-            const std::string& place = selector.kind == Kind::rack ? one.rack() : one.datacenter();
-            if (place == selector.place) chosen.insert(node);
-        }
-    }
-    if (selector.kind != Kind::holder) return chosen;
-    const ServerProcess* const server = world.most_advanced();
-    if (server == nullptr) return chosen;
-    const std::string name = selector.job + ".group[" + std::to_string(selector.number) + "]";
-    for (const auto& row : server->view().allocations_of(world.key_of(selector.job))) {
-        if (row->terminal() || row->body.name() != name) continue;
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            if (world.nodes[node].id() == row->node_id) chosen.insert(node);
-        }
-    }
-    return chosen;
-}
-
-std::set<Endpoint> Faults::select_endpoints(World& world, const std::vector<Selector>& selectors) {
-    std::set<Endpoint> chosen;
-    for (const auto& selector : selectors) {
-        for (const std::uint32_t server : select_servers(world, selector)) chosen.insert(server);
-        for (const std::uint32_t node : select_nodes(world, selector))
-            chosen.insert(world.endpoint_of_node(node));
-    }
-    return chosen;
 }
 
 }  // namespace drover::sim

@@ -1,6 +1,7 @@
 #include "sim/network.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace drover::sim {
 
@@ -44,11 +45,19 @@ Prng& Network::stream(Endpoint from, Endpoint to) {
 
 Duration Network::draw_delay(const LinkOptions& link, Prng& prng) {
     Duration delay = link.delay.draw(prng);
-    if (extra_delay_.count() != 0) {
-        ++counts_.slowed;
-        delay += prng.between(Duration{}, extra_delay_);
+    // Later than the end of any run, and far from an overflow.
+    constexpr Duration extra_max = std::chrono::hours{24 * 365};
+    std::optional<Duration> extra;
+    for (const auto& [id, one] : disturbances_) {
+        if (one.delay.count() == 0) continue;
+        const Duration drawn = prng.between(Duration{}, std::min(one.delay, extra_max));
+        extra = std::min(extra.value_or(Duration{}) + drawn, extra_max);
     }
-    if (link.reorder.happens(prng) || extra_reorder_.happens(prng)) {
+    if (extra) {
+        ++counts_.slowed;
+        delay += *extra;
+    }
+    if (link.reorder.happens(prng) || disturbed_by(&Disturbance::reorder, prng)) {
         ++counts_.reordered;
         delay *= static_cast<std::int64_t>(prng.between(std::uint64_t{2}, std::uint64_t{10}));
     }
@@ -63,14 +72,17 @@ Arrivals Network::send(Endpoint from, Endpoint to) {
     }
     const LinkOptions& link = options(from, to);
     Prng& prng = stream(from, to);
-    if (link.loss.happens(prng) || extra_loss_.happens(prng)) {
+    if (link.loss.happens(prng) || disturbed_by(&Disturbance::loss, prng)) {
         ++counts_.lost;
         return {};
     }
-    Arrivals arrivals{draw_delay(link, prng)};
-    if (link.duplicate.happens(prng) || extra_duplicate_.happens(prng)) {
+    const bool is_distant = from < server_count_ && to < server_count_ &&
+                            (from == distant_server_ || to == distant_server_);
+    const Duration distance = is_distant ? distance_ : Duration{};
+    Arrivals arrivals{draw_delay(link, prng) + distance};
+    if (link.duplicate.happens(prng) || disturbed_by(&Disturbance::duplicate, prng)) {
         ++counts_.duplicated;
-        arrivals.add(draw_delay(link, prng));
+        arrivals.add(draw_delay(link, prng) + distance);
     }
     return arrivals;
 }
@@ -90,16 +102,30 @@ Network::CutId Network::add_cut(std::set<Endpoint> from, std::set<Endpoint> to, 
 
 void Network::remove_cut(CutId id) { cuts_.erase(id); }
 
-void Network::heal() {
-    cuts_.clear();
-    disturb({}, {}, {}, {});
+Network::DisturbanceId Network::add_disturbance(const Disturbance& disturbance) {
+    disturbances_.emplace(next_disturbance_, disturbance);
+    return next_disturbance_++;
 }
 
-void Network::disturb(Chance loss, Chance duplicate, Chance reorder, Duration extra_delay) {
-    extra_loss_ = loss;
-    extra_duplicate_ = duplicate;
-    extra_reorder_ = reorder;
-    extra_delay_ = extra_delay;
+bool Network::disturbed_by(Chance Disturbance::*fault, Prng& prng) const {
+    return std::any_of(disturbances_.begin(), disturbances_.end(),
+                       [&](const auto& entry) { return (entry.second.*fault).happens(prng); });
+}
+
+void Network::set_distant(Endpoint server, Duration delay) {
+    distant_server_ = server;
+    distance_ = delay;
+}
+
+void Network::heal_steps() {
+    cuts_.clear();
+    std::erase_if(disturbances_, [](const auto& entry) { return !entry.second.of_swarm; });
+}
+
+void Network::heal() {
+    cuts_.clear();
+    disturbances_.clear();
+    distance_ = {};
 }
 
 }  // namespace drover::sim

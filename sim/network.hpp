@@ -56,10 +56,23 @@ public:
     using CutId = std::uint64_t;
     CutId add_cut(std::set<Endpoint> from, std::set<Endpoint> to, bool one_way);
     void remove_cut(CutId id);
-    void heal();  // no cut and no disturbance is left
 
-    // Disturbances on top of what the scenario's world has; for swarm and timeline.
-    void disturb(Chance loss, Chance duplicate, Chance reorder, Duration extra_delay);
+    // A fault on top of the scenario's links. Each one acts on a message by itself, so they add up.
+    struct Disturbance {
+        Chance loss{}, duplicate{}, reorder{};
+        Duration delay{};  // a message takes up to so much longer
+        bool of_swarm{};
+    };
+    using DisturbanceId = std::uint64_t;
+    DisturbanceId add_disturbance(const Disturbance& disturbance);
+    void remove_disturbance(DisturbanceId id) { disturbances_.erase(id); }
+    // Messages between this server and the other servers take so much longer.
+    void set_distant(Endpoint server, Duration delay);
+
+    // Ends all cuts, and the disturbances of the timeline.
+    void heal_steps();
+    // Ends every fault.
+    void heal();
 
     struct Counts {
         std::uint64_t sent{}, lost{}, duplicated{}, reordered{}, cut{}, slowed{};
@@ -75,13 +88,16 @@ private:
     [[nodiscard]] Prng new_stream(Endpoint from, Endpoint to) const;
     Prng& stream(Endpoint from, Endpoint to);
     Duration draw_delay(const LinkOptions& link, Prng& prng);
+    bool disturbed_by(Chance Disturbance::*fault, Prng& prng) const;
 
     Prng root_;
     LinkOptions servers_, clients_;
     std::uint32_t server_count_;
     std::map<std::pair<Endpoint, Endpoint>, LinkOptions> far_;
-    Chance extra_loss_, extra_duplicate_, extra_reorder_;
-    Duration extra_delay_{};
+    std::map<DisturbanceId, Disturbance> disturbances_;
+    DisturbanceId next_disturbance_{1};
+    Endpoint distant_server_{};
+    Duration distance_{};
     std::vector<Prng> server_streams_;                       // of links between servers, row by row
     std::map<std::pair<Endpoint, Endpoint>, Prng> streams_;  // of the others, from their first use
     std::map<CutId, Cut> cuts_;

@@ -33,6 +33,8 @@ bool NodeProcess::answers(const Uuid& allocation, Instant now) const {
 
 void NodeProcess::fail_checks(World& world, Duration lasting) {
     checks_fail_until_ = std::max(checks_fail_until_, world.now() + lasting);
+    ++world.census.task_changes;
+    world.note_probe_change(checks_fail_until_);
     world.trace.event(world.now(), "node.checks_fail", number_ + 1, running_);
 }
 

@@ -76,6 +76,7 @@ void NodeProcess::start(World& world) {
     }
     engine_.emplace(std::move(*engine));
     ++agent_incarnation_;
+    world.census.add_agents(release_, 1);
     wake_at_.reset();
     server_ = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
     world.trace.event(world.now(), "node.started", number_ + 1, agent_incarnation_);
@@ -85,6 +86,7 @@ void NodeProcess::start(World& world) {
 void NodeProcess::kill_agent(World& world) {
     if (!agent_runs()) return;
     engine_.reset();
+    world.census.add_agents(release_, -1);
     data_.fetching.clear();
     waiting_.clear();
     ++agent_incarnation_;
@@ -110,6 +112,9 @@ void NodeProcess::lose(World& world) {
     kill_agent(world);
     lost_ = true;
     ++machine_incarnation_;
+    for (const auto& [key, task] : tasks_) {
+        if (task.running) world.census.add_tasks(task.job, -1);
+    }
     tasks_.clear();
     networks_.clear();
     running_ = 0;
@@ -210,7 +215,10 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
                   destroyed_at_[one.key] = world.now();
                   const auto task = tasks_.find(one.key);
                   if (task == tasks_.end()) return;
-                  if (task->second.running) --running_;
+                  if (task->second.running) {
+                      --running_;
+                      world.census.add_tasks(task->second.job, -1);
+                  }
                   tasks_.erase(task);
               },
               [&](client::RunProbe& one) { run_probe(world, one); },

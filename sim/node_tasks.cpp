@@ -125,8 +125,11 @@ void NodeProcess::task_starts(World& world, const Order& order) {
     if (fresh) {
         ++next_task_;
         ++running_;
+        world.census.add_tasks(task->second.job, 1);
         task->second.ready_at = world.now() + order.ready_after;
         if (order.hangs_after) task->second.hangs_at = world.now() + *order.hangs_after;
+        world.note_probe_change(task->second.ready_at);
+        if (order.hangs_after) world.note_probe_change(task->second.hangs_at);
         world.marks.add("task.started");
         world.trace.event(world.now(), "task.started", number_ + 1, fingerprint(handle_text(key)),
                           key.attempt);
@@ -165,6 +168,7 @@ void NodeProcess::task_ends(World& world, const client::TaskKey& key, std::uint6
     task->second.running = false;
     task->second.status = status;
     --running_;
+    world.census.add_tasks(task->second.job, -1);
     world.marks.add(status.signal != 0      ? MarkName{"task.stopped"}
                     : status.exit_code == 0 ? MarkName{"task.completed"}
                                             : MarkName{"task.failed"});

@@ -13,8 +13,9 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/placement_batch.hpp"
+#include "engine/schema/task.pb.h"
 #include "sim/bookkeeping.hpp"
-#include "sim/job_builder.hpp"
+#include "sim/stored_job.hpp"
 #include "sim/world.hpp"
 
 namespace drover::sim {
@@ -128,29 +129,30 @@ void PlacementChecker::check(World& world, const state::StateView& view,
         nodes.insert(row->node_id);
     }
     if (!checks.capacity) return;
-    const auto& jobs = world.scenario.jobs;
-    const auto anyone_asks = [&](std::uint32_t JobLoad::*what) {
-        return std::any_of(jobs.begin(), jobs.end(),
-                           [&](const JobLoad& load) { return load.*what > 0; });
-    };
-    const bool devices = anyone_asks(&JobLoad::devices), cores = anyone_asks(&JobLoad::cores);
     for (const Uuid& node : nodes) {
         check_capacity(world, view, node);
-        if (devices) check_devices(world, view, node);
-        if (cores) check_cores(world, view, node);
+        if (needed(world).devices) check_devices(world, view, node);
+        if (needed(world).cores) check_cores(world, view, node);
     }
 }
 
-const JobLoad* PlacementChecker::load_of(const World& world, const std::string& job) {
-    const auto& all = world.scenario.jobs;
-    if (loads_.empty()) {
-        for (std::size_t i = 0; i < all.size(); ++i) loads_.try_emplace(all[i].id, i);
+const PlacementChecker::Needed& PlacementChecker::needed(const World& world) {
+    if (needed_) return *needed_;
+    Needed any;
+    for (const JobLoad& load : world.scenario.jobs) {
+        any.devices = any.devices || load.devices > 0;
+        any.cores = any.cores || load.cores > 0;
+        any.alone = any.alone || (load.disconnect && load.disconnect->stop_on_client_after);
     }
-    const auto found = loads_.find(job);
-    return found == loads_.end() ? nullptr : &all[found->second];
+    return needed_.emplace(any);
 }
 
 namespace {
+
+// Of the allocation's own version of the job. A simulated group has one task.
+const schema::Resources& resources_asked_by(const state::AllocationRow& row) {
+    return group_named(*row.job, row.body.task_group())->tasks(0).resources();
+}
 
 bool is_canary(const state::StateView& view, const state::AllocationRow& row) {
     if (row.body.deployment_id().empty()) return false;
@@ -192,7 +194,7 @@ void PlacementChecker::check_names(World& world, const state::StateView& view,
                                       "\" at index " + std::to_string(checked_index_));
 }
 
-// Whoever has been taken back is the only one of its name.
+// Whoever has been taken back is the only one of its name; for a system job, on its node.
 void PlacementChecker::check_return(World& world, const state::StateView& view,
                                     const state::AllocationRow& row) {
     if (row.body.alloc_states().size() < 2 || is_out_of_reach(row)) return;
@@ -200,6 +202,7 @@ void PlacementChecker::check_return(World& world, const state::StateView& view,
     for (const auto& other : view.allocations_of(state::job_of(row))) {
         if (other->id == row.id || other->terminal() || is_out_of_reach(*other)) continue;
         if (other->body.name() != row.body.name()) continue;
+        if (runs_on_every_node(*row.job) && other->node_id != row.node_id) continue;
         if (one_tries_to_replace_the_other(view, row.id, other->id)) continue;
         world.fail("no-double-place", "allocation " + row.id.text() +
                                           " came back and was kept, beside " + other->id.text() +
@@ -223,7 +226,7 @@ void PlacementChecker::check_capacity(World& world, const state::StateView& view
                                std::to_string(usage.memory_mb) + " MiB");
 }
 
-// Each asked for as many as the scenario says, got them, and got them alone.
+// Each asked for as many as its job says, got them, and got them alone.
 void PlacementChecker::check_devices(World& world, const state::StateView& view, const Uuid& id) {
     const auto node = view.node(id);
     if (!node) return;
@@ -234,8 +237,7 @@ void PlacementChecker::check_devices(World& world, const state::StateView& view,
         }
     }
     for (const auto& row : view.allocations_on(id)) {
-        const JobLoad* const load = load_of(world, std::string{row->body.job_id()});
-        if (row->terminal() || load == nullptr) continue;
+        if (row->terminal()) continue;
         std::uint32_t given = 0;
         const auto resources = row->body.allocated_resources();
         for (const auto& task : resources.tasks()) {
@@ -249,10 +251,12 @@ void PlacementChecker::check_devices(World& world, const state::StateView& view,
                 }
             }
         }
-        if (given == load->devices) continue;
+        std::uint64_t asked = 0;
+        for (const auto& device : resources_asked_by(*row).devices()) asked += device.count();
+        if (given == asked) continue;
         world.fail("devices", "allocation " + std::string{row->body.name()} + " has " +
                                   std::to_string(given) + " devices instead of " +
-                                  std::to_string(load->devices));
+                                  std::to_string(asked));
     }
 }
 
@@ -262,9 +266,10 @@ namespace {
 using FreeCores = std::map<std::uint32_t, const schema::Core*>;
 
 // What is wrong with the cores of an allocation; takes them from the free ones.
-std::string fault_of_cores(const schema::AllocatedResources& resources, const JobLoad& load,
-                           std::uint32_t memory_nodes, FreeCores& free) {
-    std::uint32_t given = 0;
+std::string fault_of_cores(const schema::AllocatedResources& resources,
+                           const schema::Resources& asked, std::uint32_t memory_nodes,
+                           FreeCores& free) {
+    std::int32_t given = 0;
     std::set<std::uint32_t> used;  // memory nodes, by cores and devices
     for (const auto& task : resources.tasks()) {
         std::int64_t mhz = 0;
@@ -278,7 +283,7 @@ std::string fault_of_cores(const schema::AllocatedResources& resources, const Jo
             used.insert(found->second->node_id());
             free.erase(found);
         }
-        if (load.cores > 0 && task.cpu().cpu_shares() != mhz) {
+        if (asked.cores() > 0 && task.cpu().cpu_shares() != mhz) {
             return std::to_string(task.cpu().cpu_shares()) + " MHz with cores of " +
                    std::to_string(mhz);
         }
@@ -290,16 +295,16 @@ std::string fault_of_cores(const schema::AllocatedResources& resources, const Jo
             }
         }
     }
-    if (given != load.cores) {
-        return std::to_string(given) + " cores instead of " + std::to_string(load.cores);
+    if (given != asked.cores()) {
+        return std::to_string(given) + " cores instead of " + std::to_string(asked.cores());
     }
-    const bool scattered = load.numa == "require" && used.size() > 1;
+    const bool scattered = asked.numa().affinity() == "require" && used.size() > 1;
     return scattered ? "cores and devices of several memory nodes" : "";
 }
 
 }  // namespace
 
-// Each has as many as the scenario says and has them alone, with their share of the CPU; and where
+// Each has as many as its job says and has them alone, with their share of the CPU; and where
 // it asked for that, all from one memory node.
 void PlacementChecker::check_cores(World& world, const state::StateView& view, const Uuid& id) {
     const auto node = view.node(id);
@@ -310,10 +315,9 @@ void PlacementChecker::check_cores(World& world, const state::StateView& view, c
         if (!core.disable()) free[core.id()] = &core;
     }
     for (const auto& row : view.allocations_on(id)) {
-        const JobLoad* const load = load_of(world, std::string{row->body.job_id()});
-        if (row->terminal() || load == nullptr) continue;
+        if (row->terminal()) continue;
         const std::string fault =
-            fault_of_cores(row->body.allocated_resources(), *load,
+            fault_of_cores(row->body.allocated_resources(), resources_asked_by(*row),
                            static_cast<std::uint32_t>(topology.nodes_size()), free);
         if (fault.empty()) continue;
         world.fail("cores", "allocation " + std::string{row->body.name()} + " on node " +
@@ -321,17 +325,14 @@ void PlacementChecker::check_cores(World& world, const state::StateView& view, c
     }
 }
 
-// Against what the scenario says of jobs and nodes, not against the constraints as they are stored.
+// Against the allocation's own version of the job, without the scheduler's code.
 void PlacementChecker::check_constraints(World& world, const state::StateView& view,
                                          const state::AllocationRow& row) {
-    const JobLoad* const load = load_of(world, std::string{row.body.job_id()});
     const auto node = view.node(row.node_id);
-    if (load == nullptr || !node) return;
-    const bool wrong_kind = !load->node_kind.empty() && node->node_class() != load->node_kind;
-    const bool shared = load->distinct_hosts && ledger_.count(load->id, row.node_id) > 1;
-    const std::string& pool = world.workload.pool(*load, revision_of(*row.job));
-    const bool in_pool = pool == "all" || node->node_pool() == pool;
-    if (!wrong_kind && !shared && in_pool) return;
+    if (!node) return;
+    const bool shared =
+        needs_distinct_hosts(*row.job) && ledger_.count(row.job->id(), row.node_id) > 1;
+    if (!shared && allows_node(*row.job, *node)) return;
     world.fail("constraints", "allocation " + std::string{row.body.name()} + " stands on node " +
                                   row.node_id.text() +
                                   (shared ? " beside another one of its job"
@@ -355,10 +356,7 @@ void PlacementChecker::check_preemption(World& world, const state::StateView& vi
 
 // Clients out of reach stop these by themselves: whatever runs in their place comes after that.
 void PlacementChecker::check_alone(World& world, const schema::Allocation& allocation) {
-    const JobLoad* const load = load_of(world, allocation.job_id());
-    const bool alone =
-        load != nullptr && load->disconnect && load->disconnect->stop_on_client_after;
-    const ServerProcess* const server = alone ? world.most_advanced() : nullptr;
+    const ServerProcess* const server = needed(world).alone ? world.most_advanced() : nullptr;
     if (server == nullptr) return;
     for (const auto& node : world.nodes) {
         for (const auto& task : node.running_tasks()) {
@@ -367,6 +365,9 @@ void PlacementChecker::check_alone(World& world, const schema::Allocation& alloc
             // What is replaced in order may overlap for as long as it takes to stop.
             if (!other || other->client_status != state::ClientStatus::lost) continue;
             if (other->body.name() != allocation.name()) continue;
+            if (runs_on_every_node(*other->job)) continue;  // one name on each node
+            const auto* const group = group_named(*other->job, allocation.task_group());
+            if (group == nullptr || group->disconnect().stop_on_client_after() == 0) continue;
             world.fail("alone", "a task of " + allocation.name() +
                                     " was started while another one of " +
                                     "that name still runs on node " + node.id().text());

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -57,7 +58,11 @@ private:
                            const state::AllocationRow& row);
     static void check_preemption(World& world, const state::StateView& view,
                                  const state::AllocationRow& evicted);
-    [[nodiscard]] const JobLoad* load_of(const World& world, const std::string& job);
+    // Which checks have anything to judge in this scenario; the others cost time in a large one.
+    struct Needed {
+        bool devices{}, cores{}, alone{};
+    };
+    const Needed& needed(const World& world);
 
     std::uint64_t checked_index_{0};  // of the allocations table, over all servers
     PlacementLedger ledger_;
@@ -65,7 +70,7 @@ private:
     // Only what an entry names is looked at once it is applied, and everything in the end: a large
     // world would spend its time here.
     std::map<std::uint64_t, std::map<std::uint64_t, std::vector<Uuid>>> noted_;  // index, term
-    std::map<std::string, std::size_t> loads_;                                   // by job
+    std::optional<Needed> needed_;
 };
 
 }  // namespace drover::sim

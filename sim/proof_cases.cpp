@@ -48,6 +48,10 @@ constexpr int template_interval_s = 10;
 constexpr int first_turn_s = 8;
 constexpr int pause_s = 6;  // between two turns: enough to elect a leader and to catch up
 
+// Agents restart a second apart, or closer together where all would take longer than this.
+constexpr int agents_span_max_ms = 20'000;
+constexpr int agents_spare_s = 4;  // what a pause leaves for the span, beside the last restart
+
 std::uint32_t level_of(const std::string& release) {
     return release == "HEAD" ? state::newest_level : level_of_release(release);
 }
@@ -55,12 +59,12 @@ std::uint32_t level_of(const std::string& release) {
 // The steps of one way, one after the other.
 class Story {
 public:
-    explicit Story(const Proof& proof) : proof_{proof} {}
+    Story(const Proof& proof, std::size_t nodes) : proof_{proof}, nodes_{static_cast<int>(nodes)} {}
 
     Story& up(const std::string& target) { return change("upgrade", target, proof_.to); }
     Story& back(const std::string& target) { return change("downgrade", target, proof_.from); }
-    Story& agents_up() { return change("upgrade", "node(all)", proof_.to, "1s"); }
-    Story& agents_back() { return change("downgrade", "node(all)", proof_.from, "1s"); }
+    Story& agents_up() { return change_agents("upgrade", proof_.to); }
+    Story& agents_back() { return change_agents("downgrade", proof_.from); }
     Story& fault(const std::string& verb, const std::string& target, const std::string& restart,
                  int delay_s = 1) {
         YAML::Node step;
@@ -76,6 +80,7 @@ public:
         at_s_ += seconds;
         return *this;
     }
+    // Ends the way. Agents that still run the old release come last.
     Story& finalize() {
         YAML::Node step;
         step["id"] = "finalize";
@@ -84,15 +89,23 @@ public:
         step["target"] = "leader";
         steps_.push_back(step);
         at_s_ += pause_s;
-        finalized_ = true;
-        return *this;
+        if (nodes_ == 0 || are_agents_new_) return wait(pause_s);
+        return agents_up();
     }
 
     [[nodiscard]] const YAML::Node& steps() const { return steps_; }
-    [[nodiscard]] int end_s() const { return at_s_ + pause_s; }
-    [[nodiscard]] bool finalized() const { return finalized_; }
+    [[nodiscard]] int end_s() const { return at_s_; }
+    [[nodiscard]] int nodes() const { return nodes_; }
 
 private:
+    // The next step waits until the last agent is back.
+    Story& change_agents(const std::string& verb, const std::string& release) {
+        const int gap_ms = std::min(1000, agents_span_max_ms / nodes_);
+        const int span_s = (gap_ms * (nodes_ - 1) + 999) / 1000;
+        are_agents_new_ = release == proof_.to;
+        change(verb, "node(all)", release, std::to_string(gap_ms) + "ms");
+        return wait(std::max(0, span_s - agents_spare_s));
+    }
     Story& change(const std::string& verb, const std::string& target, const std::string& release,
                   const std::string& gap = {}) {
         YAML::Node step;
@@ -109,9 +122,10 @@ private:
     }
 
     const Proof& proof_;
+    int nodes_;
     YAML::Node steps_;
     int at_s_ = first_turn_s;
-    bool finalized_ = false;
+    bool are_agents_new_ = false;
 };
 
 std::string server(std::size_t number) { return "server(" + std::to_string(number) + ")"; }
@@ -150,10 +164,12 @@ public:
         }
         file["phases"].push_back(
             YAML::Load("{name: chaos, for: " + std::to_string(story.end_s()) + "s}"));
-        if (story.finalized()) {
-            file["check"]["eventually"] = as_list(file["check"]["eventually"]);
-            file["check"]["eventually"].push_back("cluster.level == " +
-                                                  std::to_string(level_of(proof_.to)));
+        file["check"]["eventually"] = as_list(file["check"]["eventually"]);
+        for (const std::string& condition :
+             {"cluster.level == " + std::to_string(level_of(proof_.to)),
+              "servers.of_release(" + proof_.to + ") == " + std::to_string(servers),
+              "nodes.of_release(" + proof_.to + ") == " + std::to_string(story.nodes())}) {
+            file["check"]["eventually"].push_back(condition);
         }
         YAML::Emitter out;
         out << file;
@@ -174,8 +190,8 @@ private:
 
 class Ways {
 public:
-    Ways(const Proof& proof, Writer& writer, std::size_t servers, bool has_nodes)
-        : proof_{proof}, writer_{writer}, servers_{servers}, has_nodes_{has_nodes} {}
+    Ways(const Proof& proof, Writer& writer, std::size_t servers, std::size_t nodes)
+        : proof_{proof}, writer_{writer}, servers_{servers}, nodes_{nodes} {}
 
     Result<void> write() {
         using Part = Result<void> (Ways::*)();
@@ -190,7 +206,7 @@ public:
     Result<void> every_turn_of_the_leader() {
         const std::string old = "release=" + proof_.from + ")";
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            Story story{proof_};
+            Story story{proof_, nodes_};
             for (std::size_t i = 1; i <= servers_; ++i) {
                 story.up(i < turn ? "follower(" + old : i == turn ? "leader" : "server(" + old);
             }
@@ -210,7 +226,7 @@ private:
         std::vector<std::size_t> order(servers_);
         std::iota(order.begin(), order.end(), 1);
         do {
-            Story story{proof_};
+            Story story{proof_, nodes_};
             std::string name = "servers in the order";
             for (const std::size_t one : order) {
                 story.up(server(one));
@@ -223,7 +239,7 @@ private:
 
     Result<void> crashes() {
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            Story story{proof_};
+            Story story{proof_, nodes_};
             for (std::size_t i = 1; i <= servers_; ++i) {
                 story.up(server(i));
                 if (i != turn) continue;
@@ -238,7 +254,7 @@ private:
     // Until it is finalized, an upgrade can be taken back from every step.
     Result<void> ways_back() {
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            Story story{proof_};
+            Story story{proof_, nodes_};
             for (std::size_t i = 1; i <= turn; ++i) story.up(server(i));
             for (std::size_t i = turn; i >= 1; --i) story.back(server(i));
             for (std::size_t i = 1; i <= servers_; ++i) story.up(server(i));
@@ -249,8 +265,8 @@ private:
     }
 
     Result<void> agents() {
-        if (!has_nodes_) return {};
-        Story before{proof_}, after{proof_}, back{proof_};
+        if (nodes_ == 0) return {};
+        Story before{proof_, nodes_}, after{proof_, nodes_}, back{proof_, nodes_};
         before.agents_up().wait(4);
         for (std::size_t i = 1; i <= servers_; ++i) before.up(server(i));
         for (std::size_t i = 1; i <= servers_; ++i) after.up(server(i));
@@ -266,7 +282,7 @@ private:
     // behind it.
     Result<void> snapshots() {
         if (servers_ < 3) return {};
-        Story old_reader{proof_}, new_reader{proof_};
+        Story old_reader{proof_, nodes_}, new_reader{proof_, nodes_};
         for (std::size_t i = 1; i < servers_; ++i) old_reader.up(server(i));
         old_reader.fault("crash", server(servers_), "20s").wait(24).up(server(servers_));
         new_reader.up(server(1)).fault("crash", server(1), "20s", 3).wait(24);
@@ -279,7 +295,7 @@ private:
     const Proof& proof_;
     Writer& writer_;
     std::size_t servers_;
-    bool has_nodes_;
+    std::size_t nodes_;
 };
 
 }  // namespace
@@ -295,12 +311,13 @@ Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
         base["cluster"]["knobs"]["acl"] = true;
     }
     std::size_t servers = 3;
-    bool has_nodes = true;
+    std::size_t nodes = base["cluster"]["nodes"][0]["count"].as<std::size_t>();
     if (!proof.like_text.empty()) {
         const auto like = read_scenario(proof.like_text, proof.like_file);
         if (!like) return tl::unexpected{like.error()};
         servers = like->cluster.servers;
-        has_nodes = !like->cluster.nodes.empty();
+        nodes = 0;
+        for (const NodeClass& one : like->cluster.nodes) nodes += one.count;
         const YAML::Node file = load_document(proof.like_text);
         base = YAML::Node{};
         for (const char* section : {"cluster", "load", "world", "check", "budget"}) {
@@ -308,10 +325,10 @@ Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
         }
     }
     Writer writer{proof, base, is_secured};
-    if (auto done = Ways{proof, writer, servers, has_nodes}.write(); !done)
+    if (auto done = Ways{proof, writer, servers, nodes}.write(); !done)
         return tl::unexpected{done.error()};
     if (proof.like_text.empty()) {
-        auto done = Ways{proof, writer, 5, has_nodes}.every_turn_of_the_leader();
+        auto done = Ways{proof, writer, 5, nodes}.every_turn_of_the_leader();
         if (!done) return tl::unexpected{done.error()};
     }
     return std::move(writer.cases);

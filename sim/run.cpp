@@ -6,6 +6,7 @@
 
 #include "sim/assertions.hpp"
 #include "sim/convergence.hpp"
+#include "sim/fact_cache.hpp"
 #include "sim/rest.hpp"
 #include "sim/world.hpp"
 
@@ -35,6 +36,7 @@ public:
           began_{WallClock::now()},
           background_{threads - 1},
           world_{scenario, seed, Trace{trace}, background_},
+          facts_{world_},
           assertions_{scenario.checks} {}
 
     RunReport report() {
@@ -43,7 +45,9 @@ public:
         if (!world_.failure()) heal();
         if (!world_.failure() && !scenario_.swarm.unlimited) converge();
         if (!world_.failure() && !scenario_.swarm.unlimited) stay_idle();
+        if (!world_.failure() && !scenario_.swarm.unlimited) await_final_conditions();
         if (!world_.failure()) world_.checkers.finish(world_);
+        if (!world_.failure()) assertions_.look(world_, facts_);  // checkers leave marks too
         if (!world_.failure()) check_that_it_happened();
         return make_report();
     }
@@ -75,22 +79,28 @@ private:
 
     // Lets the world live until then, a failure, or the end of the budget.
     void live_until(Instant end) {
+        assertions_.look(world_, facts_);
         while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) {
             if (world_.next_event_at() >= next_look_) {
-                assertions_.look(world_);
                 world_.checkers.look(world_);
                 next_look_ = world_.next_event_at() + look_interval;
             }
             if (world_.next_event_at() != world_.now()) at_this_moment_ = 0;
-            world_.advance();
-            world_.faults.look(world_);
+            advance();
             check_budget();
         }
         // A quiet world has no events; its time passes all the same.
         world_.at(end, [](World&) {});
-        while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end)
-            world_.advance();
-        assertions_.look(world_);
+        while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) advance();
+        assertions_.check_deadlines(world_);
+    }
+
+    // A step whose condition has come true is an event of its own.
+    void advance() {
+        world_.advance();
+        do {
+            assertions_.look(world_, facts_);
+        } while (world_.faults.look(world_, facts_));
     }
 
     void check_budget() {
@@ -159,12 +169,17 @@ private:
         world_.fail("idle", "nothing happens, and yet this was written: " + work);
     }
 
+    // A condition under `eventually` may come and go, as with tasks that exit by chance.
+    void await_final_conditions() {
+        const Instant end = Instant{scenario_.phases.chaos} + scenario_.phases.converge;
+        while (!world_.failure() && world_.now() < end && assertions_.false_now(facts_) != nullptr)
+            live_until(world_.now() + look_interval);
+        assertions_.check_end(world_, facts_);
+    }
+
     void check_that_it_happened() {
-        const auto never = world_.faults.never_done();
-        if (never.empty()) return;
-        std::string ids;
-        for (const auto& id : never) ids += (ids.empty() ? "" : ", ") + id;
-        world_.fail("timeline", "asked for, but never happened: " + ids);
+        std::string unfinished = world_.faults.unfinished_steps();
+        if (!unfinished.empty()) world_.fail("timeline", std::move(unfinished));
     }
 
     RunReport make_report() {
@@ -192,11 +207,6 @@ private:
         world_.marks.add("network.dropped_by_cut", counts.cut);
         report.marks = world_.marks;
         report.sometimes = assertions_.sometimes();
-        for (std::size_t i = 0; i < report.sometimes.size(); ++i) {
-            if (!report.sometimes[i]) {
-                report.sometimes[i] = scenario_.checks.sometimes[i].conclusion.holds(world_);
-            }
-        }
         return report;
     }
 
@@ -206,6 +216,7 @@ private:
     WallClock::time_point began_;
     Background background_;
     World world_;
+    FactCache facts_;
     Assertions assertions_;
     Instant next_look_{};
     std::uint64_t steps_{0};

@@ -154,6 +154,8 @@ void ServerProcess::start(World& world) {
     if (!engine) return;
     engine_.emplace(std::move(*engine));
     ++incarnation_;
+    ++world.census.server_starts;
+    ++world.census.server_changes;
     book_ = membership::AddressBook{self_};
     for (const auto& one : all_) book_.configured(world.now(), one);
     paused_until_ = world.now();
@@ -174,6 +176,7 @@ void ServerProcess::crash(World& world, Persist persist) {
     planner_ = server::Planner{};
     waiting_.clear();
     ++incarnation_;
+    ++world.census.server_changes;
     world.marks.add("server.crashed");
     world.trace.event(world.now(), "server.crashed", number_ + 1, incarnation_);
     world.requests.server_crashed(world, number_);
@@ -264,6 +267,7 @@ void ServerProcess::begin_slow_step(World& world, std::vector<server::Input> inp
 }
 
 void ServerProcess::finish_step(World& world, std::vector<server::Effect> effects) {
+    ++world.census.server_changes;
     if (const auto* const other = engine_->released()) follow_released(world, *other);
     world.checkers.server_stepped(world, *this, effects);
     const std::uint64_t process = incarnation_;
@@ -350,17 +354,25 @@ void ServerProcess::write_log(World& world, const raft::WriteLog& write) {
         ServerProcess& server = later.servers[number];
         if (server.incarnation_ == process) server.finish_write(later);
     });
-    if (!crash_in_write_ || (crash_in_write_->of_entries && write.entries.empty())) return;
-    const Duration restart_after = crash_in_write_->restart_after;
-    crash_in_write_.reset();
+    const auto by_step =
+        write.entries.empty() ? std::nullopt : world.faults.take_append_crash(number_);
+    const bool by_swarm =
+        crash_in_write_ && !(crash_in_write_->of_entries && write.entries.empty());
+    if (!by_step && !by_swarm) return;
+    Duration restart_after = by_step.value_or(Duration{});
+    if (by_swarm) {
+        restart_after = std::max(restart_after, crash_in_write_->restart_after);
+        crash_in_write_.reset();
+    }
     if (!write.entries.empty()) world.marks.add("server.crashed.after_append");
     // Between this write and its completion, and after the messages that leave with this step.
     const auto until_done = static_cast<std::uint64_t>((disk_free_at_ - world.now()).count());
     const Duration when{static_cast<std::int64_t>(until_done == 0 ? 0 : prng_.below(until_done))};
-    world.after(when, [number = number_, process = incarnation_, restart_after](World& later) {
-        ServerProcess& server = later.servers[number];
-        if (server.incarnation_ == process)
-            later.faults.crash(later, number, Persist::any, restart_after);
+    world.after(when, [number = number_, process = incarnation_, restart_after,
+                       is_step = by_step.has_value()](World& later) {
+        if (later.servers[number].incarnation_ != process) return;
+        if (is_step) return later.faults.crash_for(later, number, Persist::any, restart_after);
+        later.faults.crash(later, number, Persist::any, restart_after);
     });
 }
 

@@ -110,8 +110,12 @@ void SwarmFaults::start(World& world) {
     const auto chance = [&](Family family) {
         return has(family) ? drawn_.at(family).chance : Chance{};
     };
-    world.network.disturb(chance(Family::loss), chance(Family::duplicate), chance(Family::reorder),
-                          has(Family::delay) ? drawn_.at(Family::delay).extra : Duration{});
+    world.network.add_disturbance({.loss = chance(Family::loss),
+                                   .duplicate = chance(Family::duplicate),
+                                   .reorder = chance(Family::reorder),
+                                   .delay = has(Family::delay) ? drawn_.at(Family::delay).extra
+                                                               : Duration{},
+                                   .of_swarm = true});
     for (const auto& [family, drawn] : drawn_) {
         world.marks.add_family(word_of(family_words, family));
         if (strikes_at_moments(family)) strike_later(world, family);
@@ -122,7 +126,6 @@ void SwarmFaults::start(World& world) {
 void SwarmFaults::stop(World& world) {
     stopped_ = true;
     world.network.heal();
-    if (has(Family::distance)) world.network.set_far(world.scenario.world.far);
     if (has(Family::membership)) world.members.add_all(world);
     return_nodes(world);
 }
@@ -222,16 +225,9 @@ void SwarmFaults::strike_membership(World& world, std::uint32_t server, Duration
 
 void SwarmFaults::make_one_server_distant(World& world) {
     const auto distant =
-        static_cast<std::uint32_t>(world.stream("swarm.distance").below(world.servers.size()) + 1);
+        static_cast<std::uint32_t>(world.stream("swarm.distance").below(world.servers.size()));
     // There and back again stays below an election timeout.
-    const Duration delay = drawn_.at(Family::distance).extra / 2;
-    std::vector<FarLink> far = world.scenario.world.far;
-    for (std::uint32_t other = 1; other <= world.servers.size(); ++other) {
-        FarLink link{{distant, other}, world.scenario.world.servers};
-        link.link.delay = {Distribution::Kind::fixed, delay, delay, {}};
-        far.push_back(std::move(link));
-    }
-    world.network.set_far(far);
+    world.network.set_distant(distant, drawn_.at(Family::distance).extra / 2);
 }
 
 void SwarmFaults::strike_partition(World& world, Duration lasting) {

@@ -48,6 +48,7 @@ Workload::Workload(const Scenario& scenario, const Prng& root)
 void Workload::start(World& world) {
     for (std::size_t i = 0; i < scenario_->jobs.size(); ++i) {
         jobs_[i].count = scenario_->jobs[i].count;
+        jobs_[i].pool = scenario_->jobs[i].pool;
         world.after(scenario_->jobs[i].at, [i](World& later) { later.workload.wish(later, i); });
     }
     for (std::size_t i = 0; i < clients_.size(); ++i) operate_later(world, i);
@@ -91,7 +92,7 @@ void Workload::register_again(World& world, const std::string& job,
     jobs_[load].stopped = false;
     jobs_[load].broken = broken;
     ++jobs_[load].revision;
-    if (!pool.empty()) jobs_[load].moves[jobs_[load].revision] = pool;
+    if (!pool.empty()) jobs_[load].pool = pool;
     try_job(world, load, jobs_[load].revision);
 }
 
@@ -107,7 +108,7 @@ void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
     if (revision != job.revision) return;  // a newer wish has replaced this one
     const Uuid id = Uuid::mint(world.wall(), prng_);
     JobLoad told = scenario_->jobs[load];
-    told.pool = pool(scenario_->jobs[load], revision);
+    told.pool = job.pool;
     auto request = job.stopped ? deregister_request(id, {told.namespace_, told.id})
                                : register_request(id, told, job.count, revision, job.broken);
     world.requests.ask(world, std::nullopt, pick_server(world), std::move(request), job_timeout,
@@ -135,16 +136,9 @@ void Workload::job_answered(World& world, std::size_t load, std::uint64_t revisi
                 [load, revision](World& later) { later.workload.try_job(later, load, revision); });
 }
 
-const std::string& Workload::pool(const JobLoad& load, std::uint64_t revision) const {
-    const auto& moves = jobs_[static_cast<std::size_t>(&load - scenario_->jobs.data())].moves;
-    const auto next = moves.upper_bound(revision);
-    return next == moves.begin() ? load.pool : std::prev(next)->second;
-}
-
-std::optional<std::uint32_t> Workload::wanted(const std::string& job) const {
+bool Workload::must_exist(const std::string& job) const {
     const JobState& state = jobs_[load_of(job)];
-    if (state.revision == 0 || state.stopped) return std::nullopt;
-    return state.count * scenario_->jobs[load_of(job)].groups;
+    return state.acknowledged > 0 && !state.stopped && state.count > 0;
 }
 
 bool Workload::settled() const {

@@ -35,10 +35,8 @@ public:
     void scaled(const std::string& job, std::uint32_t count) { jobs_[load_of(job)].count = count; }
     void stop_job(World& world, const std::string& job);
 
-    // How many allocations of the job are wanted now; none for a job never registered or stopped.
-    [[nodiscard]] std::optional<std::uint32_t> wanted(const std::string& job) const;
-    // Where this revision of a job of the scenario is to run.
-    [[nodiscard]] const std::string& pool(const JobLoad& load, std::uint64_t revision) const;
+    // The job was registered with a count above 0, and no stop has followed.
+    [[nodiscard]] bool must_exist(const std::string& job) const;
     // Every registration that was asked for has been acknowledged.
     [[nodiscard]] bool settled() const;
     // By register. What is still under way counts as of unknown outcome.
@@ -51,7 +49,7 @@ private:
         std::uint64_t acknowledged{};  // the newest revision that a server has acknowledged
         bool stopped{};
         bool broken{};
-        std::map<std::uint64_t, std::string> moves;  // to another pool, from this revision on
+        std::string pool;  // of the next registration
     };
     struct RegisterClient {
         std::uint32_t number{};

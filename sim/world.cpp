@@ -316,26 +316,36 @@ void World::fail(JudgeName judge, std::string message) {
     failure_ = Failure{judge.form().verdict, judge.text(), std::move(message), now_};
 }
 
+// The network keeps its own counts; they become marks only in the report.
+std::uint64_t World::times_seen(std::string_view mark) const {
+    const Network::Counts& counts = network.counts();
+    if (mark == "network.lost") return counts.lost;
+    if (mark == "network.duplicated") return counts.duplicated;
+    if (mark == "network.reordered") return counts.reordered;
+    if (mark == "network.slowed") return counts.slowed;
+    if (mark == "network.dropped_by_cut") return counts.cut;
+    return marks.count(mark);
+}
+
 std::int64_t World::fact(std::string_view name, std::string_view argument) const {
-    if (name == "mark") return marks.count(argument) > 0 ? 1 : 0;
-    if (name == "count") return static_cast<std::int64_t>(marks.count(argument));
+    if (name == "mark") return times_seen(argument) > 0 ? 1 : 0;
+    if (name == "count") return static_cast<std::int64_t>(times_seen(argument));
     if (name == "servers.up") {
         return std::count_if(servers.begin(), servers.end(),
                              [](const auto& one) { return one.runs(); });
     }
-    if (name == "nodes.up") {
-        return std::count_if(nodes.begin(), nodes.end(),
-                             [](const auto& one) { return one.agent_runs(); });
+    if (name == "nodes.up") return census.agents();
+    if (name.ends_with(".of_release")) {
+        const std::string_view release =
+            argument == "HEAD" || argument == own_release ? std::string_view{} : argument;
+        if (name == "nodes.of_release") return census.agents_of(release);
+        return std::count_if(servers.begin(), servers.end(), [&](const auto& one) {
+            return one.runs() && one.release() == release;
+        });
     }
     if (name.starts_with("leader")) return leader_fact(name);
     if (name.starts_with("server.")) return server_fact(name, argument);
-    if (name == "tasks.running") {
-        std::int64_t running = 0;
-        for (const auto& node : nodes) {
-            for (const auto& task : node.running_tasks()) running += task.job == argument ? 1 : 0;
-        }
-        return running;
-    }
+    if (name == "tasks.running") return census.tasks_of(argument);
     return state_fact(name, argument);
 }
 

@@ -13,6 +13,7 @@
 #include "engine/base/prng.hpp"
 #include "sim/background.hpp"
 #include "sim/backups.hpp"
+#include "sim/census.hpp"
 #include "sim/checkers.hpp"
 #include "sim/connections.hpp"
 #include "sim/drains.hpp"
@@ -65,6 +66,10 @@ public:
     [[nodiscard]] WallTime wall() const { return first_wall_time + now_.time_since_epoch(); }
     [[nodiscard]] bool has_future() const { return !queue_.empty(); }
     [[nodiscard]] Instant next_event_at() const { return queue_.next_at(); }
+    // A task answers probes differently from then on: conditions need an event to see that.
+    void note_probe_change(Instant when) {
+        if (when > now_) at(when, [](World& later) { ++later.census.task_changes; });
+    }
     // Runs the next event.
     void advance() {
         now_ = queue_.next_at();
@@ -99,6 +104,7 @@ public:
     Background& background;
     Trace trace;
     Marks marks;
+    Census census;
     Network network;
     Requests requests;
     std::vector<ServerProcess> servers;
@@ -119,6 +125,7 @@ public:
     Backups backups;
 
 private:
+    [[nodiscard]] std::uint64_t times_seen(std::string_view mark) const;
     [[nodiscard]] std::int64_t leader_fact(std::string_view name) const;
     [[nodiscard]] std::int64_t server_fact(std::string_view name, std::string_view argument) const;
     [[nodiscard]] std::int64_t node_fact(const state::StateView& view, std::string_view name,

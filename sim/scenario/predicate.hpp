@@ -24,7 +24,7 @@ public:
 };
 
 // What the word in parentheses names.
-enum class About : std::uint8_t { nothing, mark, job, server, node, name };
+enum class About : std::uint8_t { nothing, mark, job, server, node, name, release };
 
 struct FactForm {
     std::string_view name;
@@ -37,6 +37,8 @@ inline constexpr std::array fact_forms{
     FactForm{"leader.applied", About::nothing},
     FactForm{"servers.up", About::nothing},
     FactForm{"nodes.up", About::nothing},
+    FactForm{"servers.of_release", About::release},
+    FactForm{"nodes.of_release", About::release},
     FactForm{"nodes.ready", About::nothing},
     FactForm{"nodes.draining", About::nothing},
     FactForm{"node.allocs", About::node},

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/release.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
@@ -77,7 +78,10 @@ std::vector<std::string> known_marks(const Scenario& scenario) {
         known.emplace_back(form.name);
         if (form.decided) known.push_back(known.back() + std::string{refusal});
     }
-    for (const auto& step : scenario.timeline) known.push_back(std::string{step_mark} + step.id);
+    for (const auto& step : scenario.timeline) {
+        known.push_back(std::string{step_mark} + step.id);
+        if (step.gap) known.push_back(known.back() + std::string{step_start});
+    }
     for (const Family family : scenario.swarm.families) {
         known.push_back(std::string{swarm_mark} + std::string{word_of(family_words, family)});
     }
@@ -89,6 +93,13 @@ void check_mark(const Scenario& scenario, std::string_view mark, Position positi
     if (std::find(known.begin(), known.end(), mark) != known.end()) return;
     throw ReadingError{position, "there is no mark \"" + std::string{mark} + "\" in this run" +
                                      suggest(mark, known)};
+}
+
+void check_release(const Scenario& scenario, std::string_view release, Position position) {
+    if (release == "HEAD" || release == own_release) return;
+    if (scenario.releases().contains(std::string{release})) return;
+    throw ReadingError{position, "no machine ever runs the release \"" + std::string{release} +
+                                     "\"; write HEAD, or a release that the file names"};
 }
 
 void check_condition(const Scenario& scenario, const Predicate& condition, Position position) {
@@ -111,6 +122,8 @@ void check_condition(const Scenario& scenario, const Predicate& condition, Posit
                 return number(scenario.cluster.servers, "server");
             case About::node:
                 return number(count_nodes(scenario), "node");
+            case About::release:
+                return check_release(scenario, argument, position);
             case About::nothing:
             case About::name:
                 return;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/time.hpp"
@@ -370,6 +371,9 @@ enum class Verb : std::uint8_t {
 
 // What a crash leaves of the batches that were written but not yet synced.
 enum class Persist : std::uint8_t { any, none, all };
+
+// Follows the id of a step with a gap, in `after` and in its mark: its first target is meant.
+inline constexpr std::string_view step_start = ".started";
 
 struct Step {
     Position position;

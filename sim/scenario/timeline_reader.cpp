@@ -243,7 +243,8 @@ void check_ids(const std::vector<Step>& steps) {
                                "timeline: two steps have the id \"" + step.id + "\""};
         }
         if (step.after && std::none_of(steps.begin(), steps.end(), [&](const Step& other) {
-                return other.id == *step.after;
+                return other.id == *step.after ||
+                       (other.gap && other.id + std::string{step_start} == *step.after);
             })) {
             throw ReadingError{step.position,
                                "timeline: no step has the id \"" + *step.after + "\""};

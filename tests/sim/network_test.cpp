@@ -25,6 +25,24 @@ TEST(Network, a_cut_is_one_way_or_both_ways_and_ends) {
     EXPECT_EQ(network.counts().cut, 3U);
 }
 
+TEST(Network, disturbances_add_up_and_each_ends_alone) {
+    using std::chrono::milliseconds;
+    Network network{Prng{1}, fixed_delay(), fixed_delay(), 3};
+    const auto loss = network.add_disturbance({.loss = Chance{1'000'000}});
+    network.remove_disturbance(network.add_disturbance({.delay = milliseconds{5}}));
+    EXPECT_TRUE(network.send(0, 1).empty());
+    network.remove_disturbance(loss);
+    for (int i = 0; i < 2; ++i) network.add_disturbance({.delay = milliseconds{10}});
+    Duration longest{};
+    for (int i = 0; i < 100; ++i) longest = std::max(longest, network.send(0, 1).front());
+    EXPECT_GT(longest, milliseconds{11});
+    EXPECT_LE(longest, milliseconds{21});
+    network.heal();
+    network.set_distant(2, milliseconds{7});
+    EXPECT_EQ(network.send(0, 1).front(), milliseconds{1});
+    EXPECT_EQ(network.send(2, 1).front(), milliseconds{8});
+}
+
 TEST(Network, what_one_link_draws_does_not_move_another) {
     LinkOptions link = fixed_delay();
     link.loss = Chance{300'000};

@@ -60,7 +60,31 @@ check: {eventually: alloc.running(shop) == 2}
     ASSERT_TRUE(cases) << cases.error().message;
     const Scenario& first = cases->front().scenario;
     EXPECT_EQ(first.cluster.nodes.at(0).release, "0.2.0");
-    EXPECT_EQ(first.checks.eventually.size(), 2U) << "the scenario's own, and the level";
+    EXPECT_EQ(first.checks.eventually.size(), 4U) << "its own, the level, servers and nodes";
+}
+
+TEST(UpgradeProof, every_way_has_the_time_to_upgrade_every_machine_and_checks_it) {
+    for (const int nodes : {1, 100, 10'000}) {
+        const std::string mine =
+            "format: sim/1\nname: mine\ncluster: {nodes: [{count: " + std::to_string(nodes) +
+            "}]}\n";
+        const auto cases = proof_cases({"0.2.0", "HEAD", mine, "mine.yaml"});
+        ASSERT_TRUE(cases) << cases.error().message;
+        for (const ProofCase& one : *cases) {
+            Duration agents_back{};
+            std::string release = "0.2.0";
+            for (const Step& step : one.scenario.timeline) {
+                EXPECT_GE(*step.at, agents_back) << one.name << ": " << step.id;
+                if (!step.targets.at(0).means_nodes()) continue;
+                agents_back = *step.at + *step.gap * (nodes - 1) + *step.restart;
+                release = *step.release;
+            }
+            EXPECT_EQ(release, "") << one.name;
+            EXPECT_LE(agents_back, one.scenario.phases.chaos) << one.name;
+            EXPECT_EQ(one.scenario.checks.eventually.back().text,
+                      "nodes.of_release(HEAD) == " + std::to_string(nodes));
+        }
+    }
 }
 
 TEST(UpgradeProof, a_cluster_without_nodes_has_no_agents_to_upgrade) {

@@ -310,9 +310,10 @@ TEST(ScenarioReference, has_every_target_family_and_condition) {
     Words targets, families, conditions;
     for (const auto& target : target_forms) targets.emplace(target.form);
     for (const auto& [word, family] : family_words) families.emplace(word);
-    const std::map<About, std::string> arguments{{About::nothing, ""},  {About::mark, "(MARK)"},
-                                                 {About::job, "(JOB)"}, {About::server, "(N)"},
-                                                 {About::node, "(N)"},  {About::name, "(NAME)"}};
+    const std::map<About, std::string> arguments{
+        {About::nothing, ""},         {About::mark, "(MARK)"}, {About::job, "(JOB)"},
+        {About::server, "(N)"},       {About::node, "(N)"},    {About::name, "(NAME)"},
+        {About::release, "(RELEASE)"}};
     for (const auto& fact : fact_forms)
         conditions.insert(std::string{fact.name} + arguments.at(fact.about));
     expect_same("target", words_of("Target"), targets);
