@@ -10,6 +10,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/placement_batch.hpp"
+#include "engine/state/report_order.hpp"
 
 namespace drover::control {
 namespace {
@@ -83,6 +84,21 @@ bool leave_finished_work(const state::StateView& view, schema::Plan& plan,
     return any;
 }
 
+// The node may have reported an end since the plan marked the allocation lost or unknown. Below
+// report_order_level, `apply` would overwrite that end.
+void keep_final_statuses(const state::StateView& view, Groups& groups) {
+    for (schema::NodeAllocations& group : groups) {
+        for (schema::Allocation& one : *group.mutable_allocations()) {
+            if (one.client_status() != "lost" && one.client_status() != "unknown") continue;
+            const state::AllocationPtr row = view.allocation(state::to_uuid(one.id()));
+            if (!row || !state::has_final_status(*row)) continue;
+            one.clear_client_status();
+            one.clear_alloc_states();
+            for (const auto& change : row->body.alloc_states()) *one.add_alloc_states() = change;
+        }
+    }
+}
+
 void drop_ended_preemptions(const state::StateView& view, schema::Plan& plan) {
     for (auto& group : *plan.mutable_preemptions()) {
         google::protobuf::RepeatedPtrField<schema::Allocation> kept;
@@ -134,6 +150,8 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
         drop_batched(plan, refused);
     }
     drop_ended_preemptions(view, plan);
+    keep_final_statuses(view, *plan.mutable_stops());
+    keep_final_statuses(view, *plan.mutable_placements());
     keep_status(view, plan);
     checked.plan = std::move(plan);
     return checked;

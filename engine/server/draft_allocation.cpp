@@ -1,11 +1,14 @@
 // Requests about allocations: operators stop them, clients report on them. See draft.hpp.
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "engine/control/rescheduling.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/allocation_ends.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/task_events.hpp"
@@ -13,6 +16,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/packed_allocation.hpp"
+#include "engine/state/report_order.hpp"
 
 namespace drover::server {
 namespace {
@@ -64,6 +68,77 @@ Result<void> check_reporter(const DraftContext& context, const Uuid& node_id) {
                                         "; it must heartbeat before it reports on allocations");
     }
     return {};
+}
+
+// Whether the stored events of some task go on after the report's last one, and no task has a last
+// event that the state lacks. It compares no times, so a clock that jumps does no harm.
+bool has_older_events(const schema::Allocation& report,
+                      const std::vector<schema::TaskState>& stored) {
+    if (std::cmp_not_equal(report.task_states_size(), stored.size())) return false;
+    bool is_older = false;
+    auto known = stored.begin();  // both are in the order of their names
+    for (const schema::TaskState& task : report.task_states()) {
+        if (task.task() != known->task() || task.events().empty()) return false;
+        const auto& events = (known++)->events();
+        const schema::TaskEvent& last = *task.events().rbegin();
+        const auto found = std::find_if(events.rbegin(), events.rend(), [&](const auto& event) {
+            return event.time() == last.time() && event.type() == last.type();
+        });
+        if (found == events.rend()) return false;
+        is_older = is_older || found != events.rbegin();
+    }
+    return is_older;
+}
+
+// Orders reports where no sequence does. The rest of such a report stays valid: it may come from an
+// agent that lost its latest write, and have a new health or new services.
+void keep_newer_tasks(schema::Allocation& report, const state::AllocationRow& row) {
+    const bool is_assumed = row.client_status == state::ClientStatus::lost ||
+                            row.client_status == state::ClientStatus::unknown;
+    if (is_assumed || (is_client_terminal(report) && !state::has_final_status(row))) return;
+    const std::vector<schema::TaskState> stored = row.body.task_states();
+    if (!has_older_events(report, stored)) return;
+    report.set_client_status(std::string{row.body.client_status()});
+    report.set_client_description(std::string{row.body.client_description()});
+    report.mutable_task_states()->Assign(stored.begin(), stored.end());
+}
+
+// "complete" would count as done. Agents before 0.4.0 report it after stop_on_client_after, and
+// any agent does after a stop that a restored snapshot does not contain.
+void fail_interrupted_work(schema::Allocation& report, const state::AllocationRow& row) {
+    const bool runs_to_completion = row.job->type() == "batch" || row.job->type() == "sysbatch";
+    if (!runs_to_completion || report.client_status() != "complete") return;
+    if (row.server_terminal() || row.client_status == state::ClientStatus::complete) return;
+    if (!schema::has_interrupted_task(report.task_states())) return;
+    report.set_client_status("failed");
+    report.set_client_description("Tasks were stopped before they had finished");
+}
+
+// The report as it goes to the log; none where it has no effect. `timed_out` makes an agent that
+// still waits for the answer pull its allocations, from which it learns what the state holds.
+Result<std::optional<schema::Allocation>> checked_report(const DraftContext& context,
+                                                         schema::Allocation report,
+                                                         const state::AllocationRow& row) {
+    const bool stores_sequence = context.view.feature_level() >= state::report_order_level;
+    const bool has_sequence = report.report_sequence() != 0;
+    const bool revives = state::has_final_status(row) && !is_client_terminal(report);
+    if ((has_sequence && revives) || (stores_sequence && state::is_overtaken(report, row))) {
+        return fail(Errc::timed_out, "the report on allocation " + row.id.text() +
+                                         " is outdated: the servers have a later one; pull the "
+                                         "node's allocations and report again");
+    }
+    fail_interrupted_work(report, row);
+    if (state::has_final_status(row) && report.client_status() != row.body.client_status()) {
+        return std::nullopt;
+    }
+    if (!stores_sequence || !has_sequence) keep_newer_tasks(report, row);
+    if (state::has_outdated_health(report, row)) report.clear_deployment_status();
+    if (!stores_sequence || !report.deployment_status().has_healthy()) report.clear_deployment_id();
+    if (!stores_sequence) report.clear_report_sequence();
+    report.clear_job();
+    if (context.view.feature_level() < state::catalog_level) report.clear_service_report();
+    report.set_modify_time(context.mint.wall.value());
+    return report;
 }
 
 // The parts of a report that its client owns, and of those what is news: the log, the tables and
@@ -120,16 +195,16 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
                 return tl::unexpected{checked.error()};
             }
         }
-        schema::Allocation report = update;
-        report.clear_job();
-        if (context.view.feature_level() < state::catalog_level) report.clear_service_report();
-        report.set_modify_time(context.mint.wall.value());
+        auto checked = checked_report(context, update, *row);
+        if (!checked) return tl::unexpected{checked.error()};
+        if (!checked->has_value()) continue;
+        schema::Allocation& report = **checked;
+        const char* trigger = trigger_of(context.view, *row, report, context.mint.wall);
         if (notes_news_alone) {
             note_report(body, std::move(report), *row);
         } else {
             *body.add_allocations() = std::move(report);
         }
-        const char* trigger = trigger_of(context.view, *row, update, context.mint.wall);
         const state::JobKey key = state::key_of(*row->job);
         if (trigger == nullptr || evaluations.contains(key)) continue;
         const state::JobPtr job = context.view.job(key);

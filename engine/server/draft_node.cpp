@@ -1,12 +1,15 @@
 // Requests of nodes about themselves, and about nodes. See draft.hpp.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <tuple>
 #include <utility>
 
 #include "engine/control/node_changes.hpp"
 #include "engine/scheduler/feasible/node_class.hpp"
+#include "engine/schema/allocation_ends.hpp"
 #include "engine/schema/disk_problem.hpp"
+#include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/server/draft.hpp"
 #include "engine/state/features.hpp"
@@ -71,6 +74,53 @@ std::set<std::uint32_t> cores_of(const schema::Node& node) {
 bool looks_different(const schema::Node& a, const schema::Node& b) {
     return a.computed_class() != b.computed_class() || a.name() != b.name() ||
            instances_of(a) != instances_of(b) || cores_of(a) != cores_of(b);
+}
+
+std::string fingerprint_bytes(const schema::Node& node) {
+    schema::Node parts;
+    parts.set_http_addr(node.http_addr());
+    *parts.mutable_attributes() = node.attributes();
+    *parts.mutable_meta() = node.meta();
+    *parts.mutable_drivers() = node.drivers();
+    *parts.mutable_node_resources() = node.node_resources();
+    return parts.SerializeAsString();
+}
+
+// An agent sends the latest log index that it knows as modify_index; before 0.4.0 it sends none. A
+// registration that waited in a paused server must not undo a later one. An agent that still waits
+// for the answer tries again with the index of the refusal.
+bool may_be_outdated(const schema::Node& node, const schema::Node& stored) {
+    if (node.modify_index() == 0 || node.modify_index() >= stored.modify_index()) return false;
+    return looks_different(stored, node) || fingerprint_bytes(stored) != fingerprint_bytes(node);
+}
+
+// System jobs have no reschedule policy, so a registration brings back those that the node lacks.
+// One in quarantine stays away: it would crash the agent, whose next start would bring it back.
+std::vector<schema::Evaluation> missing_system_jobs(const DraftContext& context,
+                                                    const schema::Node& node) {
+    struct Held {
+        std::int64_t live{};
+        bool quarantined{};
+    };
+    std::map<state::JobKey, Held> held;
+    for (const state::AllocationPtr& row : context.view.allocations_on(state::to_uuid(node.id()))) {
+        if (row->job->type() != "system") continue;
+        Held& job = held[state::key_of(*row->job)];
+        if (!row->terminal()) ++job.live;
+        const bool is_quarantined =
+            row->body.client_description().starts_with(schema::quarantine_prefix);
+        if (is_quarantined && row->body.next_allocation().empty()) job.quarantined = true;
+    }
+    auto evaluations = control::node_evaluations(context.view, node, context.mint);
+    std::erase_if(evaluations, [&](const schema::Evaluation& evaluation) {
+        const state::JobKey key{evaluation.namespace_(), evaluation.job_id()};
+        const state::JobPtr job = context.view.job(key);
+        if (!job || job->type() != "system") return true;
+        std::int64_t wanted = 0;
+        for (const auto& one : job->task_groups()) wanted += one.has_count() ? one.count() : 1;
+        return held[key].quarantined || held[key].live >= wanted;
+    });
+    return evaluations;
 }
 
 bool has_one_of(const state::StateView& view, const schema::ServerIds& servers) {
@@ -146,12 +196,21 @@ Result<Draft> draft_register_node(const DraftContext& context) {
                         state::to_uuid(node.id()).text() +
                         "; a copied data_dir needs an id of its own");
     }
+    if (may_be_outdated(node, *stored)) {
+        return fail(Errc::timed_out, "node.modify_index is " + std::to_string(node.modify_index()) +
+                                         ", and the node was changed at index " +
+                                         std::to_string(stored->modify_index()) +
+                                         "; register it again with that index");
+    }
+    node.set_modify_index(stored->modify_index());
     node.set_status(stored->status());
     const bool has_space_again =
         !schema::disk_problem(*stored).empty() && schema::disk_problem(node).empty();
     if (stored->status() == "down" || has_space_again || looks_different(*stored, node)) {
         copy_evaluations(control::node_evaluations(context.view, node, context.mint),
                          *body.mutable_evaluations());
+    } else if (state::ready_for_placement(*stored)) {
+        copy_evaluations(missing_system_jobs(context, node), *body.mutable_evaluations());
     }
     return Draft{sealed(std::move(entry))};
 }

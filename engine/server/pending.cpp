@@ -4,11 +4,23 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/schema/request.pb.h"
 
 namespace drover::server {
 namespace {
 
 constexpr std::size_t taken_up_max = 16384;
+
+// None unless it is a node's report or registration.
+std::optional<std::pair<int, std::string>> kind_and_node(const Pending& pending) {
+    if (!pending.request) return std::nullopt;
+    const schema::Request& request = *pending.request;
+    const int kind = request.body_case();
+    if (request.has_register_node()) return std::pair{kind, request.register_node().node().id()};
+    const auto& reports = request.update_allocations().allocations();
+    if (reports.empty()) return std::nullopt;
+    return std::pair{kind, reports[0].node_id()};
+}
 
 }  // namespace
 
@@ -60,6 +72,10 @@ void Requests::erase(RequestKey key) {
         order_.erase({timer->second, key});
         timers_.erase(timer);
     }
+    if (const auto subject = kind_and_node(found->second)) {
+        const auto last = last_proposed_.find(*subject);
+        if (last != last_proposed_.end() && last->second == key) last_proposed_.erase(last);
+    }
     by_phase_.erase({phase_of(key), key});
     phases_.erase(key);
     pending_.erase(found);
@@ -70,6 +86,14 @@ void Requests::move(RequestKey key, Phase phase) {
     by_phase_.erase({now, key});
     by_phase_.emplace(phase, key);
     now = phase;
+    if (phase != Phase::proposed) return;
+    if (const auto subject = kind_and_node(at(key))) last_proposed_[*subject] = key;
+}
+
+bool Requests::has_unapplied_predecessor(RequestKey key) const {
+    const auto subject = kind_and_node(pending_.at(key));
+    const auto last = subject ? last_proposed_.find(*subject) : last_proposed_.end();
+    return last != last_proposed_.end() && is(last->second, Phase::proposed);
 }
 
 bool Requests::is(RequestKey key, Phase phase) const { return by_phase_.contains({phase, key}); }

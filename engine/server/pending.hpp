@@ -96,6 +96,9 @@ public:
     [[nodiscard]] bool is(RequestKey key, Phase phase) const;
     [[nodiscard]] Phase phase_of(RequestKey key) const;  // which must be there
     [[nodiscard]] std::vector<RequestKey> in_phase(Phase phase) const;
+    // Whether the same node has a request of this kind in the log that is not applied yet. A report
+    // or a registration is judged against the state, so it must wait for that one.
+    [[nodiscard]] bool has_unapplied_predecessor(RequestKey key) const;
     // A write is to be proposed here, and what repeats it is dropped from now on; or nothing came
     // of it.
     void take_up(RequestKey key);
@@ -127,6 +130,7 @@ private:
     std::map<Origin, RequestKey> by_origin_;
     std::map<std::string, RequestKey> forwarded_ids_;
     std::map<RequestKey, std::string> id_of_forwarded_;
+    std::map<std::pair<int, std::string>, RequestKey> last_proposed_;  // by kind and node
     std::map<RequestKey, Instant> timers_;
     std::set<std::pair<Instant, RequestKey>> order_;
 };

@@ -108,6 +108,11 @@ void Server::Core::route(Step& step, RequestKey key) {
 void Server::Core::execute(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     const RequestPtr request = pending.request;
+    if (requests_.has_unapplied_predecessor(key)) {
+        return hold(step, key,
+                    Error{Errc::overloaded,
+                          "an earlier request of this node is not committed yet; try again later"});
+    }
     requests_.take_up(key);
     if (request->has_remove_peer()) return remove_peer(step, key);
     if (request->has_autopilot_health()) return tell_health(step, key);

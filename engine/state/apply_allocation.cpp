@@ -6,6 +6,7 @@
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
+#include "engine/state/report_order.hpp"
 
 namespace drover::state {
 
@@ -79,8 +80,16 @@ enum class Tasks : std::uint8_t { told, known };
 void apply_report(Context& context, const schema::Allocation& report, Tasks tasks) {
     AllocationPtr before = context.allocation(to_uuid(report.id()));
     if (!before) return;  // removed in the meantime
+    const bool keeps_order = context.tables().feature_level >= report_order_level;
+    if (keeps_order && is_overtaken(report, *before)) return;
+    const bool changes_end =
+        has_final_status(*before) && report.client_status() != before->body.client_status();
+    if (keeps_order && changes_end) return note_report(context, before->node_id);
     const std::int64_t told = report.modify_time();
     AllocationChange change;
+    if (keeps_order && report.report_sequence() != 0) {
+        change.set(Allocation::kReportSequenceFieldNumber, report.report_sequence());
+    }
     change.set(Allocation::kClientStatusFieldNumber, report.client_status())
         .set(Allocation::kClientDescriptionFieldNumber, report.client_description())
         .set(Allocation::kModifyIndexFieldNumber, context.index())
@@ -92,7 +101,8 @@ void apply_report(Context& context, const schema::Allocation& report, Tasks task
     if (report.has_network_status()) {
         change.set(Allocation::kNetworkStatusFieldNumber, report.network_status());
     }
-    if (const auto status = merged_deployment_status(before->body, report)) {
+    const auto status = merged_deployment_status(before->body, report);
+    if (status && !(keeps_order && has_outdated_health(report, *before))) {
         change.set(Allocation::kDeploymentStatusFieldNumber, *status);
     }
     const schema::ServiceReport& services = report.service_report();

@@ -7,6 +7,7 @@
 #include "engine/schema/placement_batch.hpp"
 #include "engine/state/apply.hpp"
 #include "engine/state/placed_together.hpp"
+#include "engine/state/report_order.hpp"
 
 namespace drover::state {
 
@@ -37,6 +38,7 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
     allocation.set_create_time(stored.create_time());
     allocation.set_next_allocation(stored.next_allocation());
     allocation.set_service_sequence(stored.service_sequence());
+    allocation.set_report_sequence(stored.report_sequence());
     allocation.set_restart_wish(stored.restart_wish());
     allocation.set_restart_granted(stored.restart_granted());
     *allocation.mutable_task_states() = stored.task_states();
@@ -52,6 +54,11 @@ void keep_known(Allocation& allocation, const Allocation& stored) {
         !allocation.deployment_status().has_healthy()) {
         *allocation.mutable_deployment_status() = stored.deployment_status();
     }
+}
+
+// A plan that was made before the node reported the end must not mark it lost or unknown.
+bool keeps_client_status(const Context& context, const AllocationRow& row) {
+    return context.tables().feature_level >= report_order_level && has_final_status(row);
 }
 
 void link_previous(Context& context, const Allocation& allocation) {
@@ -164,7 +171,12 @@ void update(Context& context, const schema::Plan& plan, const std::string& node_
     body.set_job_create_index(key.create_index);
     body.set_job_version(key.version);
     if (body.node_id().empty()) body.set_node_id(node_id);
-    keep_known(body, before->body.unpack());
+    const Allocation stored = before->body.unpack();
+    if (keeps_client_status(context, *before) && body.client_status() != stored.client_status()) {
+        body.clear_client_status();
+        *body.mutable_alloc_states() = stored.alloc_states();
+    }
+    keep_known(body, stored);
     body.set_modify_index(context.index());
     body.set_alloc_modify_index(context.index());
     body.set_modify_time(context.wall_ns);
@@ -196,7 +208,9 @@ void stop(Context& context, const Allocation& planned, const char* desired) {
         .set(Allocation::kModifyIndexFieldNumber, context.index())
         .set(Allocation::kAllocModifyIndexFieldNumber, context.index())
         .set(Allocation::kModifyTimeFieldNumber, static_cast<std::uint64_t>(context.wall_ns));
-    note_client_status(context, change, before->body, planned);
+    if (!keeps_client_status(context, *before)) {
+        note_client_status(context, change, before->body, planned);
+    }
     if (!planned.followup_eval_id().empty()) {
         change.set(Allocation::kFollowupEvalIdFieldNumber, planned.followup_eval_id());
     }

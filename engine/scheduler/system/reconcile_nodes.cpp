@@ -7,6 +7,7 @@
 #include "engine/scheduler/feasible/names.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/allocation_ends.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 
@@ -150,7 +151,9 @@ bool NodeRun::is_done(const state::AllocationRow& ended) const {
     if (!inputs_.to_completion) return false;
     if (ended.job == nullptr) return false;
     if (ended.job->job_modify_index() == inputs_.job->job_modify_index()) return true;
-    const bool cut_short = ended.server_terminal() && !ran_successfully(ended);
+    const bool cut_short =
+        ended.server_terminal() &&
+        (!ran_successfully(ended) || schema::has_interrupted_task(ended.body.task_states()));
     return !cut_short &&
            !needs_replacement(ended.job, inputs_.job, std::string{ended.body.task_group()});
 }

@@ -288,6 +288,22 @@ TEST(System, an_allocation_that_an_operator_stops_names_its_successor) {
     }
 }
 
+TEST(Sysbatch, work_that_a_stop_has_interrupted_is_done_when_the_job_runs_again) {
+    Harness harness;
+    harness.add_nodes(2);
+    harness.run(system_job("sysbatch"));
+    const auto rows = harness.live("agent");
+    harness.deregister("agent");
+    harness.evaluate("agent", "sysbatch");
+    harness.report(rows[0], "complete");
+    harness.report(rows[1], "complete", [](schema::Allocation& report) {
+        report.mutable_task_states(0)->add_events()->set_type("Killed");
+    });
+    harness.run(system_job("sysbatch"));
+    ASSERT_EQ(harness.live("agent").size(), 1U);
+    EXPECT_EQ(harness.live("agent")[0]->node_id, rows[1]->node_id);
+}
+
 TEST(Sysbatch, what_has_ended_on_a_node_is_not_run_again_there) {
     Harness harness;
     harness.add_nodes(2);

@@ -26,6 +26,43 @@ struct Cluster : World {
     }
 };
 
+TEST(ApplyReport, OrderAndEndsHoldFromLevelFourOn) {
+    for (const std::uint32_t level : {3U, 4U}) {
+        Cluster world;
+        schema::Entry raise;
+        raise.mutable_change_feature_level()->set_level(level);
+        world.must(raise);
+        world.place(make_allocation(1, "a"));
+        const auto report = [&](const char* status, std::uint64_t sequence) {
+            schema::Entry entry;
+            schema::Allocation& one = *entry.mutable_update_allocations()->add_allocations();
+            one.set_id(allocation_id(1).raw());
+            one.set_client_status(status);
+            one.set_report_sequence(sequence);
+            world.must(entry);
+        };
+        const auto expect = [&](const char* at_four, const char* before) {
+            EXPECT_EQ(world.allocation(1)->body.client_status(), level == 4 ? at_four : before);
+        };
+        report("running", 7);
+        world.place(make_allocation(1, "a"));  // an update in place, planned before that report
+        EXPECT_EQ(world.allocation(1)->body.unpack().report_sequence(), level == 4 ? 7U : 0U);
+        report("pending", 6);
+        expect("running", "pending");
+        world.stop(1, "lost");
+        report("failed", 8);
+        expect("failed", "failed");
+        report("complete", 9);
+        expect("failed", "complete");
+        schema::Allocation unknown = make_allocation(1, "a");
+        unknown.set_client_status("unknown");
+        world.place(unknown);
+        expect("failed", "unknown");
+        world.stop(1, "lost");
+        expect("failed", "lost");
+    }
+}
+
 TEST(ApplyPlan, ANewAllocationSharesTheRecordOfItsJob) {
     Cluster world;
     world.place(make_allocation(1, "a"));

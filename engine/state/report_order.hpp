@@ -1,0 +1,37 @@
+// What drafting and applying a node's reports have in common: their order, and the final statuses.
+#pragma once
+
+#include <cstdint>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/wire_fields.hpp"
+#include "engine/state/types.hpp"
+
+namespace drover::state {
+
+// From this level on, `apply` ignores overtaken reports and never changes a final status.
+inline constexpr std::uint32_t report_order_level = 4;
+
+// Whether the node has reported the allocation's end. "lost" is only the servers' assumption, which
+// a node that reconnects may correct.
+[[nodiscard]] inline bool has_final_status(const AllocationRow& row) {
+    return row.client_status == ClientStatus::complete || row.client_status == ClientStatus::failed;
+}
+
+// Whether this report, or a later one, was applied already. Nodes before 0.4.0 send no sequence.
+[[nodiscard]] inline bool is_overtaken(const schema::Allocation& report, const AllocationRow& row) {
+    if (report.report_sequence() == 0) return false;
+    const std::string bytes = row.body.canonical_bytes();
+    const auto stored = schema::find_field(bytes, schema::Allocation::kReportSequenceFieldNumber);
+    return stored && report.report_sequence() <= stored->value;
+}
+
+// Whether the report's health is about a deployment that an in-place update has since replaced.
+// Only a report with a sequence names its deployment.
+[[nodiscard]] inline bool has_outdated_health(const schema::Allocation& report,
+                                              const AllocationRow& row) {
+    return report.report_sequence() != 0 && report.deployment_status().has_healthy() &&
+           report.deployment_id() != row.body.deployment_id();
+}
+
+}  // namespace drover::state
