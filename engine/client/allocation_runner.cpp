@@ -7,6 +7,7 @@
 #include "engine/client/group_network.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
+#include "engine/schema/allocation_ends.hpp"
 #include "engine/schema/disconnect.hpp"
 
 namespace drover::client {
@@ -89,13 +90,14 @@ void AllocationRunner::recover(Turn& turn) {
 bool AllocationRunner::servers_reached(const std::string& client_status, Turn& turn) {
     // A server that holds the allocation for ended may have replaced it: what was lost stays down.
     const bool wanted = !stopping_ && !is_terminal_client_status(client_status);
-    bool changed = false;
+    bool changed = std::exchange(awaits_servers_until_, std::nullopt).has_value();
     // This agent told the servers that the allocation had ended, and could not write that to its
     // own disk. The replacement may run by now.
     const bool was_over = client_status == "failed" || client_status == "complete";
     if (was_over && !is_forgotten_end_ && !all_tasks_dead()) {
         is_forgotten_end_ = changed = true;
         begin_stop(turn);
+        if (client_status == "failed") repeat_failure(turn);
     }
     for (auto& [name, task] : tasks_) {
         if (!task.is_lost()) continue;
@@ -107,6 +109,15 @@ bool AllocationRunner::servers_reached(const std::string& client_status, Turn& t
         }
     }
     return changed;
+}
+
+// A plain stop would end as "complete".
+void AllocationRunner::repeat_failure(Turn& turn) {
+    for (auto& [name, task] : tasks_) {
+        if (is_poststop(task.facts())) continue;
+        task.fail_setup("the allocation had failed before the agent was restarted", assignment_,
+                        turn);
+    }
 }
 
 void AllocationRunner::update(Assignment assignment, Turn& turn) {
@@ -149,18 +160,6 @@ void AllocationRunner::remove(Turn& turn) {
     stopping_ = true;
     kill_at_ = turn.now;
     kill_poststop_ = true;
-}
-
-void AllocationRunner::stop_out_of_reach(Turn& turn) {
-    const auto limit = schema::stop_on_client_after(assignment_.group());
-    if (stopping_ || !limit) return;
-    for (auto& [name, task] : tasks_) {
-        if (is_live(task.facts())) task.note(events::servers_unreachable(*limit), turn);
-    }
-    stopping_ = true;
-    // Nobody who could be told of the end is there to wait for.
-    skips_delays_ = true;
-    kill_at_ = turn.now;
 }
 
 void AllocationRunner::on(const GroundPrepared& news, Turn& turn) {
@@ -330,9 +329,10 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         // Not even what an earlier life of the agent may have started goes on before its network is
         // known to be there.
         if (ground_ == Ground::renewing) return;
+        const bool may_be_replaced = awaits_servers_until_ && !stopping_;
         for (auto& [name, task] : tasks_) {
             const bool admitted = ground_ == Ground::built && !restarting_all_ &&
-                                  lifecycle_.admits(task.facts().kind);
+                                  !may_be_replaced && lifecycle_.admits(task.facts().kind);
             task.advance(admitted, assignment_, turn);
         }
         if (facts() == before) return;
@@ -412,7 +412,9 @@ void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks, Turn& turn)
                               duration_text(Duration{assignment_.group().max_run_duration()});
     } else if (failed && !working) {
         client_status_ = "failed";
-        client_description_ = is_quarantined() ? "Failed: " + quarantine_reason_ : "Failed tasks";
+        client_description_ = is_quarantined()
+                                  ? std::string{schema::quarantine_prefix} + quarantine_reason_
+                                  : "Failed tasks";
     } else if (running) {
         client_status_ = "running";
         client_description_ = "Tasks are running";
@@ -530,6 +532,7 @@ schema::Allocation AllocationRunner::report() const {
         told.mutable_deployment_status()->set_healthy(verdict_->healthy());
         told.mutable_deployment_status()->set_timestamp(verdict_->timestamp());
     }
+    if (told.deployment_status().has_healthy()) told.set_deployment_id(allocation.deployment_id());
     if (allocation.has_network_status()) {
         *told.mutable_network_status() = allocation.network_status();
     }

@@ -42,6 +42,12 @@ public:
     void adopt(Turn& turn);
     // No server was heard of for longer than the group bears.
     void stop_out_of_reach(Turn& turn);
+    // Called after a restart. Where that `limit` is near or over, running tasks get a short grace,
+    // and no task starts before the servers have listed the allocation.
+    void await_servers(Instant limit, WallTime last_contact, Turn& turn);
+    [[nodiscard]] std::optional<Instant> awaits_servers_until() const {
+        return awaits_servers_until_;
+    }
 
     // What people ask for. A refusal says what to do instead.
     [[nodiscard]] Result<void> restart(const RestartAsked& asked, Turn& turn);
@@ -136,6 +142,7 @@ private:
     StateWriteId save(Turn& turn);
     void prepare(bool clear, Turn& turn);
     void begin_stop(Turn& turn);
+    void repeat_failure(Turn& turn);
     void choose_kill(const std::vector<TaskFacts>& tasks, Turn& turn);
     void end_tasks(schema::TaskEvent event, Turn& turn);
     void drive_kill(const std::vector<TaskFacts>& tasks, Turn& turn);
@@ -175,6 +182,7 @@ private:
     bool skips_delays_{};             // no task waits before it is ended
     bool ran_too_long_{};
     bool is_forgotten_end_{};  // the servers know that it has ended, and our disk does not
+    std::optional<Instant> awaits_servers_until_;
     bool disk_use_noted_{};
     bool orphaned_{};
     std::string quarantine_reason_;  // not empty: the assignment is a stand-in (quarantine.hpp)

@@ -30,6 +30,10 @@ Result<void> AllocationRunner::restart(const RestartAsked& asked, Turn& turn) {
                                         "\" is not running; a restart of all tasks (-all-tasks) "
                                         "also starts those that have ended");
     }
+    if (asked.all_tasks && client_status_ == "failed") {
+        return fail(Errc::conflict, "allocation " + assignment_.id().text() +
+                                        " has failed for good; `alloc stop` replaces it");
+    }
     bool any = asked.all_tasks;
     for (auto& [name, task] : tasks_) {
         if (asked.all_tasks) task.revive(turn);

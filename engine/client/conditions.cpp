@@ -91,6 +91,7 @@ NodeRegistration::Facts Client::Core::registration_facts() const {
         return !entry.second.is_orphaned() && !entry.second.is_removed();
     });
     if (holds_allocations) facts.owner = ownership_.owner();
+    facts.is_urgent = stored_contact_ != WallTime{};
     return facts;
 }
 

@@ -45,6 +45,7 @@ Client::Core::Core(std::shared_ptr<const Config> config,
     : config_{std::move(config)},
       prng_{prng},
       now_{now},
+      stored_contact_{agent_record_in(durable).last_contact_ns()},
       journal_{durable},
       registration_{now},
       ownership_{agent_record_in(durable)},
@@ -106,6 +107,7 @@ void Client::Core::step(Instant now, WallTime wall, const std::vector<Input>& in
     probe_due(turn);
     settle(turn);
     if (registration_.registered()) reports_.advance(post_, turn);
+    store_last_contact(turn);
     journal_.flush(effects);
 }
 
@@ -123,6 +125,7 @@ void Client::Core::store_agent(Turn& turn) {
     schema::ClientAgentRecord agent;
     agent.set_format(turn.jobs_apart ? records::format : records::format_without_jobs);
     agent.set_node_id(config_->node->id());
+    agent.set_last_contact_ns(stored_contact_.value());
     ownership_.store(agent);
     journal_.put(records::agent_key(),
                  std::make_shared<const std::string>(agent.SerializeAsString()));
@@ -139,6 +142,7 @@ void Client::Core::store_jobs_apart(Turn& turn) {
 
 void Client::Core::begin(Turn& turn) {
     begun_ = true;
+    registration_.resume(stored_contact_, turn);
     store_agent(turn);
     for (auto& [key, value] : std::exchange(repairs_, {})) {
         if (value) {
@@ -151,6 +155,8 @@ void Client::Core::begin(Turn& turn) {
     for (auto& [id, runner] : runners_) {
         const CrashScope scope{*config_, id};
         runner.recover(turn);
+        if (const auto limit = reach_limit(runner))
+            runner.await_servers(*limit, registration_.last_contact(), turn);
         if (runner.is_orphaned()) orphaned_.insert(id);
     }
     touch_all();
@@ -199,6 +205,8 @@ bool Client::Core::on_registration(const ResponseReceived& news, Turn& turn) {
     const bool was_rejected = !registration_.rejection().empty();
     if (!registration_.on(news, post_, turn)) return false;
     if (was_registered && !registration_.registered()) watch_.forget_index();
+    if (!was_registered && registration_.registered())
+        reports_.registered_at(news.response->index());
     if (registration_.take_wish_for_reports()) reports_.repeat(turn.now);
     const std::uint64_t epoch = registration_.catalog_epoch();
     if (std::exchange(turn.catalog_epoch, epoch) != epoch) touch_offers();
@@ -233,6 +241,9 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
             return;
         case ReportBatch::Outcome::node_unknown:
             node_unknown(turn);
+            return;
+        case ReportBatch::Outcome::outdated:
+            watch_.ask_anew(turn.now);
             return;
         case ReportBatch::Outcome::refused:
         case ReportBatch::Outcome::not_ours:
@@ -374,7 +385,19 @@ std::optional<Instant> Client::Core::reach_limit(const AllocationRunner& runner)
     if (runner.is_stopping() || runner.all_tasks_dead()) return std::nullopt;
     const auto limit = schema::stop_on_client_after(runner.assignment().group());
     if (!limit) return std::nullopt;
-    return registration_.unheard_for(*limit);
+    const Instant due = registration_.unheard_for(*limit);
+    return std::max(due, runner.awaits_servers_until().value_or(due));
+}
+
+// It costs a write for each heartbeat, so only a node that needs it stores it.
+void Client::Core::store_last_contact(Turn& turn) {
+    const bool is_needed = std::ranges::any_of(bounded_, [this](const Uuid& id) {
+        const AllocationRunner& runner = runners_.at(id);
+        if (runner.all_tasks_dead()) return false;
+        return schema::stop_on_client_after(runner.assignment().group()).has_value();
+    });
+    const WallTime contact = is_needed ? registration_.last_contact() : WallTime{};
+    if (std::exchange(stored_contact_, contact) != contact) store_agent(turn);
 }
 
 // An allocation that replaces another on the same node waits until that one has ended.

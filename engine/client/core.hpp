@@ -104,6 +104,7 @@ private:
     [[nodiscard]] bool has_its_data(const AllocationRunner& runner, Turn& turn);
     void tell_of_data_moves(Turn& turn);
     [[nodiscard]] std::optional<Instant> reach_limit(const AllocationRunner& runner) const;
+    void store_last_contact(Turn& turn);
     void touch_due(Turn& turn);
     void touch_all();
     void touch_offers();
@@ -116,6 +117,7 @@ private:
     Instant now_;
     WallTime wall_;
     bool begun_{};
+    WallTime stored_contact_;  // 0 while no live allocation has stop_on_client_after
 
     StateJournal journal_;
     Post post_;

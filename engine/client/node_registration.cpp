@@ -67,6 +67,12 @@ Instant NodeRegistration::unheard_for(Duration limit) const {
     return after(last_success_, std::max(limit, ttl_ + heartbeat_timeout));
 }
 
+void NodeRegistration::resume(WallTime stored_contact, const Turn& turn) {
+    const bool is_usable = stored_contact > WallTime{} && stored_contact <= turn.wall;
+    last_contact_ = is_usable ? stored_contact : turn.wall;
+    last_success_ = saturating_sub(turn.now, turn.wall - last_contact_);
+}
+
 bool NodeRegistration::awaits(Ticket ticket) const {
     const auto* registering = std::get_if<Registering>(&phase_);
     const auto* beating = std::get_if<Beating>(&phase_);
@@ -109,11 +115,12 @@ void NodeRegistration::advance(const Facts& facts, Post& post, Turn& turn) {
     auto* node = request.mutable_register_node()->mutable_node();
     *node = *turn.config.node;
     node->set_status("initializing");
+    node->set_modify_index(known_index_);
     if (!facts.disk_problem.empty()) add_disk_problem(*node, facts.disk_problem);
     has_owner_ = facts.owner.has_value();
     if (has_owner_) *request.mutable_register_node()->mutable_owner() = *facts.owner;
     // A node that the servers have known runs out of time like one that beats.
-    const Duration timeout = ever_beaten_ ? heartbeat_timeout : request_timeout;
+    const Duration timeout = ever_beaten_ || facts.is_urgent ? heartbeat_timeout : request_timeout;
     phase_ = Registering{post.send(std::move(request), timeout, turn)};
 }
 
@@ -127,6 +134,11 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
     if (!awaits(news.ticket)) return false;
     const bool was_registering = std::holds_alternative<Registering>(phase_);
     const auto& response = *news.response;
+    if (was_registering && says_outdated(response) && response.index() > known_index_) {
+        known_index_ = response.index();
+        renew(turn.now);
+        return true;
+    }
     if (response.has_failure()) {
         const auto code = response.failure().code();
         const bool no_leader = code == static_cast<std::uint32_t>(Errc::no_leader) ||
@@ -149,6 +161,8 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
     }
     failures_ = 0;
     last_success_ = turn.now;
+    last_contact_ = turn.wall;
+    known_index_ = std::max<std::uint64_t>(response.index(), 1);
     if (was_registering) {
         turn.report(Severity::info, "node registered");
         rejection_.clear();

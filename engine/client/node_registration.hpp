@@ -19,6 +19,7 @@ public:
     struct Facts {
         std::optional<schema::ServerIds> owner;  // none: the node has nothing to lose
         std::string disk_problem;
+        bool is_urgent{};  // tasks are stopped unless the servers answer in time
     };
 
     explicit NodeRegistration(Instant now) : last_success_{now}, phase_{Unregistered{now}} {}
@@ -26,10 +27,13 @@ public:
     [[nodiscard]] bool registered() const;
     // Not empty from when servers refuse the node, which holds allocations, until some accept it.
     [[nodiscard]] const std::string& rejection() const { return rejection_; }
-    // When no heartbeat will have reached the servers for so long; before the first one, from the
-    // start of the agent. Never before the next has had its time to fail: between two of them
-    // silence means nothing.
+    // When no heartbeat will have reached the servers for so long. Never before the next has had
+    // its time to fail: between two of them silence means nothing.
     [[nodiscard]] Instant unheard_for(Duration limit) const;
+    // Called in the first step, with the last contact that an earlier run of the agent has stored.
+    // Without one (0), the time without servers counts from now.
+    void resume(WallTime stored_contact, const Turn& turn);
+    [[nodiscard]] WallTime last_contact() const { return last_contact_; }
 
     // As the last answer to a heartbeat told it; see NodeWritten.
     [[nodiscard]] std::uint64_t catalog_epoch() const { return catalog_epoch_; }
@@ -80,6 +84,8 @@ private:
     bool has_owner_{};  // in the latest registration
     std::string rejection_;
     Instant last_success_;
+    WallTime last_contact_;          // the same moment, for the disk
+    std::uint64_t known_index_ = 1;  // of the log, from the latest answer
     Duration ttl_{};
     std::uint64_t catalog_epoch_{};
     std::variant<Unregistered, Registering, Resting, Beating> phase_;

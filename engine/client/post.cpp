@@ -37,4 +37,8 @@ bool says_node_unknown(const schema::Response& response) {
            response.failure().code() == static_cast<std::uint32_t>(Errc::not_found);
 }
 
+bool says_outdated(const schema::Response& response) {
+    return response.failure().code() == static_cast<std::uint32_t>(Errc::timed_out);
+}
+
 }  // namespace drover::client

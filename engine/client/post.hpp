@@ -23,5 +23,7 @@ private:
 
 // What an answer says about who we are to the servers.
 [[nodiscard]] bool says_node_unknown(const schema::Response& response);
+// Servers have refused a report or a registration because their state may be newer.
+[[nodiscard]] bool says_outdated(const schema::Response& response);
 
 }  // namespace drover::client

@@ -11,6 +11,8 @@ namespace drover::client {
 namespace {
 
 constexpr Duration request_timeout = std::chrono::seconds{30};
+// An acknowledged request moves the log's index, so only failed ones use up this many sequences.
+constexpr std::uint64_t sequences_per_index = std::uint64_t{1} << 20;
 
 // Whether the servers' copy says in every field of ours what we would say.
 bool known(const schema::Allocation& report, const schema::Allocation& copy) {
@@ -28,6 +30,7 @@ bool known(const schema::Allocation& report, const schema::Allocation& copy) {
     }
     schema::Allocation ours = report;
     ours.clear_network_status();
+    ours.clear_deployment_id();
     if (report.service_report().sequence() == copy.service_sequence()) ours.clear_service_report();
     if (ours.has_deployment_status() && theirs.has_deployment_status()) {
         // Minted by the servers.
@@ -97,8 +100,14 @@ void ReportBatch::count_anew() {
     for (auto& [id, slot] : slots_) slot.acknowledged_index = 0;
 }
 
+void ReportBatch::registered_at(std::uint64_t index) {
+    const std::uint64_t base = index * sequences_per_index;
+    if (std::exchange(sequence_base_, base) != base) requests_sent_ = 0;
+}
+
 void ReportBatch::servers_believe(const schema::Allocation& allocation, std::uint64_t index,
                                   Instant now) {
+    if (allocation.report_sequence() > sequence()) sequence_offset_ = allocation.report_sequence();
     const auto id = Uuid::from_raw(allocation.id());
     if (!id) return;
     const auto found = slots_.find(*id);
@@ -155,12 +164,15 @@ void ReportBatch::advance(Post& post, Turn& turn) {
     if (!due || turn.now < *due) return;
     schema::Request request;
     Flight flight;
+    ++requests_sent_;
     for (const auto& id : waiting_) {
         if (flight.reports.size() >= std::max(turn.config.report_batch_max, 1U)) break;
         const Slot& slot = slots_.at(id);
         if (!goes_now(slot, turn)) continue;
         const auto& latest = slot.latest;
-        *request.mutable_update_allocations()->add_allocations() = latest->message();
+        auto& report = *request.mutable_update_allocations()->add_allocations();
+        report = latest->message();
+        report.set_report_sequence(sequence());
         flight.reports.emplace(id, latest);
     }
     pace_.leaves(turn.now, flight.reports.size(), turn.config.report_interval);
@@ -174,6 +186,7 @@ ReportBatch::Outcome ReportBatch::on(const ResponseReceived& news, Turn& turn) {
     const auto& response = *news.response;
     if (response.has_failure()) {
         failed(response.failure().message(), turn);
+        if (says_outdated(response)) return Outcome::outdated;
         return says_node_unknown(response) ? Outcome::node_unknown : Outcome::refused;
     }
     for (const auto& [id, report] : flight_->reports) {

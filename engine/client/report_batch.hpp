@@ -4,6 +4,10 @@
 //
 // Nothing is told before the servers have told us what they believe, so that an agent that was
 // restarted does not repeat what they know.
+//
+// Each request has a higher sequence than all before it, also than those of the agent's earlier
+// runs, so servers can drop one that arrives late. The sequence comes from the servers' log: it
+// needs neither the node's clock nor its disk.
 #pragma once
 
 #include <cstdint>
@@ -34,6 +38,8 @@ public:
     void servers_believe(const schema::Allocation& allocation, std::uint64_t index, Instant now);
     // The servers' indexes are those of another history from now on.
     void count_anew();
+    // Every run of the agent begins with a registration, which gets a new index of the log.
+    void registered_at(std::uint64_t index);
     void allow() { allowed_ = true; }
     // They want to hear once more how everything stands that has not ended.
     void repeat(Instant now);
@@ -41,7 +47,7 @@ public:
     void advance(Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline(const Config& config) const;
 
-    enum class Outcome : std::uint8_t { not_ours, taken, refused, node_unknown };
+    enum class Outcome : std::uint8_t { not_ours, taken, refused, outdated, node_unknown };
     Outcome on(const ResponseReceived& news, Turn& turn);
     bool on(const RequestFailed& news, Turn& turn);
 
@@ -77,8 +83,16 @@ private:
 
     static void refresh(Slot& slot, Instant now);
     [[nodiscard]] static bool goes_now(const Slot& slot, const Turn& turn);
+    [[nodiscard]] std::uint64_t sequence() const {
+        return sequence_base_ + sequence_offset_ + requests_sent_;
+    }
     void queue(const Uuid& id, const Slot& slot);
     void failed(const std::string& reason, Turn& turn);
+
+    // A sequence is the sum of these three.
+    std::uint64_t sequence_base_{};    // from the index of the latest registration
+    std::uint64_t sequence_offset_{};  // 0 unless a restored state has sequences of a longer log
+    std::uint64_t requests_sent_{};    // since that registration
 
     bool allowed_{};
     std::map<Uuid, Slot> slots_;

@@ -13,6 +13,8 @@ namespace {
 
 constexpr std::string_view restart_signaled_type = "Restart Signaled";
 constexpr const char* hook_failed_type = "Task hook failed";
+constexpr const char* awaiting_servers_type = "Waiting for servers";
+constexpr const char* unreachable_text = "No server was reached for stop_on_client_after of ";
 
 schema::TaskEvent event(std::string type, std::string display_message) {
     schema::TaskEvent made;
@@ -207,12 +209,28 @@ schema::TaskEvent ran_too_long(Duration limit) {
                             duration_text(limit));
 }
 
-schema::TaskEvent servers_unreachable(Duration limit) {
-    auto made = event("Killing",
-                      "No server was reached for stop_on_client_after of " + duration_text(limit));
+schema::TaskEvent servers_unreachable(Duration limit, bool fails_task) {
+    auto made = event("Killing", unreachable_text + duration_text(limit));
     made.set_kill_reason(made.display_message());
+    made.set_fails_task(fails_task);
+    if (fails_task) detail(made, "fails_task", "true");
     detail(made, "kill_reason", made.display_message());
     return made;
+}
+
+schema::TaskEvent awaiting_servers(Duration grace) {
+    return with_message(awaiting_servers_type,
+                        "The agent was restarted; stop_on_client_after stops the task unless a "
+                        "server answers within " +
+                            duration_text(grace));
+}
+
+bool is_servers_unreachable(const schema::TaskEvent& event) {
+    return event.kill_reason().starts_with(unreachable_text);
+}
+
+bool is_awaiting_servers(const schema::TaskEvent& event) {
+    return event.type() == awaiting_servers_type;
 }
 
 schema::TaskEvent unhealthy(const std::string& reason) {
@@ -259,7 +277,9 @@ bool awaits_restart(const schema::TaskState& state) {
 
 bool awaits_failure(const schema::TaskState& state) {
     for (int i = state.events_size(); i-- > 0 && state.events(i).type() != "Started";) {
-        if (state.events(i).type() == hook_failed_type && state.events(i).fails_task()) return true;
+        const schema::TaskEvent& one = state.events(i);
+        const bool stops_task = one.type() == hook_failed_type || is_servers_unreachable(one);
+        if (stops_task && one.fails_task()) return true;
     }
     return false;
 }

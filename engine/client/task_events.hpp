@@ -36,7 +36,10 @@ constexpr const char* by_user = "User requested a restart";
 [[nodiscard]] schema::TaskEvent leader_dead();
 [[nodiscard]] schema::TaskEvent main_tasks_dead();
 [[nodiscard]] schema::TaskEvent ran_too_long(Duration limit);
-[[nodiscard]] schema::TaskEvent servers_unreachable(Duration limit);
+[[nodiscard]] schema::TaskEvent servers_unreachable(Duration limit, bool fails_task);
+[[nodiscard]] schema::TaskEvent awaiting_servers(Duration grace);
+[[nodiscard]] bool is_servers_unreachable(const schema::TaskEvent& event);
+[[nodiscard]] bool is_awaiting_servers(const schema::TaskEvent& event);
 [[nodiscard]] schema::TaskEvent paused();
 [[nodiscard]] schema::TaskEvent disk_exceeded(std::uint64_t used_mib, std::int64_t asked_mib);
 [[nodiscard]] schema::TaskEvent unhealthy(const std::string& reason);
@@ -49,7 +52,7 @@ constexpr const char* by_user = "User requested a restart";
 // Whether somebody asked for a restart since the task was started last.
 [[nodiscard]] bool awaits_restart(const schema::TaskState& state);
 
-// Whether a script has failed the task since it was started last.
+// Whether a script, or the lack of servers, has failed the task since it was started last.
 [[nodiscard]] bool awaits_failure(const schema::TaskState& state);
 
 // Stamps the event and keeps only the newest ones.

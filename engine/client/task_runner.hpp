@@ -100,6 +100,9 @@ public:
     // it is ended, and that is a failure.
     void fail_setup(const std::string& reason, const Assignment& assignment, Turn& turn);
 
+    // The kill that follows is a failure, whatever the exit code.
+    void fail_when_stopped() { setup_failed_ = true; }
+
     void note(schema::TaskEvent event, Turn& turn);
 
     // Does what is due: starts when `admitted`, ends delays, asks again for stops.

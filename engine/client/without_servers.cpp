@@ -1,0 +1,57 @@
+// An allocation with stop_on_client_after while its node reaches no server.
+#include <algorithm>
+
+#include "engine/client/allocation_runner.hpp"
+#include "engine/client/instants.hpp"
+#include "engine/client/task_events.hpp"
+#include "engine/schema/disconnect.hpp"
+
+namespace drover::client {
+namespace {
+
+// It lets one registration time out, and is no longer than the servers' margin for a stop.
+constexpr Duration restart_grace = std::chrono::seconds{5};
+
+}  // namespace
+
+// A limit that is shorter than the heartbeat's interval has often passed when an agent restarts,
+// although its servers are there. The grace begins once for each loss of contact and is stored as
+// an event, so an agent that restarts again and again cannot extend it.
+void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn& turn) {
+    if (limit >= after(turn.now, restart_grace)) return;
+    std::optional<WallTime> end;
+    for (const auto& [name, task] : tasks_) {
+        for (const schema::TaskEvent& event : task.state().events()) {
+            const WallTime at{event.time()};
+            if (at < last_contact || at > turn.wall) continue;
+            if (events::is_awaiting_servers(event)) end = at + restart_grace;
+            if (events::is_servers_unreachable(event)) end = at;
+        }
+    }
+    const Duration left = end ? std::max(*end - turn.wall, Duration{}) : restart_grace;
+    awaits_servers_until_ = after(turn.now, left);
+    if (end) return;
+    for (auto& [name, task] : tasks_) {
+        if (!task.is_dead()) task.note(events::awaiting_servers(restart_grace), turn);
+    }
+}
+
+void AllocationRunner::stop_out_of_reach(Turn& turn) {
+    const auto limit = schema::stop_on_client_after(assignment_.group());
+    if (stopping_ || !limit) return;
+    // Interrupted batch work fails, so that it is placed again. Tasks that are being ended already
+    // have their result.
+    const bool interrupts = assignment_.runs_to_completion() && !killing_;
+    for (auto& [name, task] : tasks_) {
+        if (task.is_dead()) continue;
+        const bool fails = interrupts && task.facts().kind != TaskKind::poststop;
+        task.note(events::servers_unreachable(*limit, fails), turn);
+        if (fails) task.fail_when_stopped();
+    }
+    stopping_ = true;
+    // Nobody who could be told of the end is there to wait for.
+    skips_delays_ = true;
+    kill_at_ = turn.now;
+}
+
+}  // namespace drover::client
