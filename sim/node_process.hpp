@@ -78,6 +78,10 @@ public:
     // Whether a task of the allocation runs, and would pass its check now.
     [[nodiscard]] bool answers(const Uuid& allocation, Instant now) const;
     [[nodiscard]] bool runs_task_of(const Uuid& allocation) const;
+    // Whether a task of the allocation has ever ended here by itself with exit code 0.
+    [[nodiscard]] bool has_exited_with_zero(const Uuid& allocation) const {
+        return exited_with_zero_.contains(allocation);
+    }
     [[nodiscard]] bool reports_services() const;  // its release has the catalogue
     // What the agent knew when it sent the latest report that the servers have taken.
     struct Confirmed {
@@ -179,6 +183,7 @@ private:
     std::uint32_t server_{0};  // the one that it turns to
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
+    std::set<Uuid> exited_with_zero_;
     std::uint64_t next_task_{1};
     std::size_t running_{0};
     std::map<std::string, Instant> images_;  // by job, and when each is there
