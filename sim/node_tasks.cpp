@@ -172,6 +172,7 @@ void NodeProcess::task_ends(World& world, const client::TaskKey& key, std::uint6
     world.marks.add(status.signal != 0      ? MarkName{"task.stopped"}
                     : status.exit_code == 0 ? MarkName{"task.completed"}
                                             : MarkName{"task.failed"});
+    if (status.signal == 0 && status.exit_code == 0) exited_with_zero_.insert(key.allocation);
     world.trace.event(world.now(), "task.ended", number_ + 1, fingerprint(handle_text(key)),
                       static_cast<std::uint64_t>(status.exit_code));
     tell(world, client::TaskExited{key, status});

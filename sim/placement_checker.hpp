@@ -15,6 +15,8 @@
 #include "engine/client/boundary.hpp"
 #include "engine/server/boundary.hpp"
 #include "engine/state/view.hpp"
+#include "sim/completions.hpp"
+#include "sim/final_ends.hpp"
 #include "sim/finished_work.hpp"
 #include "sim/placement_ledger.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -67,6 +69,8 @@ private:
     std::uint64_t checked_index_{0};  // of the allocations table, over all servers
     PlacementLedger ledger_;
     FinishedWork finished_work_;
+    FinalEnds final_ends_;
+    Completions completions_;
     // Only what an entry names is looked at once it is applied, and everything in the end: a large
     // world would spend its time here.
     std::map<std::uint64_t, std::map<std::uint64_t, std::vector<Uuid>>> noted_;  // index, term
