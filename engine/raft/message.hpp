@@ -92,6 +92,8 @@ struct Message {
     RaftId to;
     Term term;  // the sender's; that of the wished-for election in a pre-vote and its grant
     MessageBody body;
+    // The sender's Unix time, or 0. Its server sets and carries it; consensus never reads it.
+    std::int64_t sent_at_ns{};
     friend bool operator==(const Message&, const Message&) = default;
 };
 

@@ -50,6 +50,19 @@ bool Server::Core::admit_read(Step& step, RequestKey key) {
     return allowed.has_value();
 }
 
+// A write that needs no entry is answered from memory, which a deposed leader has as well. So it
+// first passes a read index. Every later leader then starts its timers after the request was sent,
+// and neither a renewed lock nor a node's heartbeat outlasts them.
+void Server::Core::confirm_leadership(Step& step, RequestKey key) {
+    const schema::Request& request = *requests_.at(key).request;
+    // The node is alive, however long the confirmation takes.
+    const auto id = Uuid::from_raw(request.update_node_status().node_id());
+    if (id && leadership_ && leadership_->leader.heartbeats().watches(*id))
+        (void)leadership_->leader.heard_of(*id, step.now);
+    requests_.give_back(key);
+    ask_read_index(step, key);
+}
+
 void Server::Core::renew_lock(Step& step, RequestKey key) {
     const RequestPtr request = requests_.at(key).request;
     const schema::Variable& wanted = request->change_variable().variable();

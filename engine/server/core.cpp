@@ -27,6 +27,9 @@ bool asks(const raft::Message& message) {
 void speak(Step& step, raft::Message&& message, Snapshots& snapshots) {
     if (std::holds_alternative<raft::MsgSnap>(message.body))
         return snapshots.begin_to_send(step.now, std::move(message));
+    if (std::holds_alternative<raft::MsgHeartbeat>(message.body) ||
+        std::holds_alternative<raft::MsgHeartbeatResp>(message.body))
+        message.sent_at_ns = step.wall.value();
     const raft::RaftId to = message.to;
     step.effects.emplace_back(std::in_place_type<SendMessage>, to, std::move(message));
 }
@@ -172,6 +175,7 @@ void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& mess
     if (message.from != from) {
         return drop("it says that it comes from server " + std::to_string(message.from.value()));
     }
+    clock_skew_.observe(step, known_, from, message.sent_at_ns);
     if (asks(message)) tell_if_no_member(step, from);
     const auto* snap = std::get_if<raft::MsgSnap>(&message.body);
     if (snap != nullptr && message.term >= raft_.term() &&
@@ -253,7 +257,7 @@ void Server::Core::drain(Step& step) {
     finish_reads(step);
     tell_news(step);
     snapshots_.save_if_due(step, raft_, state_, config_, last_work_);
-    again_ = again_ || raft_.has_ready();
+    again_ = again_ || raft_.has_ready() || read_indexes_.has_question();
 }
 
 void Server::Core::halt(Step& step, std::string reason) {

@@ -25,6 +25,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/applied_state.hpp"
 #include "engine/server/belonging.hpp"
+#include "engine/server/clock_skew.hpp"
 #include "engine/server/expiries.hpp"
 #include "engine/server/group.hpp"
 #include "engine/server/group_answers.hpp"
@@ -167,6 +168,7 @@ private:
     [[nodiscard]] Result<void> authorise(const Step& step, Pending& pending);
     [[nodiscard]] bool admit_write(Step& step, RequestKey key);
     [[nodiscard]] bool admit_read(Step& step, RequestKey key);
+    void confirm_leadership(Step& step, RequestKey key);
     void renew_lock(Step& step, RequestKey key);
 
     // own_answers.cpp; what this server knows beside the state
@@ -223,6 +225,7 @@ private:
     Belonging belonging_;
     Registration registration_;
     GroupNews news_;
+    ClockSkew clock_skew_;
 
     acl::Authoriser authoriser_{config_.acl};
     Slots slots_;

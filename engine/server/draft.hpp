@@ -32,7 +32,7 @@ struct DraftContext {
 };
 
 struct Draft {
-    control::EntryPtr entry;  // null: nothing has to change, the request is answered at once
+    control::EntryPtr entry;  // null: nothing has to change, the answer waits for a read index
     std::string warnings{};
 };
 

@@ -74,6 +74,9 @@ bool Server::Core::answer_own(Step& step, RequestKey key) {
     if (query.has_gauges()) {
         schema::GaugeList& list = *response.mutable_gauges();
         add_gauge(list, "nomad.rpc.blocked_queries", parked_.size());
+        add_gauge(
+            list, "nomad.clock_skew",
+            static_cast<std::size_t>(clock_skew_.largest(step.now) / std::chrono::seconds{1}));
         if (leadership_) {
             add_leaders_gauges(list, leadership_->leader);
             add_lock_gauges(list, leadership_->expiries, step.now);

@@ -29,6 +29,7 @@ public:
     [[nodiscard]] std::vector<RequestKey> asking() const;
     // The question of this step, to be asked once the step is over.
     std::optional<std::uint64_t> take_question();
+    [[nodiscard]] bool has_question() const { return open_question_.has_value(); }
 
     // The leader's answer: these reads may be answered once its index is applied.
     std::vector<RequestKey> confirm(const raft::ReadState& answer);

@@ -82,7 +82,7 @@ void Server::Core::finish_reads(Step& step) {
 
 void Server::Core::finish_read(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
-    if (is_write(*pending.request)) {  // see admit_write()
+    if (is_write(*pending.request)) {  // see admit_write() and confirm_leadership()
         pending.has_caught_up = true;
         requests_.move(key, Phase::held);
         return route(step, key);

@@ -81,7 +81,10 @@ bool parse_envelope(std::string_view bytes, schema::PeerEnvelope& envelope) {
 
 std::string encode_peer_message(const PeerMessage& message) {
     schema::PeerEnvelope envelope;
-    std::visit(Match{[&](const raft::Message& one) { envelope.set_raft(raft::encode(one)); },
+    std::visit(Match{[&](const raft::Message& one) {
+                         envelope.set_raft(raft::encode(one));
+                         envelope.set_sent_at_ns(one.sent_at_ns);
+                     },
                      [&](const ForwardedRequest& one) {
                          envelope.mutable_request()->set_ticket(one.ticket.value());
                          *envelope.mutable_request()->mutable_request() = *one.request;
@@ -126,6 +129,7 @@ Result<PeerMessage> decode_peer_message(std::string_view bytes) {
             auto message = raft::decode(
                 std::make_shared<const std::string>(std::move(*envelope.mutable_raft())));
             if (!message) return tl::unexpected{message.error()};
+            message->sent_at_ns = envelope.sent_at_ns();
             return PeerMessage{std::move(*message)};
         }
         case schema::PeerEnvelope::kRequest: {

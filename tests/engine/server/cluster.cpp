@@ -147,7 +147,7 @@ void Cluster::deliver_what_arrived() {
 
 void Cluster::step(std::size_t number, std::vector<Input> inputs) {
     std::vector<Effect> effects;
-    hosts_[number].server->step(now_, wall(), std::move(inputs), effects);
+    hosts_[number].server->step(now_, wall() + hosts_[number].skew, std::move(inputs), effects);
     const auto writes = std::count_if(effects.begin(), effects.end(), [](const Effect& effect) {
         return std::holds_alternative<WriteLog>(effect);
     });

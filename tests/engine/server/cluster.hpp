@@ -39,6 +39,8 @@ public:
     void reconnect() { cut_off_.clear(); }
     // Messages between servers take half of this from now on; at first they take no time.
     void set_round_trip(Duration time) { one_way_ = time / 2; }
+    // The wall clock of this server is ahead by so much from now on.
+    void set_skew(std::size_t server, Duration ahead) { hosts_[server].skew = ahead; }
     // Every message between servers arrives twice, and once more at repeat_messages().
     void remember_messages() { remembered_.emplace(); }
     void repeat_messages();
@@ -91,6 +93,7 @@ private:
         Planner planner;
         std::optional<std::string> halted;
         std::string last_report;
+        Duration skew{};
         std::size_t snapshots_installed = 0;
     };
 
