@@ -7,6 +7,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/schema/evaluation.pb.h"
+#include "engine/state/future_times.hpp"
 
 namespace drover::control {
 
@@ -29,7 +30,11 @@ Broker::PendingOrder Broker::pending_order(const schema::Evaluation& evaluation)
 // What is left of its wait. A new leader does not begin it anew; nor does a wall clock that differs
 // from that of the leader before make it any longer.
 Duration Broker::delay_of(const schema::Evaluation& evaluation, WallTime wall) {
-    if (evaluation.wait_until() != 0) return WallTime{evaluation.wait_until()} - wall;
+    if (evaluation.wait_until() != 0) {
+        const WallTime created{evaluation.create_time()};
+        return WallTime{evaluation.wait_until()} -
+               (state::is_in_future(created, wall) ? created : wall);
+    }
     const Duration wait{evaluation.wait()};
     if (wait <= Duration::zero() || evaluation.create_time() == 0) return wait;
     return std::clamp<Duration>(WallTime{evaluation.create_time()} + wait - wall, Duration::zero(),

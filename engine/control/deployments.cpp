@@ -13,6 +13,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "engine/state/future_times.hpp"
 #include "engine/state/group_index.hpp"
 
 namespace drover::control {
@@ -315,6 +316,26 @@ std::vector<EntryPtr> Deployments::work(const state::StateView& applied, Moment 
     return entries;
 }
 
+// A deadline that a wrong clock has put far into the future passes once this leader has seen no
+// progress for as long as the job allows.
+std::optional<Instant> Deployments::progress_due(const schema::Deployment& deployment,
+                                                 WallTime deadline, Watch& watch, Moment moment) {
+    if (deadline <= moment.wall) return std::nullopt;
+    std::pair<WallTime, std::int64_t> progress{deadline, 0};
+    Duration allowed{};
+    for (const auto& group : deployment.task_groups()) {
+        progress.second += group.healthy_allocs();
+        allowed = std::max(allowed, Duration{group.progress_deadline()});
+    }
+    if (std::exchange(watch.progress, progress) != progress) watch.progress_seen = moment.now;
+    const Instant stored = saturating_add(moment.now, deadline - moment.wall);
+    if (allowed <= Duration::zero()) return stored;
+    const Instant latest = saturating_add(watch.progress_seen, allowed);
+    if (latest > moment.now) return std::min(stored, latest);
+    if (state::is_in_future(deadline, moment.wall)) return std::nullopt;
+    return stored;
+}
+
 EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch,
                               const state::StateView& view, Moment moment, const Mint& mint) {
     const state::JobKey key{deployment.namespace_(), deployment.job_id()};
@@ -326,8 +347,8 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
     const bool paused = deployment.status() == "paused";
     Verdict verdict;
     if (const auto deadline = progress_deadline(deployment, groups); deadline && !paused) {
-        if (*deadline > moment.wall) {
-            look_again(id, saturating_add(moment.now, *deadline - moment.wall));
+        if (const auto due = progress_due(deployment, *deadline, watch, moment)) {
+            look_again(id, due);
         } else {
             watch.deadline_was_hit = true;  // also where all is well and a promotion is awaited
             verdict = judge_progress(deployment, groups);

@@ -37,7 +37,13 @@ private:
         bool in_flight = false;
         bool deadline_was_hit = false;  // from then on every failure is put down to the deadline
         std::optional<Instant> rests_until;
+        std::pair<WallTime, std::int64_t> progress{};  // its deadline and its healthy allocations
+        Instant progress_seen{};                       // when these last changed
     };
+    // None: the progress deadline has passed.
+    [[nodiscard]] static std::optional<Instant> progress_due(const schema::Deployment& deployment,
+                                                             WallTime deadline, Watch& watch,
+                                                             Moment moment);
     [[nodiscard]] EntryPtr examine(const schema::Deployment& deployment, Watch& watch,
                                    const state::StateView& view, Moment moment, const Mint& mint);
     void look_again(const Uuid& id, std::optional<Instant> at);

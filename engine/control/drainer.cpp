@@ -11,6 +11,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/future_times.hpp"
 
 namespace drover::control {
 namespace {
@@ -152,7 +153,7 @@ EntryPtr completion(const DrainRound::Emptied& emptied, const Mint& mint) {
 }  // namespace
 
 DrainRound decide_drain(const state::StateView& view, const std::set<Uuid>& draining,
-                        WallTime wall) {
+                        WallTime wall, const std::set<Uuid>& overdue) {
     DrainRound round;
     Marks marks;
     std::map<state::JobKey, Leaving> leaving;
@@ -161,7 +162,7 @@ DrainRound decide_drain(const state::StateView& view, const std::set<Uuid>& drai
         if (!node || !node->has_drain_strategy()) continue;
         const Remaining remaining = remaining_on(view, *node);
         const auto deadline = deadline_of(*node);
-        const bool over = deadline && *deadline <= wall;
+        const bool over = (deadline && *deadline <= wall) || overdue.contains(id);
         if (over || remaining.ordinary.empty()) {
             for (const auto& row : remaining.ordinary) mark(marks, row);
             for (const auto& row : remaining.of_system) mark(marks, row);
@@ -213,11 +214,30 @@ void Drainer::refused(const Uuid& request, Instant now) {
     if (in_flight_.erase(request) > 0) next_round_ = now + retry_interval;
 }
 
+std::set<Uuid> Drainer::overdue_nodes(const state::StateView& view, Moment moment) {
+    std::set<Uuid> overdue;
+    const std::map<Uuid, Limit> before = std::exchange(limits_, {});
+    for (const Uuid& id : nodes_) {
+        const state::NodePtr node = view.node(id);
+        const auto deadline = node ? deadline_of(*node) : std::nullopt;
+        if (!deadline || node->drain_strategy().deadline() == 0) continue;
+        const Duration allowed = std::max(Duration{node->drain_strategy().deadline()}, Duration{});
+        Limit limit{*deadline, saturating_add(moment.now, allowed)};
+        const auto known = before.find(id);
+        if (known != before.end() && known->second.deadline == *deadline) limit = known->second;
+        limits_.emplace(id, limit);
+        if (limit.latest <= moment.now && state::is_in_future(*deadline, moment.wall))
+            overdue.insert(id);
+    }
+    return overdue;
+}
+
 std::vector<EntryPtr> Drainer::work(const state::StateView& applied, Moment moment, Prng& prng) {
     std::vector<EntryPtr> entries;
     if (!next_round_ || *next_round_ > moment.now || !in_flight_.empty()) return entries;
     next_round_.reset();
-    const DrainRound round = decide_drain(applied, nodes_, moment.wall);
+    const DrainRound round =
+        decide_drain(applied, nodes_, moment.wall, overdue_nodes(applied, moment));
     const Mint mint{moment.wall, prng};
     if (round.marks.empty()) {
         for (const auto& emptied : round.emptied) entries.push_back(completion(emptied, mint));
@@ -230,6 +250,9 @@ std::vector<EntryPtr> Drainer::work(const state::StateView& applied, Moment mome
     for (const EntryPtr& entry : entries) in_flight_.insert(state::to_uuid(entry->request_id()));
     if (round.next_deadline) {
         look_at(saturating_add(moment.now, *round.next_deadline - moment.wall));
+        for (const auto& [node, limit] : limits_) {
+            if (limit.latest > moment.now) look_at(limit.latest);
+        }
     }
     return entries;
 }

@@ -31,11 +31,20 @@ public:
     [[nodiscard]] bool watches(const Uuid& node) const { return nodes_.contains(node); }
 
 private:
+    // When a stored deadline passes at the latest, by this leader's monotonic clock.
+    struct Limit {
+        WallTime deadline;
+        Instant latest;
+    };
     void look_at(Instant at);
+    // Renews `limits_`. Returns the nodes whose time is up although a wrong clock has put their
+    // deadline far into the future.
+    [[nodiscard]] std::set<Uuid> overdue_nodes(const state::StateView& view, Moment moment);
 
     std::set<Uuid> nodes_;      // draining
     std::set<Uuid> in_flight_;  // request ids
     std::optional<Instant> next_round_;
+    std::map<Uuid, Limit> limits_;
 };
 
 // What one round decides, for the nodes of `draining` that still have a strategy.
@@ -53,6 +62,6 @@ struct DrainRound {
     std::optional<WallTime> next_deadline;  // of the nodes that are not emptied yet
 };
 [[nodiscard]] DrainRound decide_drain(const state::StateView& view, const std::set<Uuid>& draining,
-                                      WallTime wall);
+                                      WallTime wall, const std::set<Uuid>& overdue = {});
 
 }  // namespace drover::control

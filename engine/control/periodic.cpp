@@ -8,6 +8,7 @@
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/future_times.hpp"
 
 namespace drover::control {
 namespace {
@@ -19,11 +20,25 @@ constexpr Duration retry_pause = std::chrono::seconds{1};
 
 WallTime whole_seconds(WallTime time) { return WallTime{time.value() / ns_per_s * ns_per_s}; }
 
+std::string periodic_child_id(const schema::Job& parent, WallTime launch) {
+    return parent.id() + "/periodic-" + std::to_string(launch.value() / ns_per_s);
+}
+
+// A clock that was ahead may have used the id of this second. That child would not run again.
+WallTime first_unused_second(const state::StateView& view, const schema::Job& parent,
+                             WallTime launch) {
+    for (Duration later{}; later < state::clock_tolerance; later += std::chrono::seconds{1}) {
+        if (!view.job({parent.namespace_(), periodic_child_id(parent, launch + later)}))
+            return launch + later;
+    }
+    return launch;
+}
+
 }  // namespace
 
 schema::Job periodic_child(const schema::Job& parent, WallTime launch, WallTime now) {
     schema::Job child = parent;
-    child.set_id(parent.id() + "/periodic-" + std::to_string(launch.value() / ns_per_s));
+    child.set_id(periodic_child_id(parent, launch));
     child.set_name(child.id());
     child.set_parent_id(parent.id());
     child.clear_periodic();
@@ -67,7 +82,7 @@ void Periodic::changed(const schema::Entry& entry, const state::Changes& changes
         launching_.clear();
         return take_over(after, moment);
     }
-    land(state::to_uuid(entry.request_id()));
+    land(state::to_uuid(entry.request_id()), true);
     for (const state::JobPtr& row : changes.of<state::Jobs>()) {
         if (!row->has_periodic() && !watched_.contains(state::key_of(*row))) continue;
         const state::JobPtr stored = after.job(state::key_of(*row));
@@ -91,7 +106,8 @@ void Periodic::watch(const state::JobPtr& job, const state::StateView& view, Mom
     const state::PeriodicLaunchPtr noted = view.periodic_launch(key);
     // One that was registered before launches were noted begins as we first see it.
     WallTime launched = known != watched_.end() ? known->second.launched : moment.wall;
-    if (noted) launched = WallTime{noted->launch()};
+    const auto ignored = known != watched_.end() ? known->second.ignored : std::nullopt;
+    if (noted && ignored != WallTime{noted->launch()}) launched = WallTime{noted->launch()};
     std::string config = job->periodic().SerializeAsString();
     if (known != watched_.end() && known->second.launched == launched &&
         known->second.config == config) {
@@ -100,11 +116,11 @@ void Periodic::watch(const state::JobPtr& job, const state::StateView& view, Mom
     forget(key);
     auto schedule = cron::Schedule::of(job->periodic(), zones_ ? *zones_ : TimeZones{});
     if (!schedule) return;  // it was registered by a server that knew more zones than this one
-    const auto due = schedule->next(launched);
     Watched& watched =
         watched_.emplace(key, Watched{std::move(config), launched, std::move(*schedule)})
             .first->second;
-    if (!launching_.contains(key)) wait_until(key, watched, due);
+    watched.ignored = ignored;
+    if (!launching_.contains(key)) wait_after(key, watched, launched);
 }
 
 void Periodic::forget(const state::JobKey& job) {
@@ -120,16 +136,48 @@ void Periodic::wait_until(const state::JobKey& job, Watched& watched, std::optio
     if (due) due_.insert({*due, job});
 }
 
-bool Periodic::land(const Uuid& request) {
+void Periodic::wait_after(const state::JobKey& job, Watched& watched, WallTime time) {
+    watched.counted_from = time;
+    latest_ = std::max(latest_, time);
+    wait_until(job, watched, watched.schedule.next(time));
+}
+
+void Periodic::rewind(Moment moment) {
+    latest_ = {};
+    for (auto& [job, watched] : watched_) {
+        if (launching_.contains(job)) continue;  // it waits anew when its launch is decided
+        if (state::is_in_future(watched.launched, moment.wall)) {
+            watched.ignored = std::exchange(watched.launched, moment.wall);
+        }
+        if (state::is_in_future(watched.counted_from, moment.wall)) {
+            wait_after(job, watched, moment.wall);
+        }
+        latest_ = std::max(latest_, watched.counted_from);
+    }
+    look_at_next(moment);
+}
+
+void Periodic::trust_notes_again(WallTime wall) {
+    for (auto& [job, watched] : watched_) {
+        if (!watched.ignored || state::is_in_future(*watched.ignored, wall)) continue;
+        watched.launched = std::max(watched.launched, *watched.ignored);
+        watched.ignored.reset();
+        if (!launching_.contains(job)) wait_after(job, watched, watched.launched);
+    }
+}
+
+bool Periodic::land(const Uuid& request, bool launched) {
     const auto flight = flights_.find(request);
     if (flight == flights_.end()) return false;
-    const state::JobKey job = flight->second;
+    const auto [job, launch] = flight->second;
     flights_.erase(flight);
     launching_.erase(job);
     const auto known = watched_.find(job);
     if (known == watched_.end()) return false;
     Watched& watched = known->second;
-    wait_until(job, watched, watched.schedule.next(watched.launched));
+    // Below level 4 the state keeps a note that lies in the future.
+    if (launched && watched.ignored) watched.launched = launch;
+    wait_after(job, watched, watched.launched);
     return true;
 }
 
@@ -141,11 +189,16 @@ void Periodic::look_at_next(Moment moment) {
 }
 
 void Periodic::refused(const Uuid& request, Instant now) {
-    if (land(request)) next_look_ = now + retry_pause;
+    if (land(request, false)) next_look_ = now + retry_pause;
 }
 
 std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment moment, Prng& prng) {
     std::vector<EntryPtr> entries;
+    const Moment last = std::exchange(last_work_, moment).value_or(moment);
+    if (state::is_in_future(moment.wall, last.wall + (moment.now - last.now))) {
+        trust_notes_again(moment.wall);
+    }
+    if (state::is_in_future(latest_, moment.wall)) rewind(moment);
     if (!next_look_ || moment.now < *next_look_) return entries;
     while (!due_.empty() && due_.begin()->first <= moment.wall) {
         const auto [due, key] = *due_.begin();
@@ -154,19 +207,20 @@ std::vector<EntryPtr> Periodic::work(const state::StateView& applied, Moment mom
         // One due time is kept to the second; if there were more, one launch now makes up for all.
         const auto following = watched.schedule.next(due);
         const bool missed = following && *following <= moment.wall;
-        const WallTime launch = missed ? whole_seconds(moment.wall) : due;
+        WallTime launch = missed ? whole_seconds(moment.wall) : due;
         if (job && job->periodic().prohibit_overlap() && has_running_launch(applied, *job)) {
-            wait_until(key, watched, watched.schedule.next(launch));
+            wait_after(key, watched, launch);
             continue;
         }
         wait_until(key, watched, std::nullopt);
         if (!job) continue;
+        launch = first_unused_second(applied, *job, launch);
         const Mint mint{moment.wall, prng};
         auto entry = new_entry(mint);
         fill_launch(*entry->mutable_register_job(), *job, launch, mint);
         seal(*entry);
         // The note of the launch that it brings along says when the next one is due.
-        flights_.emplace(state::to_uuid(entry->request_id()), key);
+        flights_.emplace(state::to_uuid(entry->request_id()), Flight{key, launch});
         launching_.insert(key);
         entries.push_back(std::move(entry));
     }

@@ -2,7 +2,7 @@
 // in one entry with its evaluation and the note of when it was. nomad-semantics 2.10.
 //
 // Whatever was missed, by a crash of all servers or a clock that jumped, is made up for by one
-// launch.
+// launch. A launch that is noted in the future, by a clock that was ahead, delays no other.
 #pragma once
 
 #include <map>
@@ -43,22 +43,35 @@ private:
         WallTime launched;   // the last time, by what is noted
         cron::Schedule schedule;
         std::optional<WallTime> due{};
+        WallTime counted_from{};            // `due` is the first time after this one
+        std::optional<WallTime> ignored{};  // a noted launch that lay in the future
+    };
+    struct Flight {
+        state::JobKey job;
+        WallTime launch;
     };
 
     void watch(const state::JobPtr& job, const state::StateView& view, Moment moment);
     void forget(const state::JobKey& job);
     void wait_until(const state::JobKey& job, Watched& watched, std::optional<WallTime> due);
+    void wait_after(const state::JobKey& job, Watched& watched, WallTime time);
+    // Jobs that count from a time in the future count from now on.
+    void rewind(Moment moment);
+    // This leader's clock has jumped ahead: it may have been the wrong one when it ignored a note.
+    void trust_notes_again(WallTime wall);
     // A launch has been decided: its job waits again, for what follows the last launch that is
     // noted. False where the request was none of ours.
-    bool land(const Uuid& request);
+    bool land(const Uuid& request, bool launched);
     void look_at_next(Moment moment);
 
     std::shared_ptr<const TimeZones> zones_;
     std::map<state::JobKey, Watched> watched_;
     std::set<std::pair<WallTime, state::JobKey>> due_;
-    std::map<Uuid, state::JobKey> flights_;  // launches on their way, by the request of their entry
+    std::map<Uuid, Flight> flights_;  // launches on their way, by the request of their entry
     std::set<state::JobKey> launching_;
     std::optional<Instant> next_look_;
+    std::optional<Moment> last_work_;
+    WallTime latest_{};  // no job counts from a later time
 };
 
 // The job that a launch at this time makes, as it is stored; whole seconds are part of its id.

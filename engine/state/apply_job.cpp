@@ -11,6 +11,7 @@
 #include "engine/state/apply.hpp"
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
+#include "engine/state/future_times.hpp"
 #include "engine/state/group_index.hpp"
 #include "engine/state/names.hpp"
 
@@ -198,13 +199,17 @@ void set_version_tag(Context& context, const JobVersionKey& key, const schema::J
 }
 
 // Of the periodic job: the parent of a launch, or else the one registered. Launches move forward
-// only.
+// only, except that from level 4 on a time in the future is replaced.
 void record_launch(Context& context, const schema::JobRegistration& body) {
     const std::string& parent = body.job().parent_id();
     const bool is_launch = !parent.empty() && !body.job().has_periodic();
     const JobKey key{body.job().namespace_(), is_launch ? parent : body.job().id()};
     const auto* stored = context.tables().of<PeriodicLaunches>().find(key);
-    if (stored != nullptr && (*stored)->launch() >= body.periodic_launch_ns()) return;
+    if (stored != nullptr && (*stored)->launch() >= body.periodic_launch_ns()) {
+        constexpr std::uint32_t rewinding_level = 4;
+        if (context.tables().feature_level < rewinding_level) return;
+        if (!is_in_future(WallTime{(*stored)->launch()}, WallTime{context.wall_ns})) return;
+    }
     auto row = std::make_shared<schema::PeriodicLaunch>();
     row->set_namespace_(key.namespace_);
     row->set_job_id(key.id);

@@ -10,6 +10,7 @@
 #include "engine/schema/disconnect.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/future_times.hpp"
 #include "engine/state/view.hpp"
 
 namespace drover::scheduler {
@@ -127,7 +128,10 @@ void consider(const state::AllocationPtr& allocation, const RescheduleInputs& in
     const bool is_follow_up = !row.body.followup_eval_id().empty() &&
                               state::to_uuid(row.body.followup_eval_id()) == inputs.evaluation_id;
     const Duration early = is_follow_up ? follow_up_window : reschedule_window;
-    if (time->at - inputs.now <= early) {
+    // A clock that was ahead has dated the disconnect. Its follow-up has waited all the same.
+    const bool has_waited = is_follow_up && state::is_in_future(
+                                                last_unknown(row).value_or(inputs.now), inputs.now);
+    if (has_waited || time->at - inputs.now <= early) {
         found.now.emplace(row.id, allocation);
         return;
     }

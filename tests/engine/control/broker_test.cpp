@@ -226,5 +226,15 @@ TEST(Broker, removed_evaluation_leaves_no_trace_wherever_it_was) {
     }
 }
 
+TEST(Broker, waits_no_longer_for_what_a_wrong_clock_has_dated) {
+    Broker broker{Config{}};
+    const WallTime tomorrow = wall + std::chrono::hours{24};
+    const auto delayed = evaluation(1, "a", 50, 10);
+    delayed->set_create_time(tomorrow.value());
+    delayed->set_wait_until((tomorrow + std::chrono::seconds{30}).value());
+    broker.enqueue(delayed, start, wall);
+    EXPECT_EQ(broker.next_deadline(), start + std::chrono::seconds{30});
+}
+
 }  // namespace
 }  // namespace drover::control

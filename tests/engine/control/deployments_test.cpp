@@ -99,5 +99,24 @@ TEST(Deployments, nothing_more_is_asked_for_while_an_entry_is_under_way) {
     EXPECT_EQ(watched.work().size(), 1U);
 }
 
+TEST(Deployments, a_deadline_that_a_wrong_clock_has_set_counts_from_the_last_progress) {
+    Watched watched;
+    const WallTime today = watched.harness.wall;
+    watched.harness.wall = today + std::chrono::hours{24};
+    watched.run("web");
+    watched.harness.wall = today;
+    watched.deployments.take_over(watched.harness.view());
+    EXPECT_TRUE(watched.work().empty());
+    watched.now += 9 * minute;
+    watched.make_one_healthy("web");
+    for (const EntryPtr& entry : watched.work()) watched.commit(entry);
+    watched.now += 9 * minute;
+    EXPECT_TRUE(watched.work().empty());
+    watched.now += minute;
+    for (const EntryPtr& entry : watched.work()) watched.commit(entry);
+    EXPECT_EQ(watched.harness.view().latest_deployment({"default", "web"})->status_description(),
+              "Failed due to progress deadline");
+}
+
 }  // namespace
 }  // namespace drover::control

@@ -210,6 +210,25 @@ TEST(Drainer, wakes_at_the_deadline_though_nothing_happens_until_then) {
     EXPECT_EQ(drainer.next_deadline(), now + minute);
 }
 
+TEST(Drainer, keeps_the_length_of_a_deadline_that_a_wrong_clock_has_set) {
+    Fleet fleet{1};
+    fleet.run(make_job("once", 1, "batch"));
+    const WallTime wall = fleet.harness.wall;
+    schema::Entry entry;
+    entry.mutable_change_node_drain()->set_node_id(node_id(1).raw());
+    auto& strategy = *entry.mutable_change_node_drain()->mutable_strategy();
+    strategy.set_deadline(minute.count());
+    strategy.set_force_deadline((wall + std::chrono::hours{24}).value());
+    fleet.harness.apply(std::move(entry));
+    Drainer drainer;
+    drainer.take_over(fleet.harness.view());
+    Prng prng{1};
+    const Instant now{second};
+    EXPECT_TRUE(drainer.work(fleet.harness.view(), {now, wall}, prng).empty());
+    EXPECT_EQ(drainer.next_deadline(), now + minute);
+    EXPECT_EQ(drainer.work(fleet.harness.view(), {now + minute, wall + minute}, prng).size(), 1U);
+}
+
 std::int64_t serving(const Fleet& fleet, const std::string& job) {
     const auto rows = fleet.harness.live(job);
     return std::ranges::count_if(rows, [](const auto& row) {

@@ -25,18 +25,19 @@ struct Clockwork {
     World world;
     Prng prng{7};
     std::int64_t second = 0;
+    std::int64_t skew = 0;  // seconds by which the wall clock is ahead
     std::optional<Periodic> periodic;
 
-    Clockwork() {
+    explicit Clockwork(std::uint32_t level = 2) {
         world.wall_ns = start_s * 1'000'000'000;
         schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(2);
+        entry.mutable_change_feature_level()->set_level(level);
         world.must(entry);
         elect();
     }
     [[nodiscard]] Moment moment() const {
         return {Instant{std::chrono::seconds{second}},
-                WallTime{(start_s + second) * 1'000'000'000}};
+                WallTime{(start_s + second + skew) * 1'000'000'000}};
     }
     void elect() {
         periodic.emplace(nullptr);
@@ -74,6 +75,10 @@ struct Clockwork {
         for (; second <= end; ++second) {
             if (periodic->next_deadline() && *periodic->next_deadline() <= moment().now) work();
         }
+    }
+    // A leader is called at least once a second, whatever is due.
+    void tick_until(std::int64_t end) {
+        for (; second <= end; ++second) work();
     }
     [[nodiscard]] std::vector<std::int64_t> launches() const {
         std::vector<std::int64_t> seconds;
@@ -218,6 +223,48 @@ RC_GTEST_PROP(Periodic, every_time_is_launched_or_made_up_for, ()) {
         RC_ASSERT(std::any_of(found.begin(), found.end(), [&](auto at) { return at >= due; }));
     }
     RC_ASSERT(found.size() <= static_cast<std::size_t>(clock.second / 10 + 8));
+}
+
+constexpr std::int64_t day_s = 86'400;
+
+TEST(Periodic, goes_on_after_a_clock_that_was_a_day_ahead) {
+    for (const std::uint32_t level : {3U, 4U}) {
+        for (const bool new_leader : {false, true}) {
+            Clockwork clock{level};
+            clock.register_periodic("*/20 * * * * * *");
+            clock.tick_until(30);
+            clock.skew = day_s;
+            clock.tick_until(42);
+            clock.skew = 0;
+            if (new_leader) clock.elect();
+            clock.tick_until(105);
+            EXPECT_EQ(clock.launches(), (Launches{20, 60, 80, 100, day_s + 40})) << level;
+            const auto noted = clock.world.state.view().periodic_launch(job_key("tick"));
+            EXPECT_EQ(noted->launch() / 1'000'000'000 - start_s, level == 4 ? 100 : day_s + 40);
+        }
+    }
+}
+
+TEST(Periodic, repeats_a_launch_that_was_far_too_early_at_its_true_time) {
+    Clockwork clock{4};
+    clock.register_periodic("0 20 * * * * *");  // first at second 400
+    clock.skew = 400;
+    clock.elect();
+    clock.tick_until(5);
+    clock.skew = 0;
+    clock.tick_until(410);
+    EXPECT_EQ(clock.launches(), (Launches{400, 401}));
+}
+
+TEST(Periodic, launches_nothing_because_a_clock_was_a_day_behind) {
+    Clockwork clock{4};
+    clock.register_periodic("0 20 * * * * *");
+    clock.tick_until(410);
+    clock.skew = -day_s;
+    clock.tick_until(422);
+    clock.skew = 0;
+    clock.tick_until(4010);
+    EXPECT_EQ(clock.launches(), (Launches{400, 4000}));
 }
 
 }  // namespace
