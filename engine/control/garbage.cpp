@@ -1,5 +1,6 @@
 // See garbage.hpp. It never collects what still runs, or what a decision may still look at: the
-// reschedule history of a failed allocation, and everything of a batch job that could run twice.
+// reschedule history of a failed allocation, the turn of a rolling restart that failed, and
+// everything of a batch job that could run twice.
 #include "engine/control/garbage.hpp"
 
 #include <algorithm>
@@ -19,6 +20,8 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/features.hpp"
 #include "engine/state/group_index.hpp"
+#include "engine/state/purged_job.hpp"
+#include "engine/state/restart_turns.hpp"
 
 namespace drover::control {
 namespace {
@@ -29,8 +32,9 @@ constexpr std::size_t rows_in_look = 2048;
 constexpr Duration pause = std::chrono::milliseconds{50};
 constexpr Duration restoration_age = std::chrono::hours{1};  // since its last piece came
 
+// A forced collection has no age, and also takes what a wrong clock has dated in the future.
 bool is_old(std::int64_t time_ns, Duration age, WallTime wall) {
-    return WallTime{time_ns} + age <= wall;
+    return age == Duration::zero() || WallTime{time_ns} + age <= wall;
 }
 
 bool is_terminal(const schema::Evaluation& evaluation) {
@@ -52,7 +56,8 @@ bool may_be_forgotten(const state::AllocationRow& row, const schema::Job* job, D
                       WallTime wall) {
     if (!row.terminal() || !is_old(row.body.modify_time(), age, wall)) return false;
     if (row.client_status == state::ClientStatus::running) return false;
-    if (job_is_over(job) || row.server_terminal()) return true;
+    if (job_is_over(job) || row.server_terminal() || state::is_of_purged_job(row, *job))
+        return true;
     if (row.client_status != state::ClientStatus::failed) return true;
     if (!row.body.next_allocation().empty()) return true;
     const auto* policy = reschedule_policy_of(row);
@@ -179,7 +184,7 @@ private:
         count(rows.size());
         for (const auto& row : rows) {
             const bool counts = (may_run_again && is_work_of(*row, job)) ||
-                                (job && !job_is_over(job.get()) && is_owed(*row));
+                                (!job_is_over(job.get()) && is_needed(*row, *job));
             if (!counts && may_be_forgotten(*row, job.get(), age, wall_)) {
                 reaping_.add_allocation_ids(row->id.raw());
             } else {
@@ -187,6 +192,11 @@ private:
             }
         }
         if (all) reaping_.add_evaluation_ids(evaluation.id());
+    }
+
+    [[nodiscard]] bool is_needed(const state::AllocationRow& row, const schema::Job& job) {
+        if (!row.terminal() || state::is_of_purged_job(row, job)) return false;
+        return is_owed(row) || turns_.contains(row);
     }
 
     // While a rollout rests, only what was there before is placed anew: this one tells that it was.
@@ -238,6 +248,7 @@ private:
     std::size_t rows_;
     schema::Reaping& reaping_;
     std::map<std::tuple<state::JobKey, std::uint64_t, std::string>, bool> same_work_;
+    state::TurnRecords turns_{view_};
 };
 
 }  // namespace

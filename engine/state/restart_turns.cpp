@@ -1,6 +1,8 @@
 // Rolling restarts. An allocation whose template has changed reports a wish, and restarts once that
 // wish is granted. It keeps its turn until it is healthy again, so a template that breaks tasks
 // breaks no more of them than max_parallel.
+#include "engine/state/restart_turns.hpp"
+
 #include <algorithm>
 #include <map>
 #include <tuple>
@@ -27,10 +29,10 @@ bool has_proven_itself(const AllocationRow& row) {
 }
 
 // One that failed in its turn keeps it until a replacement is healthy, or none is wanted any more.
-bool awaits_replacement(const Context& context, AllocationPtr row) {
+bool awaits_replacement(const StateView& view, AllocationPtr row) {
     if (row->client_status != ClientStatus::failed) return false;
     while (!row->body.next_allocation().empty()) {
-        const AllocationPtr next = context.allocation(to_uuid(row->body.next_allocation()));
+        const AllocationPtr next = view.allocation(to_uuid(row->body.next_allocation()));
         if (!next || next->body.create_index() <= row->body.create_index()) return false;
         if (has_proven_itself(*next)) return false;
         row = next;
@@ -61,6 +63,22 @@ bool concerns_turns(const AllocationRow& row) {
     return group != nullptr && schema::has_rolling_templates(*group);
 }
 
+bool TurnRecords::contains(const AllocationRow& row) {
+    if (!concerns_turns(row)) return false;
+    const auto [records, is_new] = by_job_.try_emplace(job_of(row));
+    if (!is_new) return records->second.contains(row.id);
+    for (const AllocationPtr& holder : view_.allocations_of(records->first)) {
+        const std::uint64_t wish = holder->body.restart_wish();
+        if (wish == 0 || wish != holder->body.restart_granted()) continue;
+        if (!awaits_replacement(view_, holder)) continue;
+        AllocationPtr link = holder;
+        while (link && records->second.insert(link->id).second) {
+            link = view_.allocation(to_uuid(link->body.next_allocation()));
+        }
+    }
+    return records->second.contains(row.id);
+}
+
 void grant_turns(Context& context, const JobKey& key) {
     const JobPtr job = context.job(key);
     if (!job) return;
@@ -72,7 +90,7 @@ void grant_turns(Context& context, const JobKey& key) {
         GroupTurns& turns = groups[std::string{row->body.task_group()}];
         if (wish != row->body.restart_granted()) {
             if (can_restart(*row)) turns.waiting.push_back(row);
-        } else if (can_restart(*row) || awaits_replacement(context, row)) {
+        } else if (can_restart(*row) || awaits_replacement(view, row)) {
             ++turns.taken;
         }
     }
