@@ -29,6 +29,19 @@ bool is_known_trigger(const std::string& trigger) {
     return std::find(std::begin(known), std::end(known), trigger) != std::end(known);
 }
 
+// An evaluation can outlive its job, and meet one of another type that has the same id.
+const std::string& scheduler_type(const state::JobPtr& job, const schema::Evaluation& evaluation) {
+    return job ? job->type() : evaluation.type();
+}
+
+// Null also for a periodic or parameterized job: only its children have allocations.
+state::JobPtr job_to_place(const state::StateView& view, const state::JobKey& key) {
+    state::JobPtr job = view.job(key);
+    const bool is_parent =
+        job && (job->has_periodic() || (job->has_parameterized_job() && !job->dispatched()));
+    return is_parent ? nullptr : job;
+}
+
 // One evaluation of a service or batch job, from the view to the output.
 class Run {
 public:
@@ -39,7 +52,7 @@ public:
           evaluation_{evaluation},
           inputs_{inputs},
           key_{evaluation.namespace_(), evaluation.job_id()},
-          job_{view.job(key_)},
+          job_{job_to_place(view, key_)},
           ids_{Prng{inputs.seed}.stream("ids")},
           writer_{evaluation, inputs.wall} {}
 
@@ -178,8 +191,12 @@ void Run::place(Reconciliation& result) {
 void Run::block(const Placer& placer) {
     schema::Evaluation& blocked =
         writer_.wait_for_room(output_, view_, *job_, evaluation_.status() == "blocked", ids_);
-    blocked.set_escaped_computed_class(placer.escaped());
-    if (placer.escaped()) return;
+    // What waits for a feature level has learnt nothing lasting about the classes of nodes.
+    const bool escaped = placer.escaped() || std::ranges::any_of(shapes_, [](const auto& one) {
+                             return one.second.asks_cores() && !one.second.cores_are_given;
+                         });
+    blocked.set_escaped_computed_class(escaped);
+    if (escaped) return;
     for (const auto& [name, eligible] : placer.class_eligibility()) {
         auto& pair = *blocked.add_class_eligibility();
         pair.set_key(name);
@@ -211,6 +228,7 @@ void Run::finish(Reconciliation& result) {
         evaluation.set_next_eval(follow_up.id());
         *output_.add_created() = std::move(follow_up);
     }
+    annotate_evaluation(evaluation, result.desired, view_);
     if (!inputs_.annotate) return;
     auto& annotations = *output_.mutable_annotations();
     for (auto& [group, desired] : result.desired) {
@@ -239,7 +257,7 @@ void take_configuration(PlanInputs& inputs, const state::StateView& view,
     const state::JobPtr job = view.job({evaluation.namespace_(), evaluation.job_id()});
     const auto configuration =
         state::effective_scheduler_configuration(view, job ? job->node_pool() : "");
-    const std::string& type = evaluation.type();
+    const std::string& type = scheduler_type(job, evaluation);
     const auto& preemption = configuration.preemption_config();
     inputs.algorithm =
         configuration.scheduler_algorithm() == "spread" ? Algorithm::spread : Algorithm::binpack;
@@ -273,6 +291,12 @@ schema::SchedulerOutput plan(const state::StateView& view, const schema::Evaluat
         return failed_plan(
             evaluation, inputs.wall,
             "scheduler cannot handle '" + evaluation.triggered_by() + "' evaluation reason");
+    }
+    const state::JobPtr job = view.job({evaluation.namespace_(), evaluation.job_id()});
+    if (scheduler_type(job, evaluation) != evaluation.type()) {
+        schema::Evaluation retyped = evaluation;
+        retyped.set_type(job->type());
+        return plan(view, retyped, inputs, memory);
     }
     if (per_node) return plan_system_job(view, evaluation, inputs);
     return Run{view, evaluation, inputs, memory}.run();

@@ -24,4 +24,16 @@ void annotate_preemptions(schema::PlanAnnotations& annotations, const schema::Pl
     }
 }
 
+void annotate_evaluation(schema::Evaluation& evaluation,
+                         const std::map<std::string, schema::DesiredUpdates>& desired,
+                         const state::StateView& view) {
+    constexpr std::uint32_t annotations_level = 4;
+    if (view.feature_level() < annotations_level) return;
+    schema::PlanAnnotations& annotations = *evaluation.mutable_plan_annotations();
+    annotations.Clear();  // a blocked evaluation has those of its last plan
+    for (const auto& [group, counts] : desired) {
+        (*annotations.add_desired_tg_updates() = counts).set_group(group);
+    }
+}
+
 }  // namespace drover::scheduler

@@ -20,6 +20,7 @@ namespace drover::scheduler {
     // A blocked evaluation still has the results of its last plan.
     failed.clear_failed_tg_allocs();
     failed.clear_queued_allocations();
+    failed.clear_plan_annotations();
     output.mutable_plan()->set_evaluation_id(evaluation.id());
     return output;
 }

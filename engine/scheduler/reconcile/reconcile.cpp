@@ -6,6 +6,7 @@
 #include "engine/scheduler/reconcile/reconcile_run.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/state/group_index.hpp"
+#include "engine/state/purged_job.hpp"
 
 namespace drover::scheduler {
 namespace {
@@ -46,6 +47,7 @@ std::map<std::string, AllocationSet> by_group(const ReconcileInputs& inputs) {
         for (const auto& group : inputs.job->task_groups()) groups[group.name()];
     }
     for (const auto& row : inputs.allocations) {
+        if (!is_stopped(inputs) && state::is_of_purged_job(*row, *inputs.job)) continue;
         groups[std::string{row->body.task_group()}].emplace(row->id, row);
     }
     return groups;
@@ -153,9 +155,17 @@ Reconciliation reconcile(const ReconcileInputs& inputs, Prng& prng) {
         for (const auto& [name, set] : groups) run.stop_all(name, set);
         return result;
     }
+    // The job may have been registered again before the evaluation of its purge ran.
+    std::map<std::string, AllocationSet> left_over;
     for (const auto& row : inputs.allocations) {
-        run.rows_by_group[std::string{row->body.task_group()}].push_back(row);
+        const std::string group{row->body.task_group()};
+        if (!state::is_of_purged_job(*row, *inputs.job)) {
+            run.rows_by_group[group].push_back(row);
+        } else if (!row->terminal()) {
+            left_over[group].emplace(row->id, row);
+        }
     }
+    for (const auto& [name, set] : left_over) run.stop_all(name, set);
     bool complete = true;
     for (const auto& [name, set] : groups) {
         result.desired[name].set_group(name);

@@ -121,14 +121,11 @@ void GroupRun::drop_old_batch() {
     std::erase_if(all_, [&](const auto& entry) {
         const auto& row = *entry.second;
         const auto& job = *job_.inputs.job;
-        const bool reborn = row.body.job_create_index() < job.create_index();
-        const bool older = reborn || row.body.job_version() < job.version();
-        if (!older || !row.terminal()) return false;
+        if (row.body.job_version() >= job.version() || !row.terminal()) return false;
         const auto update = job_.inputs.updates.find(row.id);
         const bool is_same_work =
             update == job_.inputs.updates.end() || update->second != Update::destructive;
-        const bool counts = !reborn && is_same_work &&
-                            row.client_status == state::ClientStatus::complete &&
+        const bool counts = is_same_work && row.client_status == state::ClientStatus::complete &&
                             newest[index_of(row.body.name())] == row.body.job_version();
         if (!counts) desired_.set_ignore(desired_.ignore() + 1);
         return !counts;
@@ -420,10 +417,7 @@ std::map<std::uint64_t, state::AllocationPtr> GroupRun::forgotten() const {
         auto& newest = last[index_of(row->body.name())];
         if (!newest || newest->body.create_index() <= row->body.create_index()) newest = row;
     }
-    std::erase_if(last, [&](const auto& entry) {
-        const auto& row = *entry.second;
-        return !is_missed(row) || row.body.job_create_index() != job_.inputs.job->create_index();
-    });
+    std::erase_if(last, [](const auto& entry) { return !is_missed(*entry.second); });
     return last;
 }
 

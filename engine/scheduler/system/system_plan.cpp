@@ -10,8 +10,24 @@
 #include "engine/scheduler/system/system_run.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "engine/state/purged_job.hpp"
 
 namespace drover::scheduler {
+namespace {
+
+// Removes and returns the allocations that a purged job with the same id has left.
+std::vector<state::AllocationPtr> take_out_purged(NodeInputs& inputs) {
+    std::vector<state::AllocationPtr> taken;
+    if (inputs.job == nullptr) return taken;
+    std::erase_if(inputs.allocations, [&](const state::AllocationPtr& row) {
+        if (!state::is_of_purged_job(*row, *inputs.job)) return false;
+        taken.push_back(row);
+        return true;
+    });
+    return taken;
+}
+
+}  // namespace
 
 NodeInputs SystemRun::node_inputs() {
     NodeInputs inputs;
@@ -145,6 +161,8 @@ bool SystemRun::place(const NodePlacement& placement, const Source& source) {
     if (!filtered(placement, shape, node).empty()) {
         // The new version has no business on this node, and the old one is over.
         if (replaces) writer_.stop({placement.previous, updated, {}, {}});
+        // A higher feature level wakes the blocked evaluation.
+        if (shape.asks_cores() && !shape.cores_are_given) block(placement.node);
         return true;
     }
     Given given;
@@ -246,8 +264,9 @@ void SystemRun::finish(NodeReconciliation& result) {
         const std::string deployment = rollout_->deployment_id();
         if (!deployment.empty()) evaluation.set_deployment_id(deployment);
     }
-    if (!inputs_.annotate) return;
     for (const auto& [group, count] : preempted_) result.desired[group].set_preemptions(count);
+    annotate_evaluation(evaluation, result.desired, view_);
+    if (!inputs_.annotate) return;
     for (const auto& [group, desired] : result.desired) {
         *output_.mutable_annotations()->add_desired_tg_updates() = desired;
     }
@@ -256,8 +275,14 @@ void SystemRun::finish(NodeReconciliation& result) {
 
 schema::SchedulerOutput SystemRun::run() {
     *output_.mutable_evaluation() = writer_.completed(view_);
-    const auto inputs = node_inputs();
+    auto inputs = node_inputs();
+    const auto of_purged_job = take_out_purged(inputs);
     auto result = reconcile_nodes(inputs);
+    for (const auto& row : of_purged_job) {
+        inputs.allocations.push_back(row);  // it is marked lost if its node is down
+        if (row->terminal()) continue;
+        result.stops.push_back({row, "alloc not needed due to job update", {}, {}});
+    }
     write_stops(inputs, result);
     look_at_outdated(result);
     for (const auto& placement : result.place) place(placement, source_of(placement.group));

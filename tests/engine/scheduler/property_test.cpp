@@ -250,6 +250,8 @@ void History::check_slots(const std::string& name, const schema::SchedulerOutput
     int held = 0;
     for (const auto& row : harness_.allocations(name)) {
         if (row->server_terminal()) continue;
+        // A purged job's allocation holds nothing, unless it was left running.
+        if (row->terminal() && row->body.job_create_index() != job->create_index()) continue;
         const auto status = row->client_status;
         const bool runs =
             status == state::ClientStatus::running || status == state::ClientStatus::pending;
