@@ -51,20 +51,30 @@ std::vector<state::AllocationPtr> worth_telling(const state::StateView& view,
 std::string tell_lack(const schema::AllocMetricPair& failed) {
     const schema::AllocMetric& metric = failed.value();
     std::string text = "\n      no place for group \"" + failed.key() + "\": ";
-    if (metric.nodes_evaluated() == 0)
-        return text + "there was no node, and none that came since has enough room";
+    if (metric.nodes_evaluated() == 0) return text + "no node is ready in its pool and datacenters";
     text += "nodes looked at: " + std::to_string(metric.nodes_evaluated());
     for (const auto& one : metric.constraint_filtered())
         text += ", ruled out by " + one.key() + ": " + std::to_string(one.value());
     for (const auto& one : metric.dimension_exhausted())
         text += ", without enough " + one.key() + ": " + std::to_string(one.value());
+    for (const auto& task : metric.resources_exhausted()) {
+        const auto add = [&](std::int64_t amount, const char* unit) {
+            if (amount == 0) return;
+            text += "\n        task " + task.key() + " needs " + std::to_string(amount) + unit;
+        };
+        add(task.value().cpu(), " MHz");
+        add(task.value().memory_mb(), " MiB");
+        add(task.value().cores(), " cores");
+    }
     return text;
 }
 
-// The evaluation that found no room knows why; the one that waits for it does not.
+// Until the blocked evaluation has been planned itself, the one that created it has the reason.
 std::string tell_why_blocked(const state::StateView& view, const state::JobKey& key,
                              const schema::Evaluation& blocked) {
     std::string text;
+    for (const auto& failed : blocked.failed_tg_allocs()) text += tell_lack(failed);
+    if (!text.empty()) return text;
     for (const auto& evaluation : view.evaluations_of(key)) {
         if (evaluation->blocked_eval() != blocked.id()) continue;
         text.clear();

@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/node.pb.h"
 
@@ -37,6 +38,13 @@ bool helped_by(const schema::Evaluation& evaluation, const std::string& computed
 
 std::uint64_t seen_index(const schema::Evaluation& evaluation) {
     return std::max(evaluation.create_index(), evaluation.snapshot_index());
+}
+
+// A newly blocked evaluation has no results of its own: they are in the one before it.
+EvaluationPtr with_last_results(const EvaluationPtr& evaluation, const state::StateView& view) {
+    if (!evaluation->failed_tg_allocs().empty()) return evaluation;
+    const EvaluationPtr previous = view.evaluation(state::to_uuid(evaluation->previous_eval()));
+    return previous ? previous : evaluation;
 }
 
 void raise(state::Usage& to, const state::Usage& by) {
@@ -110,7 +118,12 @@ void BlockedEvaluations::block(EvaluationPtr evaluation, const state::StateView&
         std::vector<Ask> asks = asks_of(view, *evaluation);
         if (order_.size() == 1) least_ = huge;
         lower_least(asks);
-        blocked_[id] = {std::move(evaluation), std::move(asks)};
+        Blocked& blocked = blocked_[id] = {std::move(evaluation), std::move(asks)};
+        const EvaluationPtr planned = with_last_results(blocked.evaluation, view);
+        for (const auto& failed : planned->failed_tg_allocs()) {
+            if (failed.value().nodes_exhausted() == 0) unexplained_.insert(id);
+            if (failed.value().nodes_evaluated() == 0) blocked.saw_no_node = true;
+        }
     }
     fresh_.insert(id);
 }
@@ -133,6 +146,7 @@ void BlockedEvaluations::forget(Uuid id) {
     if (found == blocked_.end()) return;
     const schema::Evaluation& evaluation = *found->second.evaluation;
     order_.erase(order_of(evaluation));
+    unexplained_.erase(id);
     const auto of_job = by_job_.find(job_of(evaluation));
     if (of_job != by_job_.end() && of_job->second == id) by_job_.erase(of_job);
     const auto of_node = by_node_.find(state::to_uuid(evaluation.node_id()));
@@ -173,6 +187,36 @@ void BlockedEvaluations::node_changed(const Uuid& node, std::uint64_t index, Ins
     woken_systems_.insert(node);
 }
 
+void BlockedEvaluations::node_updated(const schema::Node& node, const state::StateView& view) {
+    for (auto next = unexplained_.begin(); next != unexplained_.end();) {
+        explain_by(node, *next++, view);
+    }
+}
+
+// Once for each class of nodes at most: the plan notes the class, or names the resource.
+void BlockedEvaluations::explain_by(const schema::Node& node, Uuid id,
+                                    const state::StateView& view) {
+    if (!unexplained_.contains(id) || !state::ready_for_placement(node)) return;
+    const Blocked& blocked = blocked_.at(id);
+    const schema::Evaluation& evaluation = *blocked.evaluation;
+    if (evaluation.snapshot_index() >= node.modify_index()) return;
+    const bool is_new = !evaluation.escaped_computed_class() &&
+                        !eligibility(evaluation, node.computed_class()).has_value();
+    if (!blocked.saw_no_node && !is_new) return;
+    const state::JobPtr job = view.job(job_of(evaluation));
+    if (job && scheduler::in_reach(*job, node)) wake(id);
+}
+
+void BlockedEvaluations::configuration_changed(const state::StateView& view, std::uint64_t index) {
+    rules_index_ = index;
+    anything_changed(view);
+}
+
+void BlockedEvaluations::level_changed(std::uint64_t index) {
+    rules_index_ = index;
+    while (!blocked_.empty()) wake(blocked_.begin()->first);
+}
+
 void BlockedEvaluations::job_changed(const JobKey& job, std::uint64_t index) {
     const auto found = by_job_.find(job);
     if (found == by_job_.end()) return;
@@ -191,11 +235,15 @@ void BlockedEvaluations::retry_failed() {
 void BlockedEvaluations::anything_changed(const state::StateView& view) {
     // The most that any one node of a class has: too much for none of them, so nothing is missed.
     std::map<std::string, state::Usage> rooms;
+    std::map<std::string, const schema::Node*> newest;  // of each class
     for (const state::NodeFacts& facts : view.node_facts().all()) {
         if (!facts.ready) continue;
         const Uuid node = state::to_uuid(facts.node->id());
         raise(rooms[facts.node->computed_class()], free_on(view, node, facts.capacity));
+        const schema::Node*& one = newest[facts.node->computed_class()];
+        if (one == nullptr || one->modify_index() < facts.node->modify_index()) one = &*facts.node;
     }
+    for (const auto& [name, node] : newest) node_updated(*node, view);
     std::vector<Uuid> helped;
     for (const auto& [id, blocked] : blocked_) {
         const schema::Evaluation& evaluation = *blocked.evaluation;
@@ -284,6 +332,7 @@ void BlockedEvaluations::offer_what_it_missed(const Uuid& id, const state::State
                                               Rooms& rooms) {
     const schema::Evaluation& evaluation = *blocked_.at(id).evaluation;
     const std::uint64_t seen = evaluation.snapshot_index();
+    if (seen < rules_index_) return wake(id);
     if (waits_for_a_node(evaluation)) {
         const Uuid node = state::to_uuid(evaluation.node_id());
         const auto change = changes_.find(node);
@@ -293,6 +342,7 @@ void BlockedEvaluations::offer_what_it_missed(const Uuid& id, const state::State
     auto next = changes_by_index_.lower_bound({seen + 1, Uuid{}});
     for (; next != changes_by_index_.end() && blocked_.contains(id); ++next) {
         if (auto pass = begin_pass(next->second, view, rooms)) consider(*pass, id);
+        if (const state::NodePtr node = view.node(next->second)) explain_by(*node, id, view);
     }
 }
 

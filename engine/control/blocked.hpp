@@ -30,10 +30,16 @@ public:
 
     // The entry at this index may have made room on the node, or made it eligible.
     void node_changed(const Uuid& node, std::uint64_t index, Instant now);
+    // The node's own record changed, in addition.
+    void node_updated(const schema::Node& node, const state::StateView& view);
     // One of the job's own allocations ended, so what must not stand beside it has a chance.
     void job_changed(const JobKey& job, std::uint64_t index);
     // Who can say what happened before this leader, or what a new configuration allows?
     void anything_changed(const state::StateView& view);
+    // The entry at this index changed the scheduler's configuration.
+    void configuration_changed(const state::StateView& view, std::uint64_t index);
+    // The entry at this index raised the feature level: no earlier result holds.
+    void level_changed(std::uint64_t index);
     // Those that ran out of attempts: no change is awaited, only time.
     void retry_failed();
 
@@ -51,6 +57,7 @@ private:
     struct Blocked {
         EvaluationPtr evaluation;
         std::vector<Ask> asks;
+        bool saw_no_node = false;
     };
     struct Change {
         std::uint64_t index{};
@@ -79,6 +86,8 @@ private:
     void consider(Pass& pass, Uuid id);
     void offer(const Uuid& node, const state::StateView& view, Rooms& rooms);
     void offer_what_it_missed(const Uuid& id, const state::StateView& view, Rooms& rooms);
+    // Wakes it, room or not, if this node gives its status a resource to name.
+    void explain_by(const schema::Node& node, Uuid id, const state::StateView& view);
     void wake_system_jobs(const Uuid& node, const state::StateView& view);
 
     std::map<Uuid, Blocked> blocked_;
@@ -87,6 +96,9 @@ private:
     std::map<Uuid, std::set<Uuid>> by_node_;
     // No blocked evaluation asks for less than this, in any dimension.
     state::Usage least_;
+    // Those whose last plan found no node that it could have used, even an empty one.
+    std::set<Uuid> unexplained_;
+    std::uint64_t rules_index_ = 0;  // of the last change of the configuration or the level
 
     std::map<Uuid, Change> changes_;
     std::set<std::pair<std::uint64_t, Uuid>> changes_by_index_;

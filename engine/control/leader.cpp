@@ -180,9 +180,11 @@ void Leader::observe_capacity(std::uint64_t index, const schema::Entry& entry,
         entry.has_change_node_eligibility() || entry.has_change_node_drain()) {
         for (const state::NodePtr& node : changes.of<state::Nodes>()) {
             blocked_.node_changed(state::to_uuid(node->id()), index, moment.now);
+            blocked_.node_updated(*node, after);
         }
     }
-    if (entry.has_change_scheduler_configuration()) blocked_.anything_changed(after);
+    if (entry.has_change_scheduler_configuration()) blocked_.configuration_changed(after, index);
+    if (entry.has_change_feature_level()) blocked_.level_changed(index);
     if (entry.has_register_job()) {
         blocked_.job_changed(state::key_of(entry.register_job().job()), index);
     } else if (entry.has_deregister_job()) {

@@ -65,6 +65,24 @@ protected:
     BlockedEvaluations blocked;
 };
 
+TEST_F(OneNode, a_higher_level_wakes_all_and_what_was_being_planned) {
+    block({1, "a", 5, {{"big", false}}});
+    ASSERT_TRUE(blocked.take_woken(harness.view()).empty());
+    blocked.level_changed(9);
+    EXPECT_EQ(blocked.take_woken(harness.view()).size(), 1U);
+    block({2, "b", 8, {{"big", false}}});
+    block({3, "c", 9, {{"big", false}}});
+    const auto woken = blocked.take_woken(harness.view());
+    ASSERT_EQ(woken.size(), 1U);
+    EXPECT_EQ(woken.front()->job_id(), "b");
+}
+
+TEST_F(OneNode, a_new_configuration_wakes_what_was_being_planned) {
+    blocked.configuration_changed(harness.view(), 9);
+    block({1, "a", 8, {{"big", true}}});
+    EXPECT_EQ(blocked.take_woken(harness.view()).size(), 1U);
+}
+
 TEST_F(OneNode, only_a_class_that_may_help_wakes) {
     struct Row {
         const char* why;
