@@ -34,7 +34,10 @@ std::string status_of(const Tables& tables, const schema::Job& job, bool reaped)
     JobKey key = key_of(job);
     const JobInUse* in_use = tables.derived.jobs_in_use.find(key);
     if (in_use != nullptr && in_use->live > 0) return "running";
-    if (!of_job(tables.derived.active_deployments, key).empty()) return "running";
+    if (!of_job(tables.derived.active_deployments, key).empty()) {
+        constexpr std::uint32_t pending_level = 4;
+        return tables.feature_level >= pending_level ? "pending" : "running";
+    }
     if (!of_job(tables.derived.waiting_by_job, key).empty()) return "pending";
     const bool any = !of_job(tables.derived.evaluations_by_job, key).empty();
     return any || reaped || job.stop() ? "dead" : "pending";

@@ -46,7 +46,8 @@ constexpr std::array<FeatureLevel, 5> levels{
     FeatureLevel{4,
                  "0.4.0",
                  "the secrets of auth methods are encrypted, a key file also wraps the root "
-                 "keys that were made before it was set, and snapshots with very deeply nested "
+                 "keys that were made before it was set, evaluations keep their plan annotations, "
+                 "a service without allocations is pending, and snapshots with very deeply nested "
                  "jobs can be restored",
                  {}},
     FeatureLevel{rehearsal_level, "after 0.4.0",
