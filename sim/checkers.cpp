@@ -103,6 +103,7 @@ void Checkers::task_started(World& world, const NodeProcess& node,
 
 void Checkers::look(World& world) {
     drains_.look(world);
+    turns_.look(world);
     waits_.look(world);
     check_catalog(world);
     world.readers.look(world);

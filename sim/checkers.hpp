@@ -17,6 +17,7 @@
 #include "sim/protocol_checker.hpp"
 #include "sim/raft_checker.hpp"
 #include "sim/state_checker.hpp"
+#include "sim/turn_checker.hpp"
 #include "sim/waits.hpp"
 
 namespace drover::schema {
@@ -68,6 +69,7 @@ private:
     DurabilityChecker durability_;
     PlacementChecker placement_;
     DrainChecker drains_;
+    TurnChecker turns_;
     Waits waits_;
     std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
 };

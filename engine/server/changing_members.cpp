@@ -26,10 +26,6 @@ void Server::Core::remove_peer(Step& step, RequestKey key) {
     }
     if (!why) {
         const auto receipt = take_out(step, *removal, key);
-        const bool by_operator = !pending.request->remove_peer().name().empty();
-        if (receipt && by_operator && removal->departure == schema::LEFT && leadership_) {
-            leadership_->steering.sent_away(step.now, removal->id);
-        }
         if (receipt) return requests_.move(key, Phase::proposed);
         why = receipt.error();
     }

@@ -256,9 +256,7 @@ Result<Draft> draft_node_status(const DraftContext& context) {
     auto& body = *entry->mutable_change_node_status();
     body.set_node_id(node->id());
     body.set_status(status);
-    // Rounded up: a node is ready within the second of its agent's start, and Nomad's clients
-    // expect a later time.
-    body.set_updated_at_s(context.mint.wall.value() / 1'000'000'000 + 1);
+    body.set_updated_at_s(context.mint.wall.value() / 1'000'000'000);
     if (node->status() == "down") {
         control::add_node_event(*body.mutable_event(), "Cluster", "Node re-registered",
                                 context.mint.wall);

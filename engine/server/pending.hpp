@@ -61,7 +61,7 @@ struct Pending {
     std::uint64_t read_index{};               // once it is confirmed
     std::string warnings{};
     acl::CallerPtr caller{};     // once it was judged, and its credential is valid
-    bool has_caught_up = false;  // a write that was about to be refused has passed a read index
+    bool has_caught_up = false;  // a write has passed a read index, as one without an entry must
 };
 
 // The latest writes that other servers passed on and that were taken up here.

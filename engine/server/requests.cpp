@@ -116,15 +116,6 @@ void Server::Core::execute(Step& step, RequestKey key) {
     requests_.take_up(key);
     if (request->has_remove_peer()) return remove_peer(step, key);
     if (request->has_autopilot_health()) return tell_health(step, key);
-    if (request->has_register_server() && leadership_) {
-        const raft::RaftId id{request->register_server().server().raft_id()};
-        if (leadership_->steering.keeps_out(step.now, id)) {
-            return refuse(step, key,
-                          {Errc::conflict,
-                           "an operator took this server out a moment ago; it is taken in again "
-                           "after some seconds, unless it is stopped"});
-        }
-    }
     if (request->has_finalize_upgrade()) {
         if (!registration_.is_known(group(), *config_.self)) {
             return refuse(step, key,
@@ -149,6 +140,7 @@ void Server::Core::execute(Step& step, RequestKey key) {
     }
     pending.warnings = std::move(drafted->warnings);
     if (!drafted->entry) {
+        if (!pending.has_caught_up) return confirm_leadership(step, key);
         if (request->has_change_variable()) return renew_lock(step, key);
         schema::Response response = new_response(*request);
         fill_unchanged(response, *request, view());

@@ -9,7 +9,6 @@ namespace drover::server {
 namespace {
 
 constexpr Duration comparison_interval = std::chrono::seconds{1};
-constexpr Duration time_outside = std::chrono::seconds{5};
 
 }  // namespace
 
@@ -47,16 +46,6 @@ std::optional<MemberChange> Steering::autopilots_wish(Instant now, const Group& 
     }
     return MemberChange{raft::RaftId{due.remove.front()}, raft::ConfChangeKind::remove,
                         schema::FAILED};
-}
-
-void Steering::sent_away(Instant now, raft::RaftId id) {
-    std::erase_if(out_until_, [now](const auto& one) { return one.second <= now; });
-    out_until_[id] = now + time_outside;
-}
-
-bool Steering::keeps_out(Instant now, raft::RaftId id) const {
-    const auto found = out_until_.find(id);
-    return found != out_until_.end() && now < found->second;
 }
 
 Instant Steering::next_deadline() const {

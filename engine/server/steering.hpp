@@ -3,7 +3,6 @@
 // One change at a time; what is refused meanwhile comes up again. Internal.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <utility>
 
@@ -36,15 +35,9 @@ public:
     [[nodiscard]] std::optional<MemberChange> autopilots_wish(Instant now, const Group& group);
     [[nodiscard]] Instant next_deadline() const;
 
-    // A server that an operator said has left is not taken in again for some seconds, so that the
-    // operator sees the outcome and has time to stop it.
-    void sent_away(Instant now, raft::RaftId id);
-    [[nodiscard]] bool keeps_out(Instant now, raft::RaftId id) const;
-
 private:
     control::Autopilot autopilot_;
     std::optional<Instant> next_comparison_;  // none: they agree
-    std::map<raft::RaftId, Instant> out_until_;
 };
 
 }  // namespace drover::server

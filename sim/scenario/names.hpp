@@ -167,6 +167,7 @@ inline constexpr std::array judge_forms{
     JudgeForm{"protocol", Class::safety},
     JudgeForm{"recovery", Class::safety},
     JudgeForm{"releases", Class::safety},
+    JudgeForm{"rolling-restart", Class::safety},
     JudgeForm{"state-machine-safety", Class::safety},
     JudgeForm{"summary", Class::safety},
     JudgeForm{"term-monotonic", Class::safety},

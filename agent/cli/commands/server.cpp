@@ -115,7 +115,7 @@ std::vector<Command> server_commands() {
          .usage = "[options] <server>",
          .summary = "Remove a failed server from the cluster now",
          .help = "The server no longer counts for a majority, and joins again when it starts. A "
-                 "server that still runs\njoins again after 5 s: stop it first. Name it as `server "
+                 "server that still runs\njoins again at once: stop it first. Name it as `server "
                  "members` does.",
          .flags = {{"prune", false,
                     "remove it for good: it can only join again with an empty data directory"}},

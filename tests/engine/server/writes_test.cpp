@@ -315,15 +315,35 @@ TEST(Writes, the_first_failed_disk_write_stops_the_server_for_good) {
     EXPECT_EQ(cluster.server(leader).next_deadline(), std::nullopt);
 }
 
-TEST(NodeStatus, is_dated_with_the_next_whole_second) {
+TEST(WriteWithoutEntry, is_not_confirmed_by_a_leader_that_is_cut_off) {
+    Cluster cluster;
+    const std::size_t leader = cluster.elect();
+    ASSERT_EQ(failure_of(cluster.call(leader, register_node(1))), std::nullopt);
+    ASSERT_EQ(failure_of(cluster.call(leader, node_status(1, "ready"))), std::nullopt);
+    cluster.run_for(1s);
+    const std::uint64_t index = cluster.server(leader).view().applied_index();
+    const auto heartbeat = cluster.call(cluster.follower(), node_status(1, "ready"));
+    EXPECT_GT(heartbeat.node_written().heartbeat_ttl_ns(), 0);
+    EXPECT_EQ(cluster.server(leader).view().applied_index(), index);
+
+    cluster.cut_off(leader);
+    schema::Request eligible;
+    eligible.mutable_update_node_eligibility()->set_node_id(node_id(1).raw());
+    eligible.mutable_update_node_eligibility()->set_eligibility("eligible");
+    const Ticket unchanged = cluster.ask(leader, eligible);
+    EXPECT_EQ(failure_of(cluster.call(leader, node_status(1, "ready"))), Errc::no_leader);
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.answer_to(unchanged) != nullptr; }));
+    EXPECT_EQ(failure_of(*cluster.answer_to(unchanged)), Errc::no_leader);
+}
+
+TEST(NodeStatus, is_dated_with_the_second_of_its_change) {
     Cluster cluster{{1}};
     const std::size_t leader = cluster.elect();
     ASSERT_EQ(failure_of(cluster.call(leader, register_node(1))), std::nullopt);
     ASSERT_EQ(failure_of(cluster.call(leader, node_status(1, "ready"))), std::nullopt);
     const auto node = cluster.server(leader).view().node(node_id(1));
     const std::int64_t registered = node->events(0).timestamp() / 1'000'000'000;
-    EXPECT_GT(node->status_updated_at(), registered);
-    EXPECT_LE(node->status_updated_at(), registered + 2);
+    EXPECT_EQ(node->status_updated_at(), registered);
 }
 
 }  // namespace

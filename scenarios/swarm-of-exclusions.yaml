@@ -1,0 +1,36 @@
+# What only few may hold at a time, under random faults: a lock while leaders are cut off and paused, and the turns of a
+# rolling restart while its template is broken and garbage is collected. The cluster begins at the first feature level.
+format: sim/1
+name: swarm-of-exclusions
+
+cluster:
+  servers: {count: 3}
+  nodes:
+    - {count: 3, memory_nodes: 1}
+
+swarm:
+  families: [delay, reorder, agent-crash, small-snapshots, garbage]
+  share: 40%
+  stability: {min: 2s, max: 20s}
+
+load:
+  - job: {id: pinned, count: 1, cores: 1, at: 1s}
+  - job: {id: web, count: 4, at: 12s, rolling: true, restart_attempts: 0, service: {check: 1s, restart_limit: 2},
+          update: {max_parallel: 1}}
+  - client: {kind: lock-holder, count: 3, rate: 1/2s}
+
+timeline:
+  - {at: 200ms, do: crash, target: server(3), restart: 8s}
+  - {at: 30s, do: change-templates, job: web, broken: true}
+  - {at: 35s, every: 20s, do: collect-garbage}
+  - {at: 50s, every: 40s, do: partition, target: leader, for: 30s}
+  - {at: 50s, every: 40s, do: pause, target: leader, for: 15s}
+  - {at: 140s, do: change-templates, job: web}
+
+phases:
+  - {name: chaos, for: 170s}
+  - {name: liveness, converge: 20m}
+
+check:
+  sometimes:
+    - "mark(lock.acquired)"
