@@ -190,7 +190,7 @@ public:
     }
     [[nodiscard]] virtual Result<Recovered> recover(const TaskHandle& handle,
                                                     ExitCallback on_exit) = 0;
-    // From now on until destroy(), `on_gap` hears of output that never reached the task's log files.
+    // From now on until destroy(), `on_gap` hears of output that never reached the task's logs.
     // It is called as an exit is, and before the exit. Call this before recover().
     virtual void watch_output(const TaskHandle&, const OutputGapCallback& /*on_gap*/) {}
     // Asks the task to end: its main process gets `signal` now (the driver's default where it is

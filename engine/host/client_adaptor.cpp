@@ -57,6 +57,10 @@ client::TaskRecovered to_recovered(const wire::ClientInput::TaskRecovered& from)
     return {to_key(from.key()), to_variables(from.variables())};
 }
 
+client::TaskProgress to_progress(const wire::ClientInput::Failure& from) {
+    return {to_key(from.key()), from.reason(), from.event_type()};
+}
+
 client::TaskStarted to_started(const wire::ClientInput::TaskStarted& from) {
     client::TaskStarted news{to_key(from.key()), {from.handle().driver(), from.handle().opaque()}};
     if (from.has_network()) news.network = std::make_shared<schema::DriverNetwork>(from.network());
@@ -174,9 +178,7 @@ std::optional<client::Input> to_input(const wire::ClientInput& from) {
         case Kind::kProbeEnded:
             return to_probe_end(from.probe_ended());
         case Kind::kTaskProgress:
-            return client::TaskProgress{to_key(from.task_progress().key()),
-                                        from.task_progress().reason(),
-                                        from.task_progress().event_type()};
+            return to_progress(from.task_progress());
         case Kind::kTaskStartFailed:
             return client::TaskStartFailed{to_key(from.task_start_failed().key()),
                                            from.task_start_failed().reason(),
