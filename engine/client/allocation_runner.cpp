@@ -255,6 +255,7 @@ void AllocationRunner::settle(bool clear, Turn& turn) {
         end_tasks(events::ran_too_long(Duration{assignment_.group().max_run_duration()}), turn);
     }
     prepare(clear, turn);
+    await_registration(turn);
     restart_for_checks(turn);
     settle_tasks(turn);
     follow_services(turn);
@@ -332,7 +333,8 @@ void AllocationRunner::settle_tasks(Turn& turn) {
         const bool may_be_replaced = awaits_servers_until_ && !stopping_;
         for (auto& [name, task] : tasks_) {
             const bool admitted = ground_ == Ground::built && !restarting_all_ &&
-                                  !may_be_replaced && lifecycle_.admits(task.facts().kind);
+                                  !may_be_replaced && !awaits_registration() &&
+                                  lifecycle_.admits(task.facts().kind);
             task.advance(admitted, assignment_, turn);
         }
         if (facts() == before) return;
@@ -491,6 +493,7 @@ std::optional<Instant> AllocationRunner::deadline() const {
     }
     if (stopping_ && !killing_) next = earlier(next, kill_at_);
     if (health_) next = earlier(next, health_->deadline());
+    if (has_offer()) next = earlier(next, offer_.front().registration_deadline);
     if (has_offer() && !stopping_ && !killing_) {
         next = earlier(next, offer_.front().restart.deadline());
     }

@@ -81,6 +81,9 @@ public:
     [[nodiscard]] bool has_offer() const { return !offer_.empty(); }
     // The servers have applied a service report with this sequence. True where ours must pass it.
     [[nodiscard]] bool servers_have_sequence(std::uint64_t sequence);
+    // Its tasks wait until the servers have taken the report with the group's services.
+    [[nodiscard]] bool awaits_registration() const;
+    void end_registration_wait();
 
     // Brings everything that is due or possible as far as it goes. `clear` tells that allocations
     // which must end before this one starts have ended.
@@ -157,6 +160,7 @@ private:
     void resume_set_aside(Turn& turn);
     // allocation_services.cpp
     void prepare_offer(bool is_resumed);
+    void await_registration(Turn& turn);
     void restart_for_checks(Turn& turn);
     void follow_services(Turn& turn);
     void take_turn(Turn& turn);
@@ -197,6 +201,8 @@ private:
         std::uint64_t assignment_revision{};
         schema::ServiceReport told{};
         std::optional<std::uint64_t> told_epoch{};  // none: `told` is not for the servers
+        bool has_begun{};  // its tasks have waited for the registration, or need not
+        std::optional<Instant> registration_deadline{};
     };
     std::vector<Offer> offer_;  // one at most, and small where there is none
 

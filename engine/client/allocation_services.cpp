@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/client/allocation_runner.hpp"
+#include "engine/client/instants.hpp"
 #include "engine/client/task_events.hpp"
 #include "engine/schema/services.hpp"
 
@@ -14,6 +15,19 @@ bool needs_offer(const schema::TaskGroup& group) {
     return !group.services().empty() || schema::has_rolling_templates(group) ||
            std::ranges::any_of(group.tasks(),
                                [](const auto& task) { return !task.services().empty(); });
+}
+
+// A template from a file may name any function.
+bool may_list_own_service(const schema::TaskGroup& group) {
+    const auto is_native = [](const auto& service) { return service.provider() == "nomad"; };
+    const auto may_list = [](const schema::Template& one) {
+        return !one.source_path().empty() ||
+               one.embedded_tmpl().find("nomadService") != std::string::npos;
+    };
+    return std::ranges::any_of(group.services(), is_native) &&
+           std::ranges::any_of(group.tasks(), [&](const auto& task) {
+               return std::ranges::any_of(task.templates(), may_list);
+           });
 }
 
 // A group without an update block only waits for its tasks to run and its checks to pass.
@@ -30,6 +44,7 @@ HealthRules turn_rules(const schema::TaskGroup& group) {
 void AllocationRunner::prepare_offer(bool is_resumed) {
     if (offer_.empty() && needs_offer(assignment_.group())) {
         offer_.push_back({ServiceSet{is_resumed}});
+        offer_.front().has_begun = is_resumed;
     }
     if (!offer_.empty()) ++offer_.front().assignment_revision;
 }
@@ -59,6 +74,27 @@ bool AllocationRunner::servers_have_sequence(std::uint64_t sequence) {
     offer_.front().told.set_sequence(sequence);
     offer_.front().told_epoch.reset();
     return true;
+}
+
+// A template that is rendered before the group's own service is registered changes a moment later,
+// and restarts its task. Without servers the tasks start after the timeout.
+void AllocationRunner::await_registration(Turn& turn) {
+    constexpr Duration timeout = std::chrono::seconds{5};
+    if (offer_.empty()) return;
+    Offer& offer = offer_.front();
+    const bool is_due = offer.registration_deadline && turn.now >= *offer.registration_deadline;
+    if (is_due || stopping_) end_registration_wait();
+    if (ground_ != Ground::built || std::exchange(offer.has_begun, true) || stopping_) return;
+    if (turn.catalog_epoch != 0 && may_list_own_service(assignment_.group()))
+        offer.registration_deadline = after(turn.now, timeout);
+}
+
+bool AllocationRunner::awaits_registration() const {
+    return !offer_.empty() && offer_.front().registration_deadline.has_value();
+}
+
+void AllocationRunner::end_registration_wait() {
+    if (!offer_.empty()) offer_.front().registration_deadline.reset();
 }
 
 void AllocationRunner::restart_for_checks(Turn& turn) {

@@ -238,6 +238,10 @@ void Client::Core::on(const ResponseReceived& news, Turn& turn) {
     switch (reports_.on(news, turn)) {
         case ReportBatch::Outcome::taken:
             registration_.reports_taken(turn.now);
+            for (const Uuid& id : awaiting_registration_) {
+                auto* const runner = reports_.is_told(id) ? touch(id) : nullptr;
+                if (runner != nullptr) runner->end_registration_wait();
+            }
             return;
         case ReportBatch::Outcome::node_unknown:
             node_unknown(turn);
@@ -442,6 +446,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
     probes_.set(runner->first, runner->second.probe_deadline());
     bounded_.erase(runner->first);
     awaiting_disk_.erase(runner->first);
+    awaiting_registration_.erase(runner->first);
     orphaned_.erase(runner->first);
     quarantined_.erase(runner->first);
     if (!runner->second.gone()) {
@@ -449,6 +454,7 @@ void Client::Core::settle_one(Runners::iterator runner, Turn& turn) {
         if (runner->second.is_quarantined()) quarantined_.insert(runner->first);
         if (runner->second.is_bounded()) bounded_.insert(runner->first);
         if (runner->second.awaits_disk()) awaiting_disk_.insert(runner->first);
+        if (runner->second.awaits_registration()) awaiting_registration_.insert(runner->first);
         if (runner->second.take_news()) {
             reports_.offer(runner->first, runner->second.report(), turn.now);
         }

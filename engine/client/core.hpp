@@ -137,6 +137,7 @@ private:
     std::set<Uuid> refused_;  // told to have failed; never tried again
     std::set<Uuid> listed_;   // what the servers have for this node
     std::set<Uuid> awaiting_disk_;
+    std::set<Uuid> awaiting_registration_;  // of their groups' services
     std::set<Uuid> orphaned_, quarantined_;  // runners, as of when each was last settled
     std::vector<std::pair<std::string, StoredBytes>> repairs_;  // of the state, for the first step
     std::string disk_shortage_;           // as last measured; empty: none

@@ -120,6 +120,30 @@ TEST(Services, a_restarted_agent_says_nothing_of_health_before_it_has_probed) {
     EXPECT_EQ(host.health(), Health::UNCHANGED);
 }
 
+TEST(Services, a_template_that_may_list_its_group_waits_for_the_registration) {
+    for (const bool is_reachable : {true, false}) {
+        Served host{{}, true};
+        host.advance(seconds{2});
+        schema::Allocation& second = host.place(2, {});
+        *second.mutable_allocated_resources() = host.placed.at(id_of(1)).allocated_resources();
+        schema::TaskGroup& group = *second.mutable_job()->mutable_task_groups(0);
+        *group.mutable_services() = host.placed.at(id_of(1)).job().task_groups(0).services();
+        group.mutable_tasks(0)->add_templates()->set_embedded_tmpl("{{ nomadService `shop` }}");
+        second.mutable_job()->set_id("other");
+        second.set_job_id("other");
+        host.disk = ScriptedHost::Disk::holds;
+        host.publish();
+        host.advance(seconds{1});
+        host.reachable = is_reachable;
+        host.disk = ScriptedHost::Disk::answers;
+        host.finish_write(true);
+        host.advance(seconds{3});
+        EXPECT_EQ(host.runs(2, "web"), is_reachable);
+        host.advance(seconds{3});
+        EXPECT_TRUE(host.runs(2, "web"));
+    }
+}
+
 // The agent restarts, and its host finds the task again with these variables.
 void recover_with(Served& host, std::map<std::string, std::string> variables) {
     host.advance(seconds{2});
