@@ -34,12 +34,14 @@ const std::string& scheduler_type(const state::JobPtr& job, const schema::Evalua
     return job ? job->type() : evaluation.type();
 }
 
-// Null also for a periodic or parameterized job: only its children have allocations.
-state::JobPtr job_to_place(const state::StateView& view, const state::JobKey& key) {
+// Null also for a periodic or parameterized job: only its children have allocations. A dry run
+// shows what one child would place.
+state::JobPtr job_to_place(const state::StateView& view, const state::JobKey& key,
+                           const schema::Evaluation& evaluation) {
     state::JobPtr job = view.job(key);
     const bool is_parent =
         job && (job->has_periodic() || (job->has_parameterized_job() && !job->dispatched()));
-    return is_parent ? nullptr : job;
+    return is_parent && !evaluation.annotate_plan() ? nullptr : job;
 }
 
 // One evaluation of a service or batch job, from the view to the output.
@@ -52,7 +54,7 @@ public:
           evaluation_{evaluation},
           inputs_{inputs},
           key_{evaluation.namespace_(), evaluation.job_id()},
-          job_{job_to_place(view, key_)},
+          job_{job_to_place(view, key_, evaluation)},
           ids_{Prng{inputs.seed}.stream("ids")},
           writer_{evaluation, inputs.wall} {}
 
