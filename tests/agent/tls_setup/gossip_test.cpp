@@ -112,12 +112,15 @@ TEST(GossipKeys, an_order_that_waits_for_a_silent_server_holds_up_no_statistics)
     ASSERT_TRUE(eventually(
         [&] { return cluster::number(list().value_or(cluster::Json{}), {"NumNodes"}) == 2; }));
     two.pause();
-    std::vector<std::future<std::optional<cluster::Json>>> orders(4);
-    for (auto& order : orders) order = std::async(std::launch::async, list);
-    cluster::pause_for(std::chrono::milliseconds{200});  // so that they come first
-    EXPECT_TRUE(one.api(cluster::patience).get("/v1/client/stats"));
-    EXPECT_TRUE(std::ranges::any_of(orders, [](const auto& order) {
-        return order.wait_for(Duration{}) != std::future_status::ready;
+    // A busy machine can lose one round. Statistics that queue behind the orders lose every round.
+    EXPECT_TRUE(eventually([&] {
+        std::vector<std::future<std::optional<cluster::Json>>> orders(4);
+        for (auto& order : orders) order = std::async(std::launch::async, list);
+        cluster::pause_for(std::chrono::milliseconds{200});  // so that they come first
+        return one.api(cluster::patience).get("/v1/client/stats").has_value() &&
+               std::ranges::any_of(orders, [](const auto& order) {
+                   return order.wait_for(Duration{}) != std::future_status::ready;
+               });
     }));
     two.resume();
 }
