@@ -183,6 +183,7 @@ private:
     std::uint32_t server_{0};  // the one that it turns to
     std::map<client::TaskKey, Task> tasks_;
     std::map<client::TaskKey, Instant> destroyed_at_;
+    std::set<client::TaskKey> failed_starts_;
     std::set<Uuid> exited_with_zero_;
     std::uint64_t next_task_{1};
     std::size_t running_{0};

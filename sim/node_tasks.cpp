@@ -79,6 +79,7 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
                         world.scenario.world.tasks.pull_failure.happens(prng_);
     if (broken) {
         images_.erase(effect.job->name());
+        failed_starts_.insert(effect.key);
         world.marks.add("task.pull_failed");
         return tell_later(world, Duration{},
                           client::TaskStartFailed{effect.key, "the image cannot be pulled", true});
@@ -90,6 +91,7 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
     }
     const Duration delay = world.scenario.world.tasks.start.draw(prng_);
     if (world.scenario.world.tasks.start_failure.happens(prng_)) {
+        failed_starts_.insert(effect.key);
         world.marks.add("task.start_failed");
         tell_later(world, delay,
                    client::TaskStartFailed{effect.key, "the simulated driver failed", true});
@@ -189,11 +191,12 @@ bool NodeProcess::ask_again_later(World& world, std::function<void(World&, NodeP
     return true;
 }
 
-// A start that the engine could not answer may have had its effect: the next attempt ends it, as
-// drivers promise.
+// A start may have had its effect although the engine could not answer it, or although a restarted
+// agent's repetition of it failed. The next attempt ends it, as drivers promise.
 void NodeProcess::end_earlier_attempt(World& world, const client::TaskKey& key) {
-    const auto other = engine_restarted_ ? other_attempt_at(key) : std::nullopt;
-    if (other) task_ends(world, *other, tasks_.at(*other).number, {137, 9, false, {}});
+    const auto other = other_attempt_at(key);
+    if (!other || !(engine_restarted_ || failed_starts_.contains(*other))) return;
+    task_ends(world, *other, tasks_.at(*other).number, {137, 9, false, {}});
 }
 
 // Container drivers look for what no allocation knows any more.
