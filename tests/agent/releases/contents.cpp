@@ -47,6 +47,8 @@ std::string first_difference(const Json& then, const Json& now) {
     if (const auto* members = then.object()) {
         for (const auto& [name, value] : *members) {
             const Json* const found = now.object() == nullptr ? nullptr : now.find(name);
+            // Releases before 0.4.0 lack this field, which is null until the upgrade is finalized.
+            if (found == nullptr && name == "PlanAnnotations" && value.is_null()) continue;
             if (found == nullptr) return name + " is gone";
             if (name == "Children" &&
                 (are_no_children(value, *found) || are_no_children(*found, value)))
