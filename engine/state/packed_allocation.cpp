@@ -208,6 +208,9 @@ std::uint64_t PackedAllocation::job_version() const {
 std::uint64_t PackedAllocation::service_sequence() const {
     return number(Allocation::kServiceSequenceFieldNumber);
 }
+std::uint64_t PackedAllocation::report_sequence() const {
+    return number(Allocation::kReportSequenceFieldNumber);
+}
 std::uint64_t PackedAllocation::restart_wish() const {
     return number(Allocation::kRestartWishFieldNumber);
 }

@@ -70,6 +70,7 @@ public:
     [[nodiscard]] std::uint64_t modify_index() const;
     [[nodiscard]] std::uint64_t alloc_modify_index() const;
     [[nodiscard]] std::uint64_t service_sequence() const;
+    [[nodiscard]] std::uint64_t report_sequence() const;
     [[nodiscard]] std::uint64_t restart_wish() const;
     [[nodiscard]] std::uint64_t restart_granted() const;
     [[nodiscard]] std::int64_t create_time() const;  // Unix nanoseconds

@@ -4,7 +4,6 @@
 #include <cstdint>
 
 #include "engine/schema/allocation.pb.h"
-#include "engine/schema/wire_fields.hpp"
 #include "engine/state/types.hpp"
 
 namespace drover::state {
@@ -21,9 +20,7 @@ inline constexpr std::uint32_t report_order_level = 4;
 // Whether this report, or a later one, was applied already. Nodes before 0.4.0 send no sequence.
 [[nodiscard]] inline bool is_overtaken(const schema::Allocation& report, const AllocationRow& row) {
     if (report.report_sequence() == 0) return false;
-    const std::string bytes = row.body.canonical_bytes();
-    const auto stored = schema::find_field(bytes, schema::Allocation::kReportSequenceFieldNumber);
-    return stored && report.report_sequence() <= stored->value;
+    return report.report_sequence() <= row.body.report_sequence();
 }
 
 // Whether the report's health is about a deployment that an in-place update has since replaced.
