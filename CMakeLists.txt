@@ -79,10 +79,22 @@ function(drover_precompiled target)
   set_target_properties(${target} PROPERTIES DROVER_PCH ${header})
 endfunction()
 
-# drover_room(NAME DEPENDS...): the folder's *.cpp as one static library. Dependencies are public:
+# Finds the files that match PATTERN in this folder and below. A sub-folder with a CMakeLists.txt keeps its own.
+function(drover_sources result pattern)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${pattern})
+  file(GLOB_RECURSE lists ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt)
+  foreach(list IN LISTS lists)
+    cmake_path(GET list PARENT_PATH folder)
+    file(GLOB_RECURSE theirs ${folder}/${pattern})
+    list(REMOVE_ITEM sources ${theirs})
+  endforeach()
+  set(${result} ${sources} PARENT_SCOPE)
+endfunction()
+
+# drover_room(NAME DEPENDS...): the folder's sources as one static library. Dependencies are public:
 # they are the arrows of the house, and the closure test links each room with nothing else.
 function(drover_room name)
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+  drover_sources(sources *.cpp)
   if(NOT sources)  # a room of headers only
     add_library(${name} INTERFACE)
     target_include_directories(${name} INTERFACE ${PROJECT_SOURCE_DIR})

@@ -28,28 +28,8 @@ add_library(agent_generated STATIC ${out}/agent/node_request.pb.cc)
 target_link_libraries(agent_generated PUBLIC protobuf::libprotobuf)
 target_include_directories(agent_generated SYSTEM PUBLIC ${out})
 target_link_libraries(drover_agent PRIVATE agent_generated CURL::libcurl)
-file(GLOB setups CONFIGURE_DEPENDS task_setup/*.cpp secrets/*.cpp login/*.cpp checks/*.cpp dns/*.cpp lookups/*.cpp
-     external/*.cpp metrics/*.cpp inspection/*.cpp)
-target_sources(drover_agent PRIVATE ${setups})
 pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
 target_link_libraries(drover_agent PRIVATE PkgConfig::LDNS)
 
-# What tasks run under: a program of its own, which the agent carries with it.
-add_executable(drover_executor main/executor_program.cpp)
-target_include_directories(drover_executor PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(drover_executor PRIVATE drivers project_warnings)
-target_link_options(drover_executor PRIVATE -Wl,--as-needed -Wl,--gc-sections)
-set(carried ${CMAKE_CURRENT_BINARY_DIR}/carried_program)
-add_custom_command(
-  OUTPUT ${carried}
-  COMMAND ${CMAKE_OBJCOPY} --strip-all $<TARGET_FILE:drover_executor> ${carried}
-  DEPENDS drover_executor
-  VERBATIM)
-set_source_files_properties(main/carried_program.cpp PROPERTIES
-  OBJECT_DEPENDS ${carried}
-  COMPILE_DEFINITIONS DROVER_CARRIED_PROGRAM="${carried}")
-
-add_executable(drover main/main.cpp main/carried_program.cpp)
-target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
-drover_malloc(drover)
+add_subdirectory(main)
 add_subdirectory(package)

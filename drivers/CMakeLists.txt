@@ -1,10 +1,6 @@
 pkg_check_modules(TaskRights REQUIRED IMPORTED_TARGET libseccomp libcap)
 drover_room(drivers engine_base Threads::Threads PkgConfig::TaskRights)
 
-# Each driver has a folder of its own.
-file(GLOB of_drivers CONFIGURE_DEPENDS */*.cpp)
-target_sources(drivers PRIVATE ${of_drivers})
-
 # The registry names every driver. In a unit with other sources it would bring them all into the executor.
 set_source_files_properties(registry.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # The APIs of container engines are HTTP.

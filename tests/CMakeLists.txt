@@ -7,7 +7,7 @@ set(DROVER_TEST_OPTIONS "" CACHE STRING "Compiler options for tests, after those
 
 # drover_test(NAME DEPENDS...): the folder's *_test.cpp as one GoogleTest executable and one test.
 function(drover_test name)
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp)
+  drover_sources(sources *_test.cpp)
   add_executable(${name} ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings GTest::gtest_main rapidcheck)
@@ -38,7 +38,7 @@ add_custom_target(tsan-tests)
 
 # drover_benchmark(NAME DEPENDS...): the folder's *_bench.cpp; built always, run by `make bench`.
 function(drover_benchmark name)
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_bench.cpp)
+  drover_sources(sources *_bench.cpp)
   add_executable(${name} ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings benchmark::benchmark_main)

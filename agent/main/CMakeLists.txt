@@ -1,0 +1,18 @@
+# What tasks run under: a program of its own, which the agent carries with it.
+add_executable(drover_executor executor_program.cpp)
+target_include_directories(drover_executor PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(drover_executor PRIVATE drivers project_warnings)
+target_link_options(drover_executor PRIVATE -Wl,--as-needed -Wl,--gc-sections)
+set(carried ${CMAKE_CURRENT_BINARY_DIR}/carried_program)
+add_custom_command(
+  OUTPUT ${carried}
+  COMMAND ${CMAKE_OBJCOPY} --strip-all $<TARGET_FILE:drover_executor> ${carried}
+  DEPENDS drover_executor
+  VERBATIM)
+set_source_files_properties(carried_program.cpp PROPERTIES
+  OBJECT_DEPENDS ${carried}
+  COMPILE_DEFINITIONS DROVER_CARRIED_PROGRAM="${carried}")
+
+add_executable(drover main.cpp carried_program.cpp)
+target_link_libraries(drover PRIVATE drover_agent drover_cli project_warnings)
+drover_malloc(drover)
