@@ -4,8 +4,8 @@
 #include <sstream>
 #include <utility>
 
-#include "io/address.hpp"
-#include "io/interface_template.hpp"
+#include "io/address_template/template.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent {
 namespace {

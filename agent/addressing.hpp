@@ -7,7 +7,7 @@
 
 #include "agent/config.hpp"
 #include "engine/base/result.hpp"
-#include "io/interfaces.hpp"
+#include "io/net/interfaces.hpp"
 
 namespace drover::agent {
 

@@ -18,9 +18,9 @@
 #include "drivers/posix.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/server.pb.h"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/time_zones.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/time_zones/time_zones.hpp"
 
 namespace drover::agent {
 namespace {

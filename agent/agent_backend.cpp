@@ -14,7 +14,7 @@
 #include "agent/remote_command.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

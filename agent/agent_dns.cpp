@@ -5,8 +5,8 @@
 #include "agent/log.hpp"
 #include "agent/node_request.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/address.hpp"
-#include "io/interface_template.hpp"
+#include "io/address_template/template.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent {
 namespace {

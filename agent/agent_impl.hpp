@@ -32,10 +32,10 @@
 #include "agent/seldom_log.hpp"
 #include "agent/server_host.hpp"
 #include "agent/server_link.hpp"
-#include "io/http_server.hpp"
-#include "io/interface_watch.hpp"
-#include "io/transport.hpp"
-#include "io/worker_pool.hpp"
+#include "io/http/http_server.hpp"
+#include "io/net/interface_watch.hpp"
+#include "io/runtime/worker_pool.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

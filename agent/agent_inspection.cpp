@@ -14,8 +14,8 @@
 #include "agent/node_request.hpp"
 #include "agent/release.hpp"
 #include "engine/base/duration.hpp"
-#include "io/address.hpp"
-#include "io/clock.hpp"
+#include "io/net/address.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -10,8 +10,8 @@
 #include "agent/log.hpp"
 #include "agent/release.hpp"
 #include "engine/schema/server.pb.h"
-#include "io/address.hpp"
-#include "io/clock.hpp"
+#include "io/net/address.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

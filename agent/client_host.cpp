@@ -23,9 +23,9 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/state/types.hpp"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/time_zones.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/time_zones/time_zones.hpp"
 
 namespace drover::agent {
 

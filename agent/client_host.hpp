@@ -32,8 +32,8 @@
 #include "engine/base/uuid.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/client/client.hpp"
-#include "io/engine_thread.hpp"
-#include "io/store.hpp"
+#include "io/runtime/engine_thread.hpp"
+#include "io/store/store.hpp"
 
 namespace drover::schema {
 class Node;

@@ -10,9 +10,9 @@
 #include "agent/secrets/call_names.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/whole_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/whole_file.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

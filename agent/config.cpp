@@ -13,8 +13,8 @@
 #include "drivers/driver_kind.hpp"
 #include "drivers/topology.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
-#include "io/durable_file.hpp"
-#include "io/whole_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/whole_file.hpp"
 
 namespace drover::agent {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

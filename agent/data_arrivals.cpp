@@ -13,7 +13,7 @@
 #include "agent/pieces.hpp"
 #include "drivers/posix.hpp"
 #include "engine/schema/stream.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

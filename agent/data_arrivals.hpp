@@ -11,7 +11,7 @@
 
 #include "drivers/alloc_dir.hpp"
 #include "engine/client/boundary.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

@@ -11,8 +11,8 @@
 
 #include "agent/log.hpp"
 #include "drivers/alloc_dir.hpp"
-#include "io/durable_file.hpp"
-#include "io/private_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/private_file.hpp"
 
 namespace drover::agent {
 namespace {

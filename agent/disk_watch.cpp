@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "engine/base/saturating.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

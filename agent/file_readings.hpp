@@ -9,7 +9,7 @@
 #include "agent/backend.hpp"
 #include "agent/rounds.hpp"
 #include "agent/task_ends.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

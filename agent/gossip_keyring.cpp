@@ -10,8 +10,8 @@
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
-#include "io/durable_file.hpp"
-#include "io/whole_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/whole_file.hpp"
 
 namespace drover::agent {
 namespace gossip {

@@ -12,7 +12,7 @@
 
 #include "agent/gossip_keeper.hpp"
 #include "agent/gossip_keyring.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

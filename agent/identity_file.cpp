@@ -1,8 +1,8 @@
 #include "agent/identity_file.hpp"
 
 #include "engine/base/prng.hpp"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 

@@ -8,10 +8,10 @@
 #include "agent/seldom_log.hpp"
 #include "engine/base/match.hpp"
 #include "engine/membership/wire.hpp"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/engine_thread.hpp"
-#include "io/transport.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/engine_thread.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 namespace {

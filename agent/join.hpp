@@ -12,7 +12,7 @@
 #include "agent/other_regions.hpp"
 #include "engine/base/result.hpp"
 #include "engine/membership/membership.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "agent/log.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

@@ -16,10 +16,10 @@
 #include "drivers/fingerprint.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/interface_template.hpp"
-#include "io/interfaces.hpp"
+#include "io/address_template/template.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/net/interfaces.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

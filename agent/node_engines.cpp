@@ -4,7 +4,7 @@
 
 #include "agent/node_questions.hpp"
 #include "engine/schema/node.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -8,7 +8,7 @@
 #include <mutex>
 #include <string>
 
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

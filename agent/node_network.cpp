@@ -6,8 +6,8 @@
 
 #include "agent/log.hpp"
 #include "engine/schema/node.pb.h"
-#include "io/interfaces.hpp"
-#include "io/ip.hpp"
+#include "io/net/interfaces.hpp"
+#include "io/net/ip.hpp"
 
 namespace drover::agent {
 namespace {

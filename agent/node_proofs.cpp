@@ -9,7 +9,7 @@
 #include "agent/seldom_log.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 

@@ -9,7 +9,7 @@
 
 #include "agent/rounds.hpp"
 #include "engine/server/boundary.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

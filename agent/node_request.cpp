@@ -5,7 +5,7 @@
 #include "agent/data_proof.hpp"
 #include "agent/node_request.pb.h"
 #include "engine/schema/stream.pb.h"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

@@ -11,7 +11,7 @@
 #include "agent/file_readings.hpp"
 #include "agent/rounds.hpp"
 #include "agent/task_wishes.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

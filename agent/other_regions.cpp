@@ -6,7 +6,7 @@
 
 #include "agent/log.hpp"
 #include "engine/membership/wire.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

@@ -6,8 +6,8 @@
 #include "agent/log.hpp"
 #include "agent/tls_settings.hpp"
 #include "engine/schema/json_text.hpp"
-#include "io/clock.hpp"
-#include "io/own_chain.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/tls/verify_chain.hpp"
 
 namespace drover::agent {
 namespace {

@@ -9,7 +9,7 @@
 #include "agent/config.hpp"
 #include "agent/peer_rights.hpp"
 #include "agent/rounds.hpp"
-#include "io/credentials.hpp"
+#include "io/tls/credentials.hpp"
 
 namespace drover::agent {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "engine/base/result.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

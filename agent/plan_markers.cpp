@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/log.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

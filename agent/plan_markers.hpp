@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "io/mark_file.hpp"
+#include "io/disk/mark_file.hpp"
 
 namespace drover::agent {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/running_command.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

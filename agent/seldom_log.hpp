@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "agent/log.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 

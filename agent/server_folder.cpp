@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "agent/log.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

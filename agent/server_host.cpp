@@ -24,10 +24,10 @@
 #include "engine/server/snapshot.hpp"
 #include "engine/server/wire.hpp"
 #include "engine/storage/layout.hpp"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/raft_version_file.hpp"
-#include "io/time_zones.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/store/raft_version_file.hpp"
+#include "io/time_zones/time_zones.hpp"
 
 namespace drover::agent {
 namespace {

@@ -24,12 +24,12 @@
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "engine/server/server.hpp"
-#include "io/engine_thread.hpp"
-#include "io/mark_file.hpp"
-#include "io/snapshot_files.hpp"
-#include "io/store.hpp"
-#include "io/transport.hpp"
-#include "io/worker_pool.hpp"
+#include "io/disk/mark_file.hpp"
+#include "io/runtime/engine_thread.hpp"
+#include "io/runtime/worker_pool.hpp"
+#include "io/store/snapshot_files.hpp"
+#include "io/store/store.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

@@ -12,7 +12,7 @@
 
 #include "agent/server_choice.hpp"
 #include "engine/server/boundary.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

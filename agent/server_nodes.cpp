@@ -6,7 +6,7 @@
 #include "agent/server_host.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

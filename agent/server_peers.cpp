@@ -11,7 +11,7 @@
 #include "engine/schema/decoding.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/wire.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

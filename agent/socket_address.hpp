@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <cstring>
 
-#include "io/ip.hpp"
+#include "io/net/ip.hpp"
 
 namespace drover::agent {
 

@@ -7,7 +7,7 @@
 
 #include "agent/addressing.hpp"
 #include "agent/config.hpp"
-#include "io/credentials.hpp"
+#include "io/tls/credentials.hpp"
 
 namespace drover::agent {
 

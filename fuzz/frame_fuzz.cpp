@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/base/ensure.hpp"
-#include "io/frame.hpp"
+#include "io/transport/frame.hpp"
 
 namespace {
 

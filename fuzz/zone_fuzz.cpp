@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "engine/base/ensure.hpp"
-#include "io/zone_file.hpp"
+#include "io/time_zones/zone_file.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace drover;

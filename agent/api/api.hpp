@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "agent/backend.hpp"
-#include "io/http.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http.hpp"
+#include "io/http/http_server.hpp"
 
 namespace drover::agent {
 

@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -14,7 +14,7 @@
 #include "agent/api/audit_file.hpp"
 #include "engine/acl/policy/glob.hpp"
 #include "engine/schema/json_text.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -9,7 +9,7 @@
 #include "engine/base/text.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "agent/api/audit_log.hpp"
 #include "engine/base/uuid.hpp"
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent {
 

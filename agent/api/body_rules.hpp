@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent {
 

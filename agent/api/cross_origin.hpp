@@ -2,7 +2,7 @@
 // of nodes directly. Every origin is allowed; a token is never sent by a browser on its own.
 #pragma once
 
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent {
 

@@ -8,7 +8,7 @@
 
 #include "agent/api/event_json.hpp"
 #include "agent/api/routes.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -9,7 +9,7 @@
 #include "agent/api/web_interface.hpp"
 #include "drivers/config.hpp"
 #include "engine/base/duration.hpp"
-#include "io/http_gzip.hpp"
+#include "io/http/gzip.hpp"
 
 namespace drover::agent {
 namespace {

@@ -17,8 +17,8 @@
 #include "agent/backend.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/http.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http.hpp"
+#include "io/http/http_server.hpp"
 
 namespace drover::agent {
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "agent/api/audit_record.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http_server.hpp"
 
 namespace drover::agent {
 

@@ -8,7 +8,7 @@
 
 #include "agent/api/body.hpp"
 #include "engine/jobspec/hcl/text.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 

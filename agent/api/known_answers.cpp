@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "agent/api/web_interface.hpp"
-#include "io/http_gzip.hpp"
+#include "io/http/gzip.hpp"
 
 namespace drover::agent {
 

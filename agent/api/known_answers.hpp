@@ -11,7 +11,7 @@
 #include <mutex>
 #include <string>
 
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent {
 

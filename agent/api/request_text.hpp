@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent {
 

@@ -4,7 +4,7 @@
 
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent {
 

@@ -9,7 +9,7 @@
 #include <cerrno>
 
 #include "engine/base/text.hpp"
-#include "io/address.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent {
 

@@ -8,7 +8,7 @@
 
 #include "agent/socket_loop.hpp"
 #include "engine/client/service_instance.hpp"
-#include "io/ip.hpp"
+#include "io/net/ip.hpp"
 
 namespace drover::agent {
 

@@ -5,7 +5,7 @@
 
 #include "agent/checks/probe.hpp"
 #include "agent/checks/prober.hpp"
-#include "io/worker_pool.hpp"
+#include "io/runtime/worker_pool.hpp"
 
 namespace drover::agent {
 

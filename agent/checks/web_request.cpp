@@ -10,8 +10,8 @@
 
 #include "agent/release.hpp"
 #include "engine/base/quoted.hpp"
-#include "io/address.hpp"
-#include "io/http.hpp"
+#include "io/http/http.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent {
 namespace {

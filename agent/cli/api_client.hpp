@@ -10,8 +10,8 @@
 #include "agent/cli/flags.hpp"
 #include "engine/base/result.hpp"
 #include "engine/schema/json_value.hpp"
-#include "io/http_client.hpp"
-#include "io/web_socket_client.hpp"
+#include "io/http/http_client.hpp"
+#include "io/http/web_socket_client.hpp"
 
 namespace drover::agent::cli {
 

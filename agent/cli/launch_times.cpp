@@ -4,8 +4,8 @@
 #include "agent/cli/text.hpp"
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/json.hpp"
-#include "io/clock.hpp"
-#include "io/time_zones.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/time_zones/time_zones.hpp"
 
 namespace drover::agent::cli {
 

@@ -8,7 +8,7 @@
 
 #include "agent/config.hpp"
 #include "engine/server/boundary.hpp"
-#include "io/ip.hpp"
+#include "io/net/ip.hpp"
 
 namespace drover::agent::dns {
 

@@ -9,7 +9,7 @@
 #include <cerrno>
 
 #include "agent/socket_address.hpp"
-#include "io/address.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent::dns {
 namespace {

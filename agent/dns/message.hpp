@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "io/ip.hpp"
+#include "io/net/ip.hpp"
 
 namespace drover::agent::dns {
 

@@ -12,7 +12,7 @@
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/times.hpp"
 #include "engine/jobspec/hcl/text.hpp"
-#include "io/openssl.hpp"
+#include "io/tls/openssl.hpp"
 
 namespace drover::agent::go_template {
 namespace {

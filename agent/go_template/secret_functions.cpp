@@ -13,7 +13,7 @@
 #include "agent/go_template/unicode.hpp"
 #include "agent/reading/cryptography.hpp"
 #include "engine/jobspec/hcl/text.hpp"
-#include "io/openssl.hpp"
+#include "io/tls/openssl.hpp"
 
 namespace drover::agent::go_template {
 namespace {

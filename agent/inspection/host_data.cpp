@@ -6,8 +6,8 @@
 #include "agent/inspection/own_process.hpp"
 #include "drivers/host_environment.hpp"
 #include "drivers/usage.hpp"
-#include "io/durable_file.hpp"
-#include "io/interfaces.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/net/interfaces.hpp"
 
 namespace drover::agent {
 namespace {

@@ -10,7 +10,7 @@
 #include "agent/backend.hpp"
 #include "agent/inspection/inspection.hpp"
 #include "engine/schema/json_value.hpp"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent {
 

@@ -4,7 +4,7 @@
 #include <cctype>
 
 #include "engine/schema/node.pb.h"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "agent/log_watch.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

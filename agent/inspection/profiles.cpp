@@ -10,7 +10,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

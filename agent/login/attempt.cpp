@@ -10,7 +10,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/state/types.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::login {
 namespace {

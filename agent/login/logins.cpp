@@ -13,8 +13,8 @@
 #include "agent/secrets/method_secrets.hpp"
 #include "agent/secrets/reception.hpp"
 #include "engine/state/sealed_secrets.hpp"
-#include "io/clock.hpp"
-#include "io/worker_pool.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/worker_pool.hpp"
 
 namespace drover::agent {
 namespace login {

@@ -12,7 +12,7 @@
 #include "agent/login/verify.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json_text.hpp"
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent::login {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::login {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "agent/jwt/jwt.hpp"
 #include "engine/base/quoted.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::login {
 namespace {

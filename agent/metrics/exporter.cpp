@@ -16,9 +16,9 @@
 #include "agent/metrics/process_metrics.hpp"
 #include "agent/metrics/server_gauges.hpp"
 #include "drivers/posix.hpp"
-#include "io/address.hpp"
-#include "io/clock.hpp"
-#include "io/worker_pool.hpp"
+#include "io/net/address.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/worker_pool.hpp"
 
 namespace drover::agent::metrics {
 namespace {

@@ -10,7 +10,7 @@
 #include "agent/config.hpp"
 #include "agent/inspection/inspector.hpp"
 #include "agent/rounds.hpp"
-#include "io/credentials.hpp"
+#include "io/tls/credentials.hpp"
 
 namespace drover::agent {
 class ClientHost;

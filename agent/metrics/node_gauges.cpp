@@ -13,7 +13,7 @@
 #include "engine/client/records.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/state/types.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "engine/client/records.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
 

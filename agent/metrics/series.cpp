@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
 namespace {

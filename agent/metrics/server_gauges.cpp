@@ -6,7 +6,7 @@
 
 #include "agent/metrics/task_labels.hpp"
 #include "agent/server_host.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/server/server.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::metrics {
 namespace {

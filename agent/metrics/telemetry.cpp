@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/config_block.hpp"
-#include "io/address.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent {
 namespace {

@@ -9,8 +9,8 @@
 #include <string>
 #include <system_error>
 
-#include "io/durable_file.hpp"
-#include "io/private_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/private_file.hpp"
 
 namespace drover::agent::offline {
 namespace {

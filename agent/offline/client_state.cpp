@@ -5,7 +5,7 @@
 #include "agent/offline/record_check.hpp"
 #include "engine/client/records.hpp"
 #include "engine/schema/json.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 
 namespace drover::agent::offline {
 namespace {

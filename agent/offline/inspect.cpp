@@ -18,7 +18,7 @@
 #include "engine/state/rows.hpp"
 #include "engine/state/snapshot_records.hpp"
 #include "engine/storage/snapshot_file.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent::offline {
 namespace {

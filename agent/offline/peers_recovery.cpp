@@ -13,8 +13,8 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/forced_members.hpp"
 #include "engine/storage/layout.hpp"
-#include "io/durable_file.hpp"
-#include "io/whole_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/whole_file.hpp"
 
 namespace drover::agent::offline {
 namespace {

@@ -10,7 +10,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/json.hpp"
 #include "engine/storage/layout.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 
 namespace drover::agent::offline {
 namespace {

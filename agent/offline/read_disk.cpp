@@ -7,8 +7,8 @@
 #include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"
 #include "engine/storage/snapshot_file.hpp"
-#include "io/mark_file.hpp"
-#include "io/read_ahead.hpp"
+#include "io/disk/mark_file.hpp"
+#include "io/store/read_ahead.hpp"
 
 namespace drover::agent::offline {
 

@@ -11,8 +11,8 @@
 #include "engine/raft/types.hpp"
 #include "engine/server/server.hpp"
 #include "engine/storage/kv_batch.hpp"
-#include "io/snapshot_files.hpp"
-#include "io/store.hpp"
+#include "io/store/snapshot_files.hpp"
+#include "io/store/store.hpp"
 
 namespace drover::agent::offline {
 

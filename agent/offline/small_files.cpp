@@ -5,8 +5,8 @@
 #include "engine/base/match.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/membership/wire.hpp"
-#include "io/durable_file.hpp"
-#include "io/raft_version_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/store/raft_version_file.hpp"
 
 namespace drover::agent::offline {
 namespace {

@@ -6,8 +6,8 @@
 #include "agent/offline/record_check.hpp"
 #include "engine/server/snapshot.hpp"
 #include "engine/storage/snapshot_file.hpp"
-#include "io/durable_file.hpp"
-#include "io/snapshot_files.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/store/snapshot_files.hpp"
 
 namespace drover::agent::offline {
 namespace {

@@ -7,7 +7,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 
 namespace drover::agent::offline {
 namespace {

@@ -2,8 +2,8 @@
 
 #include "agent/reading/cryptography.hpp"
 #include "agent/reading/yaml_reader.hpp"
-#include "io/clock.hpp"
-#include "io/time_zones.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/time_zones/time_zones.hpp"
 
 namespace drover::agent {
 

@@ -9,7 +9,7 @@
 #include "agent/secrets/sealed_items.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/state/sealed_secrets.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::secrets {
 namespace {

@@ -11,7 +11,7 @@
 #include "agent/secrets/identity_external.hpp"
 #include "agent/secrets/json_members.hpp"
 #include "engine/base/duration.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::secrets {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "agent/secrets/call_names.hpp"
 #include "agent/secrets/root_key.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::secrets {
 namespace {

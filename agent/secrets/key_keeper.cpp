@@ -9,7 +9,7 @@
 #include "agent/secrets/method_secrets.hpp"
 #include "agent/secrets/sealed_items.hpp"
 #include "engine/state/sealed_secrets.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::secrets {
 namespace {

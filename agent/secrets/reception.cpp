@@ -14,7 +14,7 @@
 #include "agent/secrets/identity_calls.hpp"
 #include "agent/secrets/key_keeper.hpp"
 #include "engine/state/sealed_secrets.hpp"
-#include "io/worker_pool.hpp"
+#include "io/runtime/worker_pool.hpp"
 
 namespace drover::agent {
 namespace {

@@ -10,7 +10,7 @@
 #include "agent/config.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
-#include "io/engine_thread.hpp"
+#include "io/runtime/engine_thread.hpp"
 
 namespace drover::agent {
 

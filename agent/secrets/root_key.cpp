@@ -15,8 +15,8 @@
 #include "engine/base/quoted.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/jobspec/hcl/text.hpp"
-#include "io/durable_file.hpp"
-#include "io/whole_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/whole_file.hpp"
 
 namespace drover::agent::secrets {
 namespace {

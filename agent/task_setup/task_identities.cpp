@@ -9,7 +9,7 @@
 #include "agent/secrets/call_names.hpp"
 #include "agent/task_setup/place.hpp"
 #include "engine/base/quoted.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

@@ -11,7 +11,7 @@
 #include "drivers/task_file.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/schema/node.pb.h"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

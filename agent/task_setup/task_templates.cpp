@@ -7,7 +7,7 @@
 #include "agent/crash_log.hpp"
 #include "agent/log.hpp"
 #include "agent/task_setup/env_file.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent {
 namespace {

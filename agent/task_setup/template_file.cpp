@@ -7,7 +7,7 @@
 
 #include "agent/go_template/task_functions.hpp"
 #include "drivers/posix.hpp"
-#include "io/interface_template.hpp"
+#include "io/address_template/template.hpp"
 
 namespace drover::agent {
 namespace {

@@ -16,7 +16,7 @@
 #include "engine/server/wire.hpp"
 #include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"
-#include "io/frame.hpp"
+#include "io/transport/frame.hpp"
 #include "tests/golden/samples.hpp"
 
 namespace drover::golden {

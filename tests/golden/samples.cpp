@@ -11,7 +11,7 @@
 #include "engine/server/wire.hpp"
 #include "engine/state/state.hpp"
 #include "engine/storage/layout.hpp"
-#include "io/frame.hpp"
+#include "io/transport/frame.hpp"
 #include "tests/golden/commands.hpp"
 
 namespace drover::golden {

@@ -1,8 +1,8 @@
-#include "io/address.hpp"
+#include "io/net/address.hpp"
 
 #include <gtest/gtest.h>
 
-#include "io/ip.hpp"
+#include "io/net/ip.hpp"
 
 namespace drover::io {
 namespace {

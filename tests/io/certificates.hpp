@@ -7,10 +7,10 @@
 #include <filesystem>
 #include <string>
 
-#include "io/certificate_authority.hpp"
-#include "io/clock.hpp"
-#include "io/credentials.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/tls/certificate_authority.hpp"
+#include "io/tls/credentials.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::io {

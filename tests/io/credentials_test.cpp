@@ -1,5 +1,5 @@
 // Certificates as they are made, read and refused.
-#include "io/credentials.hpp"
+#include "io/tls/credentials.hpp"
 
 #include <gtest/gtest.h>
 

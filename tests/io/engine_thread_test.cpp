@@ -3,9 +3,9 @@
 
 #include <atomic>
 
-#include "io/engine_thread.hpp"
-#include "io/idle_poll.hpp"
-#include "io/worker_pool.hpp"
+#include "io/runtime/engine_thread.hpp"
+#include "io/runtime/idle_poll.hpp"
+#include "io/runtime/worker_pool.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::io {

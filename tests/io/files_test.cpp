@@ -9,12 +9,12 @@
 #include <utility>
 
 #include "engine/base/match.hpp"
-#include "io/durable_file.hpp"
-#include "io/mark_file.hpp"
-#include "io/private_file.hpp"
-#include "io/raft_version_file.hpp"
-#include "io/snapshot_files.hpp"
-#include "io/store.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/mark_file.hpp"
+#include "io/disk/private_file.hpp"
+#include "io/store/raft_version_file.hpp"
+#include "io/store/snapshot_files.hpp"
+#include "io/store/store.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::io {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/base/prng.hpp"
-#include "io/frame.hpp"
+#include "io/transport/frame.hpp"
 
 namespace drover::io {
 namespace {

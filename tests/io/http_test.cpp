@@ -9,8 +9,8 @@
 #include <atomic>
 #include <thread>
 
-#include "io/http_client.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http_client.hpp"
+#include "io/http/http_server.hpp"
 #include "tests/io/temporary_directory.hpp"
 #include "tests/io/waiting.hpp"
 

@@ -1,4 +1,4 @@
-#include "io/interface_template.hpp"
+#include "io/address_template/template.hpp"
 
 #include <gtest/gtest.h>
 #include <net/if.h>

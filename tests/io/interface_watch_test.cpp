@@ -1,4 +1,4 @@
-#include "io/interface_watch.hpp"
+#include "io/net/interface_watch.hpp"
 
 #include <gtest/gtest.h>
 #include <sched.h>

@@ -1,4 +1,4 @@
-#include "io/interfaces.hpp"
+#include "io/net/interfaces.hpp"
 
 #include <gtest/gtest.h>
 #include <net/if.h>

@@ -1,4 +1,4 @@
-#include "io/listen.hpp"
+#include "io/net/listen.hpp"
 
 #include <gtest/gtest.h>
 

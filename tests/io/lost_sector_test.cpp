@@ -6,7 +6,7 @@
 #include <map>
 #include <sstream>
 
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/io/crashed_copy.hpp"
 #include "tests/io/temporary_directory.hpp"
 

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <thread>
 
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::io {

@@ -1,7 +1,7 @@
 // What waits for a connection: order, turns and bounds.
 #include <gtest/gtest.h>
 
-#include "io/outbox.hpp"
+#include "io/transport/outbox.hpp"
 
 namespace drover::io {
 namespace {

@@ -1,5 +1,5 @@
 // One address has so many connections and no more.
-#include "io/seats.hpp"
+#include "io/net/connection_limit.hpp"
 
 #include <gtest/gtest.h>
 

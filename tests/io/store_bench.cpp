@@ -7,7 +7,7 @@
 #include <chrono>
 #include <semaphore>
 
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/io/raw_disk.hpp"
 #include "tests/io/temporary_directory.hpp"
 

@@ -11,7 +11,7 @@
 #include <random>
 #include <set>
 
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/io/temporary_directory.hpp"
 #include "tests/io/waiting.hpp"
 

@@ -9,8 +9,8 @@
 #include <atomic>
 #include <cerrno>
 
-#include "io/durable_file.hpp"
-#include "io/store.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/store/store.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace {

@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "io/read_ahead.hpp"
-#include "io/store.hpp"
+#include "io/store/read_ahead.hpp"
+#include "io/store/store.hpp"
 #include "tests/io/crashed_copy.hpp"
 #include "tests/io/temporary_directory.hpp"
 #include "tests/io/waiting.hpp"

@@ -1,5 +1,5 @@
 // The machine's zones as values.
-#include "io/time_zones.hpp"
+#include "io/time_zones/time_zones.hpp"
 
 #include <gtest/gtest.h>
 

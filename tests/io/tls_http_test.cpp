@@ -6,8 +6,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "io/http_client.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http_client.hpp"
+#include "io/http/http_server.hpp"
 #include "tests/io/certificates.hpp"
 #include "tests/io/waiting.hpp"
 

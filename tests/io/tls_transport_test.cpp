@@ -8,7 +8,7 @@
 
 #include <atomic>
 
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 #include "tests/io/certificates.hpp"
 #include "tests/io/waiting.hpp"
 

@@ -10,7 +10,7 @@
 #include <atomic>
 #include <thread>
 
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::io {

@@ -5,8 +5,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "io/store.hpp"
-#include "io/wal_end.hpp"
+#include "io/store/store.hpp"
+#include "io/store/wal_end.hpp"
 #include "tests/io/crashed_copy.hpp"
 #include "tests/io/temporary_directory.hpp"
 

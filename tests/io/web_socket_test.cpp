@@ -6,8 +6,8 @@
 #include <mutex>
 #include <optional>
 
-#include "io/http_server.hpp"
-#include "io/web_socket_client.hpp"
+#include "io/http/http_server.hpp"
+#include "io/http/web_socket_client.hpp"
 #include "tests/io/certificates.hpp"
 
 namespace drover::io {

@@ -3,7 +3,7 @@
 
 #include <future>
 
-#include "io/worker_pool.hpp"
+#include "io/runtime/worker_pool.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::io {

@@ -1,11 +1,11 @@
 // Files of the time zone database, and the rules at their ends.
-#include "io/zone_file.hpp"
+#include "io/time_zones/zone_file.hpp"
 
 #include <absl/time/time.h>
 #include <gtest/gtest.h>
 
-#include "io/time_zones.hpp"
-#include "io/zone_rule.hpp"
+#include "io/time_zones/time_zones.hpp"
+#include "io/time_zones/zone_rule.hpp"
 
 namespace drover::io {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "agent/config.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent {
 namespace {

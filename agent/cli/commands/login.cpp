@@ -20,8 +20,8 @@
 #include "agent/jwt/jwt.hpp"
 #include "agent/login/digests.hpp"
 #include "engine/base/quoted.hpp"
-#include "io/address.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http_server.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent::cli {
 namespace {

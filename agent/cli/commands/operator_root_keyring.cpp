@@ -4,7 +4,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/base/duration.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include "agent/cli/text.hpp"
 #include "agent/offline/inspect.hpp"
 #include "agent/offline/redact.hpp"
-#include "io/durable_file.hpp"
+#include "io/disk/durable_file.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
-#include "io/address.hpp"
+#include "io/net/address.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -8,10 +8,10 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
-#include "io/certificate_authority.hpp"
-#include "io/clock.hpp"
-#include "io/durable_file.hpp"
-#include "io/whole_file.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/whole_file.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/tls/certificate_authority.hpp"
 
 namespace drover::agent::cli {
 namespace certificates {

@@ -16,7 +16,7 @@
 #include "agent/cli/text.hpp"
 #include "agent/secrets/cipher.hpp"
 #include "engine/base/duration.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -15,7 +15,7 @@
 #include "agent/agent.hpp"
 #include "agent/log.hpp"
 #include "engine/schema/json_value.hpp"
-#include "io/http_client.hpp"
+#include "io/http/http_client.hpp"
 
 namespace drover::agent {
 

@@ -10,7 +10,7 @@
 #include <cstdlib>
 #include <tuple>
 
-#include "io/http.hpp"
+#include "io/http/http.hpp"
 
 namespace drover::agent::awkward {
 namespace {

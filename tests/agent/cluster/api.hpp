@@ -9,7 +9,7 @@
 #include <string>
 
 #include "engine/schema/json_value.hpp"
-#include "io/http_client.hpp"
+#include "io/http/http_client.hpp"
 
 namespace drover::agent::cluster {
 

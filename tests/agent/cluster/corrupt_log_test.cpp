@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "engine/storage/layout.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/agent/cluster/cluster.hpp"
 #include "tests/agent/cluster/damage.hpp"
 #include "tests/agent/cluster/lone_server.hpp"

@@ -21,8 +21,8 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
-#include "io/clock.hpp"
-#include "io/frame.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/transport/frame.hpp"
 #include "tests/agent/cluster/process.hpp"
 
 namespace drover::agent::cluster {

@@ -3,7 +3,7 @@
 #include <fstream>
 
 #include "engine/schema/client_state.pb.h"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/agent/cluster/lone_server.hpp"
 
 namespace drover::agent::cluster {

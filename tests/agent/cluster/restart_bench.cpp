@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "engine/storage/layout.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/agent/cluster/servers.hpp"
 #include "tests/agent/cluster/writers.hpp"
 

@@ -16,8 +16,8 @@
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
-#include "io/clock.hpp"
-#include "io/transport.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/transport/transport.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -10,7 +10,7 @@
 #include <array>
 #include <deque>
 
-#include "io/http_gzip.hpp"
+#include "io/http/gzip.hpp"
 #include "tests/agent/cluster/fleet.hpp"
 #include "tests/agent/cluster/servers.hpp"
 

@@ -10,7 +10,7 @@
 #include "drivers/posix.hpp"
 #include "drivers/process.hpp"
 #include "engine/client/records.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/agent/following/two_agents.hpp"
 
 namespace drover::agent::cluster {

@@ -8,7 +8,7 @@
 #include "agent/go_template/task_functions.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/base/text.hpp"
-#include "io/interface_template.hpp"
+#include "io/address_template/template.hpp"
 
 namespace drover::agent::go_template {
 namespace {

@@ -5,7 +5,7 @@
 #include <openssl/x509v3.h>
 #include <rapidcheck/gtest.h>
 
-#include "io/openssl.hpp"
+#include "io/tls/openssl.hpp"
 
 namespace drover::agent::go_template {
 namespace {

@@ -8,8 +8,8 @@
 #include <stdexcept>
 
 #include "agent/jwt/jwt.hpp"
-#include "io/certificate_authority.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/tls/certificate_authority.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/request.pb.h"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 #include "tests/agent/cluster/machine.hpp"
 
 namespace drover::agent::cluster {

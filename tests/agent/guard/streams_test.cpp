@@ -12,7 +12,7 @@
 #include "agent/secrets/call_names.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
-#include "io/web_socket_client.hpp"
+#include "io/http/web_socket_client.hpp"
 #include "tests/agent/guard/closed_cluster.hpp"
 #include "tests/io/temporary_directory.hpp"
 #include "tests/io/waiting.hpp"

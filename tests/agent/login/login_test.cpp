@@ -4,7 +4,7 @@
 
 #include "agent/api/login_json.hpp"
 #include "agent/login/oidc.hpp"
-#include "io/certificate_authority.hpp"
+#include "io/tls/certificate_authority.hpp"
 #include "tests/agent/login/login_server.hpp"
 #include "tests/io/temporary_directory.hpp"
 

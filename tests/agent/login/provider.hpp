@@ -14,8 +14,8 @@
 #include "agent/login/digests.hpp"
 #include "agent/login/providers.hpp"
 #include "engine/schema/json_text.hpp"
-#include "io/clock.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http_server.hpp"
+#include "io/runtime/clock.hpp"
 
 namespace drover::agent::login {
 

@@ -8,7 +8,7 @@
 #include "agent/secrets/identity_claims.hpp"
 #include "agent/secrets/key_chores.hpp"
 #include "agent/secrets/sealed_items.hpp"
-#include "io/clock.hpp"
+#include "io/runtime/clock.hpp"
 #include "tests/agent/cluster/process.hpp"
 
 namespace drover::agent::secrets {

@@ -4,7 +4,7 @@
 
 #include <atomic>
 
-#include "io/http_server.hpp"
+#include "io/http/http_server.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
 #include "tests/agent/services/dns_client.hpp"
 

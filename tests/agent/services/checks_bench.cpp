@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "io/http_server.hpp"
+#include "io/http/http_server.hpp"
 #include "tests/agent/cluster/dev_machine.hpp"
 
 namespace drover::agent::cluster {

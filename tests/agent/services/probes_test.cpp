@@ -8,9 +8,9 @@
 
 #include "agent/checks/probe_queue.hpp"
 #include "agent/socket_address.hpp"
-#include "io/certificate_authority.hpp"
-#include "io/clock.hpp"
-#include "io/http_server.hpp"
+#include "io/http/http_server.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/tls/certificate_authority.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
 
 namespace drover::agent {

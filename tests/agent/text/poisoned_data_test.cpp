@@ -5,7 +5,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/server/snapshot.hpp"
 #include "engine/storage/layout.hpp"
-#include "io/store.hpp"
+#include "io/store/store.hpp"
 #include "tests/agent/cluster/lone_server.hpp"
 
 namespace drover::agent::cluster {

@@ -2,8 +2,8 @@
 // makers.
 #include <openssl/pem.h>
 
-#include "io/openssl.hpp"
-#include "io/web_socket_client.hpp"
+#include "io/http/web_socket_client.hpp"
+#include "io/tls/openssl.hpp"
 #include "tests/agent/tls_setup/rig.hpp"
 
 namespace drover::agent::tls_setup {

@@ -9,7 +9,7 @@
 #include <iostream>
 
 #include "engine/schema/request.pb.h"
-#include "io/transport.hpp"
+#include "io/transport/transport.hpp"
 #include "tests/agent/cluster/machine.hpp"
 #include "tests/io/certificates.hpp"
 #include "tests/io/waiting.hpp"

@@ -8,7 +8,7 @@
 
 #include "drivers/docker/docker.hpp"
 #include "drivers/podman/podman.hpp"
-#include "io/certificate_authority.hpp"
+#include "io/tls/certificate_authority.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -1,0 +1,421 @@
+#include "io/address_template/functions.hpp"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "io/address_template/attributes.hpp"
+
+namespace drover::io {
+namespace {
+
+using List = InterfaceList;
+using Value = TemplateValue;
+using Refused = TemplateRefused;
+
+std::vector<std::string> split(const std::string& text, char separator) {
+    std::vector<std::string> parts;
+    std::size_t at = 0;
+    while (at <= text.size()) {
+        const std::size_t end = std::min(text.find(separator, at), text.size());
+        parts.push_back(text.substr(at, end - at));
+        at = end + 1;
+    }
+    return parts;
+}
+
+// Names of attributes, selectors and criteria may have capitals, and blanks around them.
+std::string plain_name(std::string text) {
+    text.erase(text.find_last_not_of(' ') + 1);
+    text.erase(0, text.find_first_not_of(' '));
+    for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return text;
+}
+
+std::int64_t whole_number(const std::string& text, const std::string& function) {
+    std::int64_t number = 0;
+    const std::size_t sign = text.starts_with('+') ? 1 : 0;
+    const char* const end = text.data() + text.size();
+    const auto read = std::from_chars(text.data() + sign, end, number);
+    if (read.ec != std::errc{} || read.ptr != end)
+        throw Refused{function + " \"" + text + "\": write a whole number"};
+    return number;
+}
+
+class Functions {
+public:
+    explicit Functions(const Interfaces& interfaces) : interfaces_{interfaces} {}
+
+    Value call(const std::string& name, std::vector<Value> arguments) const {
+        const auto found = known().find(name);
+        if (found == known().end()) {
+            std::string names;
+            for (const auto& [one, function] : known()) names += (names.empty() ? "" : ", ") + one;
+            throw Refused{"there is no function " + name + "; there are " + names};
+        }
+        const auto& [texts, takes_list, carry_out] = found->second;
+        if (arguments.size() != texts + (takes_list ? 1 : 0)) {
+            throw Refused{name + " takes " + std::to_string(texts) + " arguments in quotes" +
+                          (takes_list ? ", after a list of interfaces and a |" : "")};
+        }
+        List list;
+        if (takes_list) {
+            auto* const given = std::get_if<List>(&arguments.back());
+            if (given == nullptr) {
+                throw Refused{name +
+                              " needs a list of interfaces before its |, such as GetAllInterfaces "
+                              "gives"};
+            }
+            list = std::move(*given);
+            arguments.pop_back();
+        }
+        std::vector<std::string> words;
+        for (auto& one : arguments) {
+            auto* const text = std::get_if<std::string>(&one);
+            if (text == nullptr) throw Refused{name + " takes texts, not a list of interfaces"};
+            words.push_back(std::move(*text));
+        }
+        return carry_out(*this, std::move(list), words);
+    }
+
+private:
+    using Words = std::vector<std::string>;
+    struct Function {
+        std::size_t texts;
+        bool takes_list;
+        std::function<Value(const Functions&, List, const Words&)> carry_out;
+    };
+
+    static const std::map<std::string, Function>& known() {
+        static const std::map<std::string, Function> functions = [] {
+            auto all = of_the_machine();
+            all.merge(of_a_list());
+            return all;
+        }();
+        return functions;
+    }
+
+    static std::map<std::string, Function> of_the_machine() {
+        return {
+            {"GetAllInterfaces",
+             {0, false, [](const auto& self, List, const Words&) { return self.all(); }}},
+            {"GetDefaultInterfaces",
+             {0, false,
+              [](const auto& self, List, const Words&) { return self.on_default_route(); }}},
+            {"GetPrivateInterfaces",
+             {0, false, [](const auto& self, List, const Words&) { return self.of_kind(true); }}},
+            {"GetPublicInterfaces",
+             {0, false, [](const auto& self, List, const Words&) { return self.of_kind(false); }}},
+            {"GetPrivateIP",
+             {0, false,
+              [](const auto& self, List, const Words&) { return first(self.of_kind(true)); }}},
+            {"GetPrivateIPs",
+             {0, false,
+              [](const auto& self, List, const Words&) {
+                  return join(self.of_kind(true), "address", " ");
+              }}},
+            {"GetPublicIP",
+             {0, false,
+              [](const auto& self, List, const Words&) { return first(self.of_kind(false)); }}},
+            {"GetPublicIPs",
+             {0, false,
+              [](const auto& self, List, const Words&) {
+                  return join(self.of_kind(false), "address", " ");
+              }}},
+            {"GetInterfaceIP",
+             {1, false,
+              [](const auto& self, List, const Words& words) {
+                  return first(self.of_device(words[0]));
+              }}},
+            {"GetInterfaceIPs",
+             {1, false,
+              [](const auto& self, List, const Words& words) {
+                  return join(self.of_device(words[0]), "address", " ");
+              }}},
+        };
+    }
+
+    static std::map<std::string, Function> of_a_list() {
+        return {
+            {"sort",
+             {1, true,
+              [](const auto& self, List list, const Words& words) {
+                  return self.sorted(std::move(list), words[0]);
+              }}},
+            {"include",
+             {2, true,
+              [](const auto&, List list, const Words& words) {
+                  return filtered(std::move(list), words, true);
+              }}},
+            {"exclude",
+             {2, true,
+              [](const auto&, List list, const Words& words) {
+                  return filtered(std::move(list), words, false);
+              }}},
+            {"unique",
+             {1, true,
+              [](const auto&, List list, const Words& words) {
+                  return unique(std::move(list), words[0]);
+              }}},
+            {"limit",
+             {1, true,
+              [](const auto&, List list, const Words& words) {
+                  return limited(std::move(list), words[0]);
+              }}},
+            {"offset",
+             {1, true,
+              [](const auto&, List list, const Words& words) {
+                  return after(std::move(list), words[0]);
+              }}},
+            {"math",
+             {2, true,
+              [](const auto&, List list, const Words& words) {
+                  return calculated(std::move(list), words);
+              }}},
+            {"attr",
+             {1, true,
+              [](const auto&, List list, const Words& words) {
+                  list.resize(std::min<std::size_t>(list.size(), 1));
+                  return join(list, words[0], "");
+              }}},
+            {"join",
+             {2, true,
+              [](const auto&, List list, const Words& words) {
+                  return join(list, words[0], words[1]);
+              }}},
+        };
+    }
+
+    [[nodiscard]] Value all() const { return interfaces_.addresses; }
+
+    [[nodiscard]] bool has_default_route(const InterfaceAddress& one) const {
+        return std::ranges::any_of(interfaces_.default_routes, [&](const DefaultRoute& route) {
+            return route.device == one.device;
+        });
+    }
+
+    [[nodiscard]] List on_default_route() const {
+        List list = interfaces_.addresses;
+        std::erase_if(list, [&](const auto& one) { return !has_default_route(one); });
+        return list;
+    }
+
+    // Private or public ones that other machines can reach, the likeliest first.
+    [[nodiscard]] List of_kind(bool is_private) const {
+        List list = interfaces_.addresses;
+        std::erase_if(list, [&](const InterfaceAddress& one) {
+            return !*has_flag(one, "up") || !is_forwardable(one.ip) ||
+                   *is_of_rfc(one.ip, "6890") != is_private;
+        });
+        return lasting_first(sorted(std::move(list), "default,type,size"));
+    }
+
+    [[nodiscard]] List of_device(const std::string& pattern) const {
+        return lasting_first(filtered(interfaces_.addresses, {"name", pattern}, true));
+    }
+
+    static List lasting_first(List list) {
+        std::ranges::stable_sort(list, {}, [](const InterfaceAddress& one) {
+            return std::pair{one.ip.v6 && one.ip.is_link_local(), one.passing};
+        });
+        return list;
+    }
+
+    static std::string first(const List& list) {
+        return list.empty() ? std::string{} : list.front().ip.text();
+    }
+
+    static std::string join(const List& list, const std::string& attribute,
+                            const std::string& separator) {
+        std::string text;
+        for (const auto& one : list)
+            text += (&one == &list.front() ? "" : separator) + read(one, attribute);
+        if (list.empty()) (void)read(InterfaceAddress{}, attribute);
+        return text;
+    }
+
+    static std::string read(const InterfaceAddress& one, const std::string& attribute) {
+        auto value = attribute_of(one, plain_name(attribute));
+        if (!value) {
+            throw Refused{"there is no attribute \"" + attribute +
+                          "\"; address, name, network, mask_bits, netmask, type, size, "
+                          "first_usable, last_usable, broadcast and others can be asked for"};
+        }
+        return *value;
+    }
+
+    // Later criteria decide where the earlier ones see no difference.
+    [[nodiscard]] List sorted(List list, const std::string& criteria) const {
+        auto each = split(criteria, ',');
+        std::ranges::reverse(each);
+        for (const auto& written : each) {
+            const std::string criterion = plain_name(written);
+            const bool descends = criterion.starts_with('-');
+            const std::string key =
+                criterion.substr(descends || criterion.starts_with('+') ? 1 : 0);
+            const auto smaller = order_by(key);
+            std::ranges::stable_sort(list, [&](const auto& a, const auto& b) {
+                // Addresses and sizes of two families are not compared: IPv4 comes first.
+                if (a.ip.v6 != b.ip.v6 && (key == "address" || key == "size")) return b.ip.v6;
+                return descends ? smaller(b, a) : smaller(a, b);
+            });
+        }
+        return list;
+    }
+
+    using Order = std::function<bool(const InterfaceAddress&, const InterfaceAddress&)>;
+    [[nodiscard]] Order order_by(const std::string& key) const {
+        const auto by = [](auto value) {
+            return [value](const auto& a, const auto& b) { return value(a) < value(b); };
+        };
+        if (key == "address") return by([](const auto& one) { return one.ip; });
+        if (key == "default")
+            return by([this](const auto& one) { return !has_default_route(one); });
+        if (key == "name") return by([](const auto& one) { return one.device; });
+        if (key == "port") return by([](const auto&) { return 0; });
+        if (key == "private")
+            return by([](const auto& one) { return !*is_of_rfc(one.ip, "6890"); });
+        if (key == "size")
+            return by([](const auto& one) { return one.prefix_length - one.ip.bits(); });
+        if (key == "type") return by([](const auto& one) { return one.ip.v6; });
+        throw Refused{"sort \"" + key +
+                      "\": write address, default, name, port, private, size or type, with a - "
+                      "before it for the other way round"};
+    }
+
+    static List filtered(List list, const Words& words, bool keep) {
+        const auto fits = filter(plain_name(words[0]), words[1]);
+        std::erase_if(list, [&](const auto& one) { return fits(one) != keep; });
+        return list;
+    }
+
+    using Filter = std::function<bool(const InterfaceAddress&)>;
+    static Filter filter(const std::string& selector, const std::string& value) {
+        if (selector == "name" || selector == "address") {
+            const auto pattern = std::make_shared<re2::RE2>(value, re2::RE2::Quiet);
+            if (!pattern->ok()) throw Refused{selector + " \"" + value + "\": " + pattern->error()};
+            return [pattern, is_name = selector == "name"](const auto& one) {
+                return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern) ||
+                       (!is_name && re2::RE2::PartialMatch(read(one, "string"), *pattern));
+            };
+        }
+        if (selector == "port" || selector == "size") {
+            // A size is the length of the prefix. One that no prefix has counts addresses.
+            const bool is_prefix =
+                selector == "size" && value.size() <= 3 && whole_number(value, "size") <= 128;
+            return [attribute = is_prefix ? "mask_bits" : selector, value](const auto& one) {
+                return *attribute_of(one, attribute) == value;
+            };
+        }
+        std::vector<Filter> each;
+        for (const auto& word : split(value, '|')) each.push_back(filter_word(selector, word));
+        // All the flags, but one of the networks, types or RFCs.
+        if (selector.starts_with("flag")) {
+            return [each](const auto& one) {
+                return std::ranges::all_of(each, [&](const Filter& fits) { return fits(one); });
+            };
+        }
+        return [each](const auto& one) {
+            return std::ranges::any_of(each, [&](const Filter& fits) { return fits(one); });
+        };
+    }
+
+    static Filter filter_word(const std::string& selector, const std::string& word) {
+        if (selector == "flag" || selector == "flags") {
+            if (!has_flag({}, word)) {
+                throw Refused{"there is no flag \"" + word +
+                              "\"; up, down, forwardable, broadcast, loopback, multicast, "
+                              "point-to-point, global unicast and link-local unicast are some"};
+            }
+            return [word](const auto& one) { return *has_flag(one, word); };
+        }
+        if (selector == "network") {
+            const auto network = IpNetwork::parse(word);
+            if (!network) throw Refused{"network \"" + word + "\": write one such as 10.0.0.0/8"};
+            return [network](const auto& one) { return network->contains(one.ip); };
+        }
+        if (selector == "rfc" || selector == "rfcs") {
+            if (!is_of_rfc({}, word))
+                throw Refused{"rfc \"" + word + "\": write a number, such as 1918, 4193 or 6890"};
+            return [word](const auto& one) { return *is_of_rfc(one.ip, word); };
+        }
+        if (selector == "type") {
+            std::string type;
+            for (const char letter : word) type += static_cast<char>(letter | 0x20);
+            if (type == "ip") return [](const auto&) { return true; };
+            if (type == "ipv4") return [](const auto& one) { return !one.ip.v6; };
+            if (type == "ipv6") return [](const auto& one) { return one.ip.v6; };
+            if (type == "unix") return [](const auto&) { return false; };
+            throw Refused{"type \"" + word + "\": write IPv4, IPv6 or IP"};
+        }
+        throw Refused{"nothing can be chosen by \"" + selector +
+                      "\"; write address, flags, name, network, port, rfc, size or type"};
+    }
+
+    static List unique(List list, const std::string& what) {
+        if (what != "address" && what != "name")
+            throw Refused{"unique \"" + what + "\": write address or name"};
+        std::set<std::string> seen;
+        std::erase_if(
+            list, [&](const auto& one) { return !seen.insert(*attribute_of(one, what)).second; });
+        return list;
+    }
+
+    static List limited(List list, const std::string& text) {
+        const std::int64_t count = whole_number(text, "limit");
+        if (count < 0) throw Refused{"limit " + text + ": write a number from 0 on"};
+        if (static_cast<std::size_t>(count) < list.size())
+            list.resize(static_cast<std::size_t>(count));
+        return list;
+    }
+
+    static List after(List list, const std::string& text) {
+        const auto size = static_cast<std::int64_t>(list.size());
+        const std::int64_t told = whole_number(text, "offset");
+        const std::int64_t from = std::clamp<std::int64_t>(told < 0 ? size + told : told, 0, size);
+        list.erase(list.begin(), list.begin() + from);
+        return list;
+    }
+
+    static List calculated(List list, const Words& words) {
+        const auto& [operation, text] = std::pair{words[0], words[1]};
+        const std::int64_t by = whole_number(text, "math \"" + operation + "\"");
+        if (operation != "address" && operation != "network" && operation != "mask")
+            throw Refused{"math \"" + operation + "\": write address, network or mask"};
+        for (auto& one : list) {
+            const IpNetwork network{one.ip, one.prefix_length};
+            if (operation == "address") {
+                one.ip = ip_of(number_of(one.ip) + static_cast<Wide>(by), one.ip.v6);
+            } else if (operation == "network") {
+                const Wide inside = number_of(network.last()) - number_of(network.first());
+                one.ip =
+                    ip_of(number_of(network.first()) + (static_cast<Wide>(by) & inside), one.ip.v6);
+            } else {
+                if (by < 0 || by > one.ip.bits())
+                    throw Refused{"math \"mask\" \"" + text +
+                                  "\": write a length of a prefix, such as 24"};
+                one.ip = IpNetwork{one.ip, static_cast<int>(by)}.first();
+                one.prefix_length = std::min(one.prefix_length, static_cast<int>(by));
+            }
+        }
+        return list;
+    }
+
+    const Interfaces& interfaces_;
+};
+
+}  // namespace
+
+Value call_template_function(const Interfaces& interfaces, const std::string& name,
+                             std::vector<Value> arguments) {
+    return Functions{interfaces}.call(name, std::move(arguments));
+}
+
+}  // namespace drover::io

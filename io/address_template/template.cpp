@@ -1,0 +1,155 @@
+#include "io/address_template/template.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "io/address_template/functions.hpp"
+
+namespace drover::io {
+namespace {
+
+using Value = TemplateValue;
+using Refused = TemplateRefused;
+
+// What is written between the braces.
+class Pipeline {
+public:
+    Pipeline(const std::string& text, const Interfaces& interfaces)
+        : text_{text}, interfaces_{interfaces} {}
+
+    Value value() {
+        Value result = pipeline();
+        if (at_ < text_.size()) unexpected();
+        return result;
+    }
+
+private:
+    Value pipeline() {
+        std::optional<Value> before;
+        do {
+            before = command(std::move(before));
+        } while (skip('|'));
+        return *std::move(before);
+    }
+
+    Value command(std::optional<Value> before) {
+        skip_blanks();
+        const bool is_call =
+            at_ < text_.size() && std::isalpha(static_cast<unsigned char>(text_[at_])) != 0;
+        if (!is_call) {
+            auto value = operand();
+            if (!value || before) unexpected();
+            return *std::move(value);
+        }
+        const std::string name = word();
+        std::vector<Value> arguments;
+        while (auto one = operand()) arguments.push_back(*std::move(one));
+        if (before) arguments.push_back(*std::move(before));
+        return call_template_function(interfaces_, name, std::move(arguments));
+    }
+
+    std::optional<Value> operand() {
+        skip_blanks();
+        if (at_ == text_.size()) return std::nullopt;
+        const char first = text_[at_];
+        if (first == '"' || first == '`') return quoted(first);
+        if (skip('(')) {
+            if (++depth_ > depth_max) throw Refused{"parentheses are nested more than 32 deep"};
+            Value inside = pipeline();
+            --depth_;
+            if (!skip(')')) throw Refused{"a ( has no )"};
+            return inside;
+        }
+        if (first == '.') {  // what a pipeline begins with where nothing else is said
+            ++at_;
+            return call_template_function(interfaces_, "GetAllInterfaces", {});
+        }
+        if (first == '+' || first == '-' || (first >= '0' && first <= '9')) return word();
+        return std::nullopt;
+    }
+
+    std::string word() {
+        const std::size_t from = at_++;
+        while (at_ < text_.size() && std::isalnum(static_cast<unsigned char>(text_[at_])) != 0)
+            ++at_;
+        return text_.substr(from, at_ - from);
+    }
+
+    std::string quoted(char mark) {
+        std::string content;
+        for (++at_; at_ < text_.size() && text_[at_] != mark; ++at_) {
+            if (mark == '"' && text_[at_] == '\\' && at_ + 1 < text_.size()) ++at_;
+            content += text_[at_];
+        }
+        if (at_++ == text_.size())
+            throw Refused{"a text has no end: a " + std::string{mark} + " is missing"};
+        return content;
+    }
+
+    bool skip(char one) {
+        skip_blanks();
+        if (at_ == text_.size() || text_[at_] != one) return false;
+        ++at_;
+        return true;
+    }
+
+    void skip_blanks() {
+        while (at_ < text_.size() && std::isspace(static_cast<unsigned char>(text_[at_])) != 0)
+            ++at_;
+    }
+
+    [[noreturn]] void unexpected() const {
+        const std::string rest = at_ < text_.size() ? "\"" + text_.substr(at_) + "\"" : "the end";
+        throw Refused{rest +
+                      " is not expected there: write functions with texts in quotes, and | between "
+                      "them"};
+    }
+
+    const std::string& text_;
+    const Interfaces& interfaces_;
+    std::size_t at_{0};
+    static constexpr int depth_max = 32;  // jobs write such pipelines too
+    int depth_{0};
+};
+
+std::string trimmed(std::string text, bool left, bool right) {
+    constexpr const char* blanks = " \t\r\n";
+    if (right) text.erase(text.find_last_not_of(blanks) + 1);
+    if (left) text.erase(0, std::min(text.find_first_not_of(blanks), text.size()));
+    return text;
+}
+
+}  // namespace
+
+Result<std::string> expand_template(const std::string& text, const Interfaces& interfaces) {
+    std::string result;
+    std::size_t at = 0;
+    bool trims_next = false;
+    try {
+        while (true) {
+            const std::size_t open = std::min(text.find("{{", at), text.size());
+            const bool trims = text.compare(open, 3, "{{-") == 0;
+            result += trimmed(text.substr(at, open - at), trims_next, trims);
+            if (open == text.size()) return result;
+            const std::size_t close = text.find("}}", open);
+            if (close == std::string::npos) throw Refused{"a {{ has no }}"};
+            trims_next = text[close - 1] == '-';
+            const std::size_t from = open + (trims ? 3 : 2);
+            const std::size_t to = std::max(from, close - (trims_next ? 1 : 0));
+            const std::string inside = text.substr(from, to - from);
+            const Value value = Pipeline{inside, interfaces}.value();
+            if (std::holds_alternative<InterfaceList>(value))
+                throw Refused{"this gives a list of interfaces: end it with | attr \"address\""};
+            result += std::get<std::string>(value);
+            at = close + 2;
+        }
+    } catch (const Refused& refused) {
+        return fail(Errc::invalid_argument, refused.message);
+    }
+}
+
+}  // namespace drover::io

@@ -1,0 +1,241 @@
+// The kernel is asked by netlink: /proc tells neither a route's preferred source nor all next hops.
+#include "io/net/interfaces.hpp"
+
+#include <linux/netlink.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <functional>
+#include <map>
+#include <system_error>
+#include <tuple>
+
+namespace drover::io {
+namespace {
+
+class Socket {
+public:
+    Socket(int domain, int type, int protocol)
+        : number_{::socket(domain, type | SOCK_CLOEXEC, protocol)} {}
+    ~Socket() {
+        if (number_ >= 0) ::close(number_);
+    }
+    Socket(const Socket&) = delete;
+    Socket& operator=(const Socket&) = delete;
+    [[nodiscard]] int number() const { return number_; }
+
+private:
+    int number_;
+};
+
+using Attributes = std::map<unsigned, std::string>;
+
+Attributes attributes_of(const rtattr* first, std::size_t bytes) {
+    Attributes found;
+    auto left = static_cast<int>(bytes);
+    for (const rtattr* one = first; RTA_OK(one, left); one = RTA_NEXT(one, left)) {
+        found[one->rta_type & NLA_TYPE_MASK] = {static_cast<const char*>(RTA_DATA(one)),
+                                                RTA_PAYLOAD(one)};
+    }
+    return found;
+}
+
+std::uint32_t number_in(const Attributes& attributes, unsigned key) {
+    std::uint32_t number = 0;
+    const auto found = attributes.find(key);
+    if (found != attributes.end() && found->second.size() >= sizeof number)
+        std::memcpy(&number, found->second.data(), sizeof number);
+    return number;
+}
+
+std::optional<Ip> ip_in(const Attributes& attributes, unsigned key, unsigned char family) {
+    Ip ip{family == AF_INET6, {}};
+    const auto found = attributes.find(key);
+    if (found == attributes.end() || found->second.size() != ip.size()) return std::nullopt;
+    std::memcpy(ip.bytes.data(), found->second.data(), ip.size());
+    return ip;
+}
+
+tl::unexpected<Error> refused(const char* what, int error) {
+    return fail(Errc::internal,
+                std::string{"cannot list "} + what + ": " + std::generic_category().message(error));
+}
+
+// All that the kernel has of one kind; `Body` is what its messages begin with.
+template <class Body>
+Result<void> list(const Socket& socket, std::uint16_t request, const char* what,
+                  const std::function<void(const Body&, const Attributes&)>& each) {
+    struct {
+        nlmsghdr header;
+        Body body;
+    } question{};
+    question.header.nlmsg_len = NLMSG_LENGTH(sizeof(Body));
+    question.header.nlmsg_type = request;
+    question.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+    if (::send(socket.number(), &question, question.header.nlmsg_len, 0) < 0)
+        return refused(what, errno);
+    alignas(nlmsghdr) std::array<char, 65536> buffer{};
+    while (true) {
+        const ssize_t got = ::recv(socket.number(), buffer.data(), buffer.size(), 0);
+        if (got < 0 && errno == EINTR) continue;
+        if (got <= 0) return refused(what, got < 0 ? errno : EPIPE);
+        auto left = static_cast<unsigned>(got);
+        const auto* one = reinterpret_cast<const nlmsghdr*>(buffer.data());
+        for (; NLMSG_OK(one, left); one = NLMSG_NEXT(one, left)) {
+            if (one->nlmsg_type == NLMSG_DONE) return {};
+            if (one->nlmsg_type == NLMSG_ERROR)
+                return refused(what, -static_cast<const nlmsgerr*>(NLMSG_DATA(one))->error);
+            const auto* body = static_cast<const Body*>(NLMSG_DATA(one));
+            const std::size_t head = NLMSG_ALIGN(sizeof(Body));
+            const auto* first =
+                reinterpret_cast<const rtattr*>(reinterpret_cast<const char*>(body) + head);
+            each(*body, attributes_of(first, one->nlmsg_len - NLMSG_HDRLEN - head));
+        }
+    }
+}
+
+struct Device {
+    std::string name;
+    unsigned flags{};
+};
+using Devices = std::map<std::uint32_t, Device>;
+
+std::optional<InterfaceAddress> address_of(const ifaddrmsg& body, const Attributes& attributes,
+                                           const Devices& devices) {
+    const auto device = devices.find(body.ifa_index);
+    // On a point-to-point link IFA_ADDRESS is the other end.
+    auto ip = ip_in(attributes, IFA_LOCAL, body.ifa_family);
+    if (!ip) ip = ip_in(attributes, IFA_ADDRESS, body.ifa_family);
+    if (!ip || device == devices.end()) return std::nullopt;
+    const std::uint32_t flags = number_in(attributes, IFA_FLAGS) | body.ifa_flags;
+    // What means "temporary" for IPv6 means "another one of this network" for IPv4.
+    const std::uint32_t passing =
+        IFA_F_DEPRECATED | IFA_F_TENTATIVE | IFA_F_DADFAILED | (ip->v6 ? IFA_F_TEMPORARY : 0U);
+    return InterfaceAddress{device->second.name, device->second.flags, *ip, body.ifa_prefixlen,
+                            (flags & passing) != 0};
+}
+
+std::optional<DefaultRoute> route_of(const rtmsg& body, const Attributes& attributes,
+                                     const Devices& devices) {
+    if (body.rtm_dst_len != 0 || body.rtm_type != RTN_UNICAST || body.rtm_table != RT_TABLE_MAIN)
+        return std::nullopt;
+    std::uint32_t index = number_in(attributes, RTA_OIF);
+    // Several next hops share one route: the first stands for all.
+    const auto hops = attributes.find(RTA_MULTIPATH);
+    if (index == 0 && hops != attributes.end() && hops->second.size() >= sizeof(rtnexthop)) {
+        rtnexthop hop{};
+        std::memcpy(&hop, hops->second.data(), sizeof hop);
+        index = static_cast<std::uint32_t>(hop.rtnh_ifindex);
+    }
+    const auto device = devices.find(index);
+    if (device == devices.end()) return std::nullopt;
+    return DefaultRoute{device->second.name, body.rtm_family == AF_INET6,
+                        number_in(attributes, RTA_PRIORITY),
+                        ip_in(attributes, RTA_PREFSRC, body.rtm_family)};
+}
+
+}  // namespace
+
+Result<Interfaces> read_interfaces() {
+    const Socket socket{AF_NETLINK, SOCK_RAW, NETLINK_ROUTE};
+    if (socket.number() < 0) return refused("network interfaces", errno);
+    Devices devices;
+    Interfaces found;
+    auto listed = list<ifinfomsg>(socket, RTM_GETLINK, "network interfaces",
+                                  [&](const ifinfomsg& body, const Attributes& attributes) {
+                                      const auto name = attributes.find(IFLA_IFNAME);
+                                      if (name == attributes.end()) return;
+                                      devices[static_cast<std::uint32_t>(body.ifi_index)] = {
+                                          name->second.c_str(), body.ifi_flags};
+                                  });
+    std::vector<std::pair<std::uint32_t, InterfaceAddress>> numbered;
+    if (listed) {
+        listed = list<ifaddrmsg>(socket, RTM_GETADDR, "addresses",
+                                 [&](const ifaddrmsg& body, const Attributes& attributes) {
+                                     if (auto one = address_of(body, attributes, devices))
+                                         numbered.emplace_back(body.ifa_index, std::move(*one));
+                                 });
+    }
+    if (listed) {
+        listed = list<rtmsg>(socket, RTM_GETROUTE, "routes",
+                             [&](const rtmsg& body, const Attributes& attributes) {
+                                 if (auto one = route_of(body, attributes, devices))
+                                     found.default_routes.push_back(std::move(*one));
+                             });
+    }
+    if (!listed) return tl::unexpected{listed.error()};
+    std::stable_sort(numbered.begin(), numbered.end(),
+                     [](const auto& a, const auto& b) { return a.first < b.first; });
+    for (auto& [number, address] : numbered) found.addresses.push_back(std::move(address));
+    std::stable_sort(found.default_routes.begin(), found.default_routes.end(),
+                     [](const DefaultRoute& a, const DefaultRoute& b) {
+                         return std::tie(a.v6, a.metric) < std::tie(b.v6, b.metric);
+                     });
+    return found;
+}
+
+bool has_ipv6() {
+    const Socket socket{AF_INET6, SOCK_STREAM, 0};
+    if (socket.number() < 0) return false;
+    sockaddr_in6 any{};
+    any.sin6_family = AF_INET6;
+    return ::bind(socket.number(), reinterpret_cast<const sockaddr*>(&any), sizeof any) == 0;
+}
+
+std::optional<Chosen> choose_address(const Interfaces& interfaces, Families families) {
+    std::vector<InterfaceAddress> fit;
+    for (const auto& one : interfaces.addresses) {
+        const bool dialable = !one.ip.is_loopback() && !one.ip.is_unspecified() &&
+                              !(one.ip.v6 && one.ip.is_link_local());
+        if (dialable && (one.flags & IFF_UP) != 0 && !(families == Families::ipv4 && one.ip.v6))
+            fit.push_back(one);
+    }
+    const bool v6_first = families == Families::ipv6_first;
+    std::stable_sort(fit.begin(), fit.end(), [&](const auto& a, const auto& b) {
+        const auto rank = [&](const InterfaceAddress& one) {
+            return std::tuple{one.ip.is_link_local(), (one.flags & IFF_RUNNING) == 0,
+                              one.ip.v6 != v6_first, one.passing};
+        };
+        return rank(a) < rank(b);
+    });
+    if (fit.empty()) return std::nullopt;
+    auto routes = interfaces.default_routes;
+    if (v6_first) {
+        std::stable_partition(routes.begin(), routes.end(),
+                              [](const DefaultRoute& route) { return route.v6; });
+    }
+    for (const auto& route : routes) {
+        const auto best = std::find_if(fit.begin(), fit.end(), [&](const InterfaceAddress& one) {
+            return one.device == route.device;
+        });
+        if (best == fit.end()) continue;
+        const bool has_source = std::any_of(best, fit.end(), [&](const InterfaceAddress& one) {
+            return one.ip == route.source && one.ip.v6 == best->ip.v6;
+        });
+        return Chosen{has_source ? *route.source : best->ip, best->device, {}};
+    }
+    Chosen chosen{fit.front().ip, fit.front().device, {}};
+    for (std::size_t i = 1; i < fit.size(); ++i) {
+        if (!fit[i].ip.is_link_local()) chosen.others.push_back(fit[i].ip);
+    }
+    return chosen;
+}
+
+std::optional<Interfaces> settled(const Interfaces& before, Interfaces now) {
+    if (now.default_routes.empty()) now.default_routes = before.default_routes;
+    const auto chosen = choose_address(now, Families::both);
+    const auto leads = [&](const DefaultRoute& route) { return route.device == chosen->device; };
+    if (!chosen) return std::nullopt;
+    if (!now.default_routes.empty() && std::ranges::none_of(now.default_routes, leads))
+        return std::nullopt;
+    return now;
+}
+
+}  // namespace drover::io

@@ -1,0 +1,65 @@
+#include "io/time_zones/time_zones.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "io/time_zones/zone_file.hpp"
+
+namespace drover::io {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t file_size_max = std::size_t{1} << 20;
+
+std::string read_file(const fs::path& path, std::size_t size) {
+    std::ifstream file{path, std::ios::binary};
+    std::string bytes(std::min(size, file_size_max), '\0');
+    file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+    bytes.resize(static_cast<std::size_t>(file.gcount()));
+    return bytes;
+}
+
+}  // namespace
+
+TimeZones read_time_zones(const std::string& folder) {
+    const char* const told = std::getenv("TZDIR");
+    const fs::path root = told != nullptr ? told : folder;
+    TimeZones zones;
+    std::map<std::pair<dev_t, ino_t>, std::string> names;  // by file
+    std::error_code error;
+    fs::recursive_directory_iterator at{root, error};
+    for (; !error && at != fs::recursive_directory_iterator{}; at.increment(error)) {
+        const std::string name = at->path().lexically_relative(root).string();
+        struct stat file{};
+        if (::stat(at->path().c_str(), &file) != 0) continue;
+        if (S_ISDIR(file.st_mode)) {
+            // The same zones again, without and with leap seconds.
+            if (name == "posix" || name == "right") at.disable_recursion_pending();
+            continue;
+        }
+        // Every fourth name is only a link to another zone's file.
+        const auto [known, is_new] = names.emplace(std::pair{file.st_dev, file.st_ino}, name);
+        if (!is_new) {
+            if (const auto zone = zones.find(known->second); zone != zones.end())
+                zones.emplace(name, zone->second);
+            continue;
+        }
+        if (auto zone =
+                parse_zone_file(read_file(at->path(), static_cast<std::size_t>(file.st_size))))
+            zones.emplace(name, *zone);
+    }
+    return zones;
+}
+
+std::shared_ptr<const TimeZones> time_zones() {
+    static const auto zones = std::make_shared<const TimeZones>(read_time_zones());
+    return zones;
+}
+
+}  // namespace drover::io
