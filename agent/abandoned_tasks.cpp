@@ -2,9 +2,9 @@
 #include "agent/abandoned_tasks.hpp"
 
 #include "agent/log.hpp"
-#include "drivers/alloc_dir.hpp"
-#include "drivers/executor_client.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "drivers/shared/executor/executor_client.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/client/records.hpp"
 

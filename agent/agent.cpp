@@ -15,7 +15,7 @@
 #include "agent/server_folder.hpp"
 #include "agent/shutdown_drain.hpp"
 #include "agent/tls_settings.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/server.pb.h"
 #include "io/disk/durable_file.hpp"

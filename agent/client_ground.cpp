@@ -7,7 +7,7 @@
 #include "agent/log.hpp"
 #include "agent/task_setup/task_setups.hpp"
 #include "agent/unclaimed_folders.hpp"
-#include "drivers/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 
 namespace drover::agent {
 

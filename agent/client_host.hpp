@@ -28,7 +28,7 @@
 #include "agent/task_hours.hpp"
 #include "agent/task_wishes.hpp"
 #include "drivers/registry.hpp"
-#include "drivers/usage.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/client/client.hpp"

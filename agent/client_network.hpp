@@ -2,7 +2,7 @@
 #pragma once
 
 #include "agent/network/networks.hpp"
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 #include "engine/client/boundary.hpp"
 
 namespace drover::agent {

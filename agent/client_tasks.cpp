@@ -8,7 +8,7 @@
 #include "agent/log.hpp"
 #include "agent/node_devices.hpp"
 #include "agent/task_setup/task_setups.hpp"
-#include "drivers/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/client_state.pb.h"

@@ -15,7 +15,7 @@
 #include "agent/file_rules.hpp"
 #include "agent/network/bridge.hpp"
 #include "agent/protection.hpp"
-#include "drivers/config.hpp"
+#include "drivers/shared/plugin/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "engine/control/autopilot.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "drivers/config.hpp"
+#include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/jobspec/hcl/diagnostic.hpp"
 

@@ -11,7 +11,7 @@
 #include "agent/external/clusters.hpp"
 #include "agent/file_rules_keys.hpp"
 #include "agent/metrics/telemetry.hpp"
-#include "drivers/driver_kind.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::agent {
 namespace {

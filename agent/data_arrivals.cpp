@@ -11,7 +11,7 @@
 
 #include "agent/moving/unpack.hpp"
 #include "agent/pieces.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/runtime/clock.hpp"
 

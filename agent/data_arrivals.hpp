@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "drivers/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "engine/client/boundary.hpp"
 #include "io/transport/transport.hpp"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "agent/log.hpp"
-#include "drivers/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
 

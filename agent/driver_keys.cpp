@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "drivers/driver_kind.hpp"
-#include "drivers/host_environment.hpp"
-#include "drivers/task_process.hpp"
+#include "drivers/shared/executor/task_process.hpp"
+#include "drivers/shared/os/host_environment.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::agent {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "agent/moving/pack.hpp"
 #include "agent/pieces.hpp"
-#include "drivers/alloc_files.hpp"
-#include "drivers/log_reader.hpp"
+#include "drivers/shared/alloc_dir/alloc_files.hpp"
+#include "drivers/shared/logs/log_reader.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 

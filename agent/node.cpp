@@ -13,7 +13,7 @@
 #include "agent/node_network.hpp"
 #include "agent/node_questions.hpp"
 #include "agent/release.hpp"
-#include "drivers/fingerprint.hpp"
+#include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/node.pb.h"
 #include "io/address_template/template.hpp"

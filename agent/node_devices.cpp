@@ -1,6 +1,6 @@
 #include "agent/node_devices.hpp"
 
-#include "drivers/devices.hpp"
+#include "drivers/shared/plugin/devices.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
 

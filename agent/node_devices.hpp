@@ -1,7 +1,7 @@
 // Devices, between what this machine has and what servers and jobs say of them.
 #pragma once
 
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::schema {
 class Allocation;

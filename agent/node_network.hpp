@@ -7,7 +7,7 @@
 
 #include "agent/network/bridge.hpp"
 #include "agent/network/offers.hpp"
-#include "drivers/fingerprint.hpp"
+#include "drivers/shared/fingerprint/fingerprint.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::schema {

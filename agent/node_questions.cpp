@@ -1,7 +1,7 @@
 #include "agent/node_questions.hpp"
 
 #include "agent/log.hpp"
-#include "drivers/driver_kind.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::agent {
 namespace {

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/base/time.hpp"
 
 namespace drover::agent {

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "agent/running_command.hpp"
-#include "drivers/exec_session.hpp"
+#include "drivers/shared/plugin/exec_session.hpp"
 
 namespace drover::agent {
 

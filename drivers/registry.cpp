@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "drivers/driver_kind.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::drivers {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {
 

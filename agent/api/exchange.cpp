@@ -7,7 +7,7 @@
 #include "agent/api/number_in.hpp"
 #include "agent/api/page_token.hpp"
 #include "agent/api/web_interface.hpp"
-#include "drivers/config.hpp"
+#include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "io/http/gzip.hpp"
 

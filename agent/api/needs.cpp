@@ -1,7 +1,7 @@
 // See needs.hpp.
 #include "agent/api/needs.hpp"
 
-#include "drivers/isolation.hpp"
+#include "drivers/shared/isolation/isolation.hpp"
 #include "engine/schema/allocation.pb.h"
 
 namespace drover::agent {

@@ -2,7 +2,7 @@
 
 #include "agent/api/file_answer.hpp"
 #include "agent/api/needs.hpp"
-#include "drivers/signals.hpp"
+#include "drivers/shared/os/signals.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent {

@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 
-#include "drivers/usage.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
 
 namespace drover::agent {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "drivers/usage.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json_value.hpp"
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "drivers/exec_session.hpp"
+#include "drivers/shared/plugin/exec_session.hpp"
 #include "engine/client/service_instance.hpp"
 
 namespace drover::agent {

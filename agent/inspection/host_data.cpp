@@ -4,8 +4,8 @@
 #include <sys/utsname.h>
 
 #include "agent/inspection/own_process.hpp"
-#include "drivers/host_environment.hpp"
-#include "drivers/usage.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
+#include "drivers/shared/os/host_environment.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/net/interfaces.hpp"
 

@@ -11,8 +11,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "drivers/posix.hpp"
-#include "drivers/process.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/process.hpp"
 
 namespace drover::agent {
 namespace {

@@ -1,4 +1,4 @@
-// The program that drivers/carried_program.hpp speaks of, as bytes.
+// The program that drivers/shared/executor/embedded_binary.hpp speaks of, as bytes.
 __asm__(
     ".section .rodata\n"
     ".global drover_carried_program\n"

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "drivers/entrance.hpp"
-#include "drivers/executor.hpp"
+#include "drivers/shared/alloc_exec/helper.hpp"
+#include "drivers/shared/executor/executor.hpp"
 
 int main(int argc, char** argv) {
     ::prctl(PR_SET_NAME, "drover-executor");  // it was started by a number

@@ -8,8 +8,8 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/fetch/order.hpp"
-#include "drivers/entrance.hpp"
-#include "drivers/executor.hpp"
+#include "drivers/shared/alloc_exec/helper.hpp"
+#include "drivers/shared/executor/executor.hpp"
 
 namespace {
 

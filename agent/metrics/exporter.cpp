@@ -15,7 +15,7 @@
 #include "agent/metrics/node_gauges.hpp"
 #include "agent/metrics/process_metrics.hpp"
 #include "agent/metrics/server_gauges.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "io/net/address.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/worker_pool.hpp"

@@ -7,9 +7,9 @@
 
 #include "agent/client_host.hpp"
 #include "agent/metrics/task_labels.hpp"
-#include "drivers/kernel_file.hpp"
-#include "drivers/posix.hpp"
-#include "drivers/process.hpp"
+#include "drivers/shared/os/kernel_file.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/process.hpp"
 #include "engine/client/records.hpp"
 #include "engine/schema/node.pb.h"
 #include "engine/state/types.hpp"

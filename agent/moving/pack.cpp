@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::agent::moving {
 namespace {

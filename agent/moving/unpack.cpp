@@ -15,7 +15,7 @@
 #include <optional>
 #include <string_view>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::agent::moving {
 namespace {

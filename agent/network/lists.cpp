@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "agent/network/chain.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::network {
 namespace {

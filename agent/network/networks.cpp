@@ -10,7 +10,7 @@
 #include "agent/network/firewall.hpp"
 #include "agent/network/lists.hpp"
 #include "agent/network/space.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "agent/network/program.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -11,7 +11,7 @@
 #include <cerrno>
 #include <csignal>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::network {
 namespace {

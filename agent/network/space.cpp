@@ -13,8 +13,8 @@
 #include <cerrno>
 #include <thread>
 
-#include "drivers/kernel_file.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/kernel_file.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::network {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "agent/fetch/order.hpp"
 #include "agent/file_rules.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::agent {
 

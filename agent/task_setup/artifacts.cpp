@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "agent/task_setup/put_tree.hpp"
-#include "drivers/task_process.hpp"
+#include "drivers/shared/executor/task_process.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 
 namespace drover::agent {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "agent/task_setup/artifact_store.hpp"
-#include "drivers/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "engine/schema/task.pb.h"
 #include "tl/expected.hpp"
 

@@ -1,7 +1,7 @@
 // The script of a template with `change_mode = "script"`: run inside its task.
 #pragma once
 
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 #include "engine/schema/task.pb.h"
 
 namespace drover::agent {

@@ -7,7 +7,7 @@
 
 #include "agent/secrets/cipher.hpp"
 #include "agent/task_setup/place.hpp"
-#include "drivers/record.hpp"
+#include "drivers/shared/os/record.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 
 namespace drover::agent {

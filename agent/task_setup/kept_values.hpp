@@ -9,7 +9,7 @@
 #include <string>
 
 #include "agent/task_setup/task_secrets.hpp"
-#include "drivers/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
 
 namespace drover::agent {
 

@@ -12,7 +12,7 @@
 #include <cerrno>
 #include <vector>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::agent {
 namespace {

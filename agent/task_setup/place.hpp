@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "drivers/alloc_dir.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "agent/secrets/json_members.hpp"
 #include "agent/task_setup/task_secrets.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/client/interpolation.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/schema/allocation.pb.h"

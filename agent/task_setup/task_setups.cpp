@@ -8,7 +8,7 @@
 #include "agent/log.hpp"
 #include "agent/lookups/cluster_functions.hpp"
 #include "agent/task_setup/volumes.hpp"
-#include "drivers/task_file.hpp"
+#include "drivers/shared/alloc_dir/task_file.hpp"
 #include "engine/client/shared_job.hpp"
 #include "engine/schema/node.pb.h"
 #include "io/runtime/clock.hpp"

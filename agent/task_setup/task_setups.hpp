@@ -18,7 +18,7 @@
 #include "agent/task_setup/task_identities.hpp"
 #include "agent/task_setup/template_file.hpp"
 #include "agent/task_setup/template_watch.hpp"
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 #include "engine/client/boundary.hpp"
 
 namespace drover::schema {

@@ -6,7 +6,7 @@
 #include <charconv>
 
 #include "agent/go_template/task_functions.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "io/address_template/template.hpp"
 
 namespace drover::agent {

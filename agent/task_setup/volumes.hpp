@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "agent/file_rules.hpp"
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 #include "engine/base/result.hpp"
 #include "engine/schema/job.pb.h"
 

@@ -6,8 +6,8 @@
 
 #include <thread>
 
-#include "drivers/container/container_labels.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/container/container_labels.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 // The program that join_network.c is compiled to.
 __asm__(

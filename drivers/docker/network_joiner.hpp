@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "drivers/container/engine_api.hpp"
-#include "drivers/driver.hpp"
+#include "drivers/shared/container/engine_api.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {
 

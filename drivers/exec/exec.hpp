@@ -5,10 +5,10 @@
 #include <mutex>
 #include <optional>
 
-#include "drivers/denied_users.hpp"
-#include "drivers/driver_kind.hpp"
-#include "drivers/isolation_config.hpp"
-#include "drivers/process_driver.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
+#include "drivers/shared/process/denied_users.hpp"
+#include "drivers/shared/process/isolation_config.hpp"
+#include "drivers/shared/process/process_driver.hpp"
 
 namespace drover::drivers {
 

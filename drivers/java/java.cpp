@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "drivers/host_program.hpp"
+#include "drivers/shared/os/host_program.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "drivers/driver_kind.hpp"
-#include "drivers/isolation_config.hpp"
-#include "drivers/process_driver.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
+#include "drivers/shared/process/isolation_config.hpp"
+#include "drivers/shared/process/process_driver.hpp"
 
 namespace drover::drivers {
 

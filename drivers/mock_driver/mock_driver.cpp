@@ -5,10 +5,10 @@
 #include <csignal>
 #include <sstream>
 
-#include "drivers/log_rotator.hpp"
-#include "drivers/posix.hpp"
-#include "drivers/record.hpp"
-#include "drivers/signals.hpp"
+#include "drivers/shared/logs/log_rotator.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/record.hpp"
+#include "drivers/shared/os/signals.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::drivers {

@@ -14,7 +14,7 @@
 #include <thread>
 #include <vector>
 
-#include "drivers/driver_kind.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::drivers {
 

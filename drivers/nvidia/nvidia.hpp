@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "drivers/devices.hpp"
+#include "drivers/shared/plugin/devices.hpp"
 
 namespace drover::drivers::nvidia {
 

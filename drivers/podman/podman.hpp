@@ -1,8 +1,8 @@
 // Tasks as containers of Podman, with root or without.
 #pragma once
 
-#include "drivers/container/plugin_options.hpp"
-#include "drivers/driver_kind.hpp"
+#include "drivers/shared/container/plugin_options.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::drivers {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/config.hpp"
-#include "drivers/driver.hpp"
+#include "drivers/shared/plugin/config.hpp"
+#include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {
 

@@ -4,9 +4,9 @@
 
 #include <filesystem>
 
-#include "drivers/host_program.hpp"
-#include "drivers/isolation_config.hpp"
 #include "drivers/qemu/machine.hpp"
+#include "drivers/shared/os/host_program.hpp"
+#include "drivers/shared/process/isolation_config.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/driver_kind.hpp"
-#include "drivers/process_driver.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
+#include "drivers/shared/process/process_driver.hpp"
 
 namespace drover::drivers {
 

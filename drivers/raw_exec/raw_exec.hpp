@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "drivers/denied_users.hpp"
-#include "drivers/driver_kind.hpp"
-#include "drivers/process_driver.hpp"
+#include "drivers/shared/plugin/driver_kind.hpp"
+#include "drivers/shared/process/denied_users.hpp"
+#include "drivers/shared/process/process_driver.hpp"
 
 namespace drover::drivers {
 

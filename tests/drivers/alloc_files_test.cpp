@@ -1,5 +1,5 @@
 // Looking into the directory of an allocation whose tasks have put traps there.
-#include "drivers/alloc_files.hpp"
+#include "drivers/shared/alloc_dir/alloc_files.hpp"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>

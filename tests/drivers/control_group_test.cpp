@@ -1,5 +1,5 @@
 // Limits that hold: real tasks in control groups of this host.
-#include "drivers/control_group.hpp"
+#include "drivers/shared/cgroup/cgroup.hpp"
 
 #include <sys/wait.h>
 #include <unistd.h>
@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <sstream>
 
-#include "drivers/fingerprint.hpp"
-#include "drivers/usage.hpp"
+#include "drivers/shared/fingerprint/fingerprint.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

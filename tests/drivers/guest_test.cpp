@@ -1,8 +1,8 @@
 // Control groups of version 2 where this machine has those of version 1: the same tests run once
 // more in a small virtual machine.
-#include "tests/guest/guest.hpp"
-#include "drivers/host_program.hpp"
+#include "drivers/shared/os/host_program.hpp"
 #include "tests/drivers/support.hpp"
+#include "tests/guest/guest.hpp"
 
 namespace drover::drivers {
 namespace {

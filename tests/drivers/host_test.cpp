@@ -8,13 +8,13 @@
 #include <algorithm>
 #include <csignal>
 
-#include "drivers/alloc_dir.hpp"
-#include "drivers/fingerprint.hpp"
-#include "drivers/host_environment.hpp"
-#include "drivers/log_rotator.hpp"
-#include "drivers/process.hpp"
-#include "drivers/signals.hpp"
-#include "drivers/task_file.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "drivers/shared/alloc_dir/task_file.hpp"
+#include "drivers/shared/fingerprint/fingerprint.hpp"
+#include "drivers/shared/logs/log_rotator.hpp"
+#include "drivers/shared/os/host_environment.hpp"
+#include "drivers/shared/os/process.hpp"
+#include "drivers/shared/os/signals.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

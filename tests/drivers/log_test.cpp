@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "drivers/log_reader.hpp"
-#include "drivers/log_rotator.hpp"
+#include "drivers/shared/logs/log_reader.hpp"
+#include "drivers/shared/logs/log_rotator.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

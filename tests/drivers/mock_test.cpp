@@ -4,8 +4,8 @@
 #include <csignal>
 #include <filesystem>
 
-#include "drivers/log_rotator.hpp"
 #include "drivers/registry.hpp"
+#include "drivers/shared/logs/log_rotator.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

@@ -1,5 +1,5 @@
 // A task's own command gets the right to run; no file elsewhere does.
-#include "drivers/own_program.hpp"
+#include "drivers/shared/executor/local_command.hpp"
 
 #include <sys/stat.h>
 

@@ -7,7 +7,7 @@
 #include <csignal>
 #include <filesystem>
 
-#include "drivers/host_program.hpp"
+#include "drivers/shared/os/host_program.hpp"
 #include "tests/drivers/isolated.hpp"
 
 namespace drover::drivers {

@@ -6,10 +6,10 @@
 
 #include <csignal>
 
-#include "drivers/fingerprint.hpp"
-#include "drivers/log_rotator.hpp"
-#include "drivers/open_files.hpp"
-#include "drivers/process.hpp"
+#include "drivers/shared/fingerprint/fingerprint.hpp"
+#include "drivers/shared/logs/log_rotator.hpp"
+#include "drivers/shared/os/open_files.hpp"
+#include "drivers/shared/os/process.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

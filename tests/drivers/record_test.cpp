@@ -3,9 +3,9 @@
 #include <rapidcheck/gtest.h>
 #include <sys/socket.h>
 
-#include "drivers/config.hpp"
-#include "drivers/record.hpp"
-#include "drivers/task_order.hpp"
+#include "drivers/shared/executor/task_order.hpp"
+#include "drivers/shared/os/record.hpp"
+#include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "tests/drivers/support.hpp"
 

@@ -7,7 +7,7 @@
 #include <csignal>
 #include <thread>
 
-#include "drivers/executor_client.hpp"
+#include "drivers/shared/executor/executor_client.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

@@ -11,10 +11,10 @@
 #include <cstdlib>
 #include <mutex>
 
-#include "drivers/alloc_dir.hpp"
-#include "drivers/posix.hpp"
-#include "drivers/process.hpp"
 #include "drivers/raw_exec/raw_exec.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/process.hpp"
 
 namespace drover::drivers {
 

@@ -1,5 +1,5 @@
 // Files that the agent puts where a task may have put something first.
-#include "drivers/task_file.hpp"
+#include "drivers/shared/alloc_dir/task_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What is read of a machine's cores, from files as different machines keep them.
-#include "drivers/topology.hpp"
+#include "drivers/shared/os/topology.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -1,7 +1,7 @@
 // What the machine uses: texts of the kernel's as they are on real hosts, and this very host.
 #include <gtest/gtest.h>
 
-#include "drivers/usage.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
 
 namespace drover::drivers {
 namespace {

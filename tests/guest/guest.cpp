@@ -9,7 +9,7 @@
 #include <iterator>
 #include <utility>
 
-#include "drivers/host_program.hpp"
+#include "drivers/shared/os/host_program.hpp"
 
 namespace drover::guest {
 namespace {

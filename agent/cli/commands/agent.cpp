@@ -21,8 +21,8 @@
 #include "agent/log.hpp"
 #include "agent/release.hpp"
 #include "agent/service_manager.hpp"
-#include "drivers/config.hpp"
-#include "drivers/open_files.hpp"
+#include "drivers/shared/os/open_files.hpp"
+#include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/jobspec/hcl/value.hpp"
 

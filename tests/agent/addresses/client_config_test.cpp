@@ -3,8 +3,8 @@
 
 #include "agent/config.hpp"
 #include "drivers/docker/docker.hpp"
-#include "drivers/host_environment.hpp"
 #include "drivers/raw_exec/raw_exec.hpp"
+#include "drivers/shared/os/host_environment.hpp"
 
 namespace drover::agent {
 namespace {

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <fstream>
 
-#include "drivers/posix.hpp"
-#include "drivers/process.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/process.hpp"
 #include "engine/client/records.hpp"
 #include "io/store/store.hpp"
 #include "tests/agent/following/two_agents.hpp"

@@ -11,7 +11,7 @@
 #include <set>
 #include <thread>
 
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/schema/json_text.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
 #include "tests/io/certificates.hpp"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "agent/socket_address.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::agent {
 

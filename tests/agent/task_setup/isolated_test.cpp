@@ -1,6 +1,6 @@
 // What a whole agent gives to tasks that run as another user in a root of their own, and what it
 // refuses to fetch or read for them.
-#include "drivers/isolation.hpp"
+#include "drivers/shared/isolation/isolation.hpp"
 #include "tests/agent/task_setup/task_files.hpp"
 
 namespace drover::agent {

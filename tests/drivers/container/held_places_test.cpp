@@ -1,5 +1,5 @@
 // Which folders of an allocation a container may see, whatever links its tasks have made.
-#include "drivers/container/held_places.hpp"
+#include "drivers/shared/container/held_places.hpp"
 
 #include <sys/wait.h>
 

@@ -1,6 +1,6 @@
 // What the keys of a task's config become, in the forms in which people write them, and what they
 // must not ask for.
-#include "drivers/container/container_address.hpp"
+#include "drivers/shared/container/container_address.hpp"
 #include "tests/drivers/container/container_task.hpp"
 
 namespace drover::drivers {

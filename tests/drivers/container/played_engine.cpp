@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "drivers/container/engine_api.hpp"
+#include "drivers/shared/container/engine_api.hpp"
 
 namespace drover::drivers {
 

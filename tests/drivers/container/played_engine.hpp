@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
-#include "drivers/container/json.hpp"
-#include "drivers/posix.hpp"
+#include "drivers/shared/container/json.hpp"
+#include "drivers/shared/os/posix.hpp"
 
 namespace drover::drivers {
 

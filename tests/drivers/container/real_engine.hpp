@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "drivers/container/container_driver.hpp"
+#include "drivers/shared/container/container_driver.hpp"
 #include "tests/drivers/support.hpp"
 
 namespace drover::drivers {

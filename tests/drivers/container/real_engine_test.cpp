@@ -4,8 +4,8 @@
 #include <fcntl.h>
 #include <sched.h>
 
-#include "drivers/control_group.hpp"
 #include "drivers/docker/network_joiner.hpp"
+#include "drivers/shared/cgroup/cgroup.hpp"
 #include "tests/drivers/container/container_task.hpp"
 
 namespace drover::drivers {

@@ -1,0 +1,49 @@
+#include "drivers/shared/container/engine_address.hpp"
+
+#include <curl/curl.h>
+
+namespace drover::drivers {
+
+std::optional<EngineAddress> EngineAddress::parse(std::string_view text) {
+    constexpr std::string_view tcp = "tcp://";
+    constexpr std::string_view local = "unix:";
+    if (text.starts_with(tcp)) {
+        text.remove_prefix(tcp.size());
+        if (text.ends_with('/')) text.remove_suffix(1);
+        const auto colon = text.rfind(':');
+        const bool has_port = colon != std::string_view::npos && colon + 1 < text.size() &&
+                              text.find_first_not_of("0123456789", colon + 1) == text.npos;
+        if (!has_port || text.find_first_of("/@?# ") != text.npos) return std::nullopt;
+        return EngineAddress{.host = (colon == 0 ? "127.0.0.1" : "") + std::string{text}};
+    }
+    // Configurations of Nomad have one, two or three slashes behind the scheme.
+    if (text.starts_with(local)) text.remove_prefix(local.size());
+    const auto name = text.find_first_not_of('/');
+    if (name == 0 || name == std::string_view::npos) return std::nullopt;
+    return EngineAddress{.socket = std::string{text.substr(name - 1)}};
+}
+
+std::string EngineAddress::no_answer(std::string_view why) const {
+    return "the container engine at " + (host.empty() ? socket : host) +
+           " does not answer: " + std::string{why};
+}
+
+void EngineAddress::direct(void* handle, const std::string& path) const {
+    constexpr long connect_timeout_ms = 10'000;
+    const std::string scheme = uses_tls() ? "https://" : "http://";
+    const std::string url = scheme + (host.empty() ? "engine" : host) + path;
+    ::curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
+    if (host.empty()) ::curl_easy_setopt(handle, CURLOPT_UNIX_SOCKET_PATH, socket.c_str());
+    ::curl_easy_setopt(handle, CURLOPT_PROXY, "");  // whatever the agent's environment says
+    ::curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
+    ::curl_easy_setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
+    ::curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+    if (!authority.empty()) {
+        ::curl_easy_setopt(handle, CURLOPT_CAINFO, authority.c_str());
+        ::curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);  // no authority of the system's counts
+    }
+    if (!certificate.empty()) ::curl_easy_setopt(handle, CURLOPT_SSLCERT, certificate.c_str());
+    if (!key.empty()) ::curl_easy_setopt(handle, CURLOPT_SSLKEY, key.c_str());
+}
+
+}  // namespace drover::drivers

@@ -1,0 +1,316 @@
+#include "drivers/shared/container/http_loop.hpp"
+
+#include <curl/curl.h>
+#include <unistd.h>
+
+#include <future>
+#include <utility>
+
+#include "drivers/shared/container/api_version.hpp"
+
+namespace drover::drivers {
+namespace {
+
+constexpr int idle_ms = 60'000;
+constexpr std::size_t reply_size_max = 64U << 20U;
+
+Error failure_of(const EngineAddress& address, int code, const char* detail) {
+    const std::string why = *detail != '\0' ? detail : ::curl_easy_strerror(CURLcode(code));
+    const auto errc = code == CURLE_OPERATION_TIMEDOUT ? Errc::timed_out : Errc::overloaded;
+    return {errc, address.no_answer(why)};
+}
+
+constexpr std::string_view version_path = "/version";
+
+// Podman's own paths name their version themselves.
+bool needs_version(const HttpRequest& request) {
+    return request.path != version_path && !request.path.starts_with("/v4.0.0/");
+}
+
+}  // namespace
+
+struct HttpLoop::Transfer {
+    Transfer(HttpRequest asked, OnData data, OnEnd end)
+        : request{std::move(asked)},
+          on_data{std::move(data)},
+          on_end{std::move(end)},
+          easy{::curl_easy_init()} {}
+    Transfer(const Transfer&) = delete;
+    Transfer& operator=(const Transfer&) = delete;
+    ~Transfer() {
+        ::curl_easy_cleanup(easy);
+        ::curl_slist_free_all(headers);
+    }
+
+    [[nodiscard]] int status() const {
+        long code = 0;
+        ::curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
+        return static_cast<int>(code);
+    }
+    void prepare(const EngineAddress& address, const std::string& prefix);
+    void prepare_body();
+
+    static std::size_t receive(char* data, std::size_t size, std::size_t count, void* self);
+    static std::size_t read_file(char* data, std::size_t size, std::size_t count, void* self);
+
+    HttpRequest request;
+    OnData on_data;
+    OnEnd on_end;
+    CURL* easy;
+    curl_slist* headers = nullptr;
+    std::string reply;
+    bool is_repeated = false;
+    std::array<char, CURL_ERROR_SIZE> error{};
+};
+
+std::size_t HttpLoop::Transfer::receive(char* data, std::size_t size, std::size_t count,
+                                        void* self) {
+    auto& one = *static_cast<Transfer*>(self);
+    const std::string_view bytes{data, size * count};
+    if (one.on_data && one.status() < 300) {
+        one.on_data(bytes);
+    } else {
+        if (one.reply.size() + bytes.size() > reply_size_max) return 0;
+        one.reply.append(bytes);
+    }
+    return bytes.size();
+}
+
+std::size_t HttpLoop::Transfer::read_file(char* data, std::size_t size, std::size_t count,
+                                          void* self) {
+    const int file = static_cast<Transfer*>(self)->request.body_file;
+    const ssize_t got = ::read(file, data, size * count);
+    return got < 0 ? CURL_READFUNC_ABORT : static_cast<std::size_t>(got);
+}
+
+void HttpLoop::Transfer::prepare(const EngineAddress& address, const std::string& prefix) {
+    address.direct(easy, needs_version(request) ? prefix + request.path : request.path);
+    const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(request.timeout).count();
+    ::curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(timeout));
+    ::curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error.data());
+    ::curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, &Transfer::receive);
+    ::curl_easy_setopt(easy, CURLOPT_WRITEDATA, this);
+    prepare_body();
+    for (const auto& header : request.headers) {
+        headers = ::curl_slist_append(headers, header.c_str());
+    }
+    ::curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
+}
+
+void HttpLoop::Transfer::prepare_body() {
+    headers = ::curl_slist_append(headers, "Expect:");
+    if (request.method == "POST") {
+        ::curl_easy_setopt(easy, CURLOPT_POST, 1L);
+        if (request.body_file >= 0) {
+            ::curl_easy_setopt(easy, CURLOPT_READFUNCTION, &Transfer::read_file);
+            ::curl_easy_setopt(easy, CURLOPT_READDATA, this);
+            headers = ::curl_slist_append(headers, "Transfer-Encoding: chunked");
+            headers = ::curl_slist_append(headers, "Content-Type: application/x-tar");
+        } else {
+            ::curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, curl_off_t(request.body.size()));
+            ::curl_easy_setopt(easy, CURLOPT_POSTFIELDS, request.body.data());
+            headers = ::curl_slist_append(headers, "Content-Type: application/json");
+        }
+    } else if (request.method != "GET") {
+        ::curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
+    }
+}
+
+HttpLoop::HttpLoop(EngineAddress address) : address_{std::move(address)} {
+    static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
+    (void)prepared;
+    multi_ = ::curl_multi_init();
+    thread_ = std::thread{[this] { run(); }};
+}
+
+HttpLoop::~HttpLoop() {
+    stop();
+    ::curl_multi_cleanup(multi_);
+}
+
+void HttpLoop::stop() {
+    {
+        const std::lock_guard lock{mutex_};
+        stopping_ = true;
+    }
+    ::curl_multi_wakeup(multi_);
+    if (thread_.joinable()) thread_.join();
+}
+
+void HttpLoop::post(Task task) {
+    {
+        const std::lock_guard lock{mutex_};
+        if (stopping_) return;
+        tasks_.push_back(std::move(task));
+    }
+    ::curl_multi_wakeup(multi_);
+}
+
+void HttpLoop::after(Duration delay, Task task) {
+    {
+        const std::lock_guard lock{mutex_};
+        if (stopping_) return;
+        agenda_.emplace(Clock::now() + std::chrono::ceil<Clock::duration>(delay), std::move(task));
+    }
+    ::curl_multi_wakeup(multi_);
+}
+
+std::uint64_t HttpLoop::start(HttpRequest request, OnData on_data, OnEnd on_end) {
+    std::uint64_t number = 0;
+    {
+        const std::lock_guard lock{mutex_};
+        number = next_number_++;
+    }
+    post([this, number, request = std::move(request), on_data = std::move(on_data),
+          on_end = std::move(on_end)]() mutable {
+        begin(number, std::make_unique<Transfer>(std::move(request), std::move(on_data),
+                                                 std::move(on_end)));
+    });
+    return number;
+}
+
+std::string HttpLoop::path_prefix() const {
+    const int version = api_version_;
+    return version == 0 ? std::string{} : "/v1." + std::to_string(version);
+}
+
+void HttpLoop::begin(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
+    if (is_negotiated_ || !needs_version(transfer->request)) {
+        return send(number, std::move(transfer));
+    }
+    if (unsent_.empty()) negotiate(transfer->request.timeout);
+    unsent_.emplace(number, std::move(transfer));
+}
+
+// end() reads the answer, as it does when the fingerprint asks.
+void HttpLoop::negotiate(Duration timeout) {
+    if (timeout == Duration{}) timeout = std::chrono::minutes{1};
+    start({.path = std::string{version_path}, .timeout = timeout}, {},
+          [this](const Result<HttpReply>& reply) {
+              for (auto& [number, transfer] : std::exchange(unsent_, {})) {
+                  if (reply) {
+                      send(number, std::move(transfer));
+                  } else if (transfer->on_end) {
+                      transfer->on_end(reply);
+                  }
+              }
+          });
+}
+
+void HttpLoop::send(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
+    transfer->prepare(address_, path_prefix());
+    ::curl_easy_setopt(transfer->easy, CURLOPT_PRIVATE, number);
+    ::curl_multi_add_handle(multi_, transfer->easy);
+    transfers_.emplace(number, std::move(transfer));
+}
+
+void HttpLoop::cancel(std::uint64_t request) {
+    // Never at once: the loop may be inside the very function of this request.
+    post([this, request] {
+        unsent_.erase(request);
+        const auto found = transfers_.find(request);
+        if (found == transfers_.end()) return;
+        ::curl_multi_remove_handle(multi_, found->second->easy);
+        transfers_.erase(found);
+    });
+}
+
+Result<HttpReply> HttpLoop::call(HttpRequest request, const std::stop_token& given_up) {
+    auto promise = std::make_shared<std::promise<Result<HttpReply>>>();
+    auto reply = promise->get_future();
+    const std::uint64_t number = start(std::move(request), {}, [promise](Result<HttpReply> got) {
+        promise->set_value(std::move(got));
+    });
+    promise.reset();
+    const std::stop_callback leave{given_up, [this, number] { cancel(number); }};
+    try {
+        return reply.get();
+    } catch (const std::future_error&) {  // the loop has let go of the request
+        return fail(Errc::overloaded,
+                    given_up.stop_requested() ? "the request was given up" : "the agent is ending");
+    }
+}
+
+void HttpLoop::end(std::uint64_t number, int code) {
+    auto found = transfers_.extract(number);
+    if (found.empty()) return;
+    Transfer& transfer = *found.mapped();
+    ::curl_multi_remove_handle(multi_, transfer.easy);
+    const int status = code == CURLE_OK ? transfer.status() : 0;
+    if (status == 200 && transfer.request.path == version_path) {
+        api_version_ = choose_api_version(transfer.reply);
+        is_negotiated_ = true;
+    }
+    // "client version 1.41 is too old": the engine was replaced, and has done nothing.
+    if (status == 400 && !transfer.is_repeated &&
+        transfer.reply.find("client version") != std::string::npos) {
+        if (transfer.request.body_file >= 0) ::lseek(transfer.request.body_file, 0, SEEK_SET);
+        auto again = std::make_unique<Transfer>(
+            std::move(transfer.request), std::move(transfer.on_data), std::move(transfer.on_end));
+        again->is_repeated = true;
+        is_negotiated_ = false;
+        return begin(number, std::move(again));
+    }
+    if (!transfer.on_end) return;
+    if (code == CURLE_OK) {
+        transfer.on_end(HttpReply{transfer.status(), std::move(transfer.reply)});
+    } else {
+        transfer.on_end(tl::unexpected{failure_of(address_, code, transfer.error.data())});
+    }
+}
+
+void HttpLoop::take_ends() {
+    int left = 0;
+    while (const CURLMsg* message = ::curl_multi_info_read(multi_, &left)) {
+        if (message->msg != CURLMSG_DONE) continue;
+        char* number = nullptr;
+        ::curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &number);
+        end(reinterpret_cast<std::uint64_t>(number), message->data.result);
+    }
+}
+
+void HttpLoop::take_tasks() {
+    std::vector<Task> due;
+    {
+        const std::lock_guard lock{mutex_};
+        due.swap(tasks_);
+        while (!agenda_.empty() && agenda_.begin()->first <= Clock::now()) {
+            due.push_back(std::move(agenda_.begin()->second));
+            agenda_.erase(agenda_.begin());
+        }
+    }
+    for (const Task& task : due) task();
+}
+
+int HttpLoop::wait_ms() {
+    const std::lock_guard lock{mutex_};
+    if (!tasks_.empty()) return 0;
+    if (agenda_.empty()) return idle_ms;
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(agenda_.begin()->first - Clock::now());
+    return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, idle_ms));
+}
+
+void HttpLoop::run() {
+    while (true) {
+        take_tasks();
+        {
+            const std::lock_guard lock{mutex_};
+            if (stopping_) break;
+        }
+        int running = 0;
+        ::curl_multi_perform(multi_, &running);
+        take_ends();
+        ::curl_multi_poll(multi_, nullptr, 0, wait_ms(), nullptr);
+    }
+    for (auto& [number, transfer] : transfers_) {
+        ::curl_multi_remove_handle(multi_, transfer->easy);
+    }
+    transfers_.clear();
+    unsent_.clear();
+    std::vector<Task> dropped;
+    const std::lock_guard lock{mutex_};
+    dropped.swap(tasks_);
+}
+
+}  // namespace drover::drivers

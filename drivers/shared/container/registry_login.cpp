@@ -1,0 +1,144 @@
+#include "drivers/shared/container/registry_login.hpp"
+
+#include <array>
+
+#include "drivers/shared/container/credential_helper.hpp"
+#include "drivers/shared/container/json.hpp"
+#include "drivers/shared/os/posix.hpp"
+
+namespace drover::drivers {
+namespace {
+
+constexpr std::size_t file_size_max = 1U << 20U;
+constexpr const char* hub = "docker.io";
+constexpr const char* hub_in_files = "https://index.docker.io/v1/";
+constexpr const char* user_of_tokens =
+    "<token>";  // as helpers say of a token in place of a password
+constexpr std::string_view alphabet =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+std::string to_base64(std::string_view bytes) {
+    std::string text;
+    for (std::size_t at = 0; at < bytes.size(); at += 3) {
+        const std::size_t count = std::min<std::size_t>(3, bytes.size() - at);
+        std::uint32_t group = 0;
+        for (std::size_t i = 0; i < 3; ++i) {
+            group = group << 8U | (i < count ? static_cast<unsigned char>(bytes[at + i]) : 0U);
+        }
+        for (std::size_t i = 0; i < 4; ++i) {
+            text += i > count ? '=' : alphabet[group >> (18 - 6 * i) & 63U];
+        }
+    }
+    return text;
+}
+
+std::string from_base64(std::string_view text) {
+    std::string bytes;
+    std::uint32_t bits = 0;
+    unsigned count = 0;
+    for (char c : text) {
+        if (c == '+') c = '-';
+        if (c == '/') c = '_';
+        const std::size_t digit = alphabet.find(c);
+        if (digit == std::string_view::npos) continue;
+        bits = bits << 6U | static_cast<std::uint32_t>(digit);
+        count += 6;
+        if (count < 8) continue;
+        count -= 8;
+        bytes += static_cast<char>(bits >> count & 255U);
+    }
+    return bytes;
+}
+
+// "https://index.docker.io/v1/" -> "docker.io"
+std::string host_in(std::string_view address) {
+    if (const auto scheme = address.find("://"); scheme != std::string_view::npos) {
+        address.remove_prefix(scheme + 3);
+    }
+    const std::string host{address.substr(0, address.find('/'))};
+    return host == "index.docker.io" || host == "registry-1.docker.io" ? hub : host;
+}
+
+// The registry's entry of an object whose keys may be host names or addresses.
+const ConfigValue* entry_of(const ConfigValue::Object& entries, const std::string& registry) {
+    if (const auto exact = entries.find(registry); exact != entries.end()) return &exact->second;
+    for (const auto& [key, entry] : entries) {
+        if (host_in(key) == registry) return &entry;
+    }
+    return nullptr;
+}
+
+Result<std::optional<RegistryLogin>> login_of_helper(const std::string& helper,
+                                                     const std::string& registry) {
+    const std::string server = registry == hub ? hub_in_files : registry;
+    const auto answer = ask_credential_helper(helper, server);
+    if (!answer && answer.error().code == Errc::not_found) return std::nullopt;
+    if (!answer) return tl::unexpected{answer.error()};
+    const auto login = parse_json(*answer);
+    if (!login)
+        return fail(Errc::corrupt,
+                    "the answer of docker-credential-" + helper + " " + login.error().message);
+    return RegistryLogin{text_in(*login, {"Username"}), text_in(*login, {"Secret"}), "", server};
+}
+
+Result<std::optional<RegistryLogin>> login_in_file(const std::string& path,
+                                                   const std::string& registry) {
+    const auto content = read_file(path, file_size_max);
+    if (!content) return tl::unexpected{content.error()};
+    const auto config = parse_json(*content);
+    if (!config) return fail(Errc::corrupt, path + " " + config.error().message);
+    if (const auto* helper = entry_of(object_in(*config, {"credHelpers"}), registry)) {
+        return login_of_helper(text_in(*helper, {}), registry);
+    }
+    if (const auto* entry = entry_of(object_in(*config, {"auths"}), registry)) {
+        if (std::string token = text_in(*entry, {"identitytoken"}); !token.empty()) {
+            return RegistryLogin{user_of_tokens, std::move(token), "", registry};
+        }
+        RegistryLogin login{text_in(*entry, {"username"}), text_in(*entry, {"password"}), "",
+                            registry};
+        const std::string both = from_base64(text_in(*entry, {"auth"}));
+        if (const auto colon = both.find(':'); colon != std::string::npos) {
+            login.user = both.substr(0, colon);
+            login.password = both.substr(colon + 1);
+        }
+        if (!login.user.empty()) return login;
+    }
+    const std::string store = text_in(*config, {"credsStore"});
+    if (store.empty()) return std::nullopt;
+    return login_of_helper(store, registry);
+}
+
+}  // namespace
+
+std::string registry_of(const std::string& image) {
+    const std::size_t slash = image.find('/');
+    if (slash == std::string::npos) return hub;
+    const std::string first = image.substr(0, slash);
+    const bool is_host = first.find_first_of(".:") != std::string::npos || first == "localhost";
+    return is_host ? host_in(first) : hub;
+}
+
+Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
+                                                const std::string& image) {
+    const std::string registry = registry_of(image);
+    if (!sources.config_file.empty()) {
+        auto login = login_in_file(sources.config_file, registry);
+        if (!login || *login) return login;
+    }
+    if (!sources.helper.empty()) return login_of_helper(sources.helper, registry);
+    return std::nullopt;
+}
+
+std::string login_header(const RegistryLogin& login) {
+    ConfigValue::Object object{{"serveraddress", login.server}};
+    if (login.user == user_of_tokens) {
+        object["identitytoken"] = login.password;
+    } else {
+        object["username"] = login.user;
+        object["password"] = login.password;
+        if (!login.email.empty()) object["email"] = login.email;
+    }
+    return "X-Registry-Auth: " + to_base64(to_json(object));
+}
+
+}  // namespace drover::drivers

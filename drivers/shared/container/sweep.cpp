@@ -1,0 +1,50 @@
+// Containers that an agent has started, and that no allocation of this node knows any more: it was
+// killed between the two, or the engine was away when they should have gone.
+#include "drivers/shared/container/container_driver.hpp"
+#include "drivers/shared/container/container_labels.hpp"
+#include "drivers/shared/os/posix.hpp"
+
+namespace drover::drivers {
+
+void ContainerDriver::serve_node(const std::string& id) {
+    const std::lock_guard lock{mutex_};
+    node_id_ = id;
+}
+
+void ContainerDriver::sweep_later() {
+    engine_.loop().after(options_.dangling.period, [this] { sweep(); });
+}
+
+void ContainerDriver::sweep() {
+    sweep_later();
+    std::string node;
+    {
+        const std::lock_guard lock{mutex_};
+        node = node_id_;
+    }
+    if (node.empty() || options_.dangling.dry_run) return;
+    const ConfigValue::List labels{std::string{label_of_node} + "=" + node};
+    const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
+    engine_.loop().start({.path = "/containers/json?all=1&filters=" + url_escape(filters),
+                          .timeout = engine_.timeout()},
+                         {}, [this](const Result<HttpReply>& reply) {
+                             const auto containers = answer_in(reply);
+                             if (containers) remove_strangers(*containers);
+                         });
+}
+
+void ContainerDriver::remove_strangers(const ConfigValue& containers) {
+    const std::lock_guard lock{mutex_};
+    for (const ConfigValue& container : list_in(containers, {})) {
+        const std::string id = text_in(container, {"Id"});
+        const WallTime made{number_in(container, {"Created"}) * 1'000'000'000};
+        if (watches_.contains(id) || helpers_.contains(id)) continue;
+        if (wall_now() - made < options_.dangling.grace) continue;
+        engine_.loop().start({.method = "DELETE",
+                              .path = "/containers/" + id + "?force=1&v=1",
+                              .timeout = engine_.timeout()},
+                             {}, {});
+    }
+}
+
+}  // namespace drover::drivers

@@ -1,0 +1,121 @@
+#include "drivers/shared/isolation/init_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+
+#include "drivers/shared/isolation/capabilities.hpp"
+#include "drivers/shared/isolation/chroot.hpp"
+
+namespace drover::drivers {
+namespace {
+
+// By number: the C library's own header for it does not link from C++ on Debian 12.
+UniqueFd open_process(pid_t pid) {
+    return UniqueFd{static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))};
+}
+
+int spaces_of(const Isolation& isolation) {
+    return CLONE_NEWNS | CLONE_NEWUTS | (isolation.shares_host_memory ? 0 : CLONE_NEWIPC);
+}
+
+// A change of user clears the wish, and the executor may have ended before it was uttered.
+void end_with(const UniqueFd& executor) {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    pollfd ended{executor.get(), POLLIN, 0};
+    if (::poll(&ended, 1, 0) != 0) ::_exit(1);
+}
+
+Result<void> furnish(const Isolation& isolation, const std::string& network) {
+    if (auto joined = join_network(network); !joined) return joined;
+    ::umask(022);  // the task must be able to pass through the mount points that are made here
+    TaskRoot root{isolation};
+    if (auto gathered = root.gather(); !gathered) return gathered;
+    if (::unshare(spaces_of(isolation)) != 0) return fail_errno("cannot make", "namespaces", errno);
+    const std::string& name = isolation.hostname;
+    if (!name.empty() && ::sethostname(name.c_str(), name.size()) != 0) {
+        return fail_errno("cannot set the task's host name", name, errno);
+    }
+    return root.enter();
+}
+
+struct Ends {
+    int failure;
+    int ready;
+};
+
+[[noreturn]] void keep(const Isolation& isolation, const UserIds& user, const std::string& network,
+                       const UniqueFd& executor, Ends ends) {
+    end_with(executor);
+    // Nobody in there may look into it, or at the program that it runs.
+    ::prctl(PR_SET_DUMPABLE, 0);
+    ::signal(SIGCHLD, SIG_IGN);  // whoever is left to it is buried by the kernel
+    const auto furnished =
+        furnish(isolation, network).and_then([&] { return become_with(user, 0); });
+    end_with(executor);
+    if (furnished) {
+        (void)write_fully(ends.ready, "x", "");
+    } else {
+        (void)write_fully(ends.failure, furnished.error().message, "");
+    }
+    ::close_range(0, ~0U, 0);
+    while (true) ::pause();
+}
+
+}  // namespace
+
+Result<void> join_network(const std::string& path) {
+    if (path.empty()) return {};
+    const UniqueFd network{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+    if (network.valid() && ::setns(network.get(), CLONE_NEWNET) == 0) return {};
+    return fail_errno("cannot join the allocation's network", path, errno);
+}
+
+Result<Keeper> Keeper::start(const Isolation& isolation, const UserIds& user,
+                             const std::string& network, int failure) {
+    Keeper keeper;
+    keeper.spaces_ = spaces_of(isolation) | (network.empty() ? 0 : CLONE_NEWNET);
+    const UniqueFd executor = open_process(::getpid());
+    std::array<int, 2> ends{};
+    if (!executor.valid() || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
+        return fail_errno("cannot prepare", "the task's namespaces", errno);
+    }
+    keeper.ready_ = UniqueFd{ends[0]};
+    const UniqueFd ready{ends[1]};
+    if (!isolation.sees_host_processes) {
+        keeper.own_processes_ = UniqueFd{::open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC)};
+        if (!keeper.own_processes_.valid() || ::unshare(CLONE_NEWPID) != 0) {
+            return fail_errno("cannot make", "a PID namespace", errno);
+        }
+    }
+    const pid_t pid = ::fork();
+    if (pid < 0) return fail_errno("cannot fork for", "the task's namespaces", errno);
+    if (pid == 0) keep(isolation, user, network, executor, {failure, ready.get()});
+    keeper.process_ = open_process(pid);
+    if (!keeper.process_.valid()) return fail_errno("cannot watch", "the task's keeper", errno);
+    return keeper;
+}
+
+Result<void> Keeper::finish() {
+    if (!own_processes_.valid() || ::setns(own_processes_.get(), CLONE_NEWPID) == 0) return {};
+    return fail_errno("cannot return to", "the executor's PID namespace", errno);
+}
+
+bool Keeper::is_ready() {
+    char byte = 0;
+    return ::read(ready_.get(), &byte, 1) == 1;
+}
+
+Result<void> Keeper::join() {
+    if (::setns(process_.get(), spaces_) == 0) return {};
+    return fail_errno("cannot enter", "the task's namespaces", errno);
+}
+
+}  // namespace drover::drivers

@@ -1,0 +1,31 @@
+#include "drivers/shared/os/open_files.hpp"
+
+#include <sys/resource.h>
+
+namespace drover::drivers {
+namespace {
+
+rlimit current() {
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    return limit;
+}
+
+// The first call sees the limit as the process was started with.
+const rlimit& original() {
+    static const rlimit limit = current();
+    return limit;
+}
+
+}  // namespace
+
+void raise_open_files() {
+    rlimit raised = original();
+    raised.rlim_cur = raised.rlim_max;
+    // Where this is refused, the agent works with what it has.
+    (void)::setrlimit(RLIMIT_NOFILE, &raised);
+}
+
+std::int64_t open_files_of_tasks() { return static_cast<std::int64_t>(original().rlim_cur); }
+
+}  // namespace drover::drivers
