@@ -3,7 +3,7 @@
 
 #include "agent/release.hpp"
 #include "docs/writer/program.hpp"
-#include "sim/command_line.hpp"
+#include "sim/cli/command_line.hpp"
 
 namespace drover::manual {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 #include <sstream>
 
-#include "sim/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
 namespace drover::sim {

@@ -1,13 +1,13 @@
 // The queue runs events by their time, and those of one instant in the order of their scheduling.
-#include "sim/event_queue.hpp"
+#include "sim/kernel/event_queue.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include <map>
 
+#include "sim/cluster/world.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world.hpp"
 
 namespace drover::sim {
 namespace {

@@ -1,5 +1,5 @@
 // The linearizability checker: histories that one register can explain, and some that none can.
-#include "sim/history.hpp"
+#include "sim/workloads/history.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Readers of one list are judged together: what one was told binds what the others may be told.
-#include "sim/list_history.hpp"
+#include "sim/workloads/list_history.hpp"
 
 #include <gtest/gtest.h>
 

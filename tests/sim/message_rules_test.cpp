@@ -1,6 +1,6 @@
 // Each rule accepts a correct reaction and names the nearest wrong one. `make mutants` shows the
 // same with faults in the engine.
-#include "sim/message_rules.hpp"
+#include "sim/checkers/message_rules.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Links, cuts and disturbances.
-#include "sim/network.hpp"
+#include "sim/cluster/network.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // A server may tell others only what its disk would tell it again after a crash.
-#include "sim/promises.hpp"
+#include "sim/checkers/durable_votes.hpp"
 
 #include <gtest/gtest.h>
 
-#include "sim/disk.hpp"
+#include "sim/cluster/disk.hpp"
 
 namespace drover::sim {
 namespace {

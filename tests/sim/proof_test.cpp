@@ -6,10 +6,10 @@
 #include <fstream>
 #include <set>
 
-#include "sim/proof_report.hpp"
-#include "sim/proof_schemas.hpp"
 #include "sim/releases/releases.hpp"
 #include "sim/releases/schema_comparison.hpp"
+#include "sim/upgrade_proof/report.hpp"
+#include "sim/upgrade_proof/schemas.hpp"
 
 namespace drover::sim {
 namespace {

@@ -11,7 +11,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
 namespace drover::sim {

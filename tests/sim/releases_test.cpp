@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "sim/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)

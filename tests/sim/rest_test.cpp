@@ -1,10 +1,10 @@
 // Where nothing happens, a cluster writes nothing; and what it writes all the same is told.
-#include "sim/rest.hpp"
+#include "sim/run/quiescence.hpp"
 
 #include <gtest/gtest.h>
 
+#include "sim/cluster/world.hpp"
 #include "sim/scenario/scenario_reader.hpp"
-#include "sim/world.hpp"
 
 namespace drover::sim {
 namespace {

@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "sim/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/predicate.hpp"
 #include "sim/scenario/scenario_reader.hpp"

@@ -6,8 +6,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "sim/run/sweep.hpp"
 #include "sim/scenario/scenario_reader.hpp"
-#include "sim/sweep.hpp"
 
 namespace drover::sim {
 namespace {

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
 namespace drover::sim {

@@ -1,8 +1,8 @@
 // Steps and conditions that could never do what they say are errors of the file, with the remedy.
 #include <gtest/gtest.h>
 
-#include "sim/job_check.hpp"
-#include "sim/run.hpp"
+#include "sim/run/job_check.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
 namespace drover::sim {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/run.hpp"
+#include "sim/run/run.hpp"
 #include "sim/scenario/scenario_reader.hpp"
 
 namespace drover::sim {

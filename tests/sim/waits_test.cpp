@@ -1,5 +1,5 @@
 // What waits in the state needs a reason and a leader that looks after it.
-#include "sim/waits.hpp"
+#include "sim/checkers/liveness.hpp"
 
 #include <gtest/gtest.h>
 

@@ -17,7 +17,7 @@
 #include <thread>
 
 #include "engine/base/prng.hpp"
-#include "sim/history.hpp"
+#include "sim/workloads/history.hpp"
 #include "tests/agent/cluster/changing_jobs.hpp"
 #include "tests/agent/cluster/cluster.hpp"
 #include "tests/agent/cluster/faults.hpp"

@@ -1,5 +1,5 @@
 // What `sim` says of names that it does not know.
-#include "sim/command_line.hpp"
+#include "sim/cli/command_line.hpp"
 
 #include <gtest/gtest.h>
 

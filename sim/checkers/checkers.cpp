@@ -1,0 +1,126 @@
+#include "sim/checkers/checkers.hpp"
+
+#include <string>
+#include <variant>
+
+#include "sim/checkers/durable_votes.hpp"
+#include "sim/checkers/service_catalog.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/workloads/history.hpp"
+
+namespace drover::sim {
+namespace {
+
+std::string name(const ServerProcess& server) {
+    return "server " + std::to_string(server.number() + 1) + " ";
+}
+
+}  // namespace
+
+void Checkers::server_started(World& world, const ServerProcess& server) {
+    standings_.resize(world.servers.size());
+    standings_[server.number()].reset();
+    if (world.scenario.checks.raft) raft_.server_started(server);
+    if (world.scenario.checks.raft) protocol_.server_started(world, server);
+}
+
+bool Checkers::stands_as_before(const ServerProcess& server) {
+    const raft::Raft* const member = server.consensus();
+    if (member == nullptr) return false;
+    const Standing now{member->term(), member->commit_index(), server.view().applied_index(),
+                       member->leads()};
+    std::optional<Standing>& before = standings_[server.number()];
+    if (before == now) return true;
+    before = now;
+    return false;
+}
+
+void Checkers::step_begins(World& world, const ServerProcess& server,
+                           std::span<const server::Input> inputs) {
+    if (world.scenario.checks.raft) protocol_.step_begins(world, server, inputs);
+}
+
+void Checkers::server_stepped(World& world, const ServerProcess& server,
+                              const std::vector<server::Effect>& effects) {
+    const bool unchanged = stands_as_before(server);
+    if (world.scenario.checks.raft && !unchanged) raft_.server_stepped(world, server);
+    if (world.scenario.checks.raft) protocol_.step_ended(world, server, effects);
+    if (unchanged) return;
+    if (world.scenario.checks.digest) state_.server_stepped(world, server);
+    placement_.server_stepped(world, server);
+}
+
+void Checkers::log_written(World& world, const ServerProcess& server, const raft::WriteLog& write) {
+    if (world.scenario.checks.raft) raft_.log_written(world, server, write);
+    // Another release lays out its disk as it likes.
+    if (world.scenario.checks.raft && write.hard && server.release().empty()) {
+        const std::string fault = changed_vote(server.disk(), *write.hard);
+        if (!fault.empty()) world.fail("election-safety", name(server) + fault);
+    }
+    placement_.log_written(write);
+}
+
+void Checkers::message_sent(World& world, const ServerProcess& server,
+                            const server::PeerMessage& message) {
+    if (const auto* const told = std::get_if<raft::Message>(&message)) {
+        if (!world.scenario.checks.raft) return;
+        protocol_.message_sent(world, server, *told);
+        if (!server.release().empty()) return;
+        const std::string fault = unfounded(server.disk(), *told);
+        if (!fault.empty()) world.fail("durable", name(server) + fault);
+    } else if (const auto* part = std::get_if<server::SnapshotPart>(&message)) {
+        snapshot_part_sent(world, *part);
+    } else if (std::holds_alternative<server::ForwardedRequest>(message)) {
+        world.marks.add("server.request.forwarded");
+    } else if (std::holds_alternative<server::PlanRequest>(message)) {
+        world.marks.add("plan.asked");
+    } else if (std::holds_alternative<server::PlanResponse>(message)) {
+        world.marks.add("plan.answered");
+    }
+}
+
+// A further round that does not begin with the file's first byte goes on where an earlier one
+// stopped.
+void Checkers::snapshot_part_sent(World& world, const server::SnapshotPart& part) {
+    if (part.offset == 0) world.marks.add("raft.snapshot.sent");
+    std::uint64_t& round = snapshot_rounds_[part.announcement.to];
+    if (round != 0 && part.round > round && part.offset > 0)
+        world.marks.add("raft.snapshot.resumed");
+    round = part.round;
+}
+
+void Checkers::write_acknowledged(World& world, const schema::Response& response) {
+    world.marks.add("write.acknowledged");
+    if (world.scenario.checks.durable && world.scenario.checks.raft) {
+        durability_.write_acknowledged(world, response, raft_.committed());
+    }
+}
+
+void Checkers::task_started(World& world, const NodeProcess& node,
+                            const schema::Allocation& allocation, const client::TaskKey& key) {
+    placement_.task_started(world, node, allocation, key);
+}
+
+void Checkers::look(World& world) {
+    drains_.look(world);
+    turns_.look(world);
+    waits_.look(world);
+    check_catalog(world);
+    world.readers.look(world);
+}
+
+void Checkers::finish(World& world) {
+    placement_.finish(world);
+    check_summaries(world);
+    // Only a world that was given the time to come to rest owes every server every entry.
+    if (world.scenario.checks.durable && !world.scenario.swarm.unlimited) durability_.finish(world);
+    if (!world.scenario.checks.linearizable) return;
+    for (const auto& [key, operations] : world.workload.histories()) {
+        const auto verdict = check_register(operations);
+        if (verdict.exhausted) world.marks.add("history.search.exhausted");
+        if (verdict.linearizable) continue;
+        world.fail("linearizable", "register-" + std::to_string(key) + ": " + verdict.anomaly);
+    }
+}
+
+}  // namespace drover::sim

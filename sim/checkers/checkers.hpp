@@ -1,0 +1,77 @@
+// Everything that must hold while a world runs, each in a file of its own. They look at the engines
+// through the accessors that are there for that, keep their own memory, and own no copy of the
+// engines' logic. The first violation ends the run.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "engine/client/boundary.hpp"
+#include "engine/server/boundary.hpp"
+#include "sim/checkers/durability_checker.hpp"
+#include "sim/checkers/liveness.hpp"
+#include "sim/checkers/placement_checker.hpp"
+#include "sim/checkers/protocol.hpp"
+#include "sim/checkers/raft_checker.hpp"
+#include "sim/checkers/rolling_restarts.hpp"
+#include "sim/checkers/state_checker.hpp"
+#include "sim/checkers/summaries.hpp"
+
+namespace drover::schema {
+class Allocation;
+class Response;
+}  // namespace drover::schema
+
+namespace drover::sim {
+
+class NodeProcess;
+class ServerProcess;
+class World;
+
+class Checkers {
+public:
+    void server_started(World& world, const ServerProcess& server);
+    void step_begins(World& world, const ServerProcess& server,
+                     std::span<const server::Input> inputs);
+    // After every step of a server, before its effects are carried out.
+    void server_stepped(World& world, const ServerProcess& server,
+                        const std::vector<server::Effect>& effects);
+    void log_written(World& world, const ServerProcess& server, const raft::WriteLog& write);
+    void message_sent(World& world, const ServerProcess& server,
+                      const server::PeerMessage& message);
+    void write_acknowledged(World& world, const schema::Response& response);
+    void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
+                      const client::TaskKey& key);
+    // Now and then, between two events.
+    void look(World& world);
+    // Once, when the run is over.
+    void finish(World& world);
+
+private:
+    // All that the judges of logs, states and placements see of a step.
+    struct Standing {
+        raft::Term term;
+        raft::Index commit;
+        std::uint64_t applied{};
+        bool elected{};
+        friend bool operator==(const Standing&, const Standing&) = default;
+    };
+    [[nodiscard]] bool stands_as_before(const ServerProcess& server);
+    void snapshot_part_sent(World& world, const server::SnapshotPart& part);
+
+    std::vector<std::optional<Standing>> standings_;  // after each server's last step
+    RaftChecker raft_;
+    ProtocolChecker protocol_;
+    StateChecker state_;
+    DurabilityChecker durability_;
+    PlacementChecker placement_;
+    DrainChecker drains_;
+    TurnChecker turns_;
+    Waits waits_;
+    std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
+};
+
+}  // namespace drover::sim

@@ -1,0 +1,53 @@
+#include "sim/checkers/durable_votes.hpp"
+
+#include <optional>
+
+#include "engine/storage/layout.hpp"
+#include "sim/cluster/disk.hpp"
+
+namespace drover::sim {
+namespace {
+
+raft::HardState synced_state(const Disk& disk) {
+    const auto record = disk.records().find(storage::hard_key);
+    if (record == disk.records().end()) return {};
+    return storage::decode_hard(record->first, record->second).value_or(raft::HardState{});
+}
+
+bool holds(const Disk& disk, raft::Index index) {
+    if (index == raft::Index{} || disk.records().contains(storage::log_key(index))) return true;
+    return disk.snapshot() && disk.snapshot()->meta.index >= index;
+}
+
+std::string place(raft::Term term) { return " in term " + std::to_string(term.value()); }
+
+}  // namespace
+
+std::string unfounded(const Disk& disk, const raft::Message& message) {
+    const auto* const vote = std::get_if<raft::MsgVoteResp>(&message.body);
+    const auto* const held = std::get_if<raft::MsgAppResp>(&message.body);
+    const bool votes = vote != nullptr && vote->granted;
+    const bool acknowledges = held != nullptr && !held->rejected();
+    if (!votes && !acknowledges) return {};
+    const raft::HardState synced = synced_state(disk);
+    // It has moved on, and what it said before binds nobody any more.
+    if (synced.term > message.term) return {};
+    if (votes && (synced.term != message.term || synced.vote != message.to)) {
+        return "votes for server " + std::to_string(message.to.value()) + place(message.term) +
+               ", which is not on its disk";
+    }
+    if (acknowledges && !holds(disk, held->index)) {
+        return "says that it has index " + std::to_string(held->index.value()) +
+               place(message.term) + ", which is not on its disk";
+    }
+    return {};
+}
+
+std::string changed_vote(const Disk& disk, const raft::HardState& next) {
+    const raft::HardState synced = synced_state(disk);
+    if (!synced.vote || synced.term != next.term || synced.vote == next.vote) return {};
+    return "takes back its vote for server " + std::to_string(synced.vote->value()) +
+           place(next.term);
+}
+
+}  // namespace drover::sim

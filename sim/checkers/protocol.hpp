@@ -1,0 +1,56 @@
+// Holds today's servers to the messages of consensus: a leader claims no more than its followers
+// have told it, and each server reacts to a message by the rules of message_rules.hpp.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "engine/server/boundary.hpp"
+#include "sim/checkers/message_rules.hpp"
+
+namespace drover::sim {
+
+class ServerProcess;
+class World;
+
+class ProtocolChecker {
+public:
+    void server_started(World& world, const ServerProcess& server);
+    void step_begins(World& world, const ServerProcess& server,
+                     std::span<const server::Input> inputs);
+    void step_ended(World& world, const ServerProcess& server,
+                    const std::vector<server::Effect>& effects);
+    void message_sent(World& world, const ServerProcess& server, const raft::Message& message);
+
+private:
+    struct Peer {
+        std::map<raft::Term, raft::Index> acknowledged;  // the highest of each term
+        Instant heartbeat_answered{};
+        std::uint64_t read{};  // the newest that it has asked a leader to confirm
+        Instant read_asked{};
+        // Of its last step:
+        std::optional<Reaction> reaction;
+        raft::Index commit_before, applied_before;
+        bool led_before{};
+        raft::ConfState members;
+        bool members_changed{};
+    };
+    [[nodiscard]] Peer& peer(raft::RaftId id) { return peers_[id.value() - 1]; }
+    void remember(Instant now, const raft::Message& message);
+    // Each tells what the server did wrong, as the end of a sentence, or nothing.
+    [[nodiscard]] std::string_view check_members(const raft::Raft& member);
+    [[nodiscard]] std::string_view check_commit(const raft::Raft& leader);
+    [[nodiscard]] std::string_view check_read(const raft::Raft& leader, const Peer& asker,
+                                              const raft::MsgReadIndexResp& answer);
+    [[nodiscard]] std::string_view check_message(const raft::Raft& sender,
+                                                 const raft::Message& message);
+
+    std::vector<Peer> peers_;
+    // As the server that has applied most knows them.
+    raft::Index newest_applied_;
+    raft::ConfState newest_members_;
+};
+
+}  // namespace drover::sim

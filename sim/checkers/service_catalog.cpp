@@ -1,0 +1,108 @@
+// See catalog_checker.hpp.
+#include "sim/checkers/service_catalog.hpp"
+
+#include <algorithm>
+
+#include "engine/schema/catalog.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/schema/task.pb.h"
+#include "engine/state/catalog.hpp"
+#include "engine/state/features.hpp"
+#include "sim/checkers/stored_job.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+using Instance = schema::ServiceRegistration;
+
+const NodeProcess& machine_of(const World& world, const Instance& instance) {
+    return *std::ranges::find(world.nodes, state::to_uuid(instance.node_id()), &NodeProcess::id);
+}
+
+// A simulated group has at most one service: its own, or that of its only task.
+const schema::Service* service_in(const schema::TaskGroup& group) {
+    if (!group.services().empty()) return &group.services(0);
+    return group.tasks(0).services().empty() ? nullptr : &group.tasks(0).services(0);
+}
+
+std::string why_outlived(const World& world, const state::StateView& view,
+                         const Instance& instance) {
+    const Uuid id = state::to_uuid(instance.alloc_id());
+    const state::AllocationPtr row = view.allocation(id);
+    if (!row || row->terminal()) return "its allocation has ended";
+    const state::NodePtr node = view.node(row->node_id);
+    if (!node || node->status() == "down" || node->status() == "disconnected") {
+        return "its node does not answer";
+    }
+    const NodeProcess::Confirmed& known = machine_of(world, instance).confirmed();
+    if (known.index > view.applied_index() || known.index < instance.create_index()) return {};
+    const bool of_group = !group_named(*row->job, row->body.task_group())->services().empty();
+    if ((of_group ? known.not_ended : known.with_process).contains(id)) return {};
+    return "its agent knew of the task's end when it sent the report of index " +
+           std::to_string(known.index);
+}
+
+std::string difference_of_task(const World& world, const state::StateView& view,
+                               const NodeProcess& node, const NodeProcess::RunningTask& task) {
+    const state::AllocationPtr row = view.allocation(task.key.allocation);
+    if (!row || row->terminal()) return {};
+    const std::string name = "allocation " + row->id.text() + " of " + task.job;
+    if (row->body.restart_wish() != 0) return name + " is in a rolling restart";
+    const schema::Service* const service =
+        service_in(*group_named(*row->job, row->body.task_group()));
+    if (service == nullptr) return {};
+    const auto instances = state::instances_of(view.tables(), row->id);
+    if (instances.empty()) return name + " runs, and the catalogue lacks it";
+    const bool passes = service->checks().empty() || node.answers(row->id, world.now());
+    if (passes == (instances.first().row()->health() == Instance::PASSING)) return {};
+    return name + (passes ? " passes its check" : " fails its check") +
+           ", and the catalogue says otherwise";
+}
+
+}  // namespace
+
+void check_catalog(World& world) {
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr) return;
+    for (const auto& instance : server->view().tables().of<state::Services>().all()) {
+        const std::string why = why_outlived(world, server->view(), *instance);
+        if (!why.empty()) world.fail("catalog", instance->id() + " is registered, but " + why);
+    }
+}
+
+std::string catalog_difference(const World& world, const state::StateView& view) {
+    const bool has_any = std::ranges::any_of(
+        world.scenario.jobs, [](const JobLoad& job) { return job.service || job.rolls; });
+    if (!has_any || view.feature_level() < state::catalog_level) return {};
+    for (const auto& instance : view.tables().of<state::Services>().all()) {
+        if (machine_of(world, *instance).runs_task_of(state::to_uuid(instance->alloc_id())))
+            continue;
+        return instance->id() + " is registered, and its task does not run";
+    }
+    for (const NodeProcess& node : world.nodes) {
+        if (!node.reports_services()) continue;
+        for (const auto& task : node.running_tasks()) {
+            std::string difference = difference_of_task(world, view, node, task);
+            if (!difference.empty()) return difference;
+        }
+    }
+    return {};
+}
+
+std::int64_t service_fact(const World& world, const state::StateView& view, std::string_view name,
+                          const state::JobKey& job) {
+    std::int64_t count = 0;
+    for (const auto& instance : state::instances_of(view.tables(), job)) {
+        if (name != "service.instances" && instance->health() != Instance::PASSING) continue;
+        const Uuid allocation = state::to_uuid(instance->alloc_id());
+        if (name != "service.stale" ||
+            !machine_of(world, *instance).answers(allocation, world.now())) {
+            ++count;
+        }
+    }
+    return count;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,82 @@
+// See bookkeeping.hpp.
+#include "sim/checkers/summaries.hpp"
+
+#include <utility>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+// The event of a drain that reached its deadline says so in its details.
+bool has_just_drained(const schema::Node& node) {
+    if (node.has_drain_strategy() || node.events().empty()) return false;
+    if (node.scheduling_eligibility() != "ineligible") return false;
+    const schema::NodeEvent& last = *node.events().rbegin();
+    return last.message() == "Node drain complete" && last.details().empty();
+}
+
+// System jobs may be exempt, and a node may report a lost allocation as running at any time.
+bool holds_up_drain(const state::AllocationRow& row) {
+    return !row.client_terminal() && !row.job->type().starts_with("sys") &&
+           row.body.alloc_states().empty();
+}
+
+}  // namespace
+
+void check_tracker(World& world, const state::StateView& view, const state::AllocationRow& row) {
+    if (row.body.previous_allocation().empty()) return;
+    if (!world.scenario.cluster.release.empty()) return;  // earlier releases lose some
+    const auto previous = view.allocation(state::to_uuid(row.body.previous_allocation()));
+    if (!previous || previous->body.job_version() != row.body.job_version()) return;
+    if (previous->body.reschedule_tracker().events().empty()) return;
+    if (!row.body.reschedule_tracker().events().empty()) return;
+    world.fail("tracker", "allocation " + row.id.text() + " replaces " + previous->id.text() +
+                              " and has lost its reschedule attempts");
+}
+
+void check_summaries(World& world) {
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr) return;
+    const state::StateView& view = server->view();
+    // Summaries of a cluster that has stood at an earlier level may still count garbage.
+    const auto& cluster = world.scenario.cluster;
+    if (cluster.level != 0 || !cluster.release.empty()) return;
+    for (const auto& job : view.jobs()) {
+        const state::JobKey key{job->namespace_(), job->id()};
+        std::int64_t counted = 0, running = 0;
+        if (const auto summary = view.job_summary(key)) {
+            for (const auto& group : summary->summary()) counted += group.running();
+        }
+        for (const auto& row : view.allocations_of(key)) {
+            if (row->body.job_create_index() != job->create_index()) continue;
+            if (row->client_status == state::ClientStatus::running) ++running;
+        }
+        if (counted == running) continue;
+        world.fail("summary", "the summary of job " + job->id() + " counts " +
+                                  std::to_string(counted) + " running allocations, and it has " +
+                                  std::to_string(running));
+    }
+}
+
+void DrainChecker::look(World& world) {
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr) return;
+    const state::StateView& view = server->view();
+    const std::uint64_t index = view.table_index(state::Table::nodes);
+    if (index <= checked_index_) return;
+    const std::uint64_t checked = std::exchange(checked_index_, index);
+    for (const auto& node : view.nodes()) {
+        if (node->modify_index() <= checked || !has_just_drained(*node)) continue;
+        for (const auto& row : view.allocations_on(state::to_uuid(node->id()))) {
+            if (!holds_up_drain(*row)) continue;
+            world.fail("drained", "the drain of " + node->name() + " is complete, and allocation " +
+                                      row->id.text() + " has not stopped");
+        }
+    }
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,42 @@
+// What a simulated node's host does about a full disk, a job that crashes it, and lost servers.
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/task.pb.h"
+#include "sim/cluster/node_process.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration measure_interval = std::chrono::seconds{10};
+constexpr Duration restart_delay = std::chrono::seconds{1};
+constexpr std::uint64_t disk_bytes = std::uint64_t{100} << 30;
+
+}  // namespace
+
+// Measurements of a disk with space change nothing, so they end soon after the fault.
+void NodeProcess::measure_disk(World& world) {
+    world.after(measure_interval, [number = number_](World& later) {
+        NodeProcess& node = later.nodes[number];
+        const bool is_full = later.now() < node.disk_full_until_;
+        node.tell(later, client::DiskSpaceMeasured{
+                             {{"/var/lib/drover", is_full ? 0 : disk_bytes, disk_bytes, 0, 0}}});
+        if (later.now() < node.disk_full_until_ + measure_interval) node.measure_disk(later);
+    });
+}
+
+// The poison is in the job's text, as a template is. A task that was stripped of all but its
+// driver, and so has no resources either, does no harm.
+bool NodeProcess::crashes_on(World& world, const client::StartTask& effect) {
+    if (!poisoned_jobs_.contains(effect.allocation->job_id()) || !effect.task->has_resources())
+        return false;
+    crashes_.push_back(effect.key.allocation);
+    world.marks.add("node.agent.crashed");
+    world.faults.kill_agent(world, number_, restart_delay);
+    return true;
+}
+
+void NodeProcess::abandon_cluster(World& world) {
+    tell(world, client::AbandonClusterAsked{client::AskId{1}});
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,27 @@
+#include "sim/cluster/node_networks.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "engine/schema/allocation.pb.h"
+
+namespace drover::sim {
+
+std::shared_ptr<const schema::AllocNetworkStatus> NodeNetworks::make(const Uuid& allocation) {
+    const auto is_taken = [this](std::uint32_t host) {
+        return std::ranges::any_of(hosts_, [&](const auto& one) { return one.second == host; });
+    };
+    if (!hosts_.contains(allocation)) {
+        std::uint32_t free = 2;  // the first is the bridge's own
+        while (is_taken(free)) ++free;
+        hosts_.emplace(allocation, free);
+    }
+    const std::uint32_t host = hosts_.at(allocation);
+    auto status = std::make_shared<schema::AllocNetworkStatus>();
+    status->set_interface_name("eth0");
+    status->set_address("172.26." + std::to_string(64 + host / 256) + "." +
+                        std::to_string(host % 256));
+    return status;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,313 @@
+#include "sim/cluster/node_process.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/ensure.hpp"
+#include "engine/base/match.hpp"
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/schema/request.pb.h"
+#include "engine/schema/task.pb.h"
+#include "engine/state/types.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/releases/releases.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration directory_time = std::chrono::milliseconds{1};
+
+// A server without one may be cut off from the others, or removed.
+bool knows_leader(const schema::Response& response) {
+    return !response.has_failure() ||
+           response.failure().code() != static_cast<std::uint32_t>(Errc::no_leader);
+}
+
+}  // namespace
+
+NodeProcess::NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Node> node,
+                         const Prng& root)
+    : number_{number},
+      node_{std::move(node)},
+      id_{state::to_uuid(node_->id())},
+      pool_{node_->node_pool()},
+      prng_{root.stream("node", number)} {}
+
+const std::string& NodeProcess::datacenter() const { return node_->datacenter(); }
+
+std::string NodeProcess::rack() const {
+    for (const auto& pair : node_->meta()) {
+        if (pair.key() == "rack") return pair.value();
+    }
+    return {};
+}
+
+Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
+    client::Config config;
+    config.node = node_;
+    config.alloc_dir = "/var/lib/drover/alloc";
+    config.runs_checks = true;
+    config.crashes = crashes_;
+    has_services_ = std::ranges::any_of(world.scenario.jobs,
+                                        [](const JobLoad& job) { return job.service.has_value(); });
+    std::vector<std::pair<std::string, std::string>> durable;
+    for (const auto& [key, value] : durable_) durable.emplace_back(key, *value);
+    if (release_.empty()) {
+        return client::Client::restore(config, std::move(durable), world.now(),
+                                       prng_.stream("agent", agent_incarnation_))
+            .map([](client::Client engine) { return Engine{std::move(engine)}; });
+    }
+    const auto table = Releases::all().find(release_);
+    if (!table) return tl::unexpected{table.error()};
+    return ReleasedClient::create(**table, config, durable, world.now(),
+                                  prng_.stream("agent", agent_incarnation_).next())
+        .map([](ReleasedClient engine) { return Engine{std::move(engine)}; });
+}
+
+void NodeProcess::start(World& world) {
+    if (agent_runs()) return;
+    lost_ = false;
+    auto engine = make_engine(world);
+    if (!engine) {
+        world.fail("recovery",
+                   "node " + std::to_string(number_ + 1) + ": " + engine.error().message);
+        return;
+    }
+    engine_.emplace(std::move(*engine));
+    ++agent_incarnation_;
+    world.census.add_agents(release_, 1);
+    wake_at_.reset();
+    server_ = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
+    world.trace.event(world.now(), "node.started", number_ + 1, agent_incarnation_);
+    step(world, {});
+}
+
+void NodeProcess::kill_agent(World& world) {
+    if (!agent_runs()) return;
+    engine_.reset();
+    world.census.add_agents(release_, -1);
+    data_.fetching.clear();
+    waiting_.clear();
+    ++agent_incarnation_;
+    world.marks.add("node.agent.killed");
+    world.trace.event(world.now(), "node.agent.killed", number_ + 1, agent_incarnation_);
+    world.requests.asker_crashed(world, world.endpoint_of_node(number_));
+}
+
+void NodeProcess::move(World& world) {
+    auto node = std::make_shared<schema::Node>(*node_);
+    node->set_http_addr("10.1." + std::to_string(++moves_) + "." + std::to_string(number_ + 1) +
+                        ":4646");
+    node_ = std::move(node);
+    world.marks.add("node.moved");
+    world.trace.event(world.now(), "node.moved", number_ + 1, moves_);
+    if (!agent_runs()) return;
+    world.requests.asker_moved(world, world.endpoint_of_node(number_));
+    tell(world, client::NodeChanged{node_});
+}
+
+void NodeProcess::lose(World& world) {
+    if (lost_) return;
+    kill_agent(world);
+    lost_ = true;
+    ++machine_incarnation_;
+    for (const auto& [key, task] : tasks_) {
+        if (task.running) world.census.add_tasks(task.job, -1);
+    }
+    tasks_.clear();
+    networks_.clear();
+    running_ = 0;
+    world.marks.add("node.lost");
+    world.trace.event(world.now(), "node.lost", number_ + 1, machine_incarnation_);
+}
+
+std::vector<client::AllocationSummary> NodeProcess::allocations() const {
+    const client::Client* const today = engine_->today();
+    return today != nullptr ? today->allocations() : engine_->released()->allocations();
+}
+
+std::vector<NodeProcess::RunningTask> NodeProcess::running_tasks() const {
+    std::vector<RunningTask> list;
+    for (const auto& [key, task] : tasks_) {
+        if (task.running) list.push_back({key, task.job, task.number});
+    }
+    return list;
+}
+
+std::optional<client::TaskKey> NodeProcess::other_attempt_at(const client::TaskKey& key) const {
+    const auto first = tasks_.lower_bound({key.allocation, key.task, 0});
+    for (auto next = first; next != tasks_.end(); ++next) {
+        const client::TaskKey& other = next->first;
+        if (other.allocation != key.allocation || other.task != key.task) break;
+        if (next->second.running && other != key) return other;
+    }
+    return std::nullopt;
+}
+
+void NodeProcess::tell_later(World& world, Duration delay, client::Input input) {
+    world.after(delay, [number = number_, agent = agent_incarnation_,
+                        input = std::move(input)](World& later) {
+        NodeProcess& node = later.nodes[number];
+        if (node.agent_incarnation_ == agent) node.tell(later, input);
+    });
+}
+
+void NodeProcess::tell(World& world, client::Input input) {
+    if (!agent_runs()) return;
+    waiting_.push_back(std::move(input));
+    if (!engine_.in_step()) step(world, std::exchange(waiting_, {}));
+}
+
+void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
+    const Duration takes = world.scenario.world.step + world.swarm.step_delay(prng_);
+    if (takes == Duration{}) {
+        return finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
+    }
+    engine_.begin_step(world.background, world.now(), world.wall(), std::move(inputs));
+    world.after(takes, [number = number_, agent = agent_incarnation_](World& later) {
+        NodeProcess& node = later.nodes[number];
+        if (node.agent_incarnation_ == agent) node.finish_step(later, node.engine_.end_step());
+    });
+}
+
+void NodeProcess::finish_step(World& world, std::vector<client::Effect> effects) {
+    for (auto& effect : effects) {
+        carry_out(world, effect);
+        if (!agent_runs()) return;  // it has crashed on this one
+    }
+    if (waiting_.empty()) return wake_later(world);
+    step(world, std::exchange(waiting_, {}));
+}
+
+void NodeProcess::wake_later(World& world) {
+    const auto deadline = engine_->next_deadline();
+    if (!deadline || (wake_at_ && *wake_at_ <= *deadline && *wake_at_ > world.now())) return;
+    const Instant when = std::max(*deadline, world.now());
+    wake_at_ = when;
+    world.at(when, [number = number_, agent = agent_incarnation_, when](World& later) {
+        NodeProcess& node = later.nodes[number];
+        if (node.agent_incarnation_ != agent || node.wake_at_ != when) return;
+        node.wake_at_.reset();
+        node.tell(later, client::TimePassed{});
+    });
+}
+
+void NodeProcess::carry_out(World& world, client::Effect& effect) {
+    std::visit(
+        Match{[&](client::SendRequest& one) { send_request(world, one); },
+              [&](client::WriteState& one) { write_state(world, one); },
+              [&](client::PrepareGround& one) { prepare_ground(world, one); },
+              [&](client::EndNetwork& one) { end_network(world, one.allocation); },
+              [&](client::DestroyGround& one) {
+                  world.backups.check_removal(world, one.allocation);
+                  end_network(world, one.allocation);
+                  forget_data(one.allocation);
+              },
+              [&](client::FetchData& one) { fetch_data(world, one); },
+              [&](client::AbandonData& one) { data_.fetching.erase(one.allocation); },
+              [&](client::StartTask& one) {
+                  if (!crashes_on(world, one)) start_task(world, one);
+              },
+              [&](client::RecoverTask& one) { recover_task(world, one); },
+              [&](client::StopTask& one) { stop_task(world, one); },
+              [&](client::DestroyTask& one) {
+                  destroyed_at_[one.key] = world.now();
+                  const auto task = tasks_.find(one.key);
+                  if (task == tasks_.end()) return;
+                  if (task->second.running) {
+                      --running_;
+                      world.census.add_tasks(task->second.job, -1);
+                  }
+                  tasks_.erase(task);
+              },
+              [&](client::RunProbe& one) { run_probe(world, one); },
+              [](client::AnnounceServices&) {},  // no Consul is simulated
+              // Nobody in a scenario asks for these.
+              [](client::SignalTasks&) {}, [](client::RunScripts&) {}, [](client::Answer&) {},
+              [&](client::Report& one) {
+                  world.trace.remark(world.now(), "node.report", number_ + 1, one.text);
+              }},
+        effect);
+}
+
+void NodeProcess::send_request(World& world, const client::SendRequest& effect) {
+    const bool has_owner = effect.request->register_node().has_owner();
+    world.requests.ask(
+        world, world.endpoint_of_node(number_), server_, effect.request,
+        Duration{effect.request->timeout_ns()},
+        [number = number_, agent = agent_incarnation_, ticket = effect.ticket, asked = server_,
+         known = known_with(*effect.request), has_owner](World& later, const Answer& answer) {
+            NodeProcess& node = later.nodes[number];
+            if (node.agent_incarnation_ != agent) return;
+            // The next question goes to another server.
+            if (node.server_ == asked && !(answer.response && knows_leader(*answer.response))) {
+                node.server_ = static_cast<std::uint32_t>((asked + 1) % later.servers.size());
+            }
+            if (answer.response) {
+                const auto code = static_cast<Errc>(answer.response->failure().code());
+                if (has_owner && code == Errc::conflict) later.marks.add("node.unknown_cluster");
+                if (known && !answer.response->has_failure()) {
+                    node.confirmed_ = *known;
+                    node.confirmed_.index = answer.response->index();
+                }
+                node.tell(later, client::ResponseReceived{ticket, answer.response});
+                return;
+            }
+            node.tell(later, client::RequestFailed{
+                                 ticket, answer.never_sent ? "connection refused" : "no answer"});
+        });
+}
+
+void NodeProcess::write_state(World& world, client::WriteState& effect) {
+    if (world.now() < disk_full_until_) {
+        return tell_later(world, Duration{},
+                          client::StateWriteFailed{effect.write, "no space left on device"});
+    }
+    const Duration delay = world.scenario.world.disk.fsync.draw(prng_);
+    if (killed_in_write_) die_within(world, delay);
+    world.after(delay, [number = number_, agent = agent_incarnation_,
+                        effect = std::move(effect)](World& later) mutable {
+        NodeProcess& node = later.nodes[number];
+        if (node.agent_incarnation_ != agent) return;  // lost: it was not synced yet
+        for (auto& [key, value] : effect.changes) {
+            if (value) {
+                node.durable_[key] = std::move(value);
+            } else {
+                node.durable_.erase(key);
+            }
+        }
+        node.tell(later, client::StateWritten{effect.write});
+    });
+}
+
+void NodeProcess::die_within(World& world, Duration span) {
+    const Duration restart_after = *std::exchange(killed_in_write_, std::nullopt);
+    const Duration when = prng_.between(Duration{}, span);
+    world.after(when, [number = number_, agent = agent_incarnation_, restart_after](World& later) {
+        if (later.nodes[number].agent_incarnation_ != agent) return;
+        later.faults.kill_agent(later, number, restart_after);
+    });
+}
+
+void NodeProcess::prepare_ground(World& world, const client::PrepareGround& effect) {
+    take_over_data(world, effect);
+    client::GroundPrepared done{effect.allocation};
+    if (effect.network && effect.network->mode() == "bridge") {
+        if (world.scenario.world.tasks.network_failure.happens(prng_)) {
+            world.marks.add("task.network.failed");
+            tell_later(world, directory_time,
+                       client::GroundFailed{effect.allocation, "the simulated network failed"});
+            return;
+        }
+        if (!networks_.stands(effect.allocation)) world.marks.add("task.network.made");
+        done.network = networks_.make(effect.allocation);
+    }
+    tell_later(world, directory_time, std::move(done));
+}
+
+void NodeProcess::end_network(World& world, const Uuid& allocation) {
+    if (networks_.end(allocation)) world.marks.add("task.network.ended");
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,210 @@
+// One simulated machine that runs tasks: the node agent's engine, its durable state, and a driver
+// whose tasks are entries in a table. Tasks belong to the machine: they outlive the agent's
+// process, and die with the machine.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "engine/base/prng.hpp"
+#include "engine/client/client.hpp"
+#include "sim/cluster/node_networks.hpp"
+#include "sim/cluster/requests.hpp"
+#include "sim/kernel/engine_slot.hpp"
+#include "sim/releases/either_engine.hpp"
+#include "sim/releases/released_client.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace drover::schema {
+class Allocation;
+class Node;
+}  // namespace drover::schema
+
+namespace drover::sim {
+
+class World;
+
+class NodeProcess {
+public:
+    NodeProcess(std::uint32_t number, std::shared_ptr<const schema::Node> node, const Prng& root);
+
+    void start(World& world);
+    // From its next start on; empty: today's, whose engine is linked in.
+    void configure_release(const std::string& release) { release_ = release; }
+    // The agent's process ends at once; its tasks go on.
+    void kill_agent(World& world);
+    // From now on, or from its next start on, the machine has another address.
+    void move(World& world);
+    // The agent's process ends while it writes what it is to write next.
+    void kill_agent_in_next_write(Duration restart_after) { killed_in_write_ = restart_after; }
+    // For so long the container engine answers nothing; its tasks go on.
+    void restart_engine(World& world, Duration away);
+    // For so long nothing can be written.
+    void fill_disk(World& world, Duration lasting);
+    // Restarts the job's tasks here, each after a random part of the splay or in its turn. After a
+    // `broken` change, and until the next one, the job's tasks that start here fail their checks.
+    void change_templates(World& world, const std::string& job, Duration splay,
+                          bool broken = false);
+    // For so long every probe fails.
+    void fail_checks(World& world, Duration lasting);
+    void abandon_cluster(World& world);
+    // From now on the agent crashes whenever it sets up a task of the job.
+    void poison(const std::string& job) { poisoned_jobs_.insert(job); }
+    // The machine is gone with all its tasks; its disk stays.
+    void lose(World& world);
+
+    [[nodiscard]] bool agent_runs() const { return engine_.has_value(); }
+    [[nodiscard]] bool lost() const { return lost_; }
+    [[nodiscard]] const std::string& pool() const { return pool_; }
+    [[nodiscard]] const std::string& datacenter() const;
+    [[nodiscard]] std::string rack() const;  // empty: it does not say
+    [[nodiscard]] const Uuid& id() const { return id_; }
+    // Of an agent that runs.
+    [[nodiscard]] std::vector<client::AllocationSummary> allocations() const;
+
+    struct RunningTask {
+        client::TaskKey key;
+        std::string job;
+        std::uint64_t started_number{};  // tells this process from every other of the run
+    };
+    [[nodiscard]] std::vector<RunningTask> running_tasks() const;
+    // Whether a task of the allocation runs, and would pass its check now.
+    [[nodiscard]] bool answers(const Uuid& allocation, Instant now) const;
+    [[nodiscard]] bool runs_task_of(const Uuid& allocation) const;
+    // Whether a task of the allocation has ever ended here by itself with exit code 0.
+    [[nodiscard]] bool has_exited_with_zero(const Uuid& allocation) const {
+        return exited_with_zero_.contains(allocation);
+    }
+    [[nodiscard]] bool reports_services() const;  // its release has the catalogue
+    // What the agent knew when it sent the latest report that the servers have taken.
+    struct Confirmed {
+        std::uint64_t index{};
+        std::set<Uuid> with_process;
+        std::set<Uuid> not_ended;
+    };
+    [[nodiscard]] const Confirmed& confirmed() const { return confirmed_; }
+    // Another attempt at the same task that still runs.
+    [[nodiscard]] std::optional<client::TaskKey> other_attempt_at(const client::TaskKey& key) const;
+    [[nodiscard]] std::size_t running_task_count() const { return running_; }
+    // Ever, on this machine.
+    [[nodiscard]] std::uint64_t started_task_count() const { return next_task_ - 1; }
+
+private:
+    using Engine = EitherEngine<client::Client, ReleasedClient>;
+    [[nodiscard]] Result<Engine> make_engine(World& world);
+    struct Task {
+        std::string job;
+        bool running{true};
+        client::ExitStatus status;
+        std::uint64_t number{};
+        Instant ready_at{};
+        Instant hangs_at{Instant::max()};
+    };
+    [[nodiscard]] const Task* running_task_of(const Uuid& allocation) const;
+    void run_probe(World& world, const client::RunProbe& effect);
+    [[nodiscard]] std::optional<Confirmed> known_with(const schema::Request& request) const;
+    void tell(World& world, client::Input input);
+    void tell_later(World& world, Duration delay, client::Input input);
+    void step(World& world, std::vector<client::Input> inputs);
+    void finish_step(World& world, std::vector<client::Effect> effects);
+    void carry_out(World& world, client::Effect& effect);
+    void wake_later(World& world);
+    void send_request(World& world, const client::SendRequest& effect);
+    void write_state(World& world, client::WriteState& effect);
+    void measure_disk(World& world);
+    // True if the agent has crashed on it.
+    [[nodiscard]] bool crashes_on(World& world, const client::StartTask& effect);
+    void die_within(World& world, Duration span);
+    // What is left to know of a StartTask while the driver is at it: no environment of kilobytes.
+    struct Order {
+        client::TaskKey key;
+        std::shared_ptr<const schema::Allocation> allocation;
+        std::string driver;
+        std::optional<std::pair<Duration, int>> end;  // that its environment asks for
+        bool keeps_data{};
+        Instant asked_at{};
+        Duration ready_after{};
+        std::optional<Duration> hangs_after{};
+    };
+    // Data that come from another node.
+    struct Fetch {
+        client::FetchData effect;
+        std::uint32_t from{};
+        std::uint64_t agent{};  // there, which must not die meanwhile
+        std::uint64_t number{};
+        Instant end;
+        std::uint64_t bytes{};
+    };
+    void fetch_data(World& world, const client::FetchData& effect);
+    void fetch_on(World& world, Fetch fetch);
+    void look_at(World& world, Fetch fetch);
+    void take_over_data(World& world, const client::PrepareGround& effect);
+    void keep_data(World& world, const schema::Allocation& allocation, const Uuid& id);
+    void forget_data(const Uuid& allocation);
+    void prepare_ground(World& world, const client::PrepareGround& effect);
+    void end_network(World& world, const Uuid& allocation);
+    void start_task(World& world, const client::StartTask& effect);
+    [[nodiscard]] Duration time_to_pull(World& world, const client::StartTask& effect);
+    void start_pulled_task(World& world, const client::StartTask& effect);
+    bool ask_again_later(World& world, std::function<void(World&, NodeProcess&)> ask);
+    void task_starts(World& world, const Order& order);
+    void end_earlier_attempt(World& world, const client::TaskKey& key);
+    void reap(World& world);
+    void reap_later(World& world);
+    void recover_task(World& world, const client::RecoverTask& effect);
+    void stop_task(World& world, const client::StopTask& effect);
+    void task_ends(World& world, const client::TaskKey& key, std::uint64_t number,
+                   client::ExitStatus status);
+    // When this task will end by itself, and how; none for one that runs until it is stopped.
+    std::optional<std::pair<Duration, int>> own_end(World& world, const Order& order);
+
+    std::uint32_t number_;
+    std::shared_ptr<const schema::Node> node_;
+    Uuid id_;
+    std::string pool_;
+    Prng prng_;
+    std::map<std::string, client::StoredBytes> durable_;
+    std::string release_;
+    EngineSlot<Engine, client::Input, client::Effect> engine_;
+    std::vector<client::Input> waiting_;  // for the end of a step, in the order of arrival
+    std::uint64_t agent_incarnation_{0};
+    std::uint64_t machine_incarnation_{0};
+    std::uint32_t moves_{0};
+    bool lost_{};
+    std::optional<Duration> killed_in_write_;  // and how much later it comes back
+    std::optional<Instant> wake_at_;
+    std::uint32_t server_{0};  // the one that it turns to
+    std::map<client::TaskKey, Task> tasks_;
+    std::map<client::TaskKey, Instant> destroyed_at_;
+    std::set<client::TaskKey> failed_starts_;
+    std::set<Uuid> exited_with_zero_;
+    std::uint64_t next_task_{1};
+    std::size_t running_{0};
+    std::map<std::string, Instant> images_;  // by job, and when each is there
+    Instant engine_away_until_{};
+    bool engine_restarted_{};  // ever
+    Instant disk_full_until_{};
+    std::set<std::string> poisoned_jobs_;
+    std::vector<Uuid> crashes_;  // the host's crash log
+    Instant checks_fail_until_{};
+    std::set<std::string> broken_templates_;  // by job
+    bool has_services_{};                     // some job of the scenario
+    Confirmed confirmed_;
+    NodeNetworks networks_;
+    // By allocation.
+    struct {
+        std::map<Uuid, std::uint64_t> kept;
+        std::map<Uuid, std::uint64_t> arrived;   // whole, for one that has not begun
+        std::map<Uuid, std::uint64_t> fetching;  // and by which fetching
+    } data_;
+    std::uint64_t next_fetch_{0};
+};
+
+}  // namespace drover::sim

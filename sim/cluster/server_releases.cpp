@@ -1,0 +1,145 @@
+// What a simulated server is while it runs the engine of another release, and how judges see it
+// whatever it runs. See server_process.hpp.
+#include <utility>
+
+#include "engine/schema/server.pb.h"
+#include "engine/state/features.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/releases/releases.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr const char* version_path = "server/raft/version";
+
+// Agents say of each other what the join handshake says; levels they tell themselves.
+server::ServerInfoPtr without_levels(const schema::ServerInfo& info) {
+    auto told = std::make_shared<schema::ServerInfo>(info);
+    told->clear_level_min();
+    told->clear_level_max();
+    return told;
+}
+
+}  // namespace
+
+void ServerProcess::configure_release(const std::string& release) {
+    release_ = release;
+    level_ = release.empty() ? state::newest_level : level_of_release(release);
+}
+
+std::optional<ServerProcess::Engine> ServerProcess::released_engine(World& world) {
+    const auto table = Releases::all().find(release_);
+    if (!table) {
+        refuse_start(world, table.error());
+        return std::nullopt;
+    }
+    server::Config config = configuration(world);
+    config.self = without_levels(*config.self);
+    for (auto& one : config.bootstrap) one = without_levels(*one);
+    ReleasedDisk found{{disk_.records().begin(), disk_.records().end()},
+                       disk_.snapshot() ? disk_.snapshot()->data : nullptr,
+                       version_file_,
+                       version_path};
+    ReleasedRepair repair;
+    auto engine = ReleasedServer::create(**table, config, found, world.now(), prng_.next(), repair);
+    if (!engine) {
+        const bool of_protocol = engine.error().message.find(version_path) != std::string::npos;
+        if (!of_protocol) {
+            refuse_start(world, engine.error());
+        } else {
+            world.marks.add("server.refused.downgrade");
+            world.trace.event(world.now(), "server.refused", number_ + 1, raft_protocol_);
+        }
+        return std::nullopt;
+    }
+    disk_.change(std::move(repair.changes));
+    if (repair.version_file) version_file_ = std::move(repair.version_file);
+    shadow_.emplace();
+    return Engine{std::move(*engine)};
+}
+
+void ServerProcess::follow_released(World& world, const ReleasedServer& engine) {
+    const std::string name = "server " + std::to_string(number_ + 1) + " (" + release_ + "): ";
+    if (!engine.trouble().empty()) return world.fail("releases", name + engine.trouble());
+    const std::uint64_t applied = engine.raft().applied_index();
+    const auto followed = shadow_->follow(
+        applied, {[this](raft::Index index) { return disk_.entry(index); },
+                  [this]() -> std::optional<raft::Snapshot> {
+                      return disk_.snapshot() ? std::optional{*disk_.snapshot()} : std::nullopt;
+                  }});
+    if (!followed) return world.fail("releases", name + followed.error().message);
+    if (const std::string digest = shadow_->view().digest().text();
+        digest != engine.raft().digest()) {
+        world.fail("digest", name + "at index " + std::to_string(applied) + " it has the digest " +
+                                 engine.raft().digest() + ", and today's release " + digest);
+    }
+}
+
+void ServerProcess::begin_on_disk(const raft::WriteLog& write) {
+    const ReleasedServer* const other = engine_->released();
+    if (other == nullptr) return disk_.begin(write);
+    disk_.begin(write.write, other->write().changes, other->write().snapshot);
+}
+
+// ---- for judges
+
+bool ServerProcess::leads() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->leads() : engine_->released()->leads();
+}
+
+bool ServerProcess::is_elected() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->raft().leads()
+                            : engine_->released()->raft().role() == "leader";
+}
+
+raft::Term ServerProcess::term() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->raft().term() : raft::Term{engine_->released()->raft().term()};
+}
+
+raft::Index ServerProcess::commit_index() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->raft().commit_index()
+                            : raft::Index{engine_->released()->raft().commit_index()};
+}
+
+raft::Index ServerProcess::first_index() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->raft().first_index()
+                            : raft::Index{engine_->released()->raft().first_index()};
+}
+
+raft::Index ServerProcess::last_index() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->raft().last_index()
+                            : raft::Index{engine_->released()->raft().last_index()};
+}
+
+const control::Leader* ServerProcess::leader_work() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->leader_work() : nullptr;
+}
+
+std::optional<raft::Term> ServerProcess::term_at(raft::Index index) const {
+    const ReleasedServer* const other = engine_->released();
+    if (other == nullptr) return engine_->today()->raft().term_at(index);
+    for (const raft::Entry& entry : other->written()) {
+        if (entry.index == index) return entry.term;
+    }
+    const auto entry = disk_.entry(index);
+    return entry ? std::optional{entry->term} : std::nullopt;
+}
+
+const raft::ConfState& ServerProcess::conf() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->raft().conf() : shadow_->conf();
+}
+
+const state::StateView& ServerProcess::view() const {
+    const server::Server* const today = engine_->today();
+    return today != nullptr ? today->view() : shadow_->view();
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,468 @@
+#include "sim/cluster/world.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "engine/base/release.hpp"
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/deployment.pb.h"
+#include "engine/schema/evaluation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
+#include "engine/schema/scaling.pb.h"
+#include "engine/schema/server.pb.h"
+#include "engine/schema/task.pb.h"
+#include "engine/schema/value.pb.h"
+#include "engine/state/children.hpp"
+#include "engine/state/features.hpp"
+#include "engine/state/names.hpp"
+#include "engine/state/view.hpp"
+#include "sim/checkers/service_catalog.hpp"
+#include "sim/workloads/job_builder.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr std::uint32_t core_mhz = 1000;
+
+server::ServerInfoPtr make_server(const Scenario& scenario, Prng& prng, std::uint32_t number) {
+    auto info = std::make_shared<schema::ServerInfo>();
+    info->set_raft_id(number + 1ULL);
+    info->set_id(Uuid::mint(first_wall_time, prng).raw());
+    info->set_name("server-" + std::to_string(number + 1) + ".global");
+    info->set_address(first_address(number));
+    info->set_region("global");
+    info->set_datacenter("dc1");
+    info->set_release(std::string{own_release});
+    info->set_raft_protocol(scenario.cluster.raft_protocol);
+    info->set_schedulers(scenario.cluster.knobs.schedulers.value_or(1));
+    info->set_level_max(scenario.cluster.level != 0 ? scenario.cluster.level : state::newest_level);
+    return info;
+}
+
+void set_pair(schema::Node& node, const std::string& key, const std::string& value) {
+    auto* const pair = node.add_attributes();
+    pair->set_key(key);
+    pair->set_value(value);
+}
+
+std::string slot_address(std::uint32_t slot) {
+    return "0000:" + std::to_string(10 + slot) + ":00.0";
+}
+
+void add_devices(schema::Node& node, const NodeClass& nodes) {
+    if (nodes.devices + nodes.sick_devices == 0) return;
+    auto& devices = *node.mutable_node_resources()->add_devices();
+    const auto vendor_end = nodes.device.find('/');
+    const auto type_end = nodes.device.find('/', vendor_end + 1);
+    devices.set_vendor(nodes.device.substr(0, vendor_end));
+    devices.set_type(nodes.device.substr(vendor_end + 1, type_end - vendor_end - 1));
+    devices.set_name(nodes.device.substr(type_end + 1));
+    // Alike on all nodes, as slots of a bus are: an id is only unique on its own node.
+    for (std::uint32_t i = 0; i < nodes.devices + nodes.sick_devices; ++i) {
+        auto& instance = *devices.add_instances();
+        instance.set_id("slot-" + std::to_string(i));
+        instance.set_healthy(i >= nodes.sick_devices);
+        if (nodes.memory_nodes > 0) instance.mutable_locality()->set_pci_bus_id(slot_address(i));
+    }
+}
+
+void add_cores(schema::Node& node, const NodeClass& nodes) {
+    if (nodes.memory_nodes == 0) return;
+    auto& cpu = *node.mutable_node_resources()->mutable_cpu();
+    auto& reserved = *node.mutable_reserved_resources()->mutable_cpu();
+    auto& topology = *node.mutable_node_resources()->mutable_processors()->mutable_topology();
+    for (std::uint32_t i = 0; i < nodes.memory_nodes; ++i) topology.add_nodes(i);
+    const auto count = static_cast<std::uint32_t>(nodes.cpu_mhz / core_mhz);
+    cpu.set_total_cpu_cores(count);
+    for (std::uint32_t id = 0; id < count; ++id) {
+        auto& core = *topology.add_cores();
+        core.set_id(id);
+        core.set_node_id(id * nodes.memory_nodes / count);
+        core.set_base_speed(core_mhz);
+        core.set_disable(id < nodes.system_cores);
+        if (core.disable()) {
+            reserved.add_reserved_cpu_cores(id);
+        } else {
+            cpu.add_reservable_cpu_cores(id);
+        }
+    }
+    reserved.set_cpu_shares(std::uint64_t{core_mhz} *
+                            static_cast<std::uint64_t>(reserved.reserved_cpu_cores_size()));
+    // Slots are dealt out in turn.
+    for (std::uint32_t i = 0; i < nodes.memory_nodes; ++i) {
+        std::string addresses;
+        for (std::uint32_t slot = i; slot < nodes.devices + nodes.sick_devices;
+             slot += nodes.memory_nodes) {
+            addresses += (addresses.empty() ? "" : ",") + slot_address(slot);
+        }
+        set_pair(node, "unique.numa.node" + std::to_string(i) + ".devices", addresses);
+    }
+}
+
+void add_bridge(schema::Node& node, const NodeClass& nodes) {
+    if (!nodes.bridge) return;
+    node.mutable_node_resources()->add_node_networks()->set_mode("bridge");
+    for (const std::string plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
+        set_pair(node, "plugins.cni.version." + plugin, "1.1.1");
+}
+
+// `number` counts all nodes, `of_class` those of its class.
+std::shared_ptr<const schema::Node> make_node(const NodeClass& nodes, Prng& prng,
+                                              std::uint32_t number, std::uint32_t of_class) {
+    auto node = std::make_shared<schema::Node>();
+    node->set_id(Uuid::mint(first_wall_time, prng).raw());
+    node->set_secret_id(Uuid::mint(first_wall_time, prng).text());
+    node->set_name("node-" + std::to_string(number + 1));
+    node->set_datacenter(nodes.datacenter);
+    node->set_node_pool(nodes.pool);
+    node->set_node_class(nodes.kind);
+    if (nodes.racks > 0) {
+        auto* const rack = node->add_meta();
+        rack->set_key("rack");
+        rack->set_value(rack_name(of_class % nodes.racks + 1));
+    }
+    node->set_scheduling_eligibility("eligible");
+    node->set_status("initializing");
+    set_pair(*node, "driver.mock_driver", "1");  // attributes are sorted by key
+    set_pair(*node, "kernel.name", "linux");
+    if (nodes.memory_nodes > 0) set_pair(*node, "nomad.version", "1.10.5");
+    auto* const driver = node->add_drivers();
+    driver->set_name("mock_driver");
+    driver->set_detected(true);
+    driver->set_healthy(true);
+    node->mutable_node_resources()->mutable_cpu()->set_cpu_shares(nodes.cpu_mhz);
+    node->mutable_node_resources()->mutable_memory()->set_memory_mb(nodes.memory_mib);
+    node->mutable_node_resources()->mutable_disk()->set_disk_mb(100 * 1024);
+    node->mutable_node_resources()->set_min_dynamic_port(20000);
+    node->mutable_node_resources()->set_max_dynamic_port(32000);
+    add_devices(*node, nodes);
+    add_bridge(*node, nodes);
+    add_cores(*node, nodes);
+    return node;
+}
+
+std::optional<std::uint64_t> number_of(std::string_view text) {
+    std::uint64_t number = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+    return number;
+}
+
+// Evaluations that wait until there is room for what they could not place.
+std::int64_t count_blocked(const state::StateView& view, const state::JobKey& job) {
+    std::int64_t count = 0;
+    for (const auto& evaluation : view.evaluations_of(job)) {
+        if (evaluation->status() == "blocked") ++count;
+    }
+    return count;
+}
+
+bool was_unknown(const state::AllocationRow& row) {
+    const auto states = row.body.alloc_states();
+    return std::any_of(states.begin(), states.end(),
+                       [](const auto& one) { return one.value() == "unknown"; });
+}
+
+// Those run that were cut off once.
+std::int64_t count_returned(const state::StateView& view, const state::JobKey& job) {
+    std::int64_t count = 0;
+    for (const auto& row : view.allocations_of(job)) {
+        const bool runs = !row->terminal() && row->client_status == state::ClientStatus::running;
+        if (runs && was_unknown(*row)) ++count;
+    }
+    return count;
+}
+
+std::int64_t count_allocations(const state::StateView& view, const state::JobKey& job,
+                               std::string_view status) {
+    std::int64_t count = 0;
+    for (const auto& row : view.allocations_of(job)) {
+        const bool counts =
+            status == "running" || status == "pending" ? !row->server_terminal() : true;
+        if (status == "total" || (counts && row->body.client_status() == status)) ++count;
+    }
+    return count;
+}
+
+// Running, and of the job's newest version or of an older one.
+std::int64_t count_by_version(const state::StateView& view, const state::JobKey& key,
+                              bool current) {
+    const auto newest = view.job(key);
+    std::int64_t count = 0;
+    for (const auto& row : view.allocations_of(key)) {
+        const bool runs =
+            !row->server_terminal() && row->client_status == state::ClientStatus::running;
+        const bool is_newest = newest && row->body.job_version() == newest->version();
+        if (runs && is_newest == current) ++count;
+    }
+    return count;
+}
+
+std::int64_t count_scaling_events(const state::StateView& view, const state::JobKey& job) {
+    const auto noted = view.scaling_events(job);
+    std::int64_t count = 0;
+    if (noted) {
+        for (const auto& group : noted->groups()) count += group.events_size();
+    }
+    return count;
+}
+
+// Of a job as it stands: its version, the revision of the load that it is, how many stable versions
+// are kept.
+std::int64_t job_fact(const state::StateView& view, std::string_view name,
+                      const state::JobKey& key) {
+    const auto newest = view.job(key);
+    if (!newest) return 0;
+    if (name == "job.version") return static_cast<std::int64_t>(newest->version());
+    if (name == "job.scaling_events") return count_scaling_events(view, key);
+    if (name != "job.stable") return static_cast<std::int64_t>(revision_of(*newest));
+    std::int64_t stable = 0;
+    for (const auto& one : view.job_versions(key)) stable += one->stable() ? 1 : 0;
+    return stable;
+}
+
+// Jobs that were made from it, of any status or of one.
+std::int64_t count_children(const state::StateView& view, std::string_view name,
+                            const state::JobKey& job) {
+    constexpr std::string_view prefix = "job.children";
+    const auto children = state::children_of(view.tables(), job);
+    if (name == prefix) return static_cast<std::int64_t>(children.size());
+    const std::string_view status = name.substr(prefix.size() + 1);
+    return std::count_if(children.begin(), children.end(),
+                         [&](const state::JobPtr& child) { return child->status() == status; });
+}
+
+}  // namespace
+
+std::string first_address(std::uint32_t server) {
+    return "10.0.0." + std::to_string(server + 1) + ":4647";
+}
+
+World::World(const Scenario& told, std::uint64_t seed, Trace written, Background& threads)
+    : scenario{told},
+      background{threads},
+      trace{written},
+      network{Prng{seed}, told.world.servers, told.world.clients, told.cluster.servers},
+      workload{told, Prng{seed}},
+      readers{told, Prng{seed}},
+      subscribers{told, Prng{seed}},
+      token_holders{told, Prng{seed}},
+      lock_holders{told, Prng{seed}},
+      members{Prng{seed}},
+      drains{Prng{seed}},
+      rollouts{Prng{seed}},
+      faults{told, Prng{seed}},
+      swarm{told, Prng{seed}},
+      root_{seed} {
+    network.set_far(told.world.far);
+    Prng identities = root_.stream("identities");
+    std::vector<server::ServerInfoPtr> infos;
+    for (std::uint32_t i = 0; i < told.cluster.servers; ++i)
+        infos.push_back(make_server(told, identities, i));
+    for (std::uint32_t i = 0; i < infos.size(); ++i)
+        servers.emplace_back(i, infos[i], infos, root_);
+    for (auto& server : servers) {
+        if (!told.cluster.release.empty()) server.configure_release(told.cluster.release);
+    }
+    for (const auto& nodes_told : told.cluster.nodes) {
+        for (std::uint32_t i = 0; i < nodes_told.count; ++i) {
+            const auto number = static_cast<std::uint32_t>(nodes.size());
+            nodes.emplace_back(number, make_node(nodes_told, identities, number, i), root_);
+            nodes.back().configure_release(nodes_told.release);
+        }
+    }
+}
+
+state::JobKey World::key_of(std::string_view job) const {
+    const auto is_meant = [&](const JobLoad& load) {
+        return job.starts_with(load.id) &&
+               (job.size() == load.id.size() || job[load.id.size()] == '/');
+    };
+    const auto load = std::ranges::find_if(scenario.jobs, is_meant);
+    return {load == scenario.jobs.end() ? "default" : load->namespace_, std::string{job}};
+}
+
+ServerProcess* World::listener(std::string_view address) {
+    const auto there = std::ranges::find_if(servers, [&](const ServerProcess& server) {
+        return server.runs() && server.address() == address;
+    });
+    return there == servers.end() ? nullptr : &*there;
+}
+
+const ServerProcess* World::leader() const {
+    const ServerProcess* found = nullptr;
+    for (const auto& server : servers) {
+        if (!server.runs() || !server.leads()) continue;
+        if (found == nullptr || server.term() > found->term()) found = &server;
+    }
+    return found;
+}
+
+const ServerProcess* World::most_advanced() const {
+    const ServerProcess* found = nullptr;
+    for (const auto& server : servers) {
+        if (!server.runs()) continue;
+        if (found == nullptr || server.view().applied_index() > found->view().applied_index()) {
+            found = &server;
+        }
+    }
+    return found;
+}
+
+void World::fail(JudgeName judge, std::string message) {
+    if (failure_) return;
+    trace.event(now_, "failure", 0, fingerprint(judge.form().name));
+    failure_ = Failure{judge.form().verdict, judge.text(), std::move(message), now_};
+}
+
+// The network keeps its own counts; they become marks only in the report.
+std::uint64_t World::times_seen(std::string_view mark) const {
+    const Network::Counts& counts = network.counts();
+    if (mark == "network.lost") return counts.lost;
+    if (mark == "network.duplicated") return counts.duplicated;
+    if (mark == "network.reordered") return counts.reordered;
+    if (mark == "network.slowed") return counts.slowed;
+    if (mark == "network.dropped_by_cut") return counts.cut;
+    return marks.count(mark);
+}
+
+std::int64_t World::fact(std::string_view name, std::string_view argument) const {
+    if (name == "mark") return times_seen(argument) > 0 ? 1 : 0;
+    if (name == "count") return static_cast<std::int64_t>(times_seen(argument));
+    if (name == "servers.up") {
+        return std::count_if(servers.begin(), servers.end(),
+                             [](const auto& one) { return one.runs(); });
+    }
+    if (name == "nodes.up") return census.agents();
+    if (name.ends_with(".of_release")) {
+        const std::string_view release =
+            argument == "HEAD" || argument == own_release ? std::string_view{} : argument;
+        if (name == "nodes.of_release") return census.agents_of(release);
+        return std::count_if(servers.begin(), servers.end(), [&](const auto& one) {
+            return one.runs() && one.release() == release;
+        });
+    }
+    if (name.starts_with("leader")) return leader_fact(name);
+    if (name.starts_with("server.")) return server_fact(name, argument);
+    if (name == "tasks.running") return census.tasks_of(argument);
+    return state_fact(name, argument);
+}
+
+std::int64_t World::leader_fact(std::string_view name) const {
+    const ServerProcess* const found = leader();
+    if (found == nullptr) return 0;
+    if (name == "leader.term") return static_cast<std::int64_t>(found->term().value());
+    if (name == "leader.applied") return static_cast<std::int64_t>(found->view().applied_index());
+    return found->number() + 1;
+}
+
+std::int64_t World::server_fact(std::string_view name, std::string_view argument) const {
+    const auto number = number_of(argument);
+    if (!number || *number == 0 || *number > servers.size()) return 0;
+    const ServerProcess& server = servers[*number - 1];
+    if (name == "server.raft_protocol") return server.raft_protocol();
+    if (name == "server.votes" || name == "server.member") {
+        const ServerProcess* const leading = leader();
+        if (leading == nullptr) return 0;
+        const auto& conf = leading->conf();
+        return (name == "server.votes" ? conf.votes(server.raft_id())
+                                       : conf.contains(server.raft_id()))
+                   ? 1
+                   : 0;
+    }
+    if (name == "server.level") return server.supported_level();
+    if (!server.runs()) return 0;
+    if (name == "server.removed") return server.knows_it_is_removed() ? 1 : 0;
+    if (name == "server.applied") return static_cast<std::int64_t>(server.view().applied_index());
+    return 1;
+}
+
+std::int64_t World::node_fact(const state::StateView& view, std::string_view name,
+                              std::string_view argument) const {
+    const auto number = number_of(argument);
+    if (!number || *number == 0 || *number > nodes.size()) return 0;
+    const Uuid& id = nodes[*number - 1].id();
+    if (name == "node.drained") {
+        const auto node = view.node(id);
+        return node && !node->has_drain_strategy() && node->last_drain().status() == "complete";
+    }
+    std::int64_t live = 0;
+    for (const auto& row : view.allocations_on(id)) live += row->client_terminal() ? 0 : 1;
+    return live;
+}
+
+std::int64_t World::deployment_fact(const state::StateView& view, std::string_view name,
+                                    std::string_view argument) const {
+    const state::JobKey key = key_of(argument);
+    name.remove_prefix(std::string_view{"deployment."}.size());
+    std::int64_t of_status = 0;
+    for (const auto& one : view.deployments_of(key)) of_status += one->status() == name ? 1 : 0;
+    const auto latest = view.latest_deployment(key);
+    if (!latest) return 0;
+    std::int64_t placed = 0, healthy = 0, unhealthy = 0, canaries = 0, unpromoted = 0;
+    for (const auto& group : latest->task_groups()) {
+        placed += group.placed_allocs();
+        healthy += group.healthy_allocs();
+        unhealthy += group.unhealthy_allocs();
+        canaries += group.placed_canaries_size();
+        unpromoted += group.desired_canaries() > 0 && !group.promoted() ? 1 : 0;
+    }
+    if (name == "placed") return placed;
+    if (name == "healthy") return healthy;
+    if (name == "unhealthy") return unhealthy;
+    if (name == "canaries") return canaries;
+    if (name == "unpromoted") return unpromoted;
+    if (name == "unsettled") return placed - healthy - unhealthy;
+    return of_status;
+}
+
+std::int64_t World::state_fact(std::string_view name, std::string_view argument) const {
+    const ServerProcess* const server = most_advanced();
+    if (server == nullptr) return 0;
+    const state::StateView& view = server->view();
+    if (name == "cluster.level") return view.feature_level();
+    if (name == "cluster.rehearsals") return static_cast<std::int64_t>(view.rehearsals());
+    if (name == "pool.exists") {
+        return state::find_node_pool(view.tables(), std::string{argument}) ? 1 : 0;
+    }
+    if (name == "namespace.exists") {
+        return state::find_namespace(view.tables(), std::string{argument}) ? 1 : 0;
+    }
+    const state::JobKey key = key_of(argument);
+    if (name == "job.exists") return view.job(key) ? 1 : 0;
+    if (name == "job.evaluations") {
+        std::int64_t count = 0;
+        for ([[maybe_unused]] const auto& row : view.evaluations_of(key)) ++count;
+        return count;
+    }
+    if (name.starts_with("service.")) return service_fact(*this, view, name, key);
+    if (name == "job.blocked") return count_blocked(view, key);
+    if (name.starts_with("deployment.")) return deployment_fact(view, name, argument);
+    if (name.starts_with("job.children")) return count_children(view, name, key);
+    if (name.starts_with("job.")) return job_fact(view, name, key);
+    if (name == "alloc.current" || name == "alloc.outdated") {
+        return count_by_version(view, key, name == "alloc.current");
+    }
+    if (name == "alloc.returned") return count_returned(view, key);
+    if (name.starts_with("node.")) return node_fact(view, name, argument);
+    if (name == "nodes.draining") {
+        std::int64_t draining = 0;
+        for (const auto& node : view.nodes()) draining += node->has_drain_strategy() ? 1 : 0;
+        return draining;
+    }
+    if (name == "state.rows") {
+        const state::Tables& tables = view.tables();
+        return static_cast<std::int64_t>(
+            tables.of<state::Jobs>().size() + tables.of<state::Evaluations>().size() +
+            tables.of<state::Allocations>().size() + tables.of<state::Deployments>().size());
+    }
+    if (name == "nodes.ready") {
+        std::int64_t ready = 0;
+        for (const auto& node : view.nodes()) ready += node->status() == "ready" ? 1 : 0;
+        return ready;
+    }
+    return count_allocations(view, key, name.substr(std::string_view{"alloc."}.size()));
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,494 @@
+#include "sim/faults/faults.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/request.pb.h"
+#include "engine/state/view.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/scenario/vocabulary.hpp"
+#include "sim/workloads/job_builder.hpp"
+
+namespace drover::sim {
+namespace {
+
+// How long a server that stops waits for another one to lead.
+constexpr Duration stop_patience = std::chrono::seconds{1};
+constexpr Duration default_absence = std::chrono::seconds{5};
+constexpr Duration operator_patience = std::chrono::seconds{10};
+
+DrainWish wish_of(const Step& step) {
+    if (!step.deadline) return {true, Duration::zero(), step.ignore_system};
+    const bool at_once = *step.deadline == Duration::zero();
+    return {true, at_once ? Duration{-1} : *step.deadline, step.ignore_system};
+}
+
+// False if the change cannot matter: no task runs, and those that start later stay healthy.
+bool change_all_templates(World& world, const Step& step) {
+    for (NodeProcess& node : world.nodes)
+        node.change_templates(world, step.job, step.lasting.value_or(Duration{}), step.broken);
+    return step.broken || world.census.tasks_of(step.job) > 0;
+}
+
+// These verbs do nothing to a server that is down.
+bool needs_running_server(Verb verb) {
+    return verb == Verb::pause || verb == Verb::finalize || verb == Verb::rehearse ||
+           verb == Verb::pause_evaluations || verb == Verb::resume_evaluations;
+}
+
+}  // namespace
+
+Faults::Faults(const Scenario& scenario, const Prng& root)
+    : scenario_{&scenario},
+      prng_{root.stream("faults")},
+      progress_(scenario.timeline.size()),
+      rounds_{scenario.timeline} {}
+
+void Faults::start(World& world) {
+    for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
+        const Step& step = scenario_->timeline[i];
+        if (step.when) {
+            progress_[i].armed = true;
+        } else if (step.at || (step.every && !step.after)) {
+            world.after(step.at ? *step.at : *step.every,
+                        [i](World& later) { later.faults.due(later, i); });
+        }
+    }
+}
+
+bool Faults::look(World& world, const Facts& facts) {
+    for (std::size_t i = 0; !over_ && i < progress_.size(); ++i) {
+        if (!progress_[i].armed || !scenario_->timeline[i].when->holds(facts)) continue;
+        progress_[i].armed = false;
+        due(world, i);
+        return true;
+    }
+    return false;
+}
+
+void Faults::due(World& world, std::size_t step) {
+    if (over_) return;
+    perform(world, step);
+    if (const auto every = scenario_->timeline[step].every) {
+        world.after(*every, [step](World& later) { later.faults.due(later, step); });
+    }
+}
+
+void Faults::started(World& world, std::size_t step) {
+    if (progress_[step].started_at) return;
+    progress_[step].started_at = world.now();
+    if (!scenario_->timeline[step].gap) return;
+    const std::string name = scenario_->timeline[step].id + std::string{step_start};
+    world.marks.add_step(name);
+    for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
+        const Step& other = scenario_->timeline[i];
+        if (other.after != name) continue;
+        world.after(other.after_delay, [i](World& later) { later.faults.due(later, i); });
+    }
+}
+
+void Faults::done(World& world, std::size_t step) {
+    if (std::exchange(progress_[step].done, true)) return;
+    const std::string& id = scenario_->timeline[step].id;
+    world.marks.add_step(id);
+    const Duration took = world.now() - progress_[step].started_at.value_or(world.now());
+    const Duration left = Instant{scenario_->phases.chaos} - world.now();
+    for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
+        const Step& other = scenario_->timeline[i];
+        if (other.after != id) continue;
+        // Files for 0.3.0 and earlier count the delay from the first target. They keep working.
+        Duration delay = other.after_delay;
+        if (delay > left && delay >= took) delay -= took;
+        world.after(delay, [i](World& later) { later.faults.due(later, i); });
+    }
+}
+
+void Faults::perform(World& world, std::size_t number) {
+    const Step& step = scenario_->timeline[number];
+    world.trace.event(world.now(), "timeline", static_cast<std::uint32_t>(number + 1), 0, 0,
+                      step.id);
+    bool lacks_target = false, has_effect = true;
+    switch (step.verb) {
+        case Verb::partition:
+            if (!perform_partition(world, step, lacks_target)) return;
+            break;
+        case Verb::heal:
+            world.network.heal_steps();
+            break;
+        case Verb::loss:
+        case Verb::delay:
+            perform_disturbance(world, step);
+            break;
+        case Verb::register_job:
+            world.workload.register_again(world, step.job, step.count, step.broken, step.pool);
+            break;
+        case Verb::change_templates:
+            has_effect = change_all_templates(world, step);
+            break;
+        case Verb::save_snapshot:
+        case Verb::replace_servers:
+        case Verb::restore_snapshot:
+            world.backups.perform(world, step.verb);
+            break;
+        case Verb::poison_job:
+            for (NodeProcess& node : world.nodes) node.poison(step.job);
+            break;
+        case Verb::stop_job:
+            world.workload.stop_job(world, step.job);
+            break;
+        case Verb::promote:
+        case Verb::fail_deployment:
+        case Verb::pause_deployment:
+        case Verb::resume_deployment:
+        case Verb::revert_job:
+        case Verb::scale_job:
+        case Verb::note_scaling:
+        case Verb::dispatch:
+        case Verb::force_launch:
+        case Verb::collect_garbage:
+        case Verb::mark_healthy:
+        case Verb::mark_unhealthy:
+        case Verb::delete_evaluations:
+        case Verb::reject_jobs:
+        case Verb::accept_jobs:
+        case Verb::create_pool:
+        case Verb::delete_pool:
+        case Verb::create_namespace:
+        case Verb::delete_namespace:
+            if (!world.rollouts.wish(world, step)) return;
+            break;
+        default:
+            return perform_on_targets(world, number);
+    }
+    rounds_.finish_target(rounds_.begin(number, 1, lacks_target), has_effect);
+    done(world, number);
+}
+
+// Servers take their turns beside nodes, each kind in the order of its numbers.
+void Faults::perform_on_targets(World& world, std::size_t number) {
+    const Step& step = scenario_->timeline[number];
+    bool lacks_target = false;
+    const std::set<Endpoint> endpoints = select_endpoints(world, step.targets, lacks_target);
+    if (endpoints.empty()) return;
+    const auto round = rounds_.begin(number, endpoints.size(), lacks_target);
+    const Duration gap = step.gap.value_or(Duration{});
+    const Endpoint first_node = world.endpoint_of_node(0);
+    std::vector<std::pair<Duration, Target>> turns;
+    Duration next_server{}, next_node{};
+    for (const Endpoint endpoint : endpoints) {
+        const bool is_node = endpoint >= first_node;
+        Duration& next = is_node ? next_node : next_server;
+        turns.emplace_back(next,
+                           Target{number, round, endpoint - (is_node ? first_node : 0), is_node});
+        if (next <= scenario_->phases.chaos) next += gap;  // later ones never come
+    }
+    std::ranges::stable_sort(turns, {}, &std::pair<Duration, Target>::first);
+    turns.back().second.is_last = true;
+    started(world, number);
+    for (const auto& turn : turns) {
+        const Target& target = turn.second;
+        if (turn.first == Duration{}) {
+            perform_on_target(world, target);
+            continue;
+        }
+        world.after(turn.first,
+                    [target](World& later) { later.faults.perform_on_target(later, target); });
+    }
+}
+
+void Faults::perform_on_target(World& world, const Target& target) {
+    if (over_) return;
+    const Step& step = scenario_->timeline[target.step];
+    if (target.is_node) {
+        perform_on_node(world, step, target);
+    } else {
+        perform_on_server(world, step, target);
+    }
+    if (target.is_last) done(world, target.step);
+}
+
+void Faults::perform_on_server(World& world, const Step& step, const Target& target) {
+    const std::uint32_t server = target.number;
+    ServerProcess& process = world.servers[server];
+    const bool affected = process.runs() || !needs_running_server(step.verb);
+    switch (step.verb) {
+        case Verb::crash:
+        case Verb::kill:
+            crash_for(world, server, step.persist, step.restart);
+            break;
+        case Verb::stop:
+            return stop_server(world, step, target);
+        case Verb::restart:
+            dead_until_.erase(server);
+            keep_dead(world, server, step.restart.value_or(Duration{}));
+            crash(world, server, step.persist, step.restart.value_or(std::chrono::seconds{1}));
+            if (!process.runs()) restart_server(world, server, step.restart.value_or(Duration{}));
+            break;
+        case Verb::pause:
+            process.pause(world, step.lasting.value_or(std::chrono::seconds{1}));
+            break;
+        case Verb::upgrade:
+        case Verb::downgrade:
+            upgrade_server(world, step, server);
+            break;
+        case Verb::finalize:
+            ask_about_level(world, server, finalize_request(), "upgrade.finalized");
+            break;
+        case Verb::rehearse:
+            ask_about_level(world, server, rehearse_request(world.scenario), "upgrade.rehearsed");
+            break;
+        case Verb::pause_evaluations:
+            ask_about_level(world, server, pause_request(true), "evaluations.paused");
+            break;
+        case Verb::resume_evaluations:
+            ask_about_level(world, server, pause_request(false), "evaluations.resumed");
+            break;
+        case Verb::corrupt_version_file:
+            process.corrupt_version_file(step.content);
+            break;
+        case Verb::remove_server:
+            world.members.remove(world, server);
+            break;
+        case Verb::add_server:
+            world.members.add(world, server);
+            break;
+        case Verb::move:
+            world.connections.begin(world);
+            if (step.restart) return stop_server(world, step, target);
+            process.move(world);
+            break;
+        case Verb::crash_after_append:
+            append_crashes_.emplace(server, target);
+            return;
+        default:
+            break;
+    }
+    rounds_.finish_target(target.round, affected);
+}
+
+void Faults::upgrade_server(World& world, const Step& step, std::uint32_t server) {
+    world.marks.add(step.verb == Verb::upgrade ? MarkName{"server.upgraded"}
+                                               : MarkName{"server.downgraded"});
+    crash_for(world, server, step.persist, step.restart.value_or(std::chrono::milliseconds{500}));
+    ServerProcess& process = world.servers[server];
+    if (step.raft_protocol) process.configure_raft_protocol(*step.raft_protocol);
+    if (step.release) process.configure_release(*step.release);
+    if (step.acl) process.configure_acl(*step.acl);
+    if (step.level) process.configure_level(*step.level);
+}
+
+// The target is finished when the server is down. A handover may outlast the phase chaos.
+void Faults::stop_server(World& world, const Step& step, const Target& target) {
+    stop_in_order(world, target.number, [&step, target](World& later) {
+        later.faults.crash_for(later, target.number, Persist::all, step.restart);
+        if (step.verb == Verb::move) later.servers[target.number].move(later);
+        later.faults.rounds_.finish_target(target.round, true);
+    });
+}
+
+std::optional<Duration> Faults::take_append_crash(std::uint32_t server) {
+    std::optional<Duration> longest;
+    const auto [first, last] = append_crashes_.equal_range(server);
+    for (auto at = first; at != last; ++at) {
+        const Step& step = scenario_->timeline[at->second.step];
+        const Duration down = step.restart.value_or(std::chrono::seconds{1});
+        longest = std::max(longest.value_or(down), down);
+        rounds_.finish_target(at->second.round, true);
+    }
+    append_crashes_.erase(first, last);
+    return longest;
+}
+
+void Faults::perform_on_node(World& world, const Step& step, const Target& target) {
+    const std::uint32_t node = target.number;
+    const bool affected = world.nodes[node].agent_runs() || step.verb != Verb::abandon_cluster;
+    switch (step.verb) {
+        case Verb::lose:
+        case Verb::crash:
+            keep_dead(world, world.endpoint_of_node(node), step.restart);
+            lose_node(world, node, step.restart);
+            break;
+        case Verb::drain:
+            world.drains.wish(world, node, wish_of(step));
+            break;
+        case Verb::undrain:
+            world.drains.wish(world, node, {});
+            break;
+        case Verb::make_eligible:
+        case Verb::make_ineligible:
+            world.rollouts.wish_eligibility(world, node, step.verb == Verb::make_eligible);
+            break;
+        case Verb::kill:
+        case Verb::stop:
+        case Verb::restart:
+            if (step.verb == Verb::restart) agent_dead_until_.erase(node);
+            kill_agent_for(world, node, step.restart.value_or(std::chrono::seconds{1}));
+            break;
+        case Verb::upgrade:
+        case Verb::downgrade:
+            world.marks.add(step.verb == Verb::upgrade ? MarkName{"node.upgraded"}
+                                                       : MarkName{"node.downgraded"});
+            kill_agent_for(world, node, step.restart.value_or(std::chrono::milliseconds{500}));
+            world.nodes[node].configure_release(step.release.value_or(""));
+            break;
+        case Verb::restart_engine:
+            world.nodes[node].restart_engine(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::fail_checks:
+            world.nodes[node].fail_checks(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::abandon_cluster:
+            world.nodes[node].abandon_cluster(world);
+            break;
+        case Verb::fill_disk:
+            world.nodes[node].fill_disk(world, step.lasting.value_or(default_absence));
+            break;
+        case Verb::move:
+            if (step.restart) kill_agent_for(world, node, *step.restart);
+            world.nodes[node].move(world);
+            break;
+        default:
+            break;
+    }
+    rounds_.finish_target(target.round, affected);
+}
+
+bool Faults::perform_partition(World& world, const Step& step, bool& lacks_target) {
+    std::set<Endpoint> inside =
+        select_endpoints(world, step.one_way() ? step.from : step.targets, lacks_target);
+    std::set<Endpoint> outside = select_endpoints(world, step.to, lacks_target);
+    if (!step.one_way()) {
+        outside.clear();
+        for (Endpoint one = 0; one < world.servers.size() + world.nodes.size(); ++one) {
+            if (!inside.contains(one)) outside.insert(one);
+        }
+    }
+    if (inside.empty() || outside.empty()) return false;
+    cut(world, std::move(inside), std::move(outside), step.one_way(), step.lasting);
+    return true;
+}
+
+void Faults::perform_disturbance(World& world, const Step& step) {
+    const Distribution delay = step.distribution.value_or(Distribution{});
+    // Of an exponential, `high` is only the part of the mean above the minimum.
+    const Duration base = delay.kind == Distribution::Kind::exponential ? delay.low : Duration{};
+    const auto id =
+        world.network.add_disturbance({.loss = step.chance, .delay = base + delay.high});
+    if (!step.lasting) return;
+    world.after(*step.lasting, [id](World& later) { later.network.remove_disturbance(id); });
+}
+
+// ---- deeds
+
+void Faults::keep_dead(const World& world, Endpoint machine, std::optional<Duration> time) {
+    Instant& until = dead_until_[machine];
+    until = std::max(until, time ? world.now() + *time : Instant::max());
+}
+
+bool Faults::stays_dead(const World& world, Endpoint machine) const {
+    const auto told = dead_until_.find(machine);
+    return told != dead_until_.end() && world.now() < told->second;
+}
+
+void Faults::crash(World& world, std::uint32_t server, Persist persist,
+                   std::optional<Duration> restart_after) {
+    if (frozen_.contains(server)) return;
+    world.servers[server].crash(world, persist);
+    if (restart_after) restart_server(world, server, *restart_after);
+}
+
+void Faults::crash_for(World& world, std::uint32_t server, Persist persist,
+                       std::optional<Duration> restart_after) {
+    keep_dead(world, server, restart_after);
+    crash(world, server, persist, restart_after);
+}
+
+// As an agent stops that is told to: a leader sees to it first that there is another one.
+void Faults::stop_in_order(World& world, std::uint32_t server, std::function<void(World&)> then) {
+    world.requests.ask(world, std::nullopt, server, step_aside_request(), stop_patience,
+                       [then = std::move(then)](World& later, const Answer& answer) {
+                           if (later.faults.over_) return;
+                           if (answer.response && !answer.response->has_failure())
+                               later.marks.add("server.stopped.in_order");
+                           then(later);
+                       });
+}
+
+void Faults::move(World& world, std::uint32_t server, std::optional<Duration> restart_after) {
+    world.connections.begin(world);
+    if (!restart_after) return world.servers[server].move(world);
+    stop_in_order(world, server, [server, restart_after](World& later) {
+        later.faults.crash(later, server, Persist::all, restart_after);
+        later.servers[server].move(later);
+    });
+}
+
+// What became of it is a mark: the name, or the name and ".refused".
+void Faults::ask_about_level(World& world, std::uint32_t server, server::RequestPtr request,
+                             MarkName mark) {
+    world.requests.ask(world, std::nullopt, server, std::move(request), operator_patience,
+                       [mark](World& later, const Answer& answer) {
+                           if (!answer.response) return;
+                           later.marks.add_decision(mark, answer.response->has_failure());
+                       });
+}
+
+void Faults::restart_server(World& world, std::uint32_t server, Duration delay) {
+    world.after(delay, [server](World& later) {
+        if (later.faults.frozen(server) || later.faults.stays_dead(later, server)) return;
+        later.servers[server].start(later);
+    });
+}
+
+void Faults::lose_node(World& world, std::uint32_t node, std::optional<Duration> back_after) {
+    world.nodes[node].lose(world);
+    if (!back_after) return;
+    world.after(*back_after, [node](World& later) { later.faults.start_machine(later, node); });
+}
+
+void Faults::start_machine(World& world, std::uint32_t node) {
+    if (stays_dead(world, world.endpoint_of_node(node))) return;
+    const Instant until = agent_dead_until_[node];
+    if (until <= world.now()) return world.nodes[node].start(world);
+    world.at(until, [node](World& later) { later.faults.start_machine(later, node); });
+}
+
+void Faults::kill_agent(World& world, std::uint32_t node, Duration back_after) {
+    world.nodes[node].kill_agent(world);
+    world.after(back_after, [node](World& later) {
+        const bool is_held = later.now() < later.faults.agent_dead_until_[node];
+        if (!is_held && !later.nodes[node].lost()) later.nodes[node].start(later);
+    });
+}
+
+void Faults::kill_agent_for(World& world, std::uint32_t node, Duration back_after) {
+    Instant& until = agent_dead_until_[node];
+    until = std::max(until, world.now() + back_after);
+    kill_agent(world, node, back_after);
+}
+
+void Faults::cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
+                 std::optional<Duration> lasting) {
+    if (from.empty() || to.empty()) return;
+    world.marks.add(one_way ? MarkName{"network.cut.one_way"} : MarkName{"network.cut"});
+    world.trace.event(world.now(), "network.cut", *from.begin() + 1, from.size(), to.size());
+    const Network::CutId id = world.network.add_cut(std::move(from), std::move(to), one_way);
+    if (lasting) world.after(*lasting, [id](World& later) { later.network.remove_cut(id); });
+}
+
+void Faults::heal(World& world) {
+    over_ = true;
+    world.network.heal();
+    for (auto& server : world.servers) {
+        if (!frozen_.contains(server.number()) && !server.runs()) server.start(world);
+    }
+}
+
+void Faults::freeze(World& world, std::uint32_t server) {
+    world.servers[server].crash(world, Persist::any);
+    frozen_.insert(server);
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,113 @@
+// The part of the swarm that is about work: what operators ask for, and what becomes of the
+// machines that carry it out. See swarm.hpp.
+#include <vector>
+
+#include "sim/cluster/world.hpp"
+#include "sim/faults/swarm.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration agent_restart = std::chrono::seconds{1};
+constexpr std::int64_t deadline_max_ms = 10'000;
+
+bool is_for(const JobLoad& load, Family family) {
+    switch (family) {
+        case Family::scale:
+            // One that is registered again meanwhile gets its own count back.
+            return load.type == "service" && !load.is_parent() && !load.every;
+        case Family::revert:
+            return load.type == "service" && !load.is_parent() && load.every;
+        case Family::dispatch:
+            return load.parameterized;
+        case Family::template_change:
+            return load.type == "service" && !load.is_parent();
+        default:
+            return false;
+    }
+}
+
+Verb verb_of(Family family) {
+    switch (family) {
+        case Family::scale:
+            return Verb::scale_job;
+        case Family::revert:
+            return Verb::revert_job;
+        case Family::dispatch:
+            return Verb::dispatch;
+        default:
+            return Verb::collect_garbage;
+    }
+}
+
+}  // namespace
+
+void SwarmFaults::strike_job(World& world, Family family) {
+    Step step;
+    step.verb = verb_of(family);
+    if (family == Family::garbage) {
+        (void)world.rollouts.wish(world, step);
+        return;
+    }
+    std::vector<const JobLoad*> loads;
+    for (const JobLoad& load : world.scenario.jobs) {
+        if (is_for(load, family)) loads.push_back(&load);
+    }
+    if (loads.empty()) return;
+    const JobLoad& load = *loads[prng_.below(loads.size())];
+    step.job = load.id;
+    step.count = static_cast<std::uint32_t>(prng_.below(2ULL * load.count + 1));
+    const std::uint64_t draw = prng_.next();
+    if (family == Family::template_change) {
+        const Duration splay{std::chrono::milliseconds{draw % 5000}};
+        for (NodeProcess& node : world.nodes) node.change_templates(world, load.id, splay);
+        return;
+    }
+    const ServerProcess* const server = world.most_advanced();
+    const auto job = server == nullptr ? nullptr : server->view().job(world.key_of(load.id));
+    if (!job) return;
+    step.version = job->version() == 0 ? 0 : draw % job->version();
+    step.content = std::to_string(draw);
+    (void)world.rollouts.wish(world, step);
+}
+
+void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
+    if (world.nodes.empty()) return;
+    const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
+    const Duration deadline = std::chrono::milliseconds{prng_.below(deadline_max_ms)};
+    if (family == Family::engine_restart) return world.nodes[node].restart_engine(world, lasting);
+    if (family == Family::full_disk) {
+        world.nodes[node].fill_disk(world, lasting);
+        // An agent that could not write starts nothing more until somebody restarts it.
+        world.after(lasting, [node](World& later) {
+            if (!later.nodes[node].lost()) later.faults.kill_agent(later, node, agent_restart);
+        });
+        return;
+    }
+    // Half of the machines stay in.
+    if (taken_out_.contains(node) || 2 * taken_out_.size() + 2 > world.nodes.size()) return;
+    taken_out_.insert(node);
+    if (family == Family::drain) {
+        world.drains.wish(world, node, {true, deadline, prng_.chance(1, 3)});
+    } else {
+        world.rollouts.wish_eligibility(world, node, false);
+    }
+    world.after(lasting, [node, family](World& later) {
+        if (later.swarm.taken_out_.erase(node) == 0) return;
+        if (family == Family::drain) {
+            later.drains.wish(later, node, {});
+        } else {
+            later.rollouts.wish_eligibility(later, node, true);
+        }
+    });
+}
+
+void SwarmFaults::return_nodes(World& world) {
+    for (const std::uint32_t node : taken_out_) {
+        world.drains.wish(world, node, {});
+        world.rollouts.wish_eligibility(world, node, true);
+    }
+    taken_out_.clear();
+}
+
+}  // namespace drover::sim

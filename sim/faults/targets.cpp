@@ -1,0 +1,115 @@
+// Resolves the targets of a step to the servers and nodes that they mean at this moment.
+#include <algorithm>
+
+#include "engine/schema/allocation.pb.h"
+#include "engine/state/view.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/faults/faults.hpp"
+
+namespace drover::sim {
+
+std::set<std::uint32_t> Faults::select_servers(World& world, const Selector& selector) {
+    using Kind = Selector::Kind;
+    std::vector<std::uint32_t> running, all, followers;
+    const ServerProcess* const leader = world.leader();
+    for (const auto& server : world.servers) {
+        all.push_back(server.number());
+        if (!server.runs()) continue;
+        running.push_back(server.number());
+        if (&server != leader) followers.push_back(server.number());
+    }
+    const std::size_t majority = all.size() / 2 + 1;
+    const auto first = [](const std::vector<std::uint32_t>& list, std::size_t count) {
+        return std::set<std::uint32_t>{
+            list.begin(), list.begin() + static_cast<std::ptrdiff_t>(std::min(count, list.size()))};
+    };
+    switch (selector.kind) {
+        case Kind::leader:
+            return leader == nullptr ? std::set<std::uint32_t>{} : std::set{leader->number()};
+        case Kind::follower:
+            if (leader == nullptr || followers.size() < selector.number) return {};
+            return {followers[selector.number - 1]};
+        case Kind::server:
+            return selector.number <= all.size() ? std::set{selector.number - 1}
+                                                 : std::set<std::uint32_t>{};
+        case Kind::server_of_release:
+        case Kind::follower_of_release: {
+            const auto& among = selector.kind == Kind::follower_of_release ? followers : running;
+            const auto found = std::ranges::find_if(among, [&](std::uint32_t one) {
+                return world.servers[one].release() == selector.release;
+            });
+            return found == among.end() ? std::set<std::uint32_t>{} : std::set{*found};
+        }
+        case Kind::servers:
+            return first(all, all.size());
+        // The minority holds the leader: that is the interesting half.
+        case Kind::minority: {
+            auto chosen = first(followers, all.size() - majority - (leader == nullptr ? 0 : 1));
+            if (leader != nullptr && all.size() > 2) chosen.insert(leader->number());
+            return chosen;
+        }
+        case Kind::majority:
+            return first(followers, majority);
+        case Kind::random_server: {
+            std::set<std::uint32_t> chosen;
+            while (!running.empty() &&
+                   chosen.size() <
+                       std::min<std::size_t>(std::max(1U, selector.number), running.size())) {
+                chosen.insert(running[prng_.below(running.size())]);
+            }
+            return chosen;
+        }
+        default:
+            return {};
+    }
+}
+
+std::set<std::uint32_t> Faults::select_nodes(World& world, const Selector& selector) {
+    using Kind = Selector::Kind;
+    std::set<std::uint32_t> chosen;
+    if (selector.kind == Kind::node && selector.number <= world.nodes.size())
+        chosen.insert(selector.number - 1);
+    if (selector.kind == Kind::random_node && !world.nodes.empty()) {
+        chosen.insert(static_cast<std::uint32_t>(prng_.below(world.nodes.size())));
+    }
+    if (selector.kind == Kind::nodes) {
+        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
+            if (!selector.pool.empty() && world.nodes[node].pool() != selector.pool) continue;
+            if (selector.number != 0 && chosen.size() == selector.number) break;
+            chosen.insert(node);
+        }
+    }
+    if (selector.kind == Kind::datacenter || selector.kind == Kind::rack) {
+        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
+            const NodeProcess& one = world.nodes[node];
+            const std::string& place = selector.kind == Kind::rack ? one.rack() : one.datacenter();
+            if (place == selector.place) chosen.insert(node);
+        }
+    }
+    if (selector.kind != Kind::holder) return chosen;
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr) return chosen;
+    const std::string name = selector.job + ".group[" + std::to_string(selector.number) + "]";
+    for (const auto& row : server->view().allocations_of(world.key_of(selector.job))) {
+        if (row->terminal() || row->body.name() != name) continue;
+        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
+            if (world.nodes[node].id() == row->node_id) chosen.insert(node);
+        }
+    }
+    return chosen;
+}
+
+std::set<Endpoint> Faults::select_endpoints(World& world, const std::vector<Selector>& selectors,
+                                            bool& lacks_target) {
+    std::set<Endpoint> chosen;
+    for (const auto& selector : selectors) {
+        const auto servers = select_servers(world, selector);
+        const auto nodes = select_nodes(world, selector);
+        if (servers.empty() && nodes.empty()) lacks_target = true;
+        chosen.insert(servers.begin(), servers.end());
+        for (const std::uint32_t node : nodes) chosen.insert(world.endpoint_of_node(node));
+    }
+    return chosen;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,100 @@
+#include "sim/run/assertions.hpp"
+
+#include <set>
+#include <string>
+
+#include "engine/state/view.hpp"
+#include "sim/cluster/world.hpp"
+#include "sim/run/job_report.hpp"
+
+namespace drover::sim {
+namespace {
+
+// What is known of the jobs that a condition is about.
+std::string tell_jobs(const World& world, const Predicate& condition) {
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr) return {};
+    std::set<std::string> jobs;
+    condition.each_fact([&](const FactForm& form, std::string_view argument) {
+        if (form.about == About::job) jobs.emplace(argument);
+    });
+    std::string text;
+    for (const auto& job : jobs) {
+        const std::string told = tell_job(world, server->view(), job);
+        if (!told.empty()) text += "\n  job " + job + ":" + told;
+    }
+    return text;
+}
+
+}  // namespace
+
+Assertions::Assertions(const Checks& checks)
+    : checks_{&checks},
+      unmet_since_(checks.always.size()),
+      sometimes_(checks.sometimes.size()),
+      eventually_(checks.eventually.size()) {}
+
+Instant Assertions::now_of(const World& world) { return world.now(); }
+
+void Assertions::look(World& world, const Facts& facts) {
+    look_always(world, facts);
+    for (std::size_t i = 0; i < sometimes_.size(); ++i) {
+        if (!sometimes_[i]) sometimes_[i] = checks_->sometimes[i].conclusion.holds(facts);
+    }
+    for (std::size_t i = 0; healed_at_ && i < eventually_.size(); ++i) {
+        const Assertion& one = checks_->eventually[i];
+        if (!eventually_[i] && !is_overdue(world, one))
+            eventually_[i] = one.conclusion.holds(facts);
+    }
+}
+
+void Assertions::look_always(World& world, const Facts& facts) {
+    for (std::size_t i = 0; i < checks_->always.size(); ++i) {
+        const Assertion& one = checks_->always[i];
+        std::optional<Instant>& since = unmet_since_[i];
+        // It has been false up to this event, even if the event makes it true.
+        const bool too_long = since && world.now() - *since > one.within;
+        const bool unmet =
+            (!one.premise || one.premise->holds(facts)) && !one.conclusion.holds(facts);
+        if (too_long || (unmet && one.within.count() == 0))
+            world.fail("always", "did not hold: " + one.text);
+        since = unmet ? std::optional{since.value_or(world.now())} : std::nullopt;
+    }
+}
+
+bool Assertions::is_overdue(const World& world, const Assertion& one) const {
+    return healed_at_ && one.within.count() != 0 && world.now() - *healed_at_ > one.within;
+}
+
+void Assertions::check_deadlines(World& world) const {
+    for (std::size_t i = 0; i < eventually_.size(); ++i) {
+        const Assertion& one = checks_->eventually[i];
+        if (eventually_[i] || !is_overdue(world, one)) continue;
+        world.fail("eventually",
+                   "has not come true in time: " + one.text + tell_jobs(world, one.conclusion));
+    }
+}
+
+const Assertion* Assertions::false_now(const Facts& facts) const {
+    for (const Assertion& one : checks_->eventually) {
+        if (!one.conclusion.holds(facts)) return &one;
+    }
+    return nullptr;
+}
+
+void Assertions::check_end(World& world, const Facts& facts) const {
+    const Assertion* const one = false_now(facts);
+    if (one == nullptr) return;
+    world.fail("eventually", "held for a while, but is false in the end: " + one->text +
+                                 tell_jobs(world, one->conclusion));
+}
+
+std::string Assertions::outstanding(const World& world) const {
+    for (std::size_t i = 0; i < eventually_.size(); ++i) {
+        const Assertion& one = checks_->eventually[i];
+        if (!eventually_[i]) return "not yet true: " + one.text + tell_jobs(world, one.conclusion);
+    }
+    return {};
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,47 @@
+// See fact_cache.hpp.
+#include "sim/run/fact_cache.hpp"
+
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+
+// A fact that is not named here must be a function of the replicated state.
+FactCache::Source FactCache::source_of(std::string_view name) {
+    for (const std::string_view counted :
+         {"servers.up", "servers.of_release", "server.level", "server.raft_protocol", "nodes.up",
+          "nodes.of_release", "tasks.running"}) {
+        if (name == counted) return Source::counters;
+    }
+    if (name.starts_with("leader") || name.starts_with("server.")) return Source::servers;
+    return name == "service.stale" ? Source::state_and_tasks : Source::state;
+}
+
+// A read of an engine waits for the step that another thread computes, so it is done only after a
+// server has changed. Equal indexes mean equal states, unless the servers were replaced.
+FactCache::Version FactCache::version_of(Source source) const {
+    const Census& census = world_->census;
+    if (source == Source::servers) return {census.server_changes, 0, 0};
+    if (applied_read_at_ != census.server_changes) {
+        applied_read_at_ = census.server_changes;
+        const ServerProcess* const server = world_->most_advanced();
+        applied_ = server == nullptr ? 0 : server->view().applied_index() + 1;
+    }
+    return {census.server_starts, applied_,
+            source == Source::state_and_tasks ? census.task_changes : 0};
+}
+
+std::int64_t FactCache::fact(std::string_view name, std::string_view argument) const {
+    if (name == "mark" || name == "count") return world_->fact(name, argument);
+    const auto [found, is_new] = entries_.try_emplace({name, argument}, Entry{});
+    Entry& entry = found->second;
+    if (is_new) entry.source = source_of(name);
+    if (entry.source == Source::counters) return world_->fact(name, argument);
+    const Version version = version_of(entry.source);
+    if (entry.version != version) {
+        entry.version = version;
+        entry.value = world_->fact(name, argument);
+    }
+    return entry.value;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,69 @@
+#include "sim/run/quiescence.hpp"
+
+#include "engine/schema/entry.pb.h"
+#include "engine/schema/evaluation.pb.h"
+#include "engine/state/view.hpp"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+// What the schema calls its body, and what evaluations are about.
+std::string kind_of(const raft::Entry& entry) {
+    schema::Entry command;
+    if (entry.kind != raft::EntryKind::normal) return "a change of members";
+    if (!command.ParseFromString(std::string{entry.payload()})) return "an unknown entry";
+    const auto* const body =
+        schema::Entry::descriptor()->FindFieldByNumber(static_cast<int>(command.body_case()));
+    std::string kind = body == nullptr ? "an empty entry" : std::string{body->name()};
+    for (const auto& one : command.upsert_evaluations().evaluations()) {
+        kind += " (" + one.triggered_by() + " of job " + one.job_id() + ", " + one.status() +
+                (one.status_description().empty() ? "" : ": " + one.status_description()) + ")";
+    }
+    return kind;
+}
+
+// Such as one that looks whether a node that is out of reach has come back.
+std::optional<WallTime> first_due(const state::StateView& view) {
+    std::optional<WallTime> first;
+    for (const auto& one : view.tables().derived.waiting_by_job.all()) {
+        if (one->status() != "pending" || (one->wait_until() == 0 && one->wait() == 0)) continue;
+        const WallTime due{one->wait_until() != 0 ? one->wait_until()
+                                                  : one->create_time() + one->wait()};
+        if (!first || due < *first) first = due;
+    }
+    return first;
+}
+
+}  // namespace
+
+Rest::Rest(const World& world) : before_{happened_in(world)} {
+    const ServerProcess* const leader = world.leader();
+    if (leader == nullptr) return;
+    applied_ = leader->view().applied_index();
+    due_ = first_due(leader->view());
+}
+
+Rest::Happenings Rest::happened_in(const World& world) {
+    const ServerProcess* const leader = world.leader();
+    Happenings all{leader == nullptr ? raft::Term{} : leader->term(), 0, 0};
+    for (const auto& node : world.nodes) {
+        all.tasks_started += node.started_task_count();
+        all.tasks_running += node.running_task_count();
+    }
+    return all;
+}
+
+std::string Rest::work_done(const World& world) const {
+    const ServerProcess* const leader = world.leader();
+    if (leader == nullptr || !(happened_in(world) == before_)) return {};
+    if (due_ && *due_ <= world.wall()) return {};
+    std::string work;
+    for (std::uint64_t i = applied_ + 1; i <= leader->view().applied_index(); ++i) {
+        const auto entry = leader->disk().entry(raft::Index{i});
+        work += (work.empty() ? "" : ", ") + (entry ? kind_of(*entry) : "an entry");
+    }
+    return work;
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,233 @@
+#include "sim/run/run.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+
+#include "sim/cluster/world.hpp"
+#include "sim/run/assertions.hpp"
+#include "sim/run/convergence.hpp"
+#include "sim/run/fact_cache.hpp"
+#include "sim/run/quiescence.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration look_interval = std::chrono::milliseconds{100};
+// The world must stay converged this long: one lucky moment is not rest.
+constexpr Duration rest = std::chrono::seconds{1};
+// Then it must be idle for so long, in which agents say that they live; and so often it may try,
+// since rollouts and delays that had begun come to their end.
+constexpr Duration idle_time = std::chrono::seconds{10};
+constexpr int idle_attempts = 6;
+
+// Nothing that ends by itself has so many events at one moment.
+constexpr std::uint64_t moment_events_max = 1'000'000;
+
+using WallClock = std::chrono::steady_clock;
+
+class Run {
+public:
+    Run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
+        const RunProgress& progress, unsigned threads)
+        : scenario_{scenario},
+          progress_{progress},
+          seed_{seed},
+          began_{WallClock::now()},
+          background_{threads - 1},
+          world_{scenario, seed, Trace{trace}, background_},
+          facts_{world_},
+          assertions_{scenario.checks} {}
+
+    RunReport report() {
+        start();
+        live_until(Instant{scenario_.phases.chaos});
+        if (!world_.failure()) heal();
+        if (!world_.failure() && !scenario_.swarm.unlimited) converge();
+        if (!world_.failure() && !scenario_.swarm.unlimited) stay_idle();
+        if (!world_.failure() && !scenario_.swarm.unlimited) await_final_conditions();
+        if (!world_.failure()) world_.checkers.finish(world_);
+        if (!world_.failure()) assertions_.look(world_, facts_);  // checkers leave marks too
+        if (!world_.failure()) check_that_it_happened();
+        return make_report();
+    }
+
+private:
+    void start() {
+        for (auto& server : world_.servers) {
+            world_.after(
+                stagger("servers", server.number()),
+                [number = server.number()](World& world) { world.servers[number].start(world); });
+        }
+        for (std::uint32_t i = 0; i < world_.nodes.size(); ++i) {
+            world_.after(stagger("nodes", i), [i](World& world) { world.nodes[i].start(world); });
+        }
+        world_.workload.start(world_);
+        world_.readers.start(world_);
+        world_.subscribers.start(world_);
+        world_.token_holders.start(world_);
+        world_.lock_holders.start(world_);
+        world_.faults.start(world_);
+        world_.swarm.start(world_);
+    }
+
+    // Machines do not boot in the same nanosecond.
+    Duration stagger(std::string_view what, std::uint64_t number) const {
+        Prng prng = world_.stream("boot", number).stream(what);
+        return prng.between(Duration{}, Duration{std::chrono::milliseconds{100}});
+    }
+
+    // Lets the world live until then, a failure, or the end of the budget.
+    void live_until(Instant end) {
+        assertions_.look(world_, facts_);
+        while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) {
+            if (world_.next_event_at() >= next_look_) {
+                world_.checkers.look(world_);
+                next_look_ = world_.next_event_at() + look_interval;
+            }
+            if (world_.next_event_at() != world_.now()) at_this_moment_ = 0;
+            advance();
+            check_budget();
+        }
+        // A quiet world has no events; its time passes all the same.
+        world_.at(end, [](World&) {});
+        while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) advance();
+        assertions_.check_deadlines(world_);
+    }
+
+    // A step whose condition has come true is an event of its own.
+    void advance() {
+        world_.advance();
+        do {
+            assertions_.look(world_, facts_);
+        } while (world_.faults.look(world_, facts_));
+    }
+
+    void check_budget() {
+        if ((++steps_ & 0xfff) == 0) {
+            if (WallClock::now() - began_ > scenario_.budget.wall)
+                world_.fail("wall", "the budget of wall time is used up");
+            if (progress_) progress_(world_.now().time_since_epoch(), world_.trace.count());
+        }
+        if (world_.trace.count() > scenario_.budget.events) {
+            world_.fail("events", "the budget of events is used up");
+        }
+        if (++at_this_moment_ > moment_events_max)
+            world_.fail("events",
+                        "time stands still: what happens leads to more at the same moment");
+        if (world_.now().time_since_epoch() > scenario_.budget.sim) {
+            world_.fail("sim", "the budget of simulated time is used up");
+        }
+    }
+
+    void heal() {
+        world_.swarm.stop(world_);
+        world_.workload.stop();
+        if (scenario_.phases.core_is_quorum) freeze_all_but_a_quorum();
+        world_.faults.heal(world_);
+        assertions_.heal(world_);
+    }
+
+    void freeze_all_but_a_quorum() {
+        Prng prng = world_.stream("core");
+        std::set<std::uint32_t> others;
+        const std::size_t minority = (world_.servers.size() - 1) / 2;
+        while (others.size() < minority) {
+            others.insert(static_cast<std::uint32_t>(prng.below(world_.servers.size())));
+        }
+        for (const std::uint32_t server : others) world_.faults.freeze(world_, server);
+    }
+
+    void converge() {
+        const Instant end = world_.now() + scenario_.phases.converge;
+        Convergence convergence;
+        std::optional<Instant> since;
+        while (!world_.failure() && world_.now() < end) {
+            live_until(world_.now() + look_interval);
+            const bool at_rest = convergence.missing(world_).empty();
+            if (!at_rest || !assertions_.outstanding(world_).empty()) {
+                since.reset();
+                continue;
+            }
+            if (!since) since = world_.now();
+            if (world_.now() - *since >= rest) return;
+        }
+        std::string reason = convergence.missing(world_, true);
+        if (reason.empty()) reason = assertions_.outstanding(world_);
+        world_.fail("converge", "the healed cluster did not come to rest: " +
+                                    (reason.empty() ? "time ran out" : reason));
+    }
+
+    void stay_idle() {
+        std::string work;
+        for (int attempt = 0; attempt < idle_attempts && !world_.failure(); ++attempt) {
+            const Rest since{world_};
+            live_until(world_.now() + idle_time);
+            work = since.work_done(world_);
+            if (work.empty()) return;
+        }
+        world_.fail("idle", "nothing happens, and yet this was written: " + work);
+    }
+
+    // A condition under `eventually` may come and go, as with tasks that exit by chance.
+    void await_final_conditions() {
+        const Instant end = Instant{scenario_.phases.chaos} + scenario_.phases.converge;
+        while (!world_.failure() && world_.now() < end && assertions_.false_now(facts_) != nullptr)
+            live_until(world_.now() + look_interval);
+        assertions_.check_end(world_, facts_);
+    }
+
+    void check_that_it_happened() {
+        std::string unfinished = world_.faults.unfinished_steps();
+        if (!unfinished.empty()) world_.fail("timeline", std::move(unfinished));
+    }
+
+    RunReport make_report() {
+        RunReport report;
+        report.seed = seed_;
+        if (const auto& failure = world_.failure()) {
+            report.verdict = failure->verdict;
+            report.check = failure->check;
+            report.message = failure->message;
+            report.failed_at = failure->at.time_since_epoch();
+        }
+        const Expectation& expect = scenario_.expect;
+        report.as_expected = report.verdict == expect.verdict &&
+                             (expect.check.empty() || expect.check == report.check);
+        report.drawn = world_.swarm.describe();
+        report.hash = world_.trace.hash();
+        report.events = world_.trace.count();
+        report.simulated = world_.now().time_since_epoch();
+        report.wall = WallClock::now() - began_;
+        const Network::Counts& counts = world_.network.counts();
+        world_.marks.add("network.lost", counts.lost);
+        world_.marks.add("network.duplicated", counts.duplicated);
+        world_.marks.add("network.reordered", counts.reordered);
+        world_.marks.add("network.slowed", counts.slowed);
+        world_.marks.add("network.dropped_by_cut", counts.cut);
+        report.marks = world_.marks;
+        report.sometimes = assertions_.sometimes();
+        return report;
+    }
+
+    const Scenario& scenario_;
+    const RunProgress& progress_;
+    std::uint64_t seed_;
+    WallClock::time_point began_;
+    Background background_;
+    World world_;
+    FactCache facts_;
+    Assertions assertions_;
+    Instant next_look_{};
+    std::uint64_t steps_{0};
+    std::uint64_t at_this_moment_{0};  // steps
+};
+
+}  // namespace
+
+RunReport run(const Scenario& scenario, std::uint64_t seed, std::ostream* trace,
+              const RunProgress& progress, unsigned threads) {
+    return Run{scenario, seed, trace, progress, threads}.report();
+}
+
+}  // namespace drover::sim

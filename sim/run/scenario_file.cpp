@@ -1,0 +1,23 @@
+#include "sim/run/scenario_file.hpp"
+
+#include <fstream>
+#include <sstream>
+
+#include "sim/run/job_check.hpp"
+#include "sim/scenario/scenario_reader.hpp"
+
+namespace drover::sim {
+
+Result<ScenarioFile> read_scenario_file(const std::string& file) {
+    std::ifstream in{file, std::ios::binary};
+    std::ostringstream text;
+    if (in) text << in.rdbuf();
+    if (!in)
+        return fail(Errc::not_found, file + ": cannot be read; check the path and its permissions");
+    auto scenario = read_scenario(text.str(), file);
+    if (!scenario) return tl::unexpected{scenario.error()};
+    if (const auto sound = check_jobs(*scenario); !sound) return tl::unexpected{sound.error()};
+    return ScenarioFile{text.str(), std::move(*scenario)};
+}
+
+}  // namespace drover::sim

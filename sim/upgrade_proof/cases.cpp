@@ -1,0 +1,337 @@
+#include "sim/upgrade_proof/cases.hpp"
+
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "engine/state/features.hpp"
+#include "sim/releases/releases.hpp"
+#include "sim/scenario/scenario_reader.hpp"
+#include "sim/scenario/yaml_document.hpp"
+
+namespace drover::sim {
+namespace {
+
+// A plan for a new job is written in other words than one that replaces allocations: there is one
+// after each turn.
+constexpr const char* usual_cluster = R"(
+cluster:
+  servers: 3
+  nodes: [{count: 4}]
+  knobs: {snapshot_entries: 120, trailing_entries: 30}
+load:
+  - job: {id: web, count: 4, at: 1s, every: 7s, update: {max_parallel: 2}}
+  - job: {id: work, type: batch, count: 2, at: 3s, every: 9s}
+  - job: {id: new-1, count: 3, at: 11s}
+  - job: {id: new-2, count: 3, at: 17s}
+  - job: {id: new-3, count: 3, at: 23s}
+  - job: {id: new-4, count: 3, at: 29s}
+  - client: {kind: cas-register, count: 2, keys: 2}
+)";
+constexpr const char* system_job = "{job: {id: everywhere, type: system, at: 2s}}";
+constexpr std::uint32_t system_jobs_level = 2;  // releases of the first level schedule none
+
+// For releases with access control and the catalogue. A way that never uses them proves nothing.
+constexpr const char* secured_cluster = R"yaml(
+load:
+  - job: {id: shop, count: 4, at: 2s, rolling: true, service: {check: 1s},
+          update: {max_parallel: 2}}
+  - client: {kind: token-holder, count: 2, rate: 4/s}
+  - client: {kind: lock-holder, count: 2, rate: 2/s}
+check:
+  sometimes: ["mark(token.accepted)", "mark(lock.acquired)", "mark(task.changed)"]
+  eventually: ["service.passing(shop) == 4"]
+)yaml";
+constexpr int template_interval_s = 10;
+
+constexpr int first_turn_s = 8;
+constexpr int pause_s = 6;  // between two turns: enough to elect a leader and to catch up
+
+// Agents restart a second apart, or closer together where all would take longer than this.
+constexpr int agents_span_max_ms = 20'000;
+constexpr int agents_spare_s = 4;  // what a pause leaves for the span, beside the last restart
+
+std::uint32_t level_of(const std::string& release) {
+    return release == "HEAD" ? state::newest_level : level_of_release(release);
+}
+
+// The steps of one way, one after the other.
+class Story {
+public:
+    Story(const Proof& proof, std::size_t nodes) : proof_{proof}, nodes_{static_cast<int>(nodes)} {}
+
+    Story& up(const std::string& target) { return change("upgrade", target, proof_.to); }
+    Story& back(const std::string& target) { return change("downgrade", target, proof_.from); }
+    Story& agents_up() { return change_agents("upgrade", proof_.to); }
+    Story& agents_back() { return change_agents("downgrade", proof_.from); }
+    Story& fault(const std::string& verb, const std::string& target, const std::string& restart,
+                 int delay_s = 1) {
+        YAML::Node step;
+        step["id"] = verb + "-" + std::to_string(steps_.size() + 1);
+        step["at"] = std::to_string(at_s_ - pause_s + delay_s) + "s";
+        step["do"] = verb;
+        step["target"] = target;
+        step["restart"] = restart;
+        steps_.push_back(step);
+        return *this;
+    }
+    Story& wait(int seconds) {
+        at_s_ += seconds;
+        return *this;
+    }
+    // Ends the way. Agents that still run the old release come last.
+    Story& finalize() {
+        YAML::Node step;
+        step["id"] = "finalize";
+        step["at"] = std::to_string(at_s_) + "s";
+        step["do"] = "finalize";
+        step["target"] = "leader";
+        steps_.push_back(step);
+        at_s_ += pause_s;
+        if (nodes_ == 0 || are_agents_new_) return wait(pause_s);
+        return agents_up();
+    }
+
+    [[nodiscard]] const YAML::Node& steps() const { return steps_; }
+    [[nodiscard]] int end_s() const { return at_s_; }
+    [[nodiscard]] int nodes() const { return nodes_; }
+
+private:
+    // The next step waits until the last agent is back.
+    Story& change_agents(const std::string& verb, const std::string& release) {
+        const int gap_ms = std::min(1000, agents_span_max_ms / nodes_);
+        const int span_s = (gap_ms * (nodes_ - 1) + 999) / 1000;
+        are_agents_new_ = release == proof_.to;
+        change(verb, "node(all)", release, std::to_string(gap_ms) + "ms");
+        return wait(std::max(0, span_s - agents_spare_s));
+    }
+    Story& change(const std::string& verb, const std::string& target, const std::string& release,
+                  const std::string& gap = {}) {
+        YAML::Node step;
+        step["id"] = verb + "-" + std::to_string(steps_.size() + 1);
+        step["at"] = std::to_string(at_s_) + "s";
+        step["do"] = verb;
+        step["target"] = target;
+        step["release"] = release;
+        step["restart"] = "1s";
+        if (!gap.empty()) step["gap"] = gap;
+        steps_.push_back(step);
+        at_s_ += pause_s;
+        return *this;
+    }
+
+    const Proof& proof_;
+    int nodes_;
+    YAML::Node steps_;
+    int at_s_ = first_turn_s;
+    bool are_agents_new_ = false;
+};
+
+std::string server(std::size_t number) { return "server(" + std::to_string(number) + ")"; }
+
+// As readers of scenarios take it: a single value stands for a list of one.
+YAML::Node as_list(const YAML::Node& node) {
+    if (!node || node.IsNull() || node.IsSequence()) return node;
+    YAML::Node list;
+    list.push_back(YAML::Clone(node));
+    return list;
+}
+
+class Writer {
+public:
+    Writer(const Proof& proof, YAML::Node base, bool changes_templates)
+        : proof_{proof}, base_{base}, changes_templates_{changes_templates} {}
+
+    // Everybody runs the old release at first.
+    Result<void> add(const std::string& name, std::size_t servers, const Story& story) {
+        YAML::Node file = YAML::Clone(base_);
+        file["format"] = "sim/1";
+        file["name"] = name;
+        YAML::Node told = file["cluster"]["servers"];
+        if (!told.IsMap()) told = YAML::Node{YAML::NodeType::Map};
+        told.remove("level");
+        told["count"] = servers;
+        told["release"] = proof_.from;
+        file["cluster"]["servers"] = told;
+        file["cluster"]["nodes"] = as_list(file["cluster"]["nodes"]);
+        for (auto node : file["cluster"]["nodes"]) node["release"] = proof_.from;
+        file["timeline"] = YAML::Clone(story.steps());
+        for (int at_s = first_turn_s + 3; changes_templates_ && at_s < story.end_s();
+             at_s += template_interval_s) {
+            file["timeline"].push_back(
+                YAML::Load("{at: " + std::to_string(at_s) + "s, do: change-templates, job: shop}"));
+        }
+        file["phases"].push_back(
+            YAML::Load("{name: chaos, for: " + std::to_string(story.end_s()) + "s}"));
+        file["check"]["eventually"] = as_list(file["check"]["eventually"]);
+        for (const std::string& condition :
+             {"cluster.level == " + std::to_string(level_of(proof_.to)),
+              "servers.of_release(" + proof_.to + ") == " + std::to_string(servers),
+              "nodes.of_release(" + proof_.to + ") == " + std::to_string(story.nodes())}) {
+            file["check"]["eventually"].push_back(condition);
+        }
+        YAML::Emitter out;
+        out << file;
+        std::string text = std::string{out.c_str()} + "\n";
+        auto scenario = read_scenario(text, name);
+        if (!scenario) return tl::unexpected{scenario.error()};
+        cases.push_back({name, std::move(text), std::move(*scenario)});
+        return {};
+    }
+
+    std::vector<ProofCase> cases;
+
+private:
+    const Proof& proof_;
+    const YAML::Node base_;
+    bool changes_templates_;
+};
+
+class Ways {
+public:
+    Ways(const Proof& proof, Writer& writer, std::size_t servers, std::size_t nodes)
+        : proof_{proof}, writer_{writer}, servers_{servers}, nodes_{nodes} {}
+
+    Result<void> write() {
+        using Part = Result<void> (Ways::*)();
+        const Part orders = servers_ <= 3 ? &Ways::every_order : &Ways::every_turn_of_the_leader;
+        for (const Part part :
+             {orders, &Ways::crashes, &Ways::ways_back, &Ways::agents, &Ways::snapshots}) {
+            if (auto done = (this->*part)(); !done) return done;
+        }
+        return {};
+    }
+    // Who leads makes a difference, and nothing else tells the others apart.
+    Result<void> every_turn_of_the_leader() {
+        const std::string old = "release=" + proof_.from + ")";
+        for (std::size_t turn = 1; turn <= servers_; ++turn) {
+            Story story{proof_, nodes_};
+            for (std::size_t i = 1; i <= servers_; ++i) {
+                story.up(i < turn ? "follower(" + old : i == turn ? "leader" : "server(" + old);
+            }
+            const std::string name =
+                std::to_string(servers_) + " servers, the leader as number " + std::to_string(turn);
+            if (auto done = add(name, story.finalize()); !done) return done;
+        }
+        return {};
+    }
+
+private:
+    Result<void> add(const std::string& name, const Story& story) {
+        return writer_.add(name, servers_, story);
+    }
+
+    Result<void> every_order() {
+        std::vector<std::size_t> order(servers_);
+        std::iota(order.begin(), order.end(), 1);
+        do {
+            Story story{proof_, nodes_};
+            std::string name = "servers in the order";
+            for (const std::size_t one : order) {
+                story.up(server(one));
+                name += " " + std::to_string(one);
+            }
+            if (auto done = add(name, story.finalize()); !done) return done;
+        } while (std::ranges::next_permutation(order).found);
+        return {};
+    }
+
+    Result<void> crashes() {
+        for (std::size_t turn = 1; turn <= servers_; ++turn) {
+            Story story{proof_, nodes_};
+            for (std::size_t i = 1; i <= servers_; ++i) {
+                story.up(server(i));
+                if (i != turn) continue;
+                story.fault("crash", server(i), "1s", 2).fault("crash", "leader", "1s", 4).wait(4);
+            }
+            const std::string name = "crashes after turn " + std::to_string(turn);
+            if (auto done = add(name, story.finalize()); !done) return done;
+        }
+        return {};
+    }
+
+    // Until it is finalized, an upgrade can be taken back from every step.
+    Result<void> ways_back() {
+        for (std::size_t turn = 1; turn <= servers_; ++turn) {
+            Story story{proof_, nodes_};
+            for (std::size_t i = 1; i <= turn; ++i) story.up(server(i));
+            for (std::size_t i = turn; i >= 1; --i) story.back(server(i));
+            for (std::size_t i = 1; i <= servers_; ++i) story.up(server(i));
+            const std::string name = "back after turn " + std::to_string(turn) + ", and up again";
+            if (auto done = add(name, story.finalize()); !done) return done;
+        }
+        return {};
+    }
+
+    Result<void> agents() {
+        if (nodes_ == 0) return {};
+        Story before{proof_, nodes_}, after{proof_, nodes_}, back{proof_, nodes_};
+        before.agents_up().wait(4);
+        for (std::size_t i = 1; i <= servers_; ++i) before.up(server(i));
+        for (std::size_t i = 1; i <= servers_; ++i) after.up(server(i));
+        after.agents_up().wait(4);
+        back.agents_up().wait(4).agents_back().wait(4);
+        for (std::size_t i = 1; i <= servers_; ++i) back.up(server(i));
+        if (auto done = add("agents before servers", before.finalize()); !done) return done;
+        if (auto done = add("agents after servers", after.finalize()); !done) return done;
+        return add("agents up and back before servers", back.finalize());
+    }
+
+    // A server that was away for long gets a snapshot that the other release wrote, and the entries
+    // behind it.
+    Result<void> snapshots() {
+        if (servers_ < 3) return {};
+        Story old_reader{proof_, nodes_}, new_reader{proof_, nodes_};
+        for (std::size_t i = 1; i < servers_; ++i) old_reader.up(server(i));
+        old_reader.fault("crash", server(servers_), "20s").wait(24).up(server(servers_));
+        new_reader.up(server(1)).fault("crash", server(1), "20s", 3).wait(24);
+        for (std::size_t i = 2; i <= servers_; ++i) new_reader.up(server(i));
+        auto done = add("an old server catches up with new ones", old_reader.finalize());
+        if (!done) return done;
+        return add("a new server catches up with old ones", new_reader.finalize());
+    }
+
+    const Proof& proof_;
+    Writer& writer_;
+    std::size_t servers_;
+    std::size_t nodes_;
+};
+
+}  // namespace
+
+Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
+    YAML::Node base = YAML::Load(usual_cluster);
+    if (level_of(proof.from) >= system_jobs_level) base["load"].push_back(YAML::Load(system_job));
+    const bool is_secured = proof.like_text.empty() && level_of(proof.from) >= state::access_level;
+    if (is_secured) {
+        const YAML::Node more = YAML::Load(secured_cluster);
+        for (const YAML::Node& load : more["load"]) base["load"].push_back(load);
+        base["check"] = more["check"];
+        base["cluster"]["knobs"]["acl"] = true;
+    }
+    std::size_t servers = 3;
+    std::size_t nodes = base["cluster"]["nodes"][0]["count"].as<std::size_t>();
+    if (!proof.like_text.empty()) {
+        const auto like = read_scenario(proof.like_text, proof.like_file);
+        if (!like) return tl::unexpected{like.error()};
+        servers = like->cluster.servers;
+        nodes = 0;
+        for (const NodeClass& one : like->cluster.nodes) nodes += one.count;
+        const YAML::Node file = load_document(proof.like_text);
+        base = YAML::Node{};
+        for (const char* section : {"cluster", "load", "world", "check", "budget"}) {
+            if (file[section]) base[section] = file[section];
+        }
+    }
+    Writer writer{proof, base, is_secured};
+    if (auto done = Ways{proof, writer, servers, nodes}.write(); !done)
+        return tl::unexpected{done.error()};
+    if (proof.like_text.empty()) {
+        auto done = Ways{proof, writer, 5, nodes}.every_turn_of_the_leader();
+        if (!done) return tl::unexpected{done.error()};
+    }
+    return std::move(writer.cases);
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,88 @@
+#include "sim/upgrade_proof/report.hpp"
+
+#include <algorithm>
+
+#include "engine/schema/json_value.hpp"
+#include "sim/scenario/vocabulary.hpp"
+
+namespace drover::sim {
+namespace {
+
+using schema::JsonValue;
+
+std::string last_step_before(const Scenario& scenario, Duration time) {
+    std::string last = "the start";
+    for (const Step& step : scenario.timeline) {
+        if (step.at && *step.at <= time) last = step.id;
+    }
+    return last;
+}
+
+bool is_good(const ProofRow& row) { return row.verdict == Class::pass; }
+
+// A message has lines and bars of its own, which would end a cell.
+std::string cell(const std::string& text) {
+    std::string safe;
+    for (const char one : text) {
+        if (one == '\n') break;
+        if (one == '|') safe += '\\';
+        safe += one;
+    }
+    return safe;
+}
+
+}  // namespace
+
+ProofRow row_of(const ProofCase& one, const SweepReport& report) {
+    ProofRow row{one.name, report.runs, Class::pass, {}, {}, {}, {}};
+    if (!report.failure) return row;
+    row.verdict = report.failure->verdict;
+    row.seed = report.failure->seed;
+    row.check = report.failure->check;
+    row.step = last_step_before(one.scenario, report.failure->failed_at);
+    row.message = report.failure->message;
+    return row;
+}
+
+std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& rows) {
+    std::string out = "| From " + proof.from + " to " + proof.to +
+                      " | Runs | Verdict | What went wrong |\n|---|---|---|---|\n";
+    for (const ProofRow& row : rows) {
+        const std::string verdict{word_of(class_words, row.verdict)};
+        out += "| " + row.name + " | " + std::to_string(row.runs) + " | " + verdict + " | ";
+        if (!is_good(row)) {
+            if (row.seed) out += "seed " + std::to_string(*row.seed) + ", ";
+            out += cell("after " + row.step + ": " + row.check + ": " + row.message);
+        }
+        out += " |\n";
+    }
+    const auto bad = rows.size() - static_cast<std::size_t>(std::ranges::count_if(rows, is_good));
+    return out + "\n" +
+           (bad == 0 ? "All " + std::to_string(rows.size()) + " ways hold.\n"
+                     : std::to_string(bad) + " of " + std::to_string(rows.size()) +
+                           " ways fail: do not upgrade like this.\n");
+}
+
+std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows) {
+    JsonValue::Array ways;
+    for (const ProofRow& row : rows) {
+        JsonValue::Object way{{"name", row.name},
+                              {"runs", static_cast<std::int64_t>(row.runs)},
+                              {"verdict", std::string{word_of(class_words, row.verdict)}}};
+        if (!is_good(row)) {
+            if (row.seed) way.emplace_back("seed", static_cast<std::int64_t>(*row.seed));
+            way.emplace_back("check", row.check);
+            way.emplace_back("after_step", row.step);
+            way.emplace_back("message", row.message);
+        }
+        ways.emplace_back(std::move(way));
+    }
+    return schema::print_json(JsonValue::Object{{"from", proof.from},
+                                                {"to", proof.to},
+                                                {"holds", std::ranges::all_of(rows, is_good)},
+                                                {"ways", std::move(ways)}},
+                              true) +
+           "\n";
+}
+
+}  // namespace drover::sim

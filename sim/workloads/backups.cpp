@@ -1,0 +1,92 @@
+// See backups.hpp.
+#include "sim/workloads/backups.hpp"
+
+#include <vector>
+
+#include "engine/schema/request.pb.h"
+#include "engine/schema/server.pb.h"
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr Duration timeout = std::chrono::seconds{10};
+constexpr Duration retry = std::chrono::milliseconds{500};
+
+void ask_leader(World& world, const schema::Request& request,
+                void (*then)(World&, const server::ResponsePtr&)) {
+    const auto again = [request, then](World& later) { ask_leader(later, request, then); };
+    const ServerProcess* const leader = world.leader();
+    if (leader == nullptr) return world.after(retry, again);
+    world.requests.ask(world, std::nullopt, leader->number(),
+                       std::make_shared<const schema::Request>(request), timeout,
+                       [again, then](World& later, const Answer& answer) {
+                           if (!answer.response || answer.response->has_failure())
+                               return later.after(retry, again);
+                           then(later, answer.response);
+                       });
+}
+
+}  // namespace
+
+void Backups::perform(World& world, Verb verb) {
+    if (verb == Verb::save_snapshot) return save(world);
+    if (verb == Verb::replace_servers) return replace_servers(world);
+    restore(world);
+}
+
+void Backups::save(World& world) {
+    schema::Request request;
+    request.mutable_query()->mutable_snapshot();
+    ask_leader(world, request, [](World& later, const server::ResponsePtr& response) {
+        later.backups.saved_ = response;
+        later.marks.add("cluster.saved");
+    });
+}
+
+void Backups::restore(World& world) {
+    if (!saved_) return world.fail("timeline", "restore-snapshot comes before any save-snapshot");
+    schema::Request request;
+    request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());
+    ask_leader(world, request,
+               [](World& later, const server::ResponsePtr&) { later.backups.restored(later); });
+}
+
+void Backups::restored(World& world) {
+    note_allocations(world);
+    const state::StateView& view = world.most_advanced()->view();
+    std::erase_if(unowned_, [&](const Uuid& id) { return view.allocation(id) != nullptr; });
+    world.marks.add("cluster.restored");
+}
+
+void Backups::replace_servers(World& world) {
+    note_allocations(world);
+    Prng ids = world.stream("replacements", ++generation_);
+    std::vector<server::ServerInfoPtr> all;
+    for (const ServerProcess& server : world.servers) {
+        auto info = std::make_shared<schema::ServerInfo>(server.info());
+        info->set_raft_id(generation_ * raft_id_stride + server.number() + 1);
+        info->set_id(Uuid::mint(world.wall(), ids).raw());
+        all.push_back(std::move(info));
+    }
+    for (ServerProcess& server : world.servers) server.replace(world, all);
+    // What the checkers know is about a log that no longer exists.
+    world.checkers = Checkers{};
+    for (ServerProcess& server : world.servers) server.start(world);
+    world.marks.add("cluster.replaced");
+}
+
+// Only an allocation that has started a task has files.
+void Backups::note_allocations(const World& world) {
+    for (const NodeProcess& node : world.nodes) {
+        for (const auto& task : node.running_tasks()) unowned_.insert(task.key.allocation);
+    }
+}
+
+void Backups::check_removal(World& world, const Uuid& allocation) const {
+    if (!unowned_.contains(allocation)) return;
+    world.fail("ownership", "the files of allocation " + allocation.text() +
+                                " were deleted, though the cluster's present state never had it");
+}
+
+}  // namespace drover::sim
