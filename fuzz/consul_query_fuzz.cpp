@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string>
 
-#include "agent/external/consul_query.hpp"
-#include "agent/external/http_loop.hpp"
+#include "agent/client/consul_vault/consul_query.hpp"
+#include "agent/client/consul_vault/http_loop.hpp"
 #include "engine/base/ensure.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <string>
 
-#include "agent/gossip_keyring.hpp"
-#include "agent/gossip_rotation.hpp"
+#include "agent/server/membership/gossip_keyring.hpp"
+#include "agent/server/membership/gossip_rotation.hpp"
 #include "engine/base/ensure.hpp"
 
 using namespace drover::agent;

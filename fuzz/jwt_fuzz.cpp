@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "agent/jwt/jwt.hpp"
+#include "agent/crypto/jwt.hpp"
 #include "engine/base/ensure.hpp"
 
 using namespace drover::agent;

@@ -5,12 +5,12 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/api/answer_as_is.hpp"
-#include "agent/api/cross_origin.hpp"
-#include "agent/api/inspection_routes.hpp"
-#include "agent/api/request_text.hpp"
+#include "agent/api/http/cors.hpp"
+#include "agent/api/http/raw_answer.hpp"
+#include "agent/api/http/request_text.hpp"
 #include "agent/api/route_names.hpp"
-#include "agent/api/routes.hpp"
+#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
 namespace {

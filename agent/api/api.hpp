@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "agent/backend.hpp"
+#include "agent/api/http/backend.hpp"
 #include "io/http/http.hpp"
 #include "io/http/http_server.hpp"
 

@@ -1,4 +1,4 @@
 find_package(LibArchive REQUIRED)
 
-drover_room(drover_cli drover_go_template drover_reading drover_agent drover_offline engine_jobspec)
+drover_room(drover_cli drover_go_template drover_job_functions drover_agent drover_offline engine_jobspec)
 target_link_libraries(drover_cli PRIVATE LibArchive::LibArchive)

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "agent/cli/flags.hpp"
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 
 namespace drover::agent::cli {
 

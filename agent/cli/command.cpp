@@ -11,7 +11,7 @@
 #include "agent/cli/input_text.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/refusals.hpp"
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "engine/base/near.hpp"
 
 namespace drover::agent::cli {

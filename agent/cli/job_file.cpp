@@ -7,8 +7,8 @@
 #include <fstream>
 #include <iostream>
 
-#include "agent/reading/file_set.hpp"
-#include "agent/reading/host_inputs.hpp"
+#include "agent/job_functions/file_set.hpp"
+#include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 
 namespace drover::agent::cli {

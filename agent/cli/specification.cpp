@@ -5,7 +5,7 @@
 #include <set>
 
 #include "agent/cli/json_file.hpp"
-#include "agent/config_block.hpp"
+#include "agent/config/config_block.hpp"
 #include "engine/base/near.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/field_plan.hpp"

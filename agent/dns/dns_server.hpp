@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "engine/server/boundary.hpp"
 #include "io/net/ip.hpp"
 

@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "agent/dns/dns_server.hpp"
-#include "agent/socket_loop.hpp"
 #include "engine/schema/request.pb.h"
+#include "io/net/socket_loop.hpp"
 
 namespace drover::agent::dns {
 

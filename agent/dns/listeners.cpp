@@ -8,8 +8,8 @@
 #include <array>
 #include <cerrno>
 
-#include "agent/socket_address.hpp"
 #include "io/net/address.hpp"
+#include "io/net/socket_address.hpp"
 
 namespace drover::agent::dns {
 namespace {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "agent/dns/message.hpp"
-#include "agent/socket_loop.hpp"
 #include "engine/base/result.hpp"
+#include "io/net/socket_loop.hpp"
 
 namespace drover::agent::dns {
 

@@ -11,7 +11,7 @@
 #include "agent/go_template/groups.hpp"
 #include "agent/go_template/reading.hpp"
 #include "agent/go_template/unicode.hpp"
-#include "agent/reading/cryptography.hpp"
+#include "agent/job_functions/cryptography.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 #include "io/tls/openssl.hpp"
 

@@ -5,7 +5,7 @@
 #include <cctype>
 #include <map>
 
-#include "agent/metrics/telemetry.hpp"
+#include "agent/config/telemetry.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::agent::metrics {

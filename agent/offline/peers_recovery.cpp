@@ -6,9 +6,9 @@
 #include <system_error>
 #include <utility>
 
+#include "agent/config/release.hpp"
 #include "agent/offline/backup.hpp"
 #include "agent/offline/read_disk.hpp"
-#include "agent/release.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/server/forced_members.hpp"

@@ -3,7 +3,7 @@
 
 #include "agent/cli/api_client.hpp"
 #include "agent/cli/command.hpp"
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "docs/writer/program.hpp"
 
 namespace drover::manual {

@@ -1,7 +1,7 @@
 // The parser of `sim` as a manual's data.
 #include <CLI/CLI.hpp>
 
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "docs/writer/program.hpp"
 #include "sim/cli/command_line.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "engine/schema/placement_batch.hpp"
 #include "engine/schema/placement_scores.hpp"
 #include "engine/schema/services.hpp"

@@ -1,7 +1,7 @@
 // See samples.hpp.
 #include "tests/golden/samples.hpp"
 
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "engine/base/match.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/client/records.hpp"

@@ -2,7 +2,7 @@
 // the lines that its comments offer.
 #include <gtest/gtest.h>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "io/disk/durable_file.hpp"
 
 namespace drover::agent {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "agent/api/login_json.hpp"
+#include "agent/api/json/login.hpp"
 #include "agent/cli/commands/acl_token.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/job_file.hpp"

@@ -11,16 +11,16 @@
 #include <sstream>
 #include <thread>
 
-#include "agent/agent.hpp"
 #include "agent/cli/agent_key_flags.hpp"
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/first_steps.hpp"
 #include "agent/cli/text.hpp"
-#include "agent/config.hpp"
-#include "agent/log.hpp"
-#include "agent/release.hpp"
-#include "agent/service_manager.hpp"
+#include "agent/config/config.hpp"
+#include "agent/config/release.hpp"
+#include "agent/daemon/agent.hpp"
+#include "agent/daemon/sd_notify.hpp"
+#include "agent/log/log.hpp"
 #include "drivers/shared/os/open_files.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"

@@ -4,7 +4,7 @@
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 
 namespace drover::agent::cli {
 namespace {

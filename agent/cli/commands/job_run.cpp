@@ -17,7 +17,7 @@
 #include "agent/cli/preemptions.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text.hpp"
-#include "agent/reading/host_inputs.hpp"
+#include "agent/job_functions/host_inputs.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent::cli {

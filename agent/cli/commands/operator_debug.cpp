@@ -16,7 +16,7 @@
 #include "agent/cli/debug_bundle.hpp"
 #include "agent/cli/streams.hpp"
 #include "agent/cli/text.hpp"
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::agent::cli {

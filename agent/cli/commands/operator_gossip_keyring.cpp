@@ -3,7 +3,7 @@
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text.hpp"
-#include "agent/gossip_keyring.hpp"
+#include "agent/server/membership/gossip_keyring.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/commands/var_text.hpp"
 #include "agent/cli/text.hpp"
-#include "agent/secrets/cipher.hpp"
+#include "agent/crypto/cipher.hpp"
 #include "engine/base/duration.hpp"
 #include "io/runtime/clock.hpp"
 

@@ -15,7 +15,7 @@
 #include "agent/cli/json_file.hpp"
 #include "agent/cli/output.hpp"
 #include "agent/cli/text.hpp"
-#include "agent/config_block.hpp"
+#include "agent/config/config_block.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent::cli {

@@ -1,4 +1,4 @@
-#include "agent/addressing.hpp"
+#include "agent/config/addresses.hpp"
 
 #include <gtest/gtest.h>
 #include <net/if.h>

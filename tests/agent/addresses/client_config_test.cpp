@@ -1,7 +1,7 @@
 // What a node agent's part of the configuration means.
 #include <gtest/gtest.h>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "drivers/docker/docker.hpp"
 #include "drivers/raw_exec/raw_exec.hpp"
 #include "drivers/shared/os/host_environment.hpp"

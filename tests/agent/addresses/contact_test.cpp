@@ -1,4 +1,4 @@
-#include "agent/contact.hpp"
+#include "agent/rpc/dial_until_joined.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // A server that finds Nomad's state in its data directory says that it does not read it.
-#include "agent/data_dir.hpp"
+#include "agent/daemon/data_dir.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Work that hangs does not hold up the rest.
-#include "agent/driver_threads.hpp"
-#include "agent/starting_tasks.hpp"
+#include "agent/client/starting_tasks.hpp"
+#include "io/runtime/elastic_pool.hpp"
 
 #include <gtest/gtest.h>
 

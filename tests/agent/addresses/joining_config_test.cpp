@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 
 namespace drover::agent {
 namespace {

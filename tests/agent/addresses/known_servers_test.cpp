@@ -1,4 +1,4 @@
-#include "agent/known_servers.hpp"
+#include "agent/rpc/known_servers.hpp"
 
 #include <gtest/gtest.h>
 

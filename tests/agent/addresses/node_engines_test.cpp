@@ -1,5 +1,5 @@
 // Container engines that come and go while an agent runs.
-#include "agent/node_engines.hpp"
+#include "agent/client/fingerprint/container_runtimes.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,12 +1,12 @@
 // Settings that promise to keep others out: what cannot work is refused by name, and a way in that
 // stays open is warned of.
-#include "agent/protection.hpp"
+#include "agent/config/security.hpp"
 
 #include <gtest/gtest.h>
 
-#include "agent/config.hpp"
-#include "agent/own_certificate.hpp"
-#include "agent/tls_settings.hpp"
+#include "agent/config/config.hpp"
+#include "agent/config/tls.hpp"
+#include "agent/rpc/certificate.hpp"
 
 namespace drover::agent {
 namespace {

@@ -1,4 +1,4 @@
-#include "agent/rounds.hpp"
+#include "io/runtime/poller.hpp"
 
 #include <gtest/gtest.h>
 

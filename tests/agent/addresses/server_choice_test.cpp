@@ -1,4 +1,4 @@
-#include "agent/server_choice.hpp"
+#include "agent/rpc/server_choice.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "agent/server_link.hpp"
+#include "agent/rpc/server_link.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 // its Go client sends them; every answer must decode into the structs that the client has for it.
 #include <algorithm>
 
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "engine/state/features.hpp"
 #include "tests/agent/api/client_types.hpp"
 #include "tests/agent/api/dev_agent.hpp"

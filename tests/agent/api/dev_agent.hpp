@@ -12,8 +12,8 @@
 #include <string>
 #include <thread>
 
-#include "agent/agent.hpp"
-#include "agent/log.hpp"
+#include "agent/daemon/agent.hpp"
+#include "agent/log/log.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/http/http_client.hpp"
 

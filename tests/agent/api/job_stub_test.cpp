@@ -1,7 +1,7 @@
 // Lists of jobs are printed by hand: what they show must be what the schema's codec prints.
 #include <gtest/gtest.h>
 
-#include "agent/api/shapes.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {

@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "agent/moving/unpack.hpp"
+#include "agent/streams/archive_unpack.hpp"
 #include "tests/agent/api/dev_agent.hpp"
 
 namespace drover::agent {

@@ -68,7 +68,9 @@ std::set<std::string> all_parameters() {
     // Any word in lower case may be one. An agent's answer says which of them a route ignores.
     const RE2 word{R"re([({,] ?"([a-z][a-zA-Z_-]{1,24})"[),}])re"};
     std::set<std::string> names;
-    for (const auto& file : std::filesystem::directory_iterator{source_root / "agent/api"}) {
+    for (const auto& file :
+         std::filesystem::recursive_directory_iterator{source_root / "agent/api"}) {
+        if (!file.is_regular_file()) continue;
         const std::string text = cluster::content_of(file.path());
         re2::StringPiece rest{text};
         for (std::string name; RE2::FindAndConsume(&rest, word, &name);) names.insert(name);

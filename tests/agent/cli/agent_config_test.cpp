@@ -3,7 +3,7 @@
 
 #include <fstream>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent {

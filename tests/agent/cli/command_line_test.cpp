@@ -95,7 +95,7 @@ TEST(CommandLine, every_command_is_listed_under_its_noun) {
     for (const Command& command : commands()) {
         const std::string_view name = command.names.front();
         const auto noun = std::ranges::find(nouns(), noun_of(command), &Noun::name);
-        ASSERT_NE(noun, nouns().end()) << name << ": add its noun to agent/cli/commands.cpp";
+        ASSERT_NE(noun, nouns().end()) << name << ": add its noun to agent/cli/commands/commands.cpp";
         EXPECT_TRUE(noun->topics.empty() ||
                     std::ranges::find(noun->topics, command.topic) != noun->topics.end())
             << name << ": topic \"" << command.topic << "\"";

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/cli/commands/tables.hpp"
-#include "agent/config_keys.hpp"
+#include "agent/config/keys.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::agent {
@@ -132,11 +132,11 @@ TEST(ConfigurationPage, describes_every_key_that_the_agent_reads_and_no_other) {
     for (const auto& [key, described] : page.keys) {
         EXPECT_TRUE(known.contains(key) && !idle.contains(key))
             << key << " is described in " << page_name
-            << " as if it had an effect, which agent/config_keys.cpp denies";
+            << " as if it had an effect, which agent/config/keys.cpp denies";
     }
     for (const auto& key : page.idle) {
         EXPECT_TRUE(idle.contains(key)) << key << " has no effect by " << page_name
-                                        << ", and agent/config_keys.cpp says otherwise";
+                                        << ", and agent/config/keys.cpp says otherwise";
     }
 }
 

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 #include "engine/state/features.hpp"
 #include "tests/agent/cluster/cluster.hpp"
 

@@ -8,8 +8,8 @@
 #include <set>
 #include <sstream>
 
-#include "agent/fetch/proxy.hpp"
-#include "agent/fetch/steps.hpp"
+#include "agent/client/artifacts/getter/proxy.hpp"
+#include "agent/client/artifacts/getter/steps.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "tests/agent/fetch/file_server.hpp"
 #include "tests/io/temporary_directory.hpp"

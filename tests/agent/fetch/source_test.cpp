@@ -1,9 +1,9 @@
 // What people write as the source of an artifact.
-#include "agent/fetch/source.hpp"
+#include "agent/client/artifacts/getter/source.hpp"
 
 #include <gtest/gtest.h>
 
-#include "agent/fetch/url_text.hpp"
+#include "agent/client/artifacts/getter/url_text.hpp"
 
 namespace drover::agent::fetch {
 namespace {

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "agent/fetch/steps.hpp"
+#include "agent/client/artifacts/getter/steps.hpp"
 
 namespace drover::agent::fetch {
 namespace {

@@ -5,8 +5,8 @@
 #include <deque>
 #include <mutex>
 
-#include "agent/lookups/lookup_hub.hpp"
-#include "agent/task_setup/template_wait.hpp"
+#include "agent/client/templates/lookup_hub.hpp"
+#include "agent/client/templates/template_wait.hpp"
 #include "engine/schema/task.pb.h"
 #include "tests/agent/cluster/process.hpp"
 

@@ -1,5 +1,5 @@
 // Values of a task's variables in messages about it, however the message spells them.
-#include "agent/task_setup/redaction.hpp"
+#include "agent/client/templates/redaction.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <sstream>
 
-#include "agent/api/audit_log.hpp"
+#include "agent/api/http/audit_log.hpp"
 #include "tests/agent/guard/closed_cluster.hpp"
 
 namespace drover::agent::cluster {

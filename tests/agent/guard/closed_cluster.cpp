@@ -7,7 +7,7 @@
 #include <future>
 #include <stdexcept>
 
-#include "agent/jwt/jwt.hpp"
+#include "agent/crypto/jwt.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/tls/certificate_authority.hpp"
 

@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "agent/config_keys.hpp"
+#include "agent/config/keys.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/options.pb.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "agent/api/gate.hpp"
+#include "agent/api/http/gate.hpp"
 #include "agent/api/route_names.hpp"
 #include "tests/agent/guard/walked_routes.hpp"
 

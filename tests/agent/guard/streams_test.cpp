@@ -5,11 +5,11 @@
 #include <future>
 #include <mutex>
 
-#include "agent/data_arrivals.hpp"
-#include "agent/data_proof.hpp"
-#include "agent/node_request.hpp"
-#include "agent/pieces.hpp"
-#include "agent/secrets/call_names.hpp"
+#include "agent/client/migration.hpp"
+#include "agent/rpc/identity_calls.hpp"
+#include "agent/streams/delimited.hpp"
+#include "agent/streams/migration_token.hpp"
+#include "agent/streams/node_request.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/http/web_socket_client.hpp"

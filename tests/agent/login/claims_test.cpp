@@ -1,7 +1,7 @@
 // What needs no server: signatures, times, claim mappings, selectors and names.
 #include <gtest/gtest.h>
 
-#include "agent/login/verify.hpp"
+#include "agent/server/login/verify.hpp"
 #include "engine/acl/binding.hpp"
 #include "engine/acl/selector.hpp"
 #include "engine/schema/json.hpp"

@@ -2,8 +2,8 @@
 #include <fstream>
 #include <future>
 
-#include "agent/api/login_json.hpp"
-#include "agent/login/oidc.hpp"
+#include "agent/api/json/login.hpp"
+#include "agent/server/login/oidc.hpp"
 #include "io/tls/certificate_authority.hpp"
 #include "tests/agent/login/login_server.hpp"
 #include "tests/io/temporary_directory.hpp"

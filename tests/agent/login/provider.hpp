@@ -10,9 +10,9 @@
 #include <map>
 #include <mutex>
 
-#include "agent/jwt/jwt.hpp"
-#include "agent/login/digests.hpp"
-#include "agent/login/providers.hpp"
+#include "agent/crypto/digests.hpp"
+#include "agent/crypto/jwt.hpp"
+#include "agent/server/login/providers.hpp"
 #include "engine/schema/json_text.hpp"
 #include "io/http/http_server.hpp"
 #include "io/runtime/clock.hpp"

@@ -1,2 +1,2 @@
 find_package(LibArchive REQUIRED)
-drover_test(agent_moving_test drover_moving LibArchive::LibArchive)
+drover_test(agent_moving_test drover_agent LibArchive::LibArchive)

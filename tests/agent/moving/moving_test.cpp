@@ -12,8 +12,8 @@
 #include <iterator>
 #include <utility>
 
-#include "agent/moving/pack.hpp"
-#include "agent/moving/unpack.hpp"
+#include "agent/streams/archive_pack.hpp"
+#include "agent/streams/archive_unpack.hpp"
 
 namespace drover::agent::moving {
 namespace {

@@ -1,5 +1,5 @@
 // Networks as they are made by the plugins of the distribution, on a machine of the test's own.
-#include "agent/network/networks.hpp"
+#include "agent/client/network/networks.hpp"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -13,8 +13,8 @@
 #include <fstream>
 #include <thread>
 
-#include "agent/network/offers.hpp"
-#include "agent/network/space.hpp"
+#include "agent/client/network/available.hpp"
+#include "agent/client/network/netns.hpp"
 #include "tests/agent/network/own_machine.hpp"
 
 namespace drover::network {

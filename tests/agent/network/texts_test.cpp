@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
-#include "agent/network/chain.hpp"
-#include "agent/network/name_files.hpp"
-#include "agent/network/networks.hpp"
-#include "agent/network/offers.hpp"
+#include "agent/client/network/available.hpp"
+#include "agent/client/network/cni_chain.hpp"
+#include "agent/client/network/name_files.hpp"
+#include "agent/client/network/networks.hpp"
 
 namespace drover::network {
 namespace {

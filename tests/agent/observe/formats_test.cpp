@@ -3,9 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "agent/config/telemetry.hpp"
 #include "agent/metrics/series_by_labels.hpp"
 #include "agent/metrics/task_labels.hpp"
-#include "agent/metrics/telemetry.hpp"
 #include "engine/schema/job.pb.h"
 
 namespace drover::agent::metrics {

@@ -1,5 +1,5 @@
 // bcrypt() and rsadecrypt() as job files call them.
-#include "agent/reading/cryptography.hpp"
+#include "agent/job_functions/cryptography.hpp"
 
 #include <crypt.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
-#include "agent/reading/host_inputs.hpp"
+#include "agent/job_functions/host_inputs.hpp"
 #include "engine/jobspec/hcl/hcl.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 

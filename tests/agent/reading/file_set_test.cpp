@@ -1,5 +1,5 @@
 // Which files a pattern names.
-#include "agent/reading/file_set.hpp"
+#include "agent/job_functions/file_set.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // YAML as values: what files for yamldecode() hold, and what is refused.
-#include "agent/reading/yaml_reader.hpp"
+#include "agent/job_functions/yaml_reader.hpp"
 
 #include <gtest/gtest.h>
 

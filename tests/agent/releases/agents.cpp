@@ -9,7 +9,7 @@
 #include <iostream>
 #include <stdexcept>
 
-#include "agent/release.hpp"
+#include "agent/config/release.hpp"
 
 namespace drover::agent::releases {
 namespace {

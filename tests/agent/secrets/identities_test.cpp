@@ -2,8 +2,8 @@
 #include <sys/mount.h>
 #include <sys/statfs.h>
 
-#include "agent/jwt/jwt.hpp"
-#include "agent/secrets/identity_calls.hpp"
+#include "agent/crypto/jwt.hpp"
+#include "agent/server/keyring/identity_endpoint.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
 
 namespace drover::agent::cluster {

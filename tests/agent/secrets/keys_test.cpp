@@ -4,10 +4,10 @@
 
 #include <future>
 
-#include "agent/secrets/call_names.hpp"
-#include "agent/secrets/identity_claims.hpp"
-#include "agent/secrets/key_chores.hpp"
-#include "agent/secrets/sealed_items.hpp"
+#include "agent/rpc/identity_calls.hpp"
+#include "agent/server/keyring/identity_claims.hpp"
+#include "agent/server/keyring/rotation_policy.hpp"
+#include "agent/server/keyring/variable_encryption.hpp"
 #include "io/runtime/clock.hpp"
 #include "tests/agent/cluster/process.hpp"
 

@@ -5,9 +5,9 @@
 #include <future>
 #include <mutex>
 
-#include "agent/secrets/key_chores.hpp"
-#include "agent/secrets/method_secrets.hpp"
-#include "agent/secrets/sealed_items.hpp"
+#include "agent/server/keyring/method_secrets.hpp"
+#include "agent/server/keyring/rotation_policy.hpp"
+#include "agent/server/keyring/variable_encryption.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/sealed_secrets.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/socket_address.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "io/net/socket_address.hpp"
 
 namespace drover::agent {
 

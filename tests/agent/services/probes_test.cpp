@@ -6,9 +6,9 @@
 #include <future>
 #include <thread>
 
-#include "agent/checks/probe_queue.hpp"
-#include "agent/socket_address.hpp"
+#include "agent/client/checks/probe_queue.hpp"
 #include "io/http/http_server.hpp"
+#include "io/net/socket_address.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/tls/certificate_authority.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"

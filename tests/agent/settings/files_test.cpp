@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "agent/config.hpp"
-#include "agent/plan_markers.hpp"
+#include "agent/config/config.hpp"
+#include "agent/server/plan_markers.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent {

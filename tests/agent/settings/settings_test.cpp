@@ -6,10 +6,10 @@
 #include <fstream>
 #include <set>
 
-#include "agent/config.hpp"
-#include "agent/config_changes.hpp"
-#include "agent/inspection/producer.hpp"
-#include "agent/log_watch.hpp"
+#include "agent/config/config.hpp"
+#include "agent/config/diff.hpp"
+#include "agent/debug/paced_answer.hpp"
+#include "agent/log/subscription.hpp"
 #include "engine/membership/federation.hpp"
 #include "tests/agent/secrets/secret_agent.hpp"
 #include "tests/agent/tls_setup/rig.hpp"

@@ -1,5 +1,5 @@
 // Which deaths of a process count against an allocation.
-#include "agent/crash_log.hpp"
+#include "agent/client/task_dir/crash_log.hpp"
 
 #include <gtest/gtest.h>
 #include <signal.h>

@@ -1,5 +1,5 @@
 // Where paths of job files lead, and that no link leads elsewhere.
-#include "agent/task_setup/place.hpp"
+#include "agent/client/task_dir/safe_path.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>
@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "agent/task_setup/env_file.hpp"
-#include "agent/task_setup/put_tree.hpp"
+#include "agent/client/task_dir/put_tree.hpp"
+#include "agent/client/templates/env_file.hpp"
 
 namespace drover::agent {
 namespace {

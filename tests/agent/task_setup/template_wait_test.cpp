@@ -1,5 +1,5 @@
 // How long changes of templates are gathered.
-#include "agent/task_setup/template_wait.hpp"
+#include "agent/client/templates/template_wait.hpp"
 
 #include <gtest/gtest.h>
 

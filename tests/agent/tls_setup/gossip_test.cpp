@@ -1,8 +1,8 @@
 // Gossip keys: what they keep out of the serf port, and how they are replaced on all servers.
 #include <future>
 
-#include "agent/gossip_keyring.hpp"
-#include "agent/gossip_rotation.hpp"
+#include "agent/server/membership/gossip_keyring.hpp"
+#include "agent/server/membership/gossip_rotation.hpp"
 #include "tests/agent/tls_setup/rig.hpp"
 
 namespace drover::agent::tls_setup {

@@ -1,5 +1,5 @@
 // Who may do what on the RPC port and the serf port, by the certificate that it shows.
-#include "agent/peer_rights.hpp"
+#include "agent/rpc/peer_rights.hpp"
 #include "tests/agent/tls_setup/rig.hpp"
 
 namespace drover::agent::tls_setup {

@@ -1,1 +1,0 @@
-drover_room(drover_api drover_reading engine_schema engine_query engine_jobspec engine_server engine_storage io drivers)

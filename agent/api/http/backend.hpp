@@ -1,0 +1,149 @@
+// What the HTTP API needs from the agent behind it: a way to ask servers, facts about this agent,
+// and files of allocations wherever they lie. The running agent implements it; tests of the API
+// implement a small one.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/config/config.hpp"
+#include "engine/base/result.hpp"
+#include "engine/base/uuid.hpp"
+#include "engine/server/boundary.hpp"
+
+namespace drover::agent {
+
+class AuditLog;
+
+// A server as `server members` shows it.
+struct Member {
+    std::string name;     // host.region
+    std::string address;  // without port
+    std::uint16_t serf_port{};
+    std::uint16_t rpc_port{};
+    std::string status;   // alive, failed, leaving, left
+    std::string trouble;  // what an operator should look at, with its remedy; empty: nothing
+    std::string region;
+    std::string datacenter;
+    std::string release;
+    std::string id;  // UUID text
+    std::uint32_t raft_protocol{};
+    bool leader{};
+    std::uint32_t bootstrap_expect{};
+};
+
+// What `agent/self` and `agent/health` tell beside the configuration.
+struct AgentFacts {
+    std::string node_id;  // UUID text of the client's node; empty on a server-only agent
+    std::string server_id;
+    std::string http_address;   // as reachable: "127.0.0.1:4646"
+    bool server_healthy{};      // there is a server here and it knows a leader
+    std::uint64_t log_syncs{};  // of the server's log, since the agent started
+    bool client_healthy{};      // there is a client here and it is registered
+    std::vector<Member> members;
+    // Why the server or the client cannot serve although it runs; empty where it can.
+    std::string server_problem{}, client_problem{};
+};
+
+// A file of an allocation being read; closing the last copy ends the reading.
+struct FileChunk {
+    std::string file;  // path inside the allocation's directory
+    std::int64_t offset{};
+    std::string bytes;
+    std::string event;  // "file deleted", the last one; "file truncated"; empty for data
+};
+struct FileRequest {
+    // Numbers as in node_request.proto, where what tasks have kept, a tar archive of alloc/data and
+    // each task's local, has a message of its own.
+    enum class Wanted : std::uint8_t { output = 0, listing = 1, info = 2, content = 3, kept = 4 };
+
+    Uuid allocation;
+    std::string task{};    // whose output is wanted
+    std::string stream{};  // stdout, stderr
+    bool follow{};
+    bool from_end{};
+    std::int64_t offset{};
+    Wanted wanted = Wanted::output;
+    std::string path{};  // of anything else than output
+    std::optional<std::int64_t> limit{};
+    std::string token{};  // of the caller
+};
+// later: the receiver has no room now and wants the same chunk again; never: it has gone.
+enum class Taken : std::uint8_t { yes, later, never };
+// Called in order, from any thread: chunks, then once with the end (no chunk; an error or none).
+// Neither blocks, and neither destroys the reading.
+struct FileReceiver {
+    std::function<Taken(const FileChunk&)> on_chunk;
+    std::function<void(std::optional<Error>)> on_end;
+};
+class Reading {
+public:
+    virtual ~Reading() = default;  // ends it
+};
+
+// The result of join_servers().
+struct JoinOutcome {
+    std::uint32_t count{};  // addresses at which a server answered
+    std::string error;      // the others, with the reason of each
+    std::string warning;    // who answered and still is no member of this server's cluster
+};
+
+class Backend {
+public:
+    Backend() = default;
+    Backend(const Backend&) = delete;
+    Backend& operator=(const Backend&) = delete;
+    virtual ~Backend() = default;
+
+    using OnResponse = std::function<void(server::ResponsePtr)>;
+    using Asked = std::uint64_t;
+    // Asks this agent's server, or, on an agent without one, a server that it knows. The callback
+    // is called exactly once, from any thread, also when nobody could be reached (the response then
+    // carries the failure).
+    virtual Asked ask(server::RequestPtr request, OnResponse on_response) = 0;
+    // The asker has gone; the callback is still called, and nobody minds.
+    virtual void abandon(Asked asked) = 0;
+
+    [[nodiscard]] virtual const Config& config() const = 0;
+    [[nodiscard]] virtual AgentFacts facts() const = 0;
+    // A fresh identity for a request.
+    [[nodiscard]] virtual Uuid mint() = 0;
+
+    // Has this server join those at the addresses ("host" or "host:port", of serf). Blocks for some
+    // seconds where no server answers.
+    [[nodiscard]] virtual Result<JoinOutcome> join_servers(
+        const std::vector<std::string>& told) = 0;
+
+    // Runs what would block a thread of the HTTP server. False: too much waits already.
+    [[nodiscard]] virtual bool offer(std::function<void()> work) = 0;
+    // The same for work whose length a caller decides, such as parsing. It delays no other kind.
+    [[nodiscard]] virtual bool offer_parsing(std::function<void()> work) {
+        return offer(std::move(work));
+    }
+
+    // Files of an allocation: here, or on the node that holds it. `node` is that node. A listing
+    // and the facts about a file come as JSON.
+    virtual std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
+                                                FileReceiver receiver) = 0;
+
+    // Null where this agent keeps no audit log.
+    [[nodiscard]] const std::shared_ptr<AuditLog>& audit_log() const { return audit_log_; }
+    // An agent without access control of its own follows servers that have it.
+    [[nodiscard]] bool checks_access() const {
+        return config().protection.acl.enabled || servers_check_access_;
+    }
+
+protected:
+    std::atomic<bool> servers_check_access_{false};  // as their last answer to the node showed
+    std::shared_ptr<AuditLog> audit_log_;            // is set before the API starts
+};
+
+// A HostCall that anybody may make. It is answered by the addresses of the servers, one a line.
+constexpr const char* peers_call = "status.peers";
+
+}  // namespace drover::agent

@@ -1,0 +1,100 @@
+// See body_rules.hpp.
+#include "agent/api/http/body_rules.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include "agent/api/http/snapshot_restore.hpp"
+#include "agent/rpc/login_calls.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr std::size_t usual_body_bytes_max = std::size_t{1} << 20;
+constexpr std::size_t large_body_bytes_max = std::size_t{32} << 20;
+// Compact JSON takes many times its size, so a small body may take this much in any case.
+constexpr std::size_t body_memory_floor = std::size_t{32} << 20;
+
+static_assert(open_body_bytes_max == login::call_bytes_max);
+
+struct RouteNeed {
+    std::string_view route, need;
+};
+
+constexpr std::array<std::string_view, 5> open_routes{"acl/bootstrap", "acl/login", "acl/oidc",
+                                                      "acl/token/onetime/exchange",
+                                                      "operator/upgrade/finalize"};
+
+// The first one that matches counts. An empty need is met by any valid token.
+constexpr std::array needs_of_routes{RouteNeed{"jobs/statuses", ""},
+                                     RouteNeed{"jobs/parse", "parse-job"},
+                                     RouteNeed{"jobs", "register-job"},
+                                     RouteNeed{"validate", "read-job"},
+                                     RouteNeed{"acl/token/onetime", ""},
+                                     RouteNeed{"acl/identity", "node:write"},
+                                     RouteNeed{"acl", "management"},
+                                     RouteNeed{"namespace", "management"},
+                                     RouteNeed{"evaluations", "management"},
+                                     RouteNeed{"system", "management"},
+                                     RouteNeed{"node/pool", ""},
+                                     RouteNeed{"node/pools", ""},
+                                     RouteNeed{"node", "node:write"},
+                                     RouteNeed{"client/metadata", "node:write"},
+                                     RouteNeed{"agent", "agent:write"},
+                                     RouteNeed{"operator/autopilot", "operator:write"},
+                                     RouteNeed{"operator/scheduler", "operator:write"}};
+
+// By the last segment below /v1/job. That may also end the id of a job that is registered.
+constexpr std::array needs_of_job_routes{
+    RouteNeed{"plan", "plan-job"},           RouteNeed{"dispatch", "dispatch-job"},
+    RouteNeed{"payload", "dispatch-job"},    RouteNeed{"scale", "scale-job"},
+    RouteNeed{"revert", "revert-job"},       RouteNeed{"stable", "stable-job"},
+    RouteNeed{"tag", "tag-job-version"},     RouteNeed{"evaluate", "evaluate-job"},
+    RouteNeed{"force", "force-periodic-job"}};
+
+// Whether the segments behind "v1" begin with those of the route.
+bool is_below_route(const std::vector<std::string>& segments, std::string_view route) {
+    for (std::size_t i = 1; i < segments.size(); ++i) {
+        const std::size_t slash = route.find('/');
+        if (segments[i] != route.substr(0, slash)) return false;
+        if (slash == std::string_view::npos) return true;
+        route.remove_prefix(slash + 1);
+    }
+    return false;
+}
+
+}  // namespace
+
+BodyRule body_rule_for(const io::HttpRequest& request) {
+    const auto& segments = request.segments;
+    const auto is_below = [&](std::string_view route) { return is_below_route(segments, route); };
+    const bool is_write = request.method == "PUT" || request.method == "POST";
+    const bool is_delete = request.method == "DELETE";
+    if ((!is_write && !is_delete) || segments.empty() || segments[0] != "v1" ||
+        std::ranges::any_of(open_routes, is_below))
+        return {open_body_bytes_max, true};
+    if (is_below("operator/snapshot")) return {snapshot_bytes_max, false, {"management"}};
+    if (is_write && is_below("job")) {
+        BodyRule rule{large_body_bytes_max, false, {"register-job"}};
+        for (const auto& [last, need] : needs_of_job_routes) {
+            if (segments.back() == last) rule.one_of.push_back(need);
+        }
+        return rule;
+    }
+    const auto found = std::ranges::find_if(needs_of_routes, is_below, &RouteNeed::route);
+    if (found == needs_of_routes.end() || found->need.empty()) return {usual_body_bytes_max};
+    return {large_body_bytes_max, false, {found->need}};
+}
+
+// With the body itself, the two make ten times its size.
+std::size_t json_memory_max(std::size_t body_bytes) {
+    return std::max(body_memory_floor, 6 * body_bytes);
+}
+
+std::size_t job_memory_max(std::size_t body_bytes) {
+    return std::max(body_memory_floor, 3 * body_bytes);
+}
+
+}  // namespace drover::agent

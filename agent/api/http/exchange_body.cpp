@@ -1,0 +1,75 @@
+// How an exchange gets its body: only once the caller may send it. See exchange.hpp.
+#include <utility>
+
+#include "agent/api/http/body_rules.hpp"
+#include "agent/api/http/exchange.hpp"
+
+namespace drover::agent {
+namespace {
+
+bool is_denied(const schema::Response& response) {
+    return response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied);
+}
+
+}  // namespace
+
+void Exchange::receive_body(std::function<void(const ExchangePtr&)> then) {
+    const auto unread = gate_.responder_.unread_body();
+    if (!unread) return then(shared_from_this());
+    const BodyRule rule = body_rule_for(request_);
+    const auto read = [bytes_max = rule.bytes_max, then = std::move(then)](Exchange& one) {
+        one.gate_.responder_.read_body(
+            bytes_max, [self = one.shared_from_this(), then](unsigned status, std::string text) {
+                if (status != 200) return self->fail(status, text);
+                self->body_bytes_ = text.size();
+                self->request_.body = std::move(text);
+                then(self);
+            });
+    };
+    // A small body that comes with a token is on its way already, and costs less than a question.
+    const bool is_small = unread->bytes && *unread->bytes <= open_body_bytes_max;
+    if (!checks_access() || rule.is_open ||
+        (is_small && !unread->awaits_continue && !token_.empty()))
+        return read(*this);
+
+    const auto check = [this, &rule](schema::Consistency consistency) {
+        auto request = access_check("known");
+        request->set_consistency(consistency);
+        if (text("namespace").empty()) request->set_namespace_("*");  // the body may name any
+        for (const std::string_view need : rule.one_of)
+            request->mutable_query()->mutable_check_access()->add_one_of(std::string{need});
+        return request;
+    };
+    // Where the servers cannot judge, the route says why: some have a way without a leader.
+    const Then decide = [read, is_small](Exchange& one, const schema::Response& response) {
+        if (!response.has_failure() || (is_small && !is_denied(response))) return read(one);
+        one.fail(response);
+    };
+    // A stale read needs no leader. It may miss a new token, so a refusal is confirmed.
+    send_question(check(schema::STALE), [decide, again = check(schema::DEFAULT)](
+                                            Exchange& one, const schema::Response& response) {
+        if (!is_denied(response)) return decide(one, response);
+        one.send_question(again, decide);
+    });
+}
+
+Result<schema::JsonValue> Exchange::parsed_body() {
+    const std::string text = std::exchange(request_.body, {});
+    return schema::parse_json(
+        text, {.memory_bytes = json_memory_max(text.size()), .rejects_invalid_text = true});
+}
+
+std::optional<schema::JsonValue> Exchange::body() {
+    if (request_.body.empty()) {
+        fail(400, "Request body is empty");
+        return std::nullopt;
+    }
+    auto json = parsed_body();
+    if (!json) {
+        fail(400, json.error().message);
+        return std::nullopt;
+    }
+    return std::move(*json);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,261 @@
+#include "agent/api/http/exec_answer.hpp"
+
+#include <mutex>
+#include <utility>
+
+#include "agent/streams/required_capabilities.hpp"
+#include "agent/streams/send_queue.hpp"
+#include "agent/streams/task_requests.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+// Of RFC 6455.
+constexpr std::uint16_t normal_end = 1000;
+constexpr std::uint16_t refused = 1008;
+constexpr std::uint16_t failed = 1011;
+constexpr unsigned switched = 101;  // the status of a web socket that has opened
+constexpr int terminal_side_max = 65535;
+// A message holds a few values, of which one may be a long string.
+constexpr schema::JsonLimits message_limits{.memory_bytes = 2 * io::web_socket_message_max};
+
+struct Status {
+    unsigned http;
+    std::uint16_t web_socket;
+};
+Status status_of(Errc code) {
+    switch (code) {
+        case Errc::invalid_argument:
+            return {400, refused};
+        case Errc::permission_denied:
+            return {403, refused};
+        case Errc::not_found:
+            return {404, refused};
+        case Errc::overloaded:
+            return {429, failed};
+        default:
+            return {500, failed};
+    }
+}
+
+std::string json_of(const CommandOutput& output) {
+    if (output.exit_code) {
+        return R"({"exited":true,"result":{"exit_code":)" + std::to_string(*output.exit_code) +
+               "}}";
+    }
+    const std::string name = output.is_error ? "stderr" : "stdout";
+    return "{\"" + name + "\":{\"data\":\"" + schema::base64(output.bytes) + "\"}}";
+}
+
+int side(const JsonValue& size, const char* name) {
+    const JsonValue* const told = size.find(name);
+    const std::int64_t* const value = told == nullptr ? nullptr : told->integer();
+    return value == nullptr
+               ? 0
+               : static_cast<int>(std::clamp<std::int64_t>(*value, 0, terminal_side_max));
+}
+
+// An empty object is a sign of life.
+Result<CommandInput> input_of(const std::string& message) {
+    const auto json = schema::parse_json(message, message_limits);
+    if (!json) return tl::unexpected{json.error()};
+    CommandInput input;
+    const JsonValue* const typed = json->find("stdin");
+    if (typed != nullptr && typed->object() != nullptr) {
+        const JsonValue* const data = typed->find("data");
+        if (data != nullptr && data->text() != nullptr) {
+            auto bytes = schema::from_base64(*data->text());
+            if (!bytes) return fail(Errc::invalid_argument, "stdin.data is not base64");
+            input.bytes = std::move(*bytes);
+        }
+        const JsonValue* const close = typed->find("close");
+        input.ends = close != nullptr && close->boolean() != nullptr && *close->boolean();
+    }
+    const JsonValue* const size = json->find("tty_size");
+    if (size != nullptr && size->object() != nullptr && side(*size, "height") > 0)
+        input.size = CommandInput::Size{side(*size, "height"), side(*size, "width")};
+    return input;
+}
+
+class CommandAnswer : public std::enable_shared_from_this<CommandAnswer> {
+public:
+    CommandAnswer(ExchangePtr exchange, const Uuid& allocation, FindCommand find)
+        : exchange_{std::move(exchange)}, allocation_{allocation}, find_{std::move(find)} {}
+
+    void start() {
+        exchange_->responder().on_disconnect([weak = weak_from_this()] {
+            if (const auto self = weak.lock()) self->leave();
+        });
+        if (io::find_header(exchange_->request().headers, "Upgrade") == nullptr) {
+            return exchange_->fail(
+                400, "this path is for web sockets: the request has no Upgrade header");
+        }
+        const auto waits = exchange_->truth("ws_handshake");
+        if (!waits) return;
+        if (!*waits) return find();
+        // A browser can send its token only in the first message.
+        expects_token_ = true;
+        open();
+    }
+
+private:
+    void ask(std::shared_ptr<schema::Request> question,
+             std::function<void(CommandAnswer&, const schema::Response&)> then) {
+        exchange_->consult(std::move(question), [self = shared_from_this(), then = std::move(then)](
+                                                    Exchange&, const schema::Response& response) {
+            if (!response.has_failure()) return then(*self, response);
+            const auto code = static_cast<Errc>(response.failure().code());
+            if (code == Errc::not_found) return self->refuse_unknown_allocation();
+            self->refuse({code, response.failure().message()});
+        });
+    }
+
+    // Nomad's clients expect these words as the reason for which an open web socket is closed.
+    void refuse_unknown_allocation() {
+        const Error error{Errc::not_found, "Unknown allocation \"" + allocation_.text() + "\""};
+        exchange_->responder().conclude(status_of(error.code).http);
+        if (!web_socket_) open();
+        refuse(error);
+    }
+
+    void find() {
+        ask(exchange_->allocation_question(allocation_, need_for_commands), &CommandAnswer::found);
+    }
+
+    void found(const schema::Response& response) {
+        auto place = find_(response);
+        if (!place) return refuse(place.error());
+        CommandWish& wish = place->wish;
+        wish.token = exchange_->token();
+        const bool runs_here = place->node.text() == exchange_->backend().facts().node_id;
+        wish.sees_node =
+            exchange_->checks_access() && sees_node(response.allocation(), wish.task, runs_here);
+        if (!wish.sees_node) return run(std::move(*place));
+        ask(exchange_->access_check(need_for_node_commands, allocation_.raw()),
+            [allowed = std::move(*place)](CommandAnswer& self, const schema::Response&) {
+                self.run(allowed);
+            });
+    }
+
+    void run(CommandPlace place) {
+        auto* const keeper = dynamic_cast<TaskKeeper*>(&exchange_->backend());
+        if (keeper == nullptr)
+            return refuse({Errc::unsupported, "this agent does not reach any task"});
+        CommandReceiver receiver;
+        receiver.on_output = [self = shared_from_this()](CommandOutput output) {
+            self->output_.add(std::move(output));
+        };
+        receiver.on_writable = [self = shared_from_this()] { self->input_.go_on(); };
+        auto command = keeper->run(place.node, std::move(place.wish), std::move(receiver));
+        {
+            const std::lock_guard lock{mutex_};
+            if (!has_left_) command_ = std::move(command);
+            has_begun_ = true;
+        }
+        output_.go_on();
+        input_.go_on();
+    }
+
+    void open() {
+        const auto self = shared_from_this();  // until the web socket ends
+        io::WebSocketHandlers handlers{[self](const std::string& message) { self->heard(message); },
+                                       [self] { self->output_.go_on(); },
+                                       [self](const io::WebSocketEnd&) { self->leave(); }};
+        const Gate& gate = exchange_->responder();
+        web_socket_.emplace(expects_token_ ? gate.upgrade_for_token(std::move(handlers))
+                                           : gate.upgrade(std::move(handlers)));
+        web_socket_->next();
+    }
+
+    void heard(const std::string& message) {
+        if (std::exchange(expects_token_, false)) return take_token(message);
+        auto input = input_of(message);
+        if (!input)
+            return web_socket_->close(refused, "malformed message: " + input.error().message);
+        input_.add(std::move(*input));
+    }
+
+    void take_token(const std::string& message) {
+        const auto json = schema::parse_json(message, message_limits);
+        const JsonValue* const version = json ? json->find("version") : nullptr;
+        if (version == nullptr || version->integer() == nullptr || *version->integer() != 1) {
+            return web_socket_->close(
+                refused, "the first message must be {\"version\":1,\"auth_token\":\"...\"}");
+        }
+        const JsonValue* const token = json->find("auth_token");
+        if (token != nullptr && token->text() != nullptr && !exchange_->adopt_token(*token->text()))
+            return refuse({Errc::invalid_argument, "auth_token differs from the header's token"});
+        web_socket_->next();
+        find();
+    }
+
+    bool give_input(const CommandInput& input) {
+        const std::lock_guard lock{mutex_};
+        if (!has_begun_) return has_left_;
+        if (command_) {
+            const auto written = command_->write(input);
+            if (!written && written.error().code == Errc::overloaded) return false;
+        }
+        web_socket_->next();
+        return true;
+    }
+
+    bool give_output(const CommandOutput& output) {
+        const std::lock_guard lock{mutex_};
+        if (!has_begun_) return false;
+        if (has_left_) return true;
+        if (output.failure) {
+            refuse(*output.failure);
+            command_.reset();
+            return true;
+        }
+        if (!web_socket_) open();
+        exchange_->responder().conclude(switched);
+        if (!output.bytes.empty() || output.exit_code) {
+            const auto written = web_socket_->write(json_of(output));
+            if (!written && written.error().code == Errc::overloaded) return false;
+        }
+        if (command_) command_->consumed(output.charge);
+        if (!output.exit_code) return true;
+        web_socket_->close(normal_end, "");
+        command_.reset();
+        return true;
+    }
+
+    void refuse(const Error& error) {
+        const Status status = status_of(error.code);
+        if (!web_socket_) return exchange_->fail(status.http, error.message);
+        exchange_->responder().conclude(status.http, error.message);
+        web_socket_->close(status.web_socket, error.message);
+    }
+
+    void leave() {
+        std::unique_ptr<RunningCommand> ended;
+        const std::lock_guard lock{mutex_};
+        has_left_ = true;
+        ended = std::move(command_);
+    }
+
+    const ExchangePtr exchange_;
+    const Uuid allocation_;
+    const FindCommand find_;
+    bool expects_token_ = false;
+    std::optional<io::WebSocket> web_socket_;
+    QueueOf<CommandInput> input_{[this](const CommandInput& one) { return give_input(one); }};
+    QueueOf<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
+    std::mutex mutex_;  // guards what follows
+    std::unique_ptr<RunningCommand> command_;
+    bool has_begun_ = false;
+    bool has_left_ = false;
+};
+
+}  // namespace
+
+void answer_with_command(const ExchangePtr& exchange, const Uuid& allocation, FindCommand find) {
+    std::make_shared<CommandAnswer>(exchange, allocation, std::move(find))->start();
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,200 @@
+#include "agent/api/http/file_answer.hpp"
+
+#include <atomic>
+#include <mutex>
+#include <thread>
+
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+using Wanted = FileRequest::Wanted;
+
+unsigned status_of(Errc code) {
+    switch (code) {
+        case Errc::invalid_argument:
+            return 400;
+        case Errc::permission_denied:
+            return 403;
+        case Errc::not_found:
+            return 404;
+        case Errc::conflict:
+            return 409;
+        case Errc::overloaded:
+            return 429;
+        default:
+            return 500;
+    }
+}
+
+std::string frame(const FileChunk& chunk) {
+    JsonValue json = JsonValue::Object{};
+    // A client that polls asks for this offset next, so it is the one after the data.
+    const std::int64_t end = chunk.offset + std::ssize(chunk.bytes);
+    if (end != 0) json.set("Offset", end);
+    if (!chunk.bytes.empty()) json.set("Data", schema::base64(chunk.bytes));
+    json.set("File", chunk.file);
+    if (!chunk.event.empty()) json.set("FileEvent", chunk.event);
+    return schema::print_json(json);
+}
+
+// The answer begins with the first piece, or with the end: a reading that fails at once is an error
+// with a status, not an empty success.
+class FileAnswer : public std::enable_shared_from_this<FileAnswer> {
+public:
+    FileAnswer(ExchangePtr exchange, FileForm form) : exchange_{std::move(exchange)}, form_{form} {}
+
+    using Begin = std::function<std::unique_ptr<Reading>(FileReceiver)>;
+
+    void start(const Begin& begin, bool waits_for_content) {
+        FileReceiver receiver;
+        receiver.on_chunk = [self = shared_from_this()](const FileChunk& chunk) {
+            return self->chunk(chunk);
+        };
+        receiver.on_end = [self = shared_from_this()](const std::optional<Error>& error) {
+            self->end(error);
+        };
+        exchange_->responder().on_disconnect([weak = weak_from_this()] {
+            if (const auto self = weak.lock()) self->disconnected();
+        });
+        // A client that follows a file gets the headers at once, before there is any content.
+        if (waits_for_content) open();
+        auto reading = begin(std::move(receiver));
+        const std::lock_guard lock{mutex_};
+        reading_ = std::move(reading);
+        if (gone_) reap();
+    }
+
+private:
+    Taken chunk(const FileChunk& chunk) {
+        if (form_ == FileForm::result) {
+            result_ += chunk.bytes;
+            return Taken::yes;
+        }
+        open();
+        if (gone_) return Taken::never;
+        const bool framed = form_ == FileForm::frames;
+        if (chunk.bytes.empty() && (!framed || chunk.event.empty())) return Taken::yes;
+        const auto written = body_->write(framed ? frame(chunk) : chunk.bytes);
+        if (written) return Taken::yes;
+        return written.error().code == Errc::overloaded ? Taken::later : Taken::never;
+    }
+
+    void end(const std::optional<Error>& error) {
+        const std::lock_guard lock{mutex_};
+        if (error && !body_) {
+            exchange_->fail(status_for(*error), error->message);
+        } else if (error) {
+            body_.reset();  // cut off: what came so far must not look whole
+        } else if (form_ == FileForm::result) {
+            answer_result();
+        } else if (form_ == FileForm::empty) {
+            exchange_->answer_empty();
+        } else if (form_ == FileForm::done) {
+            exchange_->answer(JsonValue::Object{{"Index", 0}, {"LastContact", 0}});
+        } else {
+            if (!body_) body_.emplace(exchange_->responder().stream(200, headers()));
+            body_->finish();
+        }
+        gone_ = true;
+        reap();
+    }
+
+    // Nomad answers 400 where fs/stream does not find its file. A missing allocation stays 404.
+    [[nodiscard]] unsigned status_for(const Error& error) const {
+        const bool lacks_file =
+            error.code == Errc::not_found && error.message.starts_with("cannot find ");
+        if (lacks_file && exchange_->request().path.starts_with("/v1/client/fs/stream/"))
+            return 400;
+        return status_of(error.code);
+    }
+
+    void answer_result() const {
+        const auto json = schema::parse_json(result_);
+        if (json) return exchange_->answer(*json);
+        exchange_->fail(500, "the answer of the node is no JSON: " + json.error().message);
+    }
+
+    void open() {
+        const std::lock_guard lock{mutex_};
+        if (!body_) body_.emplace(exchange_->responder().stream(200, headers()));
+    }
+
+    void disconnected() {
+        const std::lock_guard lock{mutex_};
+        gone_ = true;
+        reap();
+    }
+
+    // A reading must not be destroyed by its own thread, and this thread must not wait for it.
+    void reap() {
+        if (reading_)
+            std::thread{[reading = std::shared_ptr<Reading>{std::move(reading_)}] {}}.detach();
+    }
+
+    [[nodiscard]] const char* content_type() const {
+        if (form_ == FileForm::archive) return "application/x-tar";
+        return form_ == FileForm::text ? "text/plain" : "application/json";
+    }
+
+    [[nodiscard]] io::HttpFields headers() const {
+        // Tasks write these files: no browser may take one for a page of the agent's.
+        return {{"Content-Type", content_type()},
+                {"X-Content-Type-Options", "nosniff"},
+                {"Content-Security-Policy", "default-src 'none'; sandbox"}};
+    }
+
+    ExchangePtr exchange_;
+    FileForm form_;
+    std::mutex mutex_;
+    std::optional<io::HttpBody> body_;
+    std::atomic<bool> gone_{false};
+    std::string result_;
+    std::unique_ptr<Reading> reading_;
+};
+
+}  // namespace
+
+void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
+                       FileForm form) {
+    request.token = exchange->token();
+    // Before its first line a task has no file that could be missing.
+    const bool waits = request.follow && request.wanted == Wanted::output;
+    std::make_shared<FileAnswer>(exchange, form)
+        ->start(
+            [&](FileReceiver receiver) {
+                return exchange->backend().read_files(node, std::move(request),
+                                                      std::move(receiver));
+            },
+            waits);
+}
+
+namespace {
+
+void answer_wish(const ExchangePtr& exchange, const Uuid& node, TaskWish wish, FileForm form) {
+    auto* const keeper = dynamic_cast<TaskKeeper*>(&exchange->backend());
+    if (keeper == nullptr) return exchange->fail(500, "this agent does not reach any task");
+    wish.token = exchange->token();
+    std::make_shared<FileAnswer>(exchange, form)
+        ->start(
+            [&](FileReceiver receiver) {
+                return keeper->fulfil(node, std::move(wish), std::move(receiver));
+            },
+            false);
+}
+
+}  // namespace
+
+void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish wish) {
+    const bool is_silent = wish.kind == TaskWish::Kind::collect_node ||
+                           wish.kind == TaskWish::Kind::collect_allocation;
+    answer_wish(exchange, node, std::move(wish), is_silent ? FileForm::empty : FileForm::done);
+}
+
+void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish wish) {
+    answer_wish(exchange, node, std::move(wish), FileForm::result);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,16 @@
+// For the few answers whose status or headers Exchange has no method for.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "agent/api/http/exchange.hpp"
+
+namespace drover::agent {
+
+inline void answer_as_is(const Exchange& exchange, unsigned status, std::string body,
+                         io::HttpFields headers) {
+    exchange.responder().respond({status, std::move(headers), std::move(body)});
+}
+
+}  // namespace drover::agent

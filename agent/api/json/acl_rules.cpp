@@ -1,0 +1,92 @@
+// The rules of a policy as JSON, for clients that show what a token may do. See acl_json.hpp.
+#include <array>
+#include <utility>
+
+#include "agent/api/json/acl.hpp"
+#include "engine/acl/policy/policy.hpp"
+#include "engine/acl/policy/vocabulary.hpp"
+
+namespace drover::agent {
+
+using schema::JsonValue;
+
+namespace {
+
+JsonValue null_if_no_rule(JsonValue::Array items) {
+    return items.empty() ? JsonValue{} : JsonValue{std::move(items)};
+}
+
+template <class Capability>
+JsonValue capability_words(acl::Capabilities<Capability> capabilities) {
+    JsonValue::Array words;
+    for (const auto& word : acl::vocabulary<Capability>().capabilities) {
+        if (capabilities.includes({word.meaning})) words.emplace_back(std::string{word.text});
+    }
+    return null_if_no_rule(std::move(words));
+}
+
+// It is empty where no word such as "read" stands for exactly these capabilities.
+template <class Capability>
+std::string coarse_word(acl::Capabilities<Capability> capabilities) {
+    for (const auto& word : acl::vocabulary<Capability>().policies) {
+        if (word.meaning == capabilities) return std::string{word.text};
+    }
+    return {};
+}
+
+template <class Rule>
+JsonValue named_rule_json(const Rule& rule) {
+    return JsonValue::Object{{"Name", rule.name},
+                             {"Policy", coarse_word(rule.capabilities)},
+                             {"Capabilities", capability_words(rule.capabilities)}};
+}
+
+template <class Rule>
+JsonValue named_rules_json(const std::vector<Rule>& rules) {
+    JsonValue::Array items;
+    for (const Rule& rule : rules) items.push_back(named_rule_json(rule));
+    return null_if_no_rule(std::move(items));
+}
+
+JsonValue namespace_rule_json(const acl::NamespaceRule& rule) {
+    JsonValue::Array paths;
+    for (const auto& path : rule.variables) {
+        paths.emplace_back(JsonValue::Object{
+            {"PathSpec", path.name}, {"Capabilities", capability_words(path.capabilities)}});
+    }
+    JsonValue variables;
+    if (!paths.empty()) variables = JsonValue::Object{{"Paths", std::move(paths)}};
+    JsonValue json = named_rule_json(rule);
+    json.set("Variables", std::move(variables));
+    return json;
+}
+
+JsonValue scope_rule_json(const acl::Policy& policy, acl::Scope scope) {
+    constexpr std::array words{"", "list", "read", "write", "deny"};
+    const acl::Level level = policy.level(scope);
+    const bool has_capabilities =
+        scope == acl::Scope::operator_ && policy.operator_capabilities.allows_anything();
+    if (level == acl::Level::none && !has_capabilities) return {};
+    JsonValue json = JsonValue::Object{{"Policy", words.at(static_cast<std::size_t>(level))}};
+    if (has_capabilities) json.set("Capabilities", capability_words(policy.operator_capabilities));
+    return json;
+}
+
+}  // namespace
+
+JsonValue policy_rules_json(const std::string& rules) {
+    const auto policy = acl::parse_stored_policy(rules);
+    if (!policy) return {};
+    JsonValue::Array namespaces;
+    for (const auto& rule : policy->namespaces) namespaces.push_back(namespace_rule_json(rule));
+    return JsonValue::Object{{"Namespaces", null_if_no_rule(std::move(namespaces))},
+                             {"NodePools", named_rules_json(policy->node_pools)},
+                             {"HostVolumes", named_rules_json(policy->host_volumes)},
+                             {"Agent", scope_rule_json(*policy, acl::Scope::agent)},
+                             {"Node", scope_rule_json(*policy, acl::Scope::node)},
+                             {"Operator", scope_rule_json(*policy, acl::Scope::operator_)},
+                             {"Quota", scope_rule_json(*policy, acl::Scope::quota)},
+                             {"Plugin", scope_rule_json(*policy, acl::Scope::plugin)}};
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,43 @@
+// See page_token.hpp. An encoded token is "~" and base64 with the alphabet for URLs. No plain token
+// begins so, because the name of a namespace or an id of the servers comes first.
+#include "agent/api/json/page_token.hpp"
+
+#include <algorithm>
+
+#include "engine/base/text.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr char encoded_token_mark = '~';
+
+bool is_plain_in_token(char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           std::string_view{"-._~/:@=,"}.find(c) != std::string_view::npos;
+}
+
+}  // namespace
+
+std::string public_page_token(std::string_view of_servers) {
+    if (!of_servers.starts_with(encoded_token_mark) &&
+        std::ranges::all_of(of_servers, is_plain_in_token))
+        return std::string{of_servers};
+    std::string token = schema::base64(of_servers);
+    std::erase(token, '=');
+    std::ranges::replace(token, '+', '-');
+    std::ranges::replace(token, '/', '_');
+    return encoded_token_mark + token;
+}
+
+std::optional<std::string> page_token_for_servers(std::string_view of_client) {
+    if (!of_client.starts_with(encoded_token_mark)) return std::string{of_client};
+    std::string encoded{of_client.substr(1)};
+    std::ranges::replace(encoded, '-', '+');
+    std::ranges::replace(encoded, '_', '/');
+    encoded.append((4 - encoded.size() % 4) % 4, '=');
+    auto token = schema::from_base64(encoded);
+    return token && is_utf8(*token) ? token : std::nullopt;
+}
+
+}  // namespace drover::agent

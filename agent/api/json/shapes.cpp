@@ -1,0 +1,257 @@
+#include "agent/api/json/shapes.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string_view>
+
+#include "agent/api/json/page_token.hpp"
+#include "engine/base/uuid.hpp"
+#include "engine/schema/json.hpp"
+#include "engine/state/scaling_policies.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+// Appends the named members of the message, and no others: a list holds thousands of objects, and a
+// stub is a small part of each.
+void add_members(JsonValue::Object& stub, const google::protobuf::Message& message,
+                 std::initializer_list<std::string_view> names) {
+    for (const auto name : names) {
+        stub.emplace_back(std::string{name}, schema::to_json_member(message, name));
+    }
+}
+
+JsonValue legacy_resources(std::int64_t cpu, std::int64_t cores, std::int64_t memory,
+                           std::int64_t disk, const JsonValue& networks) {
+    return JsonValue::Object{{"CPU", cpu},           {"Cores", cores},        {"MemoryMB", memory},
+                             {"MemoryMaxMB", 0},     {"DiskMB", disk},        {"IOPS", 0},
+                             {"Networks", networks}, {"Devices", JsonValue{}}};
+}
+
+JsonValue networks_of(const google::protobuf::RepeatedPtrField<schema::NetworkResource>& networks) {
+    JsonValue::Array list;
+    for (const auto& network : networks) list.push_back(schema::to_json_value(network));
+    return list.empty() ? JsonValue{} : JsonValue{std::move(list)};
+}
+
+}  // namespace
+
+std::string id_text(const std::string& raw) {
+    const auto id = Uuid::from_raw(raw);
+    return id ? id->text() : std::string{};
+}
+
+// These print what the schema's codec would. The codec looks up every field, which is most of the
+// cost of a list of jobs, and clients ask for such lists all the time.
+namespace {
+
+JsonValue texts(const google::protobuf::RepeatedPtrField<std::string>& all) {
+    if (all.empty()) return {};
+    return JsonValue::Array{all.begin(), all.end()};
+}
+
+JsonValue group_counts(const schema::TaskGroupSummary& group) {
+    return JsonValue::Object{{"Queued", group.queued()},     {"Complete", group.complete()},
+                             {"Failed", group.failed()},     {"Running", group.running()},
+                             {"Starting", group.starting()}, {"Lost", group.lost()},
+                             {"Unknown", group.unknown()}};
+}
+
+}  // namespace
+
+JsonValue whole_summary(const schema::JobSummary& summary) {
+    JsonValue::Object groups;
+    for (const auto& group : summary.summary())
+        groups.emplace_back(group.group(), group_counts(group));
+    std::ranges::stable_sort(groups, {}, &JsonValue::Member::first);
+    const auto& children = summary.children();
+    return JsonValue::Object{{"JobID", summary.job_id()},
+                             {"Namespace", summary.namespace_()},
+                             {"Summary", std::move(groups)},
+                             {"Children", JsonValue::Object{{"Pending", children.pending()},
+                                                            {"Running", children.running()},
+                                                            {"Dead", children.dead()}}},
+                             {"CreateIndex", summary.create_index()},
+                             {"ModifyIndex", summary.modify_index()}};
+}
+
+JsonValue job_stub(const schema::Job& job, const schema::JobSummary* summary, bool meta) {
+    JsonValue::Object stub;
+    stub.reserve(20);
+    const auto add = [&stub](const char* name, JsonValue value) {
+        stub.emplace_back(name, std::move(value));
+    };
+    add("ID", job.id());
+    add("ParentID", job.parent_id());
+    add("Name", job.name());
+    add("Namespace", job.namespace_());
+    add("Datacenters", texts(job.datacenters()));
+    add("NodePool", job.node_pool());
+    add("Multiregion",
+        job.has_multiregion() ? schema::to_json_value(job.multiregion()) : JsonValue{});
+    add("Type", job.type());
+    add("Priority", job.priority());
+    add("Periodic", job.has_periodic());
+    add("ParameterizedJob", job.has_parameterized_job() && !job.dispatched());
+    add("Stop", job.stop());
+    add("Status", job.status());
+    add("StatusDescription", job.status_description());
+    add("JobSummary", summary == nullptr ? JsonValue{} : whole_summary(*summary));
+    add("CreateIndex", job.create_index());
+    add("ModifyIndex", job.modify_index());
+    add("JobModifyIndex", job.job_modify_index());
+    add("SubmitTime", job.submit_time());
+    if (meta) add("Meta", schema::to_json_member(job, "Meta"));
+    return stub;
+}
+
+JobsOfAllocations::JobsOfAllocations(const schema::AllocationList& list) {
+    for (const auto& job : list.jobs())
+        jobs_[{job.namespace_(), job.id(), job.create_index(), job.version()}] = &job;
+}
+
+const schema::Job* JobsOfAllocations::of(const schema::Allocation& allocation) const {
+    if (allocation.has_job()) return &allocation.job();
+    const auto found = jobs_.find({allocation.namespace_(), allocation.job_id(),
+                                   allocation.job_create_index(), allocation.job_version()});
+    return found == jobs_.end() ? nullptr : found->second;
+}
+
+JsonValue allocation_stub(const schema::Allocation& allocation, const schema::Job* job,
+                          bool resources, bool task_states) {
+    JsonValue::Object stub;
+    stub.reserve(28);
+    stub.emplace_back("ID", id_text(allocation.id()));
+    stub.emplace_back("EvalID", id_text(allocation.eval_id()));
+    stub.emplace_back("Name", allocation.name());
+    stub.emplace_back("Namespace", allocation.namespace_());
+    stub.emplace_back("NodeID", id_text(allocation.node_id()));
+    stub.emplace_back("NodeName", allocation.node_name());
+    stub.emplace_back("JobID", allocation.job_id());
+    stub.emplace_back("JobType", job == nullptr ? std::string{} : job->type());
+    stub.emplace_back("JobVersion", job == nullptr ? allocation.job_version() : job->version());
+    stub.emplace_back("TaskGroup", allocation.task_group());
+    if (resources) add_members(stub, allocation, {"AllocatedResources"});
+    stub.emplace_back("DesiredStatus", allocation.desired_status());
+    stub.emplace_back("DesiredDescription", allocation.desired_description());
+    add_members(stub, allocation, {"DesiredTransition"});
+    stub.emplace_back("ClientStatus", allocation.client_status());
+    stub.emplace_back("ClientDescription", allocation.client_description());
+    stub.emplace_back("TaskStates",
+                      task_states ? schema::to_json_member(allocation, "TaskStates") : JsonValue{});
+    add_members(stub, allocation,
+                {"DeploymentStatus", "FollowupEvalID", "NextAllocation", "RescheduleTracker",
+                 "PreemptedAllocations", "PreemptedByAllocation"});
+    stub.emplace_back("CreateIndex", allocation.create_index());
+    stub.emplace_back("ModifyIndex", allocation.modify_index());
+    stub.emplace_back("CreateTime", allocation.create_time());
+    stub.emplace_back("ModifyTime", allocation.modify_time());
+    return stub;
+}
+
+JsonValue stored_job_json(const schema::Job& job) {
+    if (!state::has_scaling_policies(job)) return schema::to_json_value(job);
+    schema::Job with_ids = job;
+    state::add_scaling_policy_ids(with_ids);
+    return schema::to_json_value(with_ids);
+}
+
+JsonValue whole_allocation(const schema::Allocation& allocation, const schema::Job* job) {
+    JsonValue whole = schema::to_json_value(allocation);
+    if (allocation.has_job()) {
+        if (state::has_scaling_policies(allocation.job()))
+            whole.set("Job", stored_job_json(allocation.job()));
+    } else if (job != nullptr) {
+        whole.set("Job", stored_job_json(*job));
+    }
+    // Clients read its members without looking; on the host's network they are empty.
+    whole.set("NetworkStatus", schema::to_json_value(allocation.network_status()));
+    std::int64_t cpu = 0, cores = 0, memory = 0;
+    JsonValue::Object tasks;
+    google::protobuf::RepeatedPtrField<schema::NetworkResource> networks;
+    for (const auto& task : allocation.allocated_resources().tasks()) {
+        networks.MergeFrom(task.networks());
+        cpu += task.cpu().cpu_shares();
+        cores += task.cpu().reserved_cores_size();
+        memory += task.memory().memory_mb();
+        tasks.emplace_back(
+            task.task(),
+            legacy_resources(task.cpu().cpu_shares(), task.cpu().reserved_cores_size(),
+                             task.memory().memory_mb(), 0, networks_of(task.networks())));
+    }
+    const auto& shared = allocation.allocated_resources().shared();
+    networks.MergeFrom(shared.networks());
+    whole.set("Resources",
+              legacy_resources(cpu, cores, memory, shared.disk_mb(), networks_of(networks)));
+    whole.set("SharedResources",
+              legacy_resources(0, 0, 0, shared.disk_mb(), networks_of(shared.networks())));
+    whole.set("TaskResources", std::move(tasks));
+    return whole;
+}
+
+JsonValue node_stub(const schema::Node& node, bool resources, bool os) {
+    JsonValue::Object stub;
+    stub.emplace_back("Address", node.http_addr().substr(0, node.http_addr().rfind(':')));
+    stub.emplace_back("ID", id_text(node.id()));
+    if (os) {
+        JsonValue::Object attributes;
+        for (const auto& pair : node.attributes()) {
+            if (pair.key() == "os.name") attributes.emplace_back("os.name", pair.value());
+        }
+        stub.emplace_back("Attributes", std::move(attributes));
+    }
+    add_members(stub, node, {"Datacenter", "Name", "NodeClass", "NodePool"});
+    std::string version;
+    for (const auto& pair : node.attributes()) {
+        if (pair.key() == "nomad.version") version = pair.value();
+    }
+    stub.emplace_back("Version", version);
+    stub.emplace_back("Drain", node.has_drain_strategy());
+    add_members(stub, node,
+                {"SchedulingEligibility", "Status", "StatusDescription", "Drivers", "HostVolumes"});
+    if (resources) add_members(stub, node, {"NodeResources", "ReservedResources"});
+    add_members(stub, node, {"LastDrain", "CreateIndex", "ModifyIndex"});
+    return stub;
+}
+
+JsonValue whole_node(const schema::Node& node) {
+    JsonValue whole = schema::to_json_value(node);
+    const auto& resources = node.node_resources();
+    whole.set("Drain", node.has_drain_strategy());
+    whole.set("CSIControllerPlugins", JsonValue::Object{});
+    whole.set("CSINodePlugins", JsonValue::Object{});
+    whole.set("Resources",
+              legacy_resources(resources.cpu().cpu_shares(), 0, resources.memory().memory_mb(),
+                               resources.disk().disk_mb(), networks_of(resources.networks())));
+    const auto& reserved = node.reserved_resources();
+    whole.set("Reserved",
+              legacy_resources(static_cast<std::int64_t>(reserved.cpu().cpu_shares()), 0,
+                               static_cast<std::int64_t>(reserved.memory().memory_mb()),
+                               static_cast<std::int64_t>(reserved.disk().disk_mb()), JsonValue{}));
+    return whole;
+}
+
+JsonValue whole_evaluation(const schema::Evaluation& evaluation) {
+    return schema::to_json_value(evaluation);
+}
+
+JsonValue job_written(const schema::Response& response) {
+    const auto& written = response.job_written();
+    JsonValue json = JsonValue::Object{{"EvalID", id_text(written.evaluation_id())},
+                                       {"EvalCreateIndex", written.evaluation_create_index()},
+                                       {"JobModifyIndex", written.job_modify_index()},
+                                       {"Warnings", written.warnings()}};
+    add_query_meta(json, response);
+    return json;
+}
+
+void add_query_meta(JsonValue& object, const schema::Response& response) {
+    object.set("Index", response.index());
+    object.set("LastContact", response.last_contact_ns());
+    object.set("KnownLeader", response.known_leader());
+    object.set("NextToken", public_page_token(response.next_token()));
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,76 @@
+// What Nomad has a route for and Drover has nothing behind: the web interface, the features of
+// Nomad Enterprise, and the check for Vault tokens of the kind that identities have replaced.
+#include <algorithm>
+#include <array>
+
+#include "agent/api/http/raw_answer.hpp"
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr const char* enterprise_only = "Nomad Enterprise only endpoint";
+constexpr std::array<std::string_view, 6> enterprise_routes{
+    "quota", "quotas", "quota-usages", "recommendation", "recommendations", "sentinel"};
+
+constexpr const char* page_without_interface = R"(<!DOCTYPE html>
+<html lang="en">
+<meta charset="utf-8">
+<title>Drover</title>
+<h1>Drover</h1>
+<p>This agent has no web interface. Use the command line, as in <code>drover status</code>,
+or the HTTP API under <code>/v1/</code>.</p>
+</html>
+)";
+
+void route_web_interface(const Exchange& exchange) {
+    const io::HttpRequest& request = exchange.request();
+    if (!exchange.is_get()) return exchange.invalid_method();
+    if (!request.path.starts_with("/ui/"))
+        return exchange.redirect("/ui/" + request.target.substr(request.path.size()));
+    answer_as_is(exchange, 200, page_without_interface,
+                 {{"Content-Type", "text/html; charset=utf-8"},
+                  {"Content-Security-Policy", "default-src 'none'"}});
+}
+
+void route_license(const Exchange& exchange) {
+    if (exchange.is_get()) return answer_as_is(exchange, 204, {}, {});
+    exchange.is_write() ? exchange.fail(501, enterprise_only) : exchange.invalid_method();
+}
+
+}  // namespace
+
+bool route_absent(const ExchangePtr& exchange) {
+    const Rest& segments = exchange->request().segments;
+    if (segments.empty() || segments[0] == "ui") {
+        route_web_interface(*exchange);
+    } else if (segments == Rest{"v1", "operator", "license"}) {
+        route_license(*exchange);
+    } else if (segments == Rest{"v1", "operator", "utilization"} ||
+               (segments.size() >= 2 && segments[0] == "v1" &&
+                std::ranges::count(enterprise_routes, segments[1]) != 0)) {
+        exchange->fail(501, enterprise_only);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+// Tasks log in to Vault with their identities only, so nothing is ever left to migrate.
+void route_upgrade_check(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() != 1 || rest[0] != "vault-workload-identity")
+        return exchange->fail(404, "Path " + exchange->request().path + " not found");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_scheduler_configuration();  // it needs the same right
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        schema::JsonValue json = schema::JsonValue::Object{};
+        for (const char* list : {"JobsWithoutVaultIdentity", "OutdatedNodes", "VaultTokens"})
+            json.set(list, schema::JsonValue::Array{});
+        add_query_meta(json, response);
+        one.answer(json, &response);
+    });
+}
+
+}  // namespace drover::agent

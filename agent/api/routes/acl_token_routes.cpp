@@ -1,0 +1,172 @@
+// /v1/acl/bootstrap, /v1/acl/tokens and /v1/acl/token: tokens, and one-time tokens.
+#include <optional>
+#include <utility>
+
+#include "agent/api/http/list_answer.hpp"
+#include "agent/api/json/acl.hpp"
+#include "agent/api/routes/acl_routes.hpp"
+#include "engine/base/text.hpp"
+#include "engine/schema/body.hpp"
+#include "engine/schema/json.hpp"
+
+namespace drover::agent {
+
+using schema::JsonValue;
+
+namespace {
+
+// The answer to a write is empty where another entry removed the token right after it.
+void answer_acl_token(Exchange& one, const schema::Response& response) {
+    if (response.acl().tokens().empty()) return one.fail(404, "ACL token not found");
+    one.answer(token_json(response.acl().tokens(0)), &response);
+}
+
+// The text of this member of the body, or an empty one. None: the request is answered.
+std::optional<std::string> secret_in_body(const ExchangePtr& exchange, const std::string& name) {
+    const auto body = exchange->body();
+    if (!body) return std::nullopt;
+    const JsonValue* const member = member_of(*body, name);
+    if (member != nullptr && member->text() != nullptr) return *member->text();
+    if (member == nullptr && (body->object() != nullptr || body->is_null())) return std::string{};
+    exchange->fail(400, "failed to decode request body: write {\"" + name + "\": \"UUID\"}");
+    return std::nullopt;
+}
+
+// Since 1.10.1 clients tell by this token that a cluster has no access control. Older web
+// interfaces take it for a real token, and hide every button unless it may do everything.
+JsonValue token_of_an_open_cluster() {
+    schema::AclToken token;
+    token.set_name("ACLs disabled token");
+    token.set_type("management");
+    JsonValue json = token_json(token);
+    json.set("AccessorID", "acls-disabled");
+    json.set("Hash", {});
+    return json;
+}
+
+void show_own_acl_token(const ExchangePtr& exchange) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_own_acl_token();
+    if (exchange->backend().config().protection.acl.enabled)
+        return exchange->query(std::move(request), answer_acl_token);
+    // The servers are asked all the same: they may have access control where this agent has none.
+    (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& told) {
+        if (!told->has_failure()) return answer_acl_token(*exchange, *told);
+        if (told->failure().message() != "ACL support disabled") return exchange->fail(*told);
+        exchange->answer(token_of_an_open_cluster(), told.get());
+    });
+}
+
+// Why a new token cannot be made as it is described; empty where it can.
+std::string flaw_of_new_token(const schema::AclToken& token) {
+    if (!token.secret_id().empty())
+        return "token 0 invalid: the servers choose the secret of a new token; leave SecretID out";
+    if (token.expiration_time() != 0 && token.expiration_ttl() != 0)
+        return "token 0 invalid: it has both ExpirationTime and ExpirationTTL; leave one out";
+    return {};
+}
+
+// `accessor` is that of the path, where it has one.
+void write_acl_token(const ExchangePtr& exchange, const std::string* accessor) {
+    auto body = exchange->body();
+    if (!body) return;
+    auto token = token_from_json(std::move(*body));
+    if (!token) return exchange->fail(400, "the token cannot be read: " + token.error().message);
+    if (accessor != nullptr && raw_id(*accessor) != token->accessor_id())
+        return exchange->fail(400, "ACL token accessor does not match request path");
+    if (token->accessor_id().empty()) {
+        if (const std::string flaw = flaw_of_new_token(*token); !flaw.empty())
+            return exchange->fail(400, flaw);
+    }
+    auto request = exchange->envelope();
+    *request->mutable_change_acl()->mutable_put_token() = std::move(*token);
+    exchange->ask(std::move(request), answer_acl_token);
+}
+
+void delete_acl_token(const ExchangePtr& exchange, const std::string& accessor) {
+    const auto id = raw_id(accessor);
+    if (!id) {
+        return exchange->require("management", [accessor](Exchange& one) {
+            one.fail(400, "Cannot delete nonexistent tokens: " + clean_text(accessor, 80));
+        });
+    }
+    auto request = exchange->envelope();
+    request->mutable_change_acl()->set_remove_token(*id);
+    change_acl_quietly(exchange, std::move(request));
+}
+
+void make_one_time_token(const ExchangePtr& exchange) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_change_acl()->mutable_put_one_time_token();
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const auto& made = response.acl().one_time_tokens();
+        if (made.empty()) return one.fail(409, "a later one-time token has replaced this one");
+        one.answer(
+            JsonValue::Object{{"OneTimeToken", schema::to_json_value(made[0], {.redact = false})},
+                              {"Index", response.index()}},
+            &response);
+    });
+}
+
+void exchange_one_time_token(const ExchangePtr& exchange) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const auto secret = secret_in_body(exchange, "OneTimeSecretID");
+    if (!secret) return;
+    auto request = exchange->envelope();
+    request->mutable_change_acl()->mutable_exchange_one_time_token()->set_one_time_secret_id(
+        *secret);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        if (response.acl().tokens().empty()) return one.fail(403, "Permission denied");
+        one.answer(JsonValue::Object{{"Token", token_json(response.acl().tokens(0))},
+                                     {"Index", response.index()}},
+                   &response);
+    });
+}
+
+}  // namespace
+
+void route_acl_bootstrap(const ExchangePtr& exchange) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    schema::AclToken& token = *request->mutable_change_acl()->mutable_bootstrap()->mutable_token();
+    if (!exchange->request().body.empty()) {
+        const auto secret = secret_in_body(exchange, "BootstrapSecret");
+        if (!secret) return;
+        token.set_secret_id(*secret);
+    }
+    exchange->ask(std::move(request), answer_acl_token);
+}
+
+void route_acl_tokens(const ExchangePtr& exchange) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    const auto only_global = exchange->truth("global");
+    if (!only_global) return;
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_acl_tokens()->set_only_global(*only_global);
+    answer_list(exchange, std::move(request), [](const schema::Response& response) {
+        return acl_stubs(response.acl().tokens(), token_stub_json);
+    });
+}
+
+void route_acl_token(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.empty())
+        return exchange->is_write() ? write_acl_token(exchange, nullptr)
+                                    : exchange->invalid_method();
+    if (rest.size() == 2 && rest[0] == "onetime" && rest[1] == "exchange")
+        return exchange_one_time_token(exchange);
+    if (rest.size() != 1) return exchange->fail(404, "");
+    const std::string& accessor = rest[0];
+    if (accessor.empty()) return exchange->fail(400, "Missing Token Accessor");
+    if (accessor == "self") return show_own_acl_token(exchange);
+    if (accessor == "onetime") return make_one_time_token(exchange);
+    if (exchange->is_write()) return write_acl_token(exchange, &accessor);
+    if (exchange->is_delete()) return delete_acl_token(exchange, accessor);
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->set_acl_token(raw_id(accessor).value_or(""));
+    exchange->query(std::move(request), answer_acl_token);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,118 @@
+// What operators change in a running agent: the servers of its node, the schedulers of its server.
+#include <algorithm>
+#include <thread>
+
+#include "agent/api/routes/inspection_routes.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+constexpr std::size_t told_servers_max = 64;
+
+JsonValue list_of_words(const std::vector<std::string>& words) {
+    return JsonValue::Array(words.begin(), words.end());
+}
+
+void set_servers(const ExchangePtr& exchange) {
+    if (exchange->parameter("address") == nullptr)
+        return exchange->fail(400, "missing server address");
+    std::vector<std::string> addresses;
+    for (const auto& [name, value] : exchange->request().query) {
+        if (name == "address") addresses.push_back(value);
+    }
+    if (addresses.size() > told_servers_max)
+        return exchange->fail(400, "address: at most 64 are taken, and one of them is enough");
+    inspector_of(*exchange).set_servers(addresses, [exchange](const Result<void>& done) {
+        if (done) return exchange->answer_empty();
+        exchange->fail(done.error().code == Errc::overloaded ? 429 : 400, done.error().message);
+    });
+}
+
+const char* need_of_method(const Exchange& exchange) {
+    return exchange.is_write() ? "agent:write" : "agent:read";
+}
+
+void answer_workers(Exchange& exchange) {
+    const SchedulerPool pool = inspector_of(exchange).schedulers();
+    JsonValue::Array workers;
+    for (const SchedulerPool::Worker& worker : pool.workers) {
+        workers.push_back(JsonValue::Object{
+            {"id", worker.id.text()},
+            {"enabled_schedulers", list_of_words(all_scheduler_types())},
+            {"started", schema::rfc3339_text(worker.started.value())},
+            {"status", "Started"},
+            {"workload_status", worker.is_planning ? "Scheduling" : "WaitingToDequeue"}});
+    }
+    exchange.answer(
+        JsonValue::Object{{"server_id", pool.server}, {"schedulers", std::move(workers)}});
+}
+
+void answer_worker_config(Exchange& exchange) {
+    const SchedulerPool pool = inspector_of(exchange).schedulers();
+    exchange.answer(JsonValue::Object{{"server_id", pool.server},
+                                      {"num_schedulers", std::int64_t{pool.count}},
+                                      {"enabled_schedulers", list_of_words(pool.types)}});
+}
+
+// None unless all of them are known and "_core" is among them.
+std::optional<std::vector<std::string>> scheduler_types_in(const JsonValue* list) {
+    if (list == nullptr || list->array() == nullptr) return std::nullopt;
+    std::vector<std::string> types;
+    for (const JsonValue& one : *list->array()) {
+        if (one.text() == nullptr || std::ranges::count(all_scheduler_types(), *one.text()) == 0)
+            return std::nullopt;
+        if (std::ranges::count(types, *one.text()) == 0) types.push_back(*one.text());
+    }
+    if (std::ranges::count(types, std::string{"_core"}) == 0) return std::nullopt;
+    return types;
+}
+
+void set_worker_config(Exchange& exchange) {
+    const auto body = exchange.parsed_body();
+    if (!body) return exchange.fail(400, "Invalid request: " + body.error().message);
+    const JsonValue* const number = body->find("num_schedulers");
+    const std::int64_t count = number == nullptr              ? 0
+                               : number->integer() != nullptr ? *number->integer()
+                                                              : -1;
+    const std::int64_t most = std::max(std::thread::hardware_concurrency(),
+                                       exchange.backend().config().server.num_schedulers);
+    auto types = scheduler_types_in(body->find("enabled_schedulers"));
+    // Nomad's clients compare the whole text.
+    if (count < 0 || count > most || !types) return exchange.fail(400, "Invalid request");
+    if (count > 0 && types->size() < all_scheduler_types().size()) {
+        return exchange.fail(400,
+                             "Invalid request: enabled_schedulers: every worker of Drover plans "
+                             "every type of job. Name service, batch, system, sysbatch and _core");
+    }
+    inspector_of(exchange).set_schedulers(static_cast<std::uint32_t>(count), std::move(*types));
+    answer_worker_config(exchange);
+}
+
+}  // namespace
+
+void route_servers(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get() && !exchange->is_write()) return exchange->invalid_method();
+    exchange->require_even_without_leader(need_of_method(*exchange), [](Exchange& one) {
+        if (!one.backend().config().client.enabled) return one.fail(501, "Invalid method");
+        if (one.is_write()) return set_servers(one.shared_from_this());
+        one.answer(list_of_words(inspector_of(one).servers()));
+    });
+}
+
+void route_schedulers(const ExchangePtr& exchange, const Rest& rest) {
+    const bool of_config = rest == Rest{"config"};
+    if (!of_config && !rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get() && !(of_config && exchange->is_write()))
+        return exchange->invalid_method();
+    exchange->require_even_without_leader(need_of_method(*exchange), [of_config](Exchange& one) {
+        if (!one.backend().config().server.enabled) return one.fail(400, "Server only endpoint");
+        if (one.is_write()) return set_worker_config(one);
+        of_config ? answer_worker_config(one) : answer_workers(one);
+    });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,311 @@
+// /v1/agent/self: the configuration under Nomad's names. Each field is named here, so that no
+// secret of the configuration is shown by accident.
+#include <algorithm>
+
+#include "agent/api/json/members.hpp"
+#include "agent/api/routes/inspection_routes.hpp"
+#include "agent/config/consul_vault.hpp"
+#include "agent/config/release.hpp"
+#include "agent/config/telemetry.hpp"
+#include "engine/base/duration.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+template <class Number>
+JsonValue whole_json(Number number) {
+    return static_cast<std::int64_t>(number);
+}
+
+JsonValue words_or_null(const std::vector<std::string>& words) {
+    if (words.empty()) return {};
+    return JsonValue::Array(words.begin(), words.end());
+}
+
+JsonValue pairs_json(const std::map<std::string, std::string>& pairs) {
+    return JsonValue::Object(pairs.begin(), pairs.end());
+}
+
+JsonValue addresses_json(const Addresses& told) {
+    return JsonValue::Object{{"HTTP", told.http}, {"RPC", told.rpc}, {"Serf", told.serf}};
+}
+
+// No agent keeps a token or a policy, so the times for which Nomad's do are zero.
+JsonValue acl_json(const acl::Config& settings) {
+    return JsonValue::Object{{"Enabled", settings.enabled},
+                             {"TokenTTL", 0},
+                             {"PolicyTTL", 0},
+                             {"RoleTTL", 0},
+                             {"ReplicationToken", ""},
+                             {"TokenMinExpirationTTL", settings.token_lifetime.shortest.count()},
+                             {"TokenMaxExpirationTTL", settings.token_lifetime.longest.count()}};
+}
+
+JsonValue tls_json(const TlsBlock& tls) {
+    return JsonValue::Object{{"EnableHTTP", tls.http},
+                             {"EnableRPC", tls.rpc},
+                             {"VerifyServerHostname", tls.verify_server_hostname},
+                             {"VerifyHTTPSClient", tls.verify_https_client},
+                             {"RPCUpgradeMode", tls.rpc_upgrade_mode},
+                             {"CAFile", tls.ca_file},
+                             {"CertFile", tls.cert_file},
+                             {"KeyFile", tls.key_file},
+                             {"TLSCipherSuites", tls.cipher_suites},
+                             {"TLSMinVersion", tls.min_version},
+                             {"TLSPreferServerCipherSuites", tls.prefer_server_cipher_suites}};
+}
+
+JsonValue join_json(const JoinBlock& join) {
+    return JsonValue::Object{{"StartJoin", words_or_null(join.start)},
+                             {"RetryJoin", words_or_null(join.retry)},
+                             {"RetryInterval", join.retry_interval.count()},
+                             {"RetryMaxAttempts", whole_json(join.retry_max)}};
+}
+
+JsonValue server_block_json(const ServerBlock& told, const IdentityBlock& identity) {
+    const SearchBlock& search = told.search;
+    return JsonValue::Object{
+        {"Enabled", told.enabled},
+        {"BootstrapExpect", whole_json(told.bootstrap_expect)},
+        {"RaftProtocol", whole_json(told.raft_protocol)},
+        {"RaftMultiplier", whole_json(told.raft_multiplier)},
+        {"RaftSnapshotThreshold", told.raft_snapshot_threshold},
+        {"RaftTrailingLogs", told.raft_trailing_logs},
+        {"NumSchedulers", whole_json(told.num_schedulers)},
+        {"EnabledSchedulers", JsonValue{}},
+        {"HeartbeatGrace", told.heartbeat_grace.count()},
+        {"MinHeartbeatTTL", told.min_heartbeat_ttl.count()},
+        {"FailoverHeartbeatTTL", told.failover_heartbeat_ttl.count()},
+        {"MaxHeartbeatsPerSecond", told.max_heartbeats_per_second},
+        {"JobGCInterval", duration_text(told.job_gc_interval)},
+        {"JobGCThreshold", duration_text(told.job_gc_threshold)},
+        {"EvalGCThreshold", duration_text(told.eval_gc_threshold)},
+        {"BatchEvalGCThreshold", duration_text(told.batch_eval_gc_threshold)},
+        {"DeploymentGCThreshold", duration_text(told.deployment_gc_threshold)},
+        {"NodeGCThreshold", duration_text(told.node_gc_threshold)},
+        {"JobDefaultPriority", told.job_default_priority},
+        {"JobMaxPriority", told.job_max_priority},
+        {"JobMaxCount", told.job_max_count},
+        {"JobMaxSourceSize", std::to_string(told.job_max_source_size)},
+        {"JobTrackedVersions", whole_json(told.job_tracked_versions)},
+        {"EnableEventBroker", told.enable_event_broker},
+        {"EventBufferSize", whole_json(told.event_buffer_size)},
+        {"OIDCIssuer", identity.oidc_issuer},
+        {"ServerJoin", join_json(told.join)},
+        {"PlanRejectionTracker",
+         JsonValue::Object{{"Enabled", told.tracks_plan_rejections},
+                           {"NodeThreshold", whole_json(told.plan_rejection_threshold)},
+                           {"NodeWindow", told.plan_rejection_window.count()}}},
+        {"Search", JsonValue::Object{{"FuzzyEnabled", search.fuzzy_enabled},
+                                     {"LimitQuery", search.limit_query},
+                                     {"LimitResults", search.limit_results},
+                                     {"MinTermLength", search.min_term_length}}}};
+}
+
+JsonValue client_block_json(const Config& config) {
+    const ClientBlock& told = config.client;
+    return JsonValue::Object{{"Enabled", told.enabled},
+                             {"StateDir", config.client_dir()},
+                             {"AllocDir", config.alloc_dir()},
+                             {"Servers", words_or_null(told.servers)},
+                             {"ServerJoin", join_json(told.join)},
+                             {"NodeClass", told.node_class},
+                             {"NodePool", told.node_pool},
+                             {"Meta", pairs_json(told.meta)},
+                             {"Options", pairs_json(told.options)},
+                             {"NetworkInterface", told.network_interface},
+                             {"PreferredAddressFamily", told.preferred_address_family},
+                             {"CgroupParent", told.cgroup_parent},
+                             {"CpuCompute", told.cpu_total_compute},
+                             {"MemoryMB", told.memory_total_mb},
+                             {"DiskTotalMB", told.disk_total_mb},
+                             {"DiskFreeMB", told.disk_free_mb},
+                             {"MaxKillTimeout", duration_text(told.max_kill_timeout)},
+                             {"MinDynamicPort", int{told.min_dynamic_port}},
+                             {"MaxDynamicPort", int{told.max_dynamic_port}},
+                             {"GCInterval", told.gc_interval.count()},
+                             {"GCDiskUsageThreshold", whole_json(told.gc_disk_usage_threshold)},
+                             {"GCInodeUsageThreshold", whole_json(told.gc_inode_usage_threshold)},
+                             {"GCMaxAllocs", whole_json(told.gc_max_allocs)},
+                             {"GCParallelDestroys", whole_json(told.gc_parallel_destroys)},
+                             {"DisableRemoteExec", told.disable_remote_exec},
+                             {"NodeMaxAllocs", told.node_max_allocs},
+                             {"ReservableCores", told.reservable_cores},
+                             {"Reserved", JsonValue::Object{{"CPU", told.reserved_cpu},
+                                                            {"MemoryMB", told.reserved_memory},
+                                                            {"DiskMB", told.reserved_disk},
+                                                            {"ReservedPorts", told.reserved_ports},
+                                                            {"Cores", told.reserved_cores}}}};
+}
+
+JsonValue telemetry_json(const Telemetry& told) {
+    return JsonValue::Object{
+        {"PrometheusMetrics", *told.prometheus_metrics},
+        {"PublishNodeMetrics", *told.publish_node_metrics},
+        {"PublishAllocationMetrics", *told.publish_allocation_metrics},
+        {"DisableHostname", told.disable_hostname},
+        {"UseNodeName", told.use_node_name},
+        {"DisableDispatchedJobSummaryMetrics", told.disable_dispatched_job_summary_metrics},
+        {"IncludeAllocMetadataInMetrics", told.include_alloc_metadata_in_metrics},
+        {"AllowedMetadataKeysInMetrics", words_or_null(told.allowed_metadata_keys_in_metrics)},
+        {"PrefixFilter", words_or_null(told.prefix_filter)},
+        {"FilterDefault", told.filter_default},
+        {"CollectionInterval", duration_text(told.collection_interval)},
+        {"InMemoryCollectionInterval", duration_text(told.in_memory_collection_interval)},
+        {"InMemoryRetentionPeriod", duration_text(told.in_memory_retention_period)},
+        {"StatsdAddr", told.statsd_address},
+        {"DataDogAddr", told.datadog_address},
+        {"DataDogTags", words_or_null(told.datadog_tags)},
+        {"StatsiteAddr", ""},
+        {"CirconusAPIToken", ""}};
+}
+
+JsonValue autopilot_block_json(const control::AutopilotConfig& told) {
+    return JsonValue::Object{{"CleanupDeadServers", told.cleanup_dead_servers},
+                             {"LastContactThreshold", told.last_contact_threshold.count()},
+                             {"MaxTrailingLogs", whole_json(told.max_trailing_logs)},
+                             {"MinQuorum", whole_json(told.min_quorum)},
+                             {"ServerStabilizationTime", told.server_stabilization_time.count()}};
+}
+
+JsonValue limits_json(const LimitsBlock& told) {
+    return JsonValue::Object{{"HTTPSHandshakeTimeout", duration_text(told.https_handshake_timeout)},
+                             {"HTTPMaxConnsPerClient", whole_json(told.http_max_conns_per_client)},
+                             {"RPCHandshakeTimeout", duration_text(told.rpc_handshake_timeout)},
+                             {"RPCMaxConnsPerClient", whole_json(told.rpc_max_conns_per_client)}};
+}
+
+// An address may hold a password.
+std::string address_without_login(const external::Endpoint& endpoint) {
+    return endpoint.address.find('@') == std::string::npos ? endpoint.address : "<redacted>";
+}
+
+// Consul and Vault are the members that Nomad had before 1.7, for the clusters named "default".
+void add_clusters(const Config& config, JsonValue& json) {
+    ExternalClusters told = config.external ? *config.external : ExternalClusters{};
+    told.consul.try_emplace("default");
+    told.vault.try_emplace("default");
+    JsonValue::Array consuls;
+    JsonValue::Array vaults;
+    for (const auto& [name, one] : told.consul) {
+        consuls.push_back(JsonValue::Object{{"Name", name},
+                                            {"Addr", address_without_login(one.endpoint)},
+                                            {"Namespace", one.space},
+                                            {"ServiceIdentityAuthMethod", one.service_auth_method},
+                                            {"TaskIdentityAuthMethod", one.task_auth_method},
+                                            {"Auth", ""},
+                                            {"Token", ""}});
+        if (name == "default") json.set("Consul", consuls.back());
+    }
+    for (const auto& [name, one] : told.vault) {
+        vaults.push_back(JsonValue::Object{{"Name", name},
+                                           {"Enabled", one.enabled},
+                                           {"Addr", address_without_login(one.endpoint)},
+                                           {"Namespace", one.space},
+                                           {"Role", one.role},
+                                           {"JWTAuthBackendPath", one.auth_path},
+                                           {"Token", ""}});
+        if (name == "default") json.set("Vault", vaults.back());
+    }
+    json.set("Consuls", std::move(consuls));
+    json.set("Vaults", std::move(vaults));
+}
+
+// Programs read these members without looking whether they are there.
+JsonValue::Object members_without_settings() {
+    const JsonValue no_link = JsonValue::Object{{"BaseUIURL", ""}};
+    const JsonValue label =
+        JsonValue::Object{{"Text", ""}, {"BackgroundColor", ""}, {"TextColor", ""}};
+    return JsonValue::Object{
+        {"DisableUpdateCheck", true},
+        {"DisableAnonymousSignature", true},
+        {"LogIncludeLocation", false},
+        {"PluginDir", ""},
+        {"Plugins", JsonValue{}},
+        {"KEKProviders", JsonValue{}},
+        {"RPC", JsonValue::Object{}},
+        {"Eventlog", JsonValue::Object{{"Enabled", false}}},
+        {"Sentinel", JsonValue::Object{{"Imports", JsonValue{}}}},
+        {"Reporting", JsonValue::Object{{"License", JsonValue::Object{{"Enabled", false}}}}},
+        {"UI", JsonValue::Object{{"Enabled", false},
+                                 {"ShowCLIHints", false},
+                                 {"Consul", no_link},
+                                 {"Vault", no_link},
+                                 {"Label", label}}}};
+}
+
+JsonValue config_json(const Config& config, const Inspector& inspector) {
+    const auto [listening, advertised] = inspector.addresses();
+    const Ports& ports = config.ports;
+    const LogOutputs& log = config.log_outputs;
+    JsonValue json = JsonValue::Object{
+        {"Region", config.region},
+        {"Datacenter", config.datacenter},
+        {"NodeName", config.name},
+        {"DataDir", config.data_dir},
+        {"LogLevel", config.log_level},
+        {"LogJson", config.log_json},
+        {"LogFile", log.file},
+        {"LogRotateDuration", duration_text(log.rotate_duration)},
+        {"LogRotateBytes", log.rotate_bytes},
+        {"LogRotateMaxFiles", log.rotate_max_files},
+        {"EnableSyslog", log.syslog},
+        {"SyslogFacility", log.syslog_facility},
+        {"BindAddr", config.bind_addr.empty() ? "0.0.0.0" : config.bind_addr},
+        {"Addresses", addresses_json(listening)},
+        {"AdvertiseAddrs", addresses_json(advertised)},
+        {"Ports",
+         JsonValue::Object{
+             {"HTTP", int{ports.http}}, {"RPC", int{ports.rpc}}, {"Serf", int{ports.serf}}}},
+        {"EnableDebug", config.enable_debug || config.dev_mode},
+        {"DevMode", config.dev_mode},
+        {"LeaveOnInt", config.leave_on_interrupt},
+        {"LeaveOnTerm", config.leave_on_terminate},
+        {"HTTPAPIResponseHeaders", pairs_json(config.http_api_response_headers)},
+        {"Files", words_or_null(config.files)},
+        {"Server", server_block_json(config.server, config.protection.identity)},
+        {"Client", client_block_json(config)},
+        {"ACL", acl_json(config.protection.acl)},
+        {"TLSConfig", tls_json(config.protection.tls)},
+        {"Limits", limits_json(config.protection.limits)},
+        {"Autopilot", autopilot_block_json(config.server.autopilot)},
+        {"Telemetry", telemetry_json(telemetry_of(config))},
+        {"Audit", JsonValue::Object{{"Enabled", config.protection.audit.enabled}}},
+        {"Version", JsonValue::Object{{"Version", std::string{claimed_version}},
+                                      {"VersionPrerelease", ""},
+                                      {"VersionMetadata", ""},
+                                      {"Revision", ""},
+                                      {"BuildDate", "0001-01-01T00:00:00Z"},
+                                      {"Drover", std::string{release}}}}};
+    for (auto& [name, value] : members_without_settings()) json.set(name, std::move(value));
+    add_clusters(config, json);
+    return json;
+}
+
+JsonValue own_member_json(const AgentFacts& facts) {
+    const auto own = std::ranges::find(facts.members, facts.server_id, &Member::id);
+    if (own != facts.members.end()) return member_json(*own);
+    JsonValue none =
+        JsonValue::Object{{"Name", ""}, {"Addr", ""}, {"Tags", JsonValue{}}, {"Status", "none"}};
+    for (const char* const name : {"Port", "ProtocolMin", "ProtocolMax", "ProtocolCur",
+                                   "DelegateMin", "DelegateMax", "DelegateCur"})
+        none.set(name, 0);
+    return none;
+}
+
+}  // namespace
+
+void route_self(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    exchange->require_even_without_leader("agent:read", [](Exchange& one) {
+        const Inspector& inspector = inspector_of(one);
+        one.answer(JsonValue::Object{{"config", config_json(one.backend().config(), inspector)},
+                                     {"member", own_member_json(one.backend().facts())},
+                                     {"stats", inspector.stats()}});
+    });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,167 @@
+// /v1/operator/autopilot: how the leader looks after the servers, and how they fare.
+#include <charconv>
+#include <utility>
+
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "agent/config/release.hpp"
+#include "engine/base/duration.hpp"
+#include "engine/schema/json.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+bool is_named(std::string_view key, std::string_view name) {
+    const auto lower = [](unsigned char letter) { return std::tolower(letter); };
+    return std::ranges::equal(key, name, {}, lower, lower);
+}
+
+// A text such as "200ms", or nanoseconds.
+std::optional<std::int64_t> nanoseconds_in(const JsonValue& value) {
+    if (value.integer() != nullptr) return *value.integer();
+    if (value.text() == nullptr) return std::nullopt;
+    const auto duration = parse_duration(*value.text());
+    return duration ? std::optional{duration->count()} : std::nullopt;
+}
+
+Result<void> read_setting(const std::string& key, const JsonValue& value,
+                          schema::AutopilotConfiguration& into) {
+    const auto wrong = [&](const char* wanted) {
+        return fail(Errc::invalid_argument,
+                    key + " is " + schema::print_json(value) + "; write " + wanted);
+    };
+    const bool is_threshold = is_named(key, "LastContactThreshold");
+    const bool is_quorum = is_named(key, "MinQuorum");
+    if (is_named(key, "CleanupDeadServers")) {
+        if (value.boolean() == nullptr) return wrong("true or false");
+        into.set_cleanup_dead_servers(*value.boolean());
+    } else if (is_threshold || is_named(key, "ServerStabilizationTime")) {
+        const auto time = nanoseconds_in(value);
+        if (!time) return wrong("a duration such as \"10s\"");
+        if (is_threshold) into.set_last_contact_threshold_ns(*time);
+        if (!is_threshold) into.set_server_stabilization_time_ns(*time);
+    } else if (is_quorum || is_named(key, "MaxTrailingLogs")) {
+        const std::int64_t* const count = value.integer();
+        if (count == nullptr || !std::in_range<std::uint32_t>(*count)) return wrong("a count");
+        if (is_quorum) into.set_min_quorum(static_cast<std::uint32_t>(*count));
+        if (!is_quorum) into.set_max_trailing_logs(static_cast<std::uint64_t>(*count));
+    } else if (is_named(key, "EnableRedundancyZones") || is_named(key, "EnableCustomUpgrades") ||
+               is_named(key, "DisableUpgradeMigration")) {
+        if (value == JsonValue{true}) return wrong("false: only Nomad Enterprise has it");
+    } else if (!is_named(key, "CreateIndex") && !is_named(key, "ModifyIndex")) {
+        return fail(Errc::invalid_argument,
+                    key + " is no setting of the autopilot; a GET of this path shows them all");
+    }
+    return {};
+}
+
+void read_autopilot(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_autopilot_configuration();
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const schema::AutopilotConfiguration& told = response.autopilot_configuration();
+        one.answer(JsonValue::Object{{"CleanupDeadServers", told.cleanup_dead_servers()},
+                                     {"LastContactThreshold",
+                                      duration_text(Duration{told.last_contact_threshold_ns()})},
+                                     {"MaxTrailingLogs", told.max_trailing_logs()},
+                                     {"MinQuorum", std::uint64_t{told.min_quorum()}},
+                                     {"ServerStabilizationTime",
+                                      duration_text(Duration{told.server_stabilization_time_ns()})},
+                                     {"EnableRedundancyZones", false},
+                                     {"DisableUpgradeMigration", false},
+                                     {"EnableCustomUpgrades", false},
+                                     {"CreateIndex", told.create_index()},
+                                     {"ModifyIndex", told.modify_index()}},
+                   &response);
+    });
+}
+
+void write_autopilot(const ExchangePtr& exchange) {
+    const auto body = exchange->body();
+    if (!body) return;
+    const std::string refusal = "Error parsing autopilot config: ";
+    if (body->object() == nullptr) return exchange->fail(400, refusal + "it is no object");
+    auto request = exchange->envelope();
+    schema::AutopilotChange& change = *request->mutable_change_autopilot();
+    for (const auto& [key, value] : *body->object()) {
+        const auto read = read_setting(key, value, *change.mutable_configuration());
+        if (!read) return exchange->fail(400, refusal + read.error().message);
+    }
+    if (const std::string* const text = exchange->parameter("cas")) {
+        std::uint64_t index = 0;
+        const char* const end = text->data() + text->size();
+        if (std::from_chars(text->data(), end, index) != std::from_chars_result{end, {}}) {
+            return exchange->fail(400, "Error parsing cas value: \"" + *text + "\" is no index");
+        }
+        change.set_enforce_index(true);
+        change.set_modify_index(index);
+    }
+    const bool checks = change.enforce_index();
+    exchange->consult(
+        std::move(request), [checks](Exchange& one, const schema::Response& response) {
+            const bool has_lost =
+                response.failure().code() == static_cast<std::uint32_t>(Errc::conflict);
+            if (response.has_failure() && !has_lost) return one.fail(response);
+            if (!checks) return one.answer_empty(&response);
+            one.answer(JsonValue{!has_lost}, &response);
+        });
+}
+
+JsonValue health_json(const schema::AutopilotHealth& health) {
+    JsonValue::Array servers;
+    JsonValue::Array voters;
+    std::string leader;
+    for (const schema::ServerHealth& one : health.servers()) {
+        const std::string id = id_text(one.server().id());
+        if (one.leader()) leader = id;
+        if (one.voter()) voters.emplace_back(id);
+        servers.emplace_back(
+            JsonValue::Object{{"ID", id},
+                              {"Name", one.server().name()},
+                              {"Address", one.server().address()},
+                              {"SerfStatus", one.alive() ? "alive" : "failed"},
+                              {"Version", std::string{claimed_version}},
+                              {"Leader", one.leader()},
+                              {"LastContact", duration_text(Duration{one.last_contact_ns()})},
+                              {"LastTerm", one.last_term()},
+                              {"LastIndex", one.last_index()},
+                              {"Healthy", one.healthy()},
+                              {"Voter", one.voter()},
+                              {"StableSince", schema::rfc3339_text(one.stable_since_ns())}});
+    }
+    return JsonValue::Object{{"Healthy", health.healthy()},
+                             {"FailureTolerance", health.failure_tolerance()},
+                             {"Leader", leader},
+                             {"Voters", std::move(voters)},
+                             {"Servers", std::move(servers)}};
+}
+
+// Load balancers go by the status, which is 429 while a server is not healthy.
+void tell_health(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_autopilot_health();
+    (void)exchange->parameter("stale");  // only the leader knows
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const JsonValue json = health_json(response.autopilot_health());
+        if (response.autopilot_health().healthy()) return one.answer(json, &response);
+        one.responder().respond(
+            {429, {{"Content-Type", "application/json"}}, schema::print_json(json)});
+    });
+}
+
+}  // namespace
+
+void route_autopilot(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest == Rest{"health"}) {
+        return exchange->is_get() ? tell_health(exchange) : exchange->fail(404, "Invalid method");
+    }
+    if (rest != Rest{"configuration"}) return exchange->fail(404, "");
+    if (exchange->is_get()) return read_autopilot(exchange);
+    if (exchange->is_write()) return write_autopilot(exchange);
+    exchange->fail(404, "Invalid method");
+}
+
+}  // namespace drover::agent

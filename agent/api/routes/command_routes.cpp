@@ -1,0 +1,154 @@
+#include "agent/api/routes/command_routes.hpp"
+
+#include <utility>
+
+#include "agent/api/http/exec_answer.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+const schema::TaskGroup* group_of(const schema::Allocation& allocation) {
+    for (const auto& group : allocation.job().task_groups()) {
+        if (group.name() == allocation.task_group()) return &group;
+    }
+    return nullptr;
+}
+
+tl::unexpected<Error> unknown_allocation(const Uuid& id) {
+    return fail(Errc::not_found, "Unknown allocation \"" + id.text() + "\"");
+}
+
+// Without a name, the only one that there is.
+Result<std::string> task_of(const schema::Allocation& allocation, const std::string& named) {
+    std::string names;
+    const schema::TaskGroup* const group = group_of(allocation);
+    for (int i = 0; group != nullptr && i < group->tasks_size(); ++i) {
+        const std::string& name = group->tasks(i).name();
+        if (name == named || (named.empty() && group->tasks_size() == 1)) return name;
+        names += (names.empty() ? "" : ", ") + name;
+    }
+    return fail(Errc::invalid_argument,
+                (named.empty() ? "must provide task name" : "unknown task name \"" + named + "\"") +
+                    "; the allocation has: " + names);
+}
+
+// A JSON array of strings, with a program in it.
+Result<std::vector<std::string>> arguments_of(const std::string& told) {
+    const auto json = schema::parse_json(told, {.rejects_invalid_text = true});
+    std::vector<std::string> arguments;
+    const bool is_list = json && json->array() != nullptr;
+    for (const JsonValue& one : is_list ? *json->array() : JsonValue::Array{}) {
+        if (one.text() == nullptr || one.text()->find('\0') != std::string::npos) break;
+        arguments.push_back(*one.text());
+    }
+    if (is_list && !arguments.empty() && arguments.size() == json->array()->size())
+        return arguments;
+    return fail(Errc::invalid_argument,
+                "command: expected the program and its arguments as a JSON array of strings, as "
+                "[\"ls\",\"-l\"]");
+}
+
+// The program of an action and its arguments; none where the task has no such action.
+std::vector<std::string> action_of(const schema::Task& task, const std::string& name) {
+    for (const schema::Action& action : task.actions()) {
+        if (action.name() != name) continue;
+        std::vector<std::string> arguments{action.command()};
+        arguments.insert(arguments.end(), action.args().begin(), action.args().end());
+        return arguments;
+    }
+    return {};
+}
+
+// As its allocation was started: a later version of the job may have changed it.
+Result<CommandPlace> find_action(const schema::Response& response, CommandWish wish,
+                                 const std::string& job, const std::string& in_group,
+                                 const std::string& action) {
+    const schema::Allocation& allocation = response.allocation();
+    const auto node = Uuid::from_raw(allocation.node_id());
+    if (!node) return unknown_allocation(wish.allocation);
+    if (allocation.job_id() != job) {
+        return fail(Errc::invalid_argument,
+                    "allocation " + wish.allocation.text() + " is not of job \"" + job + "\"");
+    }
+    const schema::TaskGroup* const group = group_of(allocation);
+    if (!in_group.empty() && in_group != allocation.task_group()) {
+        return fail(Errc::invalid_argument, "allocation " + wish.allocation.text() +
+                                                " is not of group \"" + in_group + "\"");
+    }
+    for (int i = 0; group != nullptr && i < group->tasks_size(); ++i) {
+        const schema::Task& task = group->tasks(i);
+        if (!wish.task.empty() && task.name() != wish.task) continue;
+        wish.arguments = action_of(task, action);
+        if (wish.arguments.empty()) continue;
+        wish.task = task.name();
+        return CommandPlace{*node, std::move(wish)};
+    }
+    return fail(Errc::not_found, "action \"" + action + "\" not found" +
+                                     (wish.task.empty() ? "" : " in task \"" + wish.task + "\"") +
+                                     "; `drover job action -job " + job +
+                                     "` lists those of the job");
+}
+
+}  // namespace
+
+void route_job_action(const ExchangePtr& exchange, const std::string& job) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    const std::string action = exchange->text("action");
+    const auto id = Uuid::from_text(exchange->text("allocID"));
+    const auto tty = exchange->truth("tty");
+    if (!tty) return;
+    if (action.empty()) return exchange->fail(400, "must provide action name");
+    if (!id) return exchange->fail(400, "must provide a valid allocID");
+    answer_with_command(exchange, *id,
+                        [job, group = exchange->text("group"), action,
+                         wish = CommandWish{*id, exchange->text("task"), {}, *tty}](
+                            const schema::Response& response) {
+                            return find_action(response, wish, job, group, action);
+                        });
+}
+
+void route_job_actions(const ExchangePtr& exchange, const std::string& job) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job(job);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array actions;
+        for (const auto& group : response.job().task_groups()) {
+            for (const auto& task : group.tasks()) {
+                for (const auto& action : task.actions()) {
+                    actions.push_back(JsonValue::Object{{"Name", action.name()},
+                                                        {"TaskGroupName", group.name()},
+                                                        {"TaskName", task.name()},
+                                                        {"JobID", response.job().id()}});
+                }
+            }
+        }
+        one.answer(std::move(actions), &response);
+    });
+}
+
+void route_client_exec(const ExchangePtr& exchange, const std::string& allocation) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    const auto id = Uuid::from_text(allocation);
+    if (!id) return exchange->fail(404, "Unknown allocation \"" + allocation + "\"");
+    const auto tty = exchange->truth("tty");
+    if (!tty) return;
+    auto arguments = arguments_of(exchange->text("command"));
+    if (!arguments) return exchange->fail(400, arguments.error().message);
+    CommandWish wish{*id, exchange->text("task"), std::move(*arguments), *tty};
+    answer_with_command(
+        exchange, *id,
+        [wish = std::move(wish)](const schema::Response& response) -> Result<CommandPlace> {
+            const auto node = Uuid::from_raw(response.allocation().node_id());
+            if (!node) return unknown_allocation(wish.allocation);
+            CommandPlace place{*node, wish};
+            auto task = task_of(response.allocation(), wish.task);
+            if (!task) return tl::unexpected{task.error()};
+            place.wish.task = std::move(*task);
+            return place;
+        });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,194 @@
+// /v1/event/stream. A stream is a chain of blocking queries, so every agent can serve one, the
+// reader's rights are judged for each part, and nothing piles up for a slow reader: the next part
+// is asked for when it has taken the last.
+#include <algorithm>
+#include <charconv>
+#include <mutex>
+#include <utility>
+
+#include "agent/api/json/events.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+// Servers add up to a sixteenth to a wait, and readers expect a line every 30 s.
+constexpr Duration event_heartbeat = std::chrono::seconds{28};
+constexpr Duration shortest_event_wait = std::chrono::milliseconds{1};
+constexpr std::size_t event_topics_max = 1000;
+constexpr std::string_view heartbeat_line = "{}\n";
+
+Result<schema::EventSubscription> subscription_of(const Exchange& exchange) {
+    schema::EventSubscription subscription;
+    const auto add = [&subscription](std::string_view name, std::string_view key) {
+        auto& topic = *subscription.add_topics();
+        topic.set_name(std::string{name});
+        topic.set_key(std::string{key});
+    };
+    if (exchange.parameter("topic") == nullptr) add("*", "*");
+    for (const auto& [name, value] : exchange.request().query) {
+        if (name != "topic") continue;
+        const std::size_t colon = value.find(':');
+        if (colon != value.rfind(':')) {
+            return fail(Errc::invalid_argument,
+                        "Invalid topic query: error parsing topics: Invalid key value pair for "
+                        "topic, topic: " +
+                            value);
+        }
+        add(value.substr(0, colon), colon == std::string::npos ? "*" : value.substr(colon + 1));
+    }
+    if (std::cmp_greater(subscription.topics_size(), event_topics_max)) {
+        return fail(Errc::invalid_argument,
+                    "Invalid topic query: more than 1000 topics; ask for "
+                    "whole topics, and choose among their events");
+    }
+    return subscription;
+}
+
+class EventStream : public std::enable_shared_from_this<EventStream> {
+public:
+    EventStream(ExchangePtr exchange, schema::EventSubscription subscription)
+        : exchange_{std::move(exchange)}, subscription_{std::move(subscription)} {}
+    ~EventStream() { exchange_->open_streams().remove(registration_); }
+    EventStream(const EventStream&) = delete;
+    EventStream& operator=(const EventStream&) = delete;
+
+    void start(std::uint64_t from) {
+        exchange_->ask(question(std::max<std::uint64_t>(from, 1) - 1, shortest_event_wait),
+                       [self = shared_from_this()](Exchange&, const schema::Response& response) {
+                           self->begin(response);
+                       });
+    }
+
+private:
+    [[nodiscard]] std::shared_ptr<schema::Request> question(std::uint64_t after,
+                                                            Duration wait) const {
+        auto request = exchange_->envelope();
+        // A part of the log is the same on every server, so no leader need be asked.
+        if (subscription_.continues()) request->set_consistency(schema::STALE);
+        *request->mutable_query()->mutable_events() = subscription_;
+        request->mutable_query()->set_min_index(after);
+        request->mutable_query()->set_wait_ns(wait.count());
+        return request;
+    }
+
+    void begin(const schema::Response& response) {
+        subscription_.set_continues(true);
+        {
+            const std::lock_guard lock{mutex_};
+            kept_alive_ = shared_from_this();  // until the reader goes, or is sent away
+            body_ = exchange_->begin_answer(response);
+            body_->on_writable([weak = weak_from_this()] {
+                if (const auto self = weak.lock()) self->write();
+            });
+        }
+        exchange_->responder().on_disconnect([weak = weak_from_this()] {
+            if (const auto self = weak.lock()) self->end();
+        });
+        registration_ = exchange_->open_streams().add([weak = weak_from_this()] {
+            if (const auto self = weak.lock()) self->end();
+        });
+        after_ = response.index();
+        send(std::string{heartbeat_line} + event_lines(response.events()));
+    }
+
+    void go_on(const schema::Response& response) {
+        if (response.has_failure()) {
+            is_over_ = true;
+            const schema::JsonValue::Object error{{"Message", response.failure().message()}};
+            return send(schema::print_json(schema::JsonValue::Object{{"Error", error}}) + '\n');
+        }
+        after_ = response.index();
+        std::string lines = event_lines(response.events());
+        if (lines.empty() && io::now() < heartbeat_at_) return ask_for_more();
+        send(lines.empty() ? std::string{heartbeat_line} : std::move(lines));
+    }
+
+    void send(std::string lines) {
+        heartbeat_at_ = io::now() + event_heartbeat;
+        {
+            const std::lock_guard lock{mutex_};
+            waiting_ = std::move(lines);
+        }
+        write();
+    }
+
+    // Called again when a slow reader has taken what it was sent.
+    void write() {
+        const auto self = shared_from_this();
+        {
+            const std::lock_guard lock{mutex_};
+            if (!body_ || waiting_.empty()) return;
+            const auto written = body_->write(waiting_);
+            if (!written && written.error().code == Errc::overloaded) return;
+            std::string{}.swap(waiting_);
+            if (!written || is_over_) {
+                body_->finish();
+                body_.reset();
+                return kept_alive_.reset();
+            }
+        }
+        ask_for_more();
+    }
+
+    // The reader has gone, or the agent stops. Only whole lines have been written.
+    void end() {
+        std::optional<Backend::Asked> asked;
+        {
+            const std::lock_guard lock{mutex_};
+            kept_alive_.reset();
+            if (body_) body_->finish();
+            body_.reset();
+            asked = asked_;
+        }
+        if (asked) exchange_->backend().abandon(*asked);
+    }
+
+    // Not through the exchange, which keeps something for each question until the request ends.
+    void ask_for_more() {
+        {
+            const std::lock_guard lock{mutex_};
+            if (!body_) return;
+        }
+        const Backend::Asked asked = exchange_->backend().ask(
+            question(after_, std::max(heartbeat_at_ - io::now(), shortest_event_wait)),
+            [weak = weak_from_this()](const server::ResponsePtr& response) {
+                if (const auto self = weak.lock()) self->go_on(*response);
+            });
+        const std::lock_guard lock{mutex_};
+        asked_ = std::max(asked, asked_.value_or(asked));  // its answer may have asked the next
+    }
+
+    const ExchangePtr exchange_;
+    OpenStreams::Id registration_{};
+    // Of the one question or write that is under way.
+    schema::EventSubscription subscription_;
+    std::uint64_t after_{};
+    Instant heartbeat_at_;
+    bool is_over_{};
+    std::mutex mutex_;  // guards what follows
+    std::optional<io::HttpBody> body_;
+    std::shared_ptr<EventStream> kept_alive_;
+    std::optional<Backend::Asked> asked_;
+    std::string waiting_;
+};
+
+}  // namespace
+
+void route_events(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest != Rest{"stream"}) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    const std::string text = exchange->text("index");
+    std::uint64_t from = 0;
+    const char* const end = text.data() + text.size();
+    if (!text.empty() &&
+        std::from_chars(text.data(), end, from) != std::from_chars_result{end, {}}) {
+        return exchange->fail(400, "Unable to parse index: \"" + text + "\" is no whole number");
+    }
+    auto subscription = subscription_of(*exchange);
+    if (!subscription) return exchange->fail(400, subscription.error().message);
+    std::make_shared<EventStream>(exchange, std::move(*subscription))->start(from);
+}
+
+}  // namespace drover::agent

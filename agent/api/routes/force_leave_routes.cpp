@@ -1,0 +1,29 @@
+// /v1/agent/force-leave: a server that has failed goes now, not when it was silent for long enough.
+#include "agent/api/http/agent_operations.hpp"
+#include "agent/api/routes/routes.hpp"
+
+namespace drover::agent {
+
+void route_force_leave(const ExchangePtr& exchange) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const std::string node = exchange->text("node");
+    if (node.empty()) return exchange->fail(400, "missing node to force leave");
+    const auto prune = exchange->truth("prune");
+    if (!prune) return;
+    auto request = exchange->envelope();
+    request->mutable_remove_peer()->set_name(node);
+    if (!*prune) request->mutable_remove_peer()->set_departure(schema::LEFT);
+    exchange->consult(std::move(request), [node](Exchange& one, const schema::Response& response) {
+        if (!response.has_failure()) return one.answer_empty(&response);
+        if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found))
+            return one.fail(response);
+        auto* const orders = dynamic_cast<AgentOrders*>(&one.backend());
+        if (orders != nullptr && orders->forget_remote_server(node)) return one.answer_empty();
+        // Nomad's clients expect a success for a name that no server has.
+        schema::JsonValue json = schema::JsonValue::Object{};
+        json.set("Warning", response.failure().message());
+        one.answer(json);
+    });
+}
+
+}  // namespace drover::agent

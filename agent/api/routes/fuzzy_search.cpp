@@ -1,0 +1,84 @@
+// /v1/search/fuzzy: what has a name that holds a text. The limits are the asked agent's.
+#include <array>
+
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/schema/body.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+struct FuzzyContext {
+    const char* name;
+    bool is_by_id;  // Nomad lists these among the matches even when they have none
+};
+constexpr std::array fuzzy_contexts{
+    FuzzyContext{"allocs", false},     FuzzyContext{"deployment", true},
+    FuzzyContext{"evals", true},       FuzzyContext{"host_volumes", false},
+    FuzzyContext{"jobs", false},       FuzzyContext{"namespaces", false},
+    FuzzyContext{"node_pools", false}, FuzzyContext{"nodes", false},
+    FuzzyContext{"plugins", false},    FuzzyContext{"scaling_policy", true},
+    FuzzyContext{"vars", false},       FuzzyContext{"volumes", true}};
+
+void answer_matches(Exchange& exchange, const std::string& wanted,
+                    const schema::Response& response) {
+    JsonValue matches = JsonValue::Object{}, truncations = JsonValue::Object{};
+    for (const FuzzyContext& context : fuzzy_contexts) {
+        if (wanted != "all" && wanted != context.name) continue;
+        truncations.set(context.name, false);
+        if (context.is_by_id) matches.set(context.name, JsonValue::Array{});
+    }
+    for (const auto& context : response.fuzzy_matches().contexts()) {
+        if (context.is_truncated()) truncations.set(context.name(), true);
+        JsonValue::Array list;
+        for (const auto& match : context.matches()) {
+            JsonValue json = JsonValue::Object{};
+            json.set("ID", match.id());
+            if (!match.scope().empty())
+                json.set("Scope", JsonValue::Array(match.scope().begin(), match.scope().end()));
+            list.push_back(std::move(json));
+        }
+        if (!list.empty()) matches.set(context.name(), std::move(list));
+    }
+    JsonValue json = JsonValue::Object{{"Matches", matches}, {"Truncations", truncations}};
+    add_query_meta(json, response);
+    exchange.answer(json, &response);
+}
+
+}  // namespace
+
+void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const auto body = exchange->body();
+    if (!body) return;
+    const SearchBlock limits = exchange->backend().config().server.search;
+    if (!limits.fuzzy_enabled) return exchange->fail(500, "fuzzy search is not enabled");
+    auto request = exchange->envelope();
+    auto& search = *request->mutable_query()->mutable_fuzzy_search();
+    search.set_text(string_of(*body, "Text"));
+    search.set_limit_query(limits.limit_query);
+    search.set_limit_results(limits.limit_results);
+    if (std::ssize(search.text()) < limits.min_term_length) {
+        return exchange->fail(500, "fuzzy search query must be at least " +
+                                       std::to_string(limits.min_term_length) +
+                                       " characters, got " + std::to_string(search.text().size()));
+    }
+    std::string wanted = string_of(*body, "Context"), known = "all";
+    if (wanted.empty()) wanted = "all";
+    for (const FuzzyContext& context : fuzzy_contexts) {
+        known.append(", ").append(context.name);
+        if (wanted == "all" || wanted == context.name) search.add_contexts(context.name);
+    }
+    if (search.contexts().empty())
+        return exchange->fail(400,
+                              "Context " + drover::quoted(wanted) + ": must be one of " + known);
+    exchange->query(std::move(request), [wanted](Exchange& one, const schema::Response& response) {
+        answer_matches(one, wanted, response);
+    });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,82 @@
+// /v1/agent/keyring: the keys that encrypt the serf port, on all servers at once.
+#include <strings.h>
+
+#include <map>
+#include <utility>
+
+#include "agent/api/routes/routes.hpp"
+#include "agent/rpc/gossip_key_requests.hpp"
+
+namespace drover::agent {
+namespace {
+
+schema::JsonValue gossip_counts_json(const std::map<std::string, std::uint32_t>& counts) {
+    schema::JsonValue::Object json;
+    for (const auto& [key, count] : counts) json.emplace_back(key, std::int64_t{count});
+    return json;
+}
+
+// Names in a body are read without regard to case. Empty where there is no key.
+std::string gossip_key_in(const schema::JsonValue& body) {
+    if (body.object() == nullptr) return {};
+    for (const auto& [name, value] : *body.object()) {
+        if (::strcasecmp(name.c_str(), "Key") == 0 && value.text() != nullptr) return *value.text();
+    }
+    return {};
+}
+
+void answer_keyring_order(const Exchange& exchange, GossipKeeper& keeper,
+                          const KeyringOrder& order) {
+    const auto report = keeper.order_keyring(order);
+    if (!report) {
+        return exchange.fail(report.error().code == Errc::invalid_argument ? 400 : 500,
+                             report.error().message);
+    }
+    exchange.answer(schema::JsonValue::Object{
+        {"Messages", schema::JsonValue::Object(report->troubles.begin(), report->troubles.end())},
+        {"Keys", gossip_counts_json(report->keys)},
+        {"PrimaryKeys", gossip_counts_json(report->primary_keys)},
+        {"NumNodes", std::int64_t{report->servers}}});
+}
+
+void take_keyring_order(Exchange& exchange, KeyringOrder::Verb verb) {
+    auto* const keeper = dynamic_cast<GossipKeeper*>(&exchange.backend());
+    if (keeper == nullptr || !exchange.backend().config().server.enabled) {
+        return exchange.fail(501,
+                             "this agent is not a server, and only servers have gossip keys: send "
+                             "the request to a server");
+    }
+    KeyringOrder order{.verb = verb};
+    if (verb != KeyringOrder::Verb::list) {
+        const auto body = exchange.body();
+        if (!body) return;
+        order.key = gossip_key_in(*body);
+        if (order.key.empty()) return exchange.fail(400, "Key is missing: give it in base64");
+    }
+    const bool taken = keeper->offer_serf_work([self = exchange.shared_from_this(), keeper, order] {
+        answer_keyring_order(*self, *keeper, order);
+    });
+    if (!taken) exchange.fail(429, "this server is busy; try again in a few seconds");
+}
+
+}  // namespace
+
+void route_gossip_keyring(const ExchangePtr& exchange, const Rest& rest) {
+    using Verb = KeyringOrder::Verb;
+    static const std::map<std::string, Verb> verbs{{"list", Verb::list},
+                                                   {"install", Verb::install},
+                                                   {"use", Verb::use},
+                                                   {"remove", Verb::remove}};
+    const auto found = rest.size() == 1 ? verbs.find(rest.front()) : verbs.end();
+    if (found == verbs.end()) return exchange->fail(404, "resource not found");
+    const Verb verb = found->second;
+    const bool fits = verb == Verb::list
+                          ? exchange->is_get()
+                          : exchange->is_write() || (verb == Verb::remove && exchange->is_delete());
+    if (!fits) return exchange->invalid_method();
+    // A list shows the keys, so it needs as much as a change.
+    exchange->require("agent:write",
+                      [verb](Exchange& allowed) { take_keyring_order(allowed, verb); });
+}
+
+}  // namespace drover::agent

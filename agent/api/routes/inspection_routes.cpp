@@ -1,0 +1,317 @@
+// See inspection_routes.hpp.
+#include "agent/api/routes/inspection_routes.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <mutex>
+#include <thread>
+
+#include "agent/config/telemetry.hpp"
+#include "engine/base/duration.hpp"
+#include "engine/base/text.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+constexpr std::size_t whole_answer_bytes_max = std::size_t{32} << 20;
+// Changes travel in the opening of a stream, which is one frame.
+constexpr std::size_t meta_changes_bytes_max = std::size_t{32} << 10;
+constexpr std::size_t inspected_name_max = 256;
+constexpr const char* plain_text_type = "text/plain; charset=utf-8";
+
+enum class InspectionForm : std::uint8_t { frames, lines, json, bytes };
+
+io::HttpFields without_sniffing(io::HttpFields headers) {
+    headers.emplace_back("X-Content-Type-Options", "nosniff");
+    return headers;
+}
+
+bool is_of_log(const Inspection& asked) {
+    return asked.kind == Inspection::Kind::monitor || asked.kind == Inspection::Kind::log_file;
+}
+
+void fail_inspection(const Exchange& exchange, const Inspection& asked, const Error& error) {
+    if (error.message.starts_with(unknown_server_text))
+        return exchange.fail(is_of_log(asked) ? 400 : 500, error.message);
+    if (asked.node && error.message.find(" is not connected") != std::string::npos)
+        return exchange.fail(404, "No path to node");
+    // Release 0.2.0 takes every request of another agent for one about an allocation.
+    if (error.message == "this node does not hold the allocation")
+        return exchange.fail(501, "that agent runs an earlier release; upgrade it to use this");
+    const std::map<Errc, unsigned> statuses{{Errc::invalid_argument, 400},
+                                            {Errc::permission_denied, 403},
+                                            {Errc::not_found, 404},
+                                            {Errc::overloaded, 429}};
+    const auto status = statuses.find(error.code);
+    exchange.fail(status == statuses.end() ? 500 : status->second, error.message);
+}
+
+// A stream begins with the first chunk. A monitor sends that once it follows the log, so a caller
+// who has the headers misses no line.
+class InspectionAnswer : public std::enable_shared_from_this<InspectionAnswer> {
+public:
+    InspectionAnswer(ExchangePtr exchange, Inspection asked, InspectionForm form)
+        : exchange_{std::move(exchange)}, asked_{std::move(asked)}, form_{form} {}
+
+    void start() {
+        exchange_->responder().on_disconnect([weak = weak_from_this()] {
+            const auto self = weak.lock();
+            if (!self) return;
+            const std::lock_guard lock{self->mutex_};
+            self->close();
+        });
+        const auto self = shared_from_this();
+        auto reading =
+            inspector_of(*exchange_)
+                .inspect(asked_,
+                         {[self](const FileChunk& chunk) { return self->take(chunk.bytes); },
+                          [self](const std::optional<Error>& error) { self->end(error); }});
+        const std::lock_guard lock{mutex_};
+        reading_ = std::move(reading);
+        if (is_over_) close();
+    }
+
+private:
+    Taken take(const std::string& bytes) {
+        const std::lock_guard lock{mutex_};
+        if (is_over_) return Taken::never;
+        if (form_ == InspectionForm::json || form_ == InspectionForm::bytes) {
+            whole_ += bytes;
+            if (whole_.size() <= whole_answer_bytes_max) return Taken::yes;
+            exchange_->fail(500, "the answer of the other agent is larger than 32 MiB");
+            close();
+            return Taken::never;
+        }
+        const bool is_framed = form_ == InspectionForm::frames;
+        if (!body_) {
+            const char* const type = is_framed ? "application/json" : "text/plain";
+            body_.emplace(
+                exchange_->responder().stream(200, without_sniffing({{"Content-Type", type}})));
+        }
+        if (bytes.empty() && !is_framed) return Taken::yes;
+        const auto written = body_->write(!is_framed      ? bytes
+                                          : bytes.empty() ? "{}"
+                                                          : frame_of(bytes));
+        if (written) return Taken::yes;
+        return written.error().code == Errc::overloaded ? Taken::later : Taken::never;
+    }
+
+    static std::string frame_of(const std::string& bytes) {
+        return R"({"Data":")" + schema::base64(bytes) + R"(","File":"log"})";
+    }
+
+    void end(const std::optional<Error>& error) {
+        const std::lock_guard lock{mutex_};
+        if (is_over_) return;
+        if (body_) {
+            if (!error) body_->finish();  // or else it is cut off, and does not look whole
+        } else if (error) {
+            fail_inspection(*exchange_, asked_, *error);
+        } else if (form_ != InspectionForm::json) {
+            exchange_->responder().respond({200, headers_of_profile(), std::move(whole_)});
+        } else if (const auto json = schema::parse_json(whole_)) {
+            exchange_->answer(*json);
+        } else {
+            exchange_->fail(500, "the answer of the other agent is no JSON");
+        }
+        close();
+    }
+
+    [[nodiscard]] io::HttpFields headers_of_profile() const {
+        if (asked_.other_form || asked_.subject == "cmdline")
+            return without_sniffing({{"Content-Type", plain_text_type}});
+        const std::string file = io::percent_encode(asked_.subject);
+        return without_sniffing({{"Content-Type", "application/octet-stream"},
+                                 {"Content-Disposition", "attachment; filename=\"" + file + "\""}});
+    }
+
+    // A reading must not be destroyed by its own thread, and this thread must not wait for it.
+    void close() {
+        is_over_ = true;
+        body_.reset();
+        if (reading_)
+            std::thread{[reading = std::shared_ptr<Reading>{std::move(reading_)}] {}}.detach();
+    }
+
+    const ExchangePtr exchange_;
+    const Inspection asked_;
+    const InspectionForm form_;
+    std::mutex mutex_;  // guards what follows
+    bool is_over_{};
+    std::optional<io::HttpBody> body_;
+    std::string whole_;
+    std::unique_ptr<Reading> reading_;
+};
+
+void inspect_agent(const ExchangePtr& exchange, Inspection asked, InspectionForm form,
+                   const std::string& node) {
+    const bool is_of_meta =
+        asked.kind == Inspection::Kind::read_meta || asked.kind == Inspection::Kind::change_meta;
+    if (!is_of_meta) asked.server = clean_text(exchange->text("server_id"), inspected_name_max);
+    if (!node.empty() && !asked.server.empty()) {
+        return exchange->fail(400, asked.kind == Inspection::Kind::host
+                                       ? "Can only forward to either client node or server"
+                                       : "Cannot target node and server simultaneously");
+    }
+    const std::string region = exchange->envelope()->region();
+    if (region != exchange->backend().config().region)
+        return refuse_other_region(*exchange, region);
+    asked.token = exchange->token();
+    asked.node = Uuid::from_text(node);
+    const std::string unknown = "Unknown node " + (is_of_meta ? node : "\"" + node + "\"");
+    const bool is_named = !node.empty();
+    exchange->require_even_without_leader(need_for(asked), [=](Exchange& one) {
+        const auto begin = [exchange, asked, form] {
+            std::make_shared<InspectionAnswer>(exchange, asked, form)->start();
+        };
+        if (asked.node) return unless_node_is_unknown(exchange, *asked.node, unknown, begin);
+        if (is_named) return one.fail(404, unknown);
+        if (is_of_meta && !one.backend().config().client.enabled)
+            return one.fail(400, "No local Node and node_id not provided");
+        begin();
+    });
+}
+
+// None where the parameter is no truth; the request is answered then.
+std::optional<bool> option_of(const Exchange& exchange, const char* name,
+                              const std::string& shown) {
+    const std::string text = exchange.text(name);
+    for (const std::string_view word : {"", "0", "f", "F", "false", "FALSE", "False"}) {
+        if (text == word) return false;
+    }
+    for (const std::string_view word : {"1", "t", "T", "true", "TRUE", "True"}) {
+        if (text == word) return true;
+    }
+    exchange.fail(
+        400, "Unknown " + shown + ": strconv.ParseBool: parsing \"" + text + "\": invalid syntax");
+    return std::nullopt;
+}
+
+// Empty where the log file can be exported.
+std::string refusal_of_export(const Exchange& exchange, bool on_disk, bool follows) {
+    const std::string since = exchange.text("logs_since");
+    if (!since.empty() && !parse_duration(since))
+        return "Unknown value for logs-since: time: invalid duration \"" + since + "\"";
+    const bool of_journal = !exchange.text("service_name").empty();
+    if (of_journal && on_disk) return "Cannot target journald and nomad log file simultaneously";
+    if (of_journal) {
+        return "service_name: Drover does not read the journal. Run journalctl on the agent's "
+               "machine, or set log_file there and ask with on_disk=true";
+    }
+    if (!on_disk) return "Either -service-name or -on-disk must be set";
+    return follows ? "Cannot follow log file" : "";
+}
+
+// Go's decoder takes the names of members in any case.
+const JsonValue* member_in_any_case(const JsonValue& body, std::string_view name) {
+    if (body.object() == nullptr) return nullptr;
+    for (const auto& [key, value] : *body.object()) {
+        const auto lower = [](unsigned char c) { return std::tolower(c); };
+        if (std::ranges::equal(key, name, {}, lower, lower)) return &value;
+    }
+    return nullptr;
+}
+
+}  // namespace
+
+void unless_node_is_unknown(const ExchangePtr& exchange, const Uuid& node, std::string unknown,
+                            std::function<void()> then) {
+    if (exchange->backend().facts().node_id == node.text()) return then();
+    auto request = exchange->envelope();
+    request->set_consistency(schema::STALE);
+    request->mutable_query()->set_node(node.raw());
+    exchange->consult(std::move(request), [unknown = std::move(unknown), then = std::move(then)](
+                                              Exchange& one, const schema::Response& response) {
+        if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found)) return then();
+        one.fail(404, unknown);
+    });
+}
+
+void route_metrics(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    const bool for_prometheus = exchange->text("format") == "prometheus";
+    if (for_prometheus && !*telemetry_of(exchange->backend().config()).prometheus_metrics)
+        return exchange->fail(415, "Prometheus is not enabled");
+    const MetricsForm form = for_prometheus             ? MetricsForm::prometheus
+                             : exchange->wants_pretty() ? MetricsForm::pretty_json
+                                                        : MetricsForm::json;
+    const auto answer = [exchange, for_prometheus](std::string text) {
+        const char* const type =
+            for_prometheus ? "text/plain; version=0.0.4; charset=utf-8" : "application/json";
+        exchange->responder().respond(
+            {200, without_sniffing({{"Content-Type", type}}), std::move(text)});
+    };
+    if (!inspector_of(*exchange).tell_metrics(form, answer))
+        exchange->fail(429, "too many requests for metrics wait on this agent; try again later");
+}
+
+void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
+    const bool exports = rest == Rest{"export"};
+    if (!exports && !rest.empty()) return exchange->fail(404, "");
+    const auto is_plain = option_of(*exchange, "plain", "option for plain");
+    if (!is_plain) return;
+    Inspection asked{exports ? Inspection::Kind::log_file : Inspection::Kind::monitor};
+    if (exports) {
+        const auto on_disk = option_of(*exchange, "on_disk", "value for on-disk");
+        const auto follows = option_of(*exchange, "follow", "option for follow");
+        if (!on_disk || !follows) return;
+        const std::string refusal = refusal_of_export(*exchange, *on_disk, *follows);
+        if (!refusal.empty()) return exchange->fail(400, refusal);
+    } else {
+        const auto as_json = option_of(*exchange, "log_json", "option for log json");
+        if (!as_json) return;
+        asked.other_form = *as_json;
+        asked.subject = clean_text(exchange->text("log_level"), inspected_name_max);
+        if (asked.subject.empty()) asked.subject = "INFO";
+    }
+    inspect_agent(exchange, std::move(asked),
+                  *is_plain ? InspectionForm::lines : InspectionForm::frames,
+                  exchange->text("node_id"));
+}
+
+void route_host(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    inspect_agent(exchange, {Inspection::Kind::host}, InspectionForm::json,
+                  exchange->text("node_id"));
+}
+
+void route_profile(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() != 1) return exchange->fail(404, "Invalid method");
+    // As in Go's pprof, what is no number counts as 0.
+    const auto number = [&](const char* name) {
+        return std::strtoll(exchange->text(name).c_str(), nullptr, 10);
+    };
+    const long long seconds = std::max(number("seconds"), 1LL);
+    if (seconds > profile_seconds_max)
+        return exchange->fail(400, "seconds: a profile takes at most 600; ask for several");
+    Inspection asked{Inspection::Kind::profile};
+    asked.subject = clean_text(rest[0], inspected_name_max);
+    asked.seconds = static_cast<std::uint32_t>(seconds);
+    asked.other_form = number("debug") != 0;
+    inspect_agent(exchange, std::move(asked), InspectionForm::bytes, exchange->text("node_id"));
+}
+
+void route_node_meta(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    std::string node = exchange->text("node_id");
+    if (exchange->is_get())
+        return inspect_agent(exchange, {Inspection::Kind::read_meta}, InspectionForm::json, node);
+    if (exchange->request().method != "POST") return exchange->invalid_method();
+    const auto body = exchange->body();
+    if (!body) return;
+    const JsonValue* const id = member_in_any_case(*body, "NodeID");
+    if (node.empty() && id != nullptr && id->text() != nullptr) node = *id->text();
+    Inspection asked{Inspection::Kind::change_meta};
+    if (const JsonValue* const meta = member_in_any_case(*body, "Meta"))
+        asked.subject = schema::print_json(*meta);
+    if (asked.subject.size() > meta_changes_bytes_max)
+        return exchange->fail(400, "Meta: one request may change 32 KiB; send several");
+    inspect_agent(exchange, std::move(asked), InspectionForm::json, node);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,473 @@
+// Jobs: listed, registered, parsed, validated.
+#include <algorithm>
+#include <charconv>
+
+#include "agent/api/http/body_rules.hpp"
+#include "agent/api/http/list_answer.hpp"
+#include "agent/api/http/web_interface.hpp"
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/command_routes.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "agent/job_functions/host_inputs.hpp"
+#include "engine/jobspec/bounds.hpp"
+#include "engine/jobspec/implied_constraints.hpp"
+#include "engine/jobspec/jobspec.hpp"
+#include "engine/schema/body.hpp"
+#include "engine/schema/diff.hpp"
+#include "engine/schema/json.hpp"
+#include "engine/schema/json_text.hpp"
+#include "engine/state/scaling_policies.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+// The body's Job, whatever it lacks; answers the request where there is none.
+std::optional<schema::Job> draft_of(Exchange& exchange, const JsonValue& body) {
+    const JsonValue* const found = member_of(body, "Job");
+    if (found == nullptr || found->object() == nullptr) {
+        exchange.fail(400, "Job must be specified");
+        return std::nullopt;
+    }
+    schema::Job job;
+    const std::size_t memory_max = job_memory_max(exchange.body_bytes());
+    if (auto read = schema::from_json_value(*found, job, memory_max); !read) {
+        exchange.fail(400, "Job." + read.error().message);
+        return std::nullopt;
+    }
+    state::remove_scaling_policy_ids(job);
+    return job;
+}
+
+// The same, where the request cannot be understood without the job's ID.
+std::optional<schema::Job> job_of(Exchange& exchange, const JsonValue& body) {
+    auto job = draft_of(exchange, body);
+    if (!job || !job->id().empty()) return job;
+    exchange.fail(400, "Job ID hasn't been provided");
+    return std::nullopt;
+}
+
+// The query's namespace wins over the body's, and that over the job's own.
+void settle_namespace(const Exchange& exchange, const JsonValue& body, schema::Request& request,
+                      schema::Job& job) {
+    std::string chosen = exchange.text("namespace");
+    if (chosen.empty()) {
+        const JsonValue* const told = member_of(body, "Namespace");
+        if (told != nullptr && told->text() != nullptr) chosen = *told->text();
+    }
+    if (chosen.empty()) chosen = job.namespace_();
+    if (chosen.empty()) chosen = "default";
+    request.set_namespace_(chosen);
+    job.set_namespace_(chosen);
+}
+
+// The region is chosen in the same order. "global" in a job means the region of this agent.
+void settle_region(const Exchange& exchange, const JsonValue& body, schema::Request& request,
+                   schema::Job& job) {
+    std::string chosen = exchange.text("region");
+    if (chosen.empty()) {
+        const JsonValue* const told = member_of(body, "Region");
+        if (told != nullptr && told->text() != nullptr) chosen = *told->text();
+    }
+    if (chosen.empty()) chosen = job.region();
+    if (chosen.empty() || chosen == "global") chosen = exchange.backend().config().region;
+    request.set_region(chosen);
+    job.set_region(chosen);
+}
+
+void register_job(const ExchangePtr& exchange, const std::string* id) {
+    auto body = exchange->body();
+    if (!body) return;
+    auto job = job_of(*exchange, *body);
+    if (!job) return;
+    if (id != nullptr && job->id() != *id) {
+        exchange->fail(400, "Job ID does not match name");
+        return;
+    }
+    auto request = exchange->envelope();
+    settle_namespace(*exchange, *body, *request, *job);
+    settle_region(*exchange, *body, *request, *job);
+    auto& registration = *request->mutable_register_job();
+    *registration.mutable_job() = std::move(*job);
+    registration.set_enforce_index(truth_of(*body, "EnforceIndex"));
+    registration.set_job_modify_index(
+        static_cast<std::uint64_t>(integer_of(*body, "JobModifyIndex")));
+    registration.set_preserve_counts(truth_of(*body, "PreserveCounts"));
+    registration.set_preserve_resources(truth_of(*body, "PreserveResources"));
+    registration.set_evaluation_priority(
+        static_cast<std::int32_t>(integer_of(*body, "EvalPriority")));
+    if (const JsonValue* const source = member_of(*body, "Submission");
+        source != nullptr && source->object() != nullptr) {
+        auto& submission = *registration.mutable_submission();
+        const std::size_t memory_max = job_memory_max(exchange->body_bytes());
+        if (auto read = schema::from_json_value(*source, submission, memory_max); !read) {
+            return exchange->fail(400, "Submission." + read.error().message);
+        }
+    }
+    body.reset();  // many times the size of the job, which may be placed before ask() returns
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(job_written(response), &response);
+    });
+}
+
+void list_jobs(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_jobs();
+    query_jobs(exchange, std::move(request));
+}
+
+// Nomad's parser fills in these few defaults, and programs in Go dereference them unchecked.
+void add_parser_defaults(schema::Job& job) {
+    if (job.has_periodic()) job.mutable_periodic()->set_spec_type("cron");
+    for (schema::TaskGroup& group : *job.mutable_task_groups()) {
+        for (schema::Task& task : *group.mutable_tasks()) {
+            for (schema::Template& one : *task.mutable_templates()) {
+                if (!one.has_change_mode()) one.set_change_mode("restart");
+                if (!one.has_perms()) one.set_perms("0644");
+                if (!one.has_splay()) one.set_splay(Duration{std::chrono::seconds{5}}.count());
+                if (!one.has_err_missing_key()) one.set_err_missing_key(false);
+            }
+        }
+    }
+}
+
+// What a job file cannot set is null.
+JsonValue uncanonical_job_json(schema::Job job) {
+    add_parser_defaults(job);
+    JsonValue json = schema::to_json_value(job);
+    for (const char* name :
+         {"Stop", "ParentID", "DispatchIdempotencyToken", "ConsulNamespace", "VaultNamespace",
+          "NomadTokenID", "Status", "StatusDescription", "Stable", "Version", "SubmitTime",
+          "CreateIndex", "ModifyIndex", "JobModifyIndex"})
+        json.set(name, JsonValue{});
+    for (const char* name : {"Reschedule", "Migrate"}) {
+        if (json.find(name) == nullptr) json.set(name, JsonValue{});
+    }
+    return json;
+}
+
+void parse_job(const ExchangePtr& exchange) {
+    const auto body = exchange->body();
+    if (!body) return;
+    const JsonValue* const text = member_of(*body, "JobHCL");
+    if (text == nullptr || text->text() == nullptr || text->text()->empty()) {
+        return exchange->fail(400, "Job spec is empty");
+    }
+    jobspec::VariableInputs variables;
+    const JsonValue* const assignments = member_of(*body, "Variables");
+    if (assignments != nullptr && assignments->text() != nullptr)
+        variables.api_text = *assignments->text();
+    jobspec::FileInputs files = host_inputs();
+    files.files_disabled = "filesystem function disabled";
+    files.cancelled = [&exchange] { return exchange->has_caller_left(); };
+    auto parsed = jobspec::parse_hcl({"input.hcl", *text->text()}, variables, files);
+    if (!parsed) return exchange->fail(400, "Failed to parse job: " + hcl::to_text(parsed.error()));
+    if (!parsed->job.has_name()) parsed->job.set_name(parsed->job.id());
+    if (const auto within = jobspec::check_bounds(parsed->job); !within)
+        return exchange->fail(400, "Failed to parse job: " + within.error().message);
+    if (!truth_of(*body, "Canonicalize"))
+        return exchange->answer(uncanonical_job_json(std::move(parsed->job)));
+    jobspec::canonicalise(parsed->job);
+    exchange->answer(schema::to_json_value(parsed->job));
+}
+
+void validate(const Exchange& exchange, schema::Job job) {
+    const auto within = jobspec::check_bounds(job).and_then([&job] {
+        jobspec::canonicalise(job);
+        return jobspec::check_workload(job);
+    });
+    if (!within) return exchange.fail(400, within.error().message);
+    jobspec::ValidationLimits limits = host_rules();
+    limits.priority_max = exchange.backend().config().server.job_max_priority;
+    const jobspec::Validation validation = jobspec::review(job, limits);
+    JsonValue::Array errors;
+    for (const auto& error : validation.errors) errors.emplace_back(error);
+    exchange.answer(JsonValue::Object{
+        {"DriverConfigValidated", true},
+        {"ValidationErrors", errors.empty() ? JsonValue{} : JsonValue{std::move(errors)}},
+        {"Error",
+         validation.errors.empty() ? std::string{} : jobspec::error_text(validation.errors)},
+        {"Warnings", jobspec::warning_text(validation.warnings)},
+        {"Index", 0},
+        {"LastContact", 0},
+        {"KnownLeader", false}});
+}
+
+}  // namespace
+
+void query_jobs(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {
+    const auto meta = exchange->truth("meta");
+    if (!meta) return;
+    request->mutable_query()->mutable_job_stubs()->set_meta(*meta);
+    answer_list(exchange, std::move(request), [meta = *meta](const schema::Response& response) {
+        JsonValue::Array stubs;
+        const auto& list = response.jobs();
+        for (int i = 0; i < list.jobs_size(); ++i) {
+            const schema::JobSummary* const summary =
+                i < list.summaries_size() ? &list.summaries(i) : nullptr;
+            stubs.push_back(job_stub(list.jobs(i), summary, meta));
+        }
+        return stubs;
+    });
+}
+
+void route_jobs(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() == 1 && rest[0] == "parse") {
+        if (!exchange->is_write()) return exchange->invalid_method();
+        return exchange->work_if_allowed(exchange->access_check("parse-job"),
+                                         Exchange::Effort::parsing, parse_job);
+    }
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (exchange->is_get()) return list_jobs(exchange);
+    if (exchange->is_write()) return register_job(exchange, nullptr);
+    exchange->invalid_method();
+}
+
+void route_validate(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() != 1 || rest[0] != "job") return exchange->fail(404, "");
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const auto body = exchange->body();
+    if (!body) return;
+    auto job = draft_of(*exchange, *body);
+    if (!job) return;
+    auto check = exchange->access_check("read-job");
+    settle_namespace(*exchange, *body, *check, *job);
+    const auto draft = std::make_shared<schema::Job>(std::move(*job));
+    exchange->work_if_allowed(
+        std::move(check), Exchange::Effort::parsing,
+        [draft](const ExchangePtr& one) { validate(*one, std::move(*draft)); });
+}
+
+// ---- one job; its id may hold slashes, so what is asked of it is the last segment
+
+namespace {
+
+std::string joined(const Rest& rest, std::size_t end) {
+    std::string id;
+    for (std::size_t i = 0; i < end; ++i) id += (i == 0 ? "" : "/") + rest[i];
+    return id;
+}
+
+void whole_job(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job(id);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(stored_job_json(response.job()), &response);
+    });
+}
+
+void deregister_job(const ExchangePtr& exchange, const std::string& id) {
+    const auto purge = exchange->truth("purge");
+    const auto priority = exchange->integer("eval_priority", 0);
+    const auto no_delay = exchange->truth("no_shutdown_delay");
+    if (!purge || !priority || !no_delay) return;
+    auto request = exchange->envelope();
+    auto& deregister = *request->mutable_deregister_job();
+    deregister.set_job_id(id);
+    deregister.set_purge(*purge);
+    deregister.set_evaluation_priority(static_cast<std::int32_t>(*priority));
+    deregister.set_no_shutdown_delay(*no_delay);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue json = job_written(response);
+        json.remove("Warnings");
+        json.set("VolumeEvalID", "");
+        json.set("VolumeEvalIndex", 0);
+        one.answer(json, &response);
+    });
+}
+
+void evaluate_job(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_evaluate_job()->set_job_id(id);
+    if (!exchange->request().body.empty()) {
+        const auto body = exchange->body();
+        if (!body) return;
+        const JsonValue* const named = member_of(*body, "JobID");
+        if (named == nullptr || named->text() == nullptr || named->text()->empty()) {
+            return exchange->fail(400, "Job ID must be specified");
+        }
+        if (*named->text() != id) return exchange->fail(400, "JobID not same as job name");
+        const JsonValue* const options = member_of(*body, "EvalOptions");
+        if (options != nullptr) {
+            request->mutable_evaluate_job()->set_force_reschedule(
+                truth_of(*options, "ForceReschedule"));
+        }
+    }
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(job_written(response), &response);
+    });
+}
+
+JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned);
+
+void plan_job(const ExchangePtr& exchange, const std::string& id) {
+    const auto body = exchange->body();
+    if (!body) return;
+    auto job = job_of(*exchange, *body);
+    if (!job) return;
+    if (job->id() != id) return exchange->fail(400, "Job ID does not match");
+    auto request = exchange->envelope();
+    settle_namespace(*exchange, *body, *request, *job);
+    settle_region(*exchange, *body, *request, *job);
+    const bool diff = truth_of(*body, "Diff");
+    auto planned = std::make_shared<schema::Job>(*job);
+    request->mutable_plan_job()->set_diff(diff);
+    *request->mutable_plan_job()->mutable_job() = std::move(*job);
+    exchange->ask(std::move(request), [diff, planned](Exchange& one,
+                                                      const schema::Response& response) {
+        // The response comes on the engine's thread, which cannot wait for a large difference.
+        constexpr std::size_t quick_bytes_max = std::size_t{64} << 10;
+        if (planned->ByteSizeLong() + response.ByteSizeLong() <= quick_bytes_max)
+            return one.answer(planned_json(response, diff, *planned), &response);
+        one.work_aside(Exchange::Effort::parsing,
+                       [diff, planned, response](const ExchangePtr& same) {
+                           same->answer(planned_json(response, diff, *planned), &response);
+                       });
+    });
+}
+
+// Who would give way is shown as lists show allocations.
+JsonValue annotations_json(const schema::PlanAnnotations& annotations) {
+    JsonValue::Array stubs;
+    for (const auto& allocation : annotations.preempted_allocs()) {
+        stubs.push_back(allocation_stub(allocation, &allocation.job(), false, false));
+    }
+    return JsonValue::Object{
+        {"DesiredTGUpdates", schema::to_json_member(annotations, "DesiredTGUpdates")},
+        {"PreemptedAllocs", stubs.empty() ? JsonValue{} : JsonValue{std::move(stubs)}}};
+}
+
+// Go's zero time where there is none.
+std::string next_launch_text(std::int64_t unix_ns) {
+    return unix_ns == 0 ? "0001-01-01T00:00:00Z" : schema::rfc3339_text(unix_ns);
+}
+
+JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned) {
+    const auto& plan = response.job_planned();
+    JsonValue::Array created;
+    for (const auto& evaluation : plan.created()) created.push_back(whole_evaluation(evaluation));
+    const JsonValue evaluation = whole_evaluation(plan.evaluation());
+    JsonValue json = JsonValue::Object{
+        {"Annotations", annotations_json(plan.annotations())},
+        {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
+        {"JobModifyIndex", plan.job_modify_index()},
+        {"CreatedEvals", created.empty() ? JsonValue{} : JsonValue{std::move(created)}},
+        {"Diff", JsonValue{}},
+        {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
+        {"Warnings", plan.warnings()}};
+    if (diff) {
+        schema::Job canonical = planned;
+        jobspec::canonicalise(canonical);
+        jobspec::add_implied_constraints(canonical);
+        schema::JobDiff difference =
+            schema::diff_jobs(plan.has_previous() ? &plan.previous() : nullptr, &canonical);
+        schema::annotate(difference, plan.annotations());
+        json.set("Diff", schema::to_json_value(difference));
+    }
+    add_query_meta(json, response);
+    return json;
+}
+
+void job_list(const ExchangePtr& exchange, const std::string& id, const std::string& what) {
+    const auto all = exchange->truth("all");
+    if (!all) return;
+    auto request = exchange->envelope();
+    schema::Query& query = *request->mutable_query();
+    if (what == "allocations") {
+        query.mutable_job_allocations()->set_job_id(id);
+        query.mutable_job_allocations()->set_all(*all);
+        return query_allocations(exchange, std::move(request));
+    }
+    if (what == "evaluations") {
+        query.set_job_evaluations(id);
+        return exchange->query(
+            std::move(request), [](Exchange& one, const schema::Response& response) {
+                JsonValue::Array list;
+                for (const auto& evaluation : response.evaluations().evaluations())
+                    list.push_back(evaluation_for(one.request(), evaluation));
+                one.answer(std::move(list), &response);
+            });
+    }
+    query.mutable_job_deployments()->set_job_id(id);
+    query.mutable_job_deployments()->set_all(*all);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array list;
+        for (const auto& deployment : response.deployments().deployments())
+            list.push_back(schema::to_json_value(deployment));
+        one.answer(std::move(list), &response);
+    });
+}
+
+void job_deployment(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job_latest_deployment(id);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(
+            response.has_deployment() ? schema::to_json_value(response.deployment()) : JsonValue{},
+            &response);
+    });
+}
+
+void job_submission(const ExchangePtr& exchange, const std::string& id) {
+    const std::string told = exchange->text("version");
+    std::uint64_t version = 0;
+    const char* const end = told.data() + told.size();
+    const auto [stop, error] = std::from_chars(told.data(), end, version);
+    if (told.empty() || error != std::errc{} || stop != end) {
+        return exchange->fail(400, "version=\"" + told + "\": give a version of the job");
+    }
+    auto request = exchange->envelope();
+    auto& asked = *request->mutable_query()->mutable_job_submission();
+    asked.set_job_id(id);
+    asked.set_version(version);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(schema::to_json_value(response.job_submission()), &response);
+    });
+}
+
+void job_summary(const ExchangePtr& exchange, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job_summary(id);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(whole_summary(response.job_summary()), &response);
+    });
+}
+
+}  // namespace
+
+void route_job(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.empty())
+        return exchange->is_get() ? exchange->fail(404, "job not found")
+                                  : exchange->fail(400, "Missing job ID");
+    if (route_job_launch(exchange, rest)) return;
+    const std::string what = rest.size() > 1 ? rest.back() : std::string{};
+    const std::string id = joined(rest, rest.size() - 1);
+    const bool get = exchange->is_get();
+    if (what == "revert" || what == "stable") return route_job_version(exchange, id, what);
+    if (what == "scale") return route_job_scale(exchange, id);
+    if (what == "services") return route_job_services(exchange, id);
+    if (what == "action") return route_job_action(exchange, id);
+    if (what == "actions") return route_job_actions(exchange, id);
+    if (what == "plan")
+        return exchange->is_write() ? plan_job(exchange, id) : exchange->invalid_method();
+    if (what == "evaluate")
+        return exchange->is_write() ? evaluate_job(exchange, id) : exchange->invalid_method();
+    if (what == "allocations" || what == "evaluations" || what == "deployments") {
+        return get ? job_list(exchange, id, what) : exchange->invalid_method();
+    }
+    if (what == "deployment")
+        return get ? job_deployment(exchange, id) : exchange->invalid_method();
+    if (what == "versions")
+        return get ? route_job_versions(exchange, id) : exchange->invalid_method();
+    if (what == "submission")
+        return get ? job_submission(exchange, id) : exchange->invalid_method();
+    if (what == "summary") return get ? job_summary(exchange, id) : exchange->invalid_method();
+    const std::string whole = joined(rest, rest.size());
+    if (get) return whole_job(exchange, whole);
+    if (exchange->is_write()) return register_job(exchange, &whole);
+    if (exchange->is_delete()) return deregister_job(exchange, whole);
+    exchange->invalid_method();
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,90 @@
+// /v1/operator/keyring: the root keys. The server's host generates them, and no answer holds one.
+#include <algorithm>
+#include <utility>
+
+#include "agent/api/routes/routes.hpp"
+#include "engine/base/quoted.hpp"
+
+namespace drover::agent {
+
+using schema::JsonValue;
+
+namespace {
+
+JsonValue root_key_metadata(const schema::RootKey& key) {
+    return JsonValue::Object{{"KeyID", Uuid::from_raw(key.id()).value_or(Uuid{}).text()},
+                             {"Algorithm", key.algorithm()},
+                             {"CreateTime", key.create_time()},
+                             {"CreateIndex", key.create_index()},
+                             {"ModifyIndex", key.modify_index()},
+                             {"State", key.state()},
+                             {"PublishTime", key.publish_time()}};
+}
+
+void list_root_keyring(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_root_keys();
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        std::vector<schema::RootKey> keys{response.root_keys().keys().begin(),
+                                          response.root_keys().keys().end()};
+        std::ranges::stable_sort(keys, {}, [](const auto& key) { return key.create_time(); });
+        JsonValue::Array list;
+        for (const auto& key : keys) list.push_back(root_key_metadata(key));
+        one.answer(std::move(list), &response);
+    });
+}
+
+void rotate_root_keyring(const ExchangePtr& exchange) {
+    const auto full = exchange->truth("full");
+    if (!full) return;
+    const auto force = exchange->truth("force");
+    if (!force) return;
+    const auto publish_time = exchange->integer("publish_time", 0);
+    if (!publish_time) return;
+    if (*publish_time < 0)
+        return exchange->fail(400, "publish_time is negative; give Unix nanoseconds");
+    auto request = exchange->envelope();
+    schema::RootKeyChange& change = *request->mutable_change_root_key();
+    change.set_full(*full);
+    change.set_force(*force);
+    change.mutable_add()->set_algorithm(exchange->text("algo"));
+    change.mutable_add()->set_publish_time(*publish_time);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue added;
+        for (schema::RootKey key : response.root_keys().keys()) {
+            // Nomad answers 0 here, and its clients pass that to a blocking query of the list.
+            key.clear_create_index();
+            key.clear_modify_index();
+            added = root_key_metadata(key);
+        }
+        one.answer(JsonValue::Object{{"Key", added}, {"Index", response.index()}}, &response);
+    });
+}
+
+void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
+    const auto raw = raw_id(id);
+    if (!raw) return exchange->fail(400, "the root key's id " + drover::quoted(id) + " is no UUID");
+    const auto force = exchange->truth("force");
+    if (!force) return;
+    auto request = exchange->envelope();
+    request->mutable_change_root_key()->set_remove(*raw);
+    request->mutable_change_root_key()->set_force(*force);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue json{JsonValue::Object{}};
+        json.set("Index", response.index());
+        one.answer(json, &response);
+    });
+}
+
+}  // namespace
+
+void route_root_keyring(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() == 1 && rest[0] == "keys")
+        return exchange->is_get() ? list_root_keyring(exchange) : exchange->invalid_method();
+    if (rest.size() == 1 && rest[0] == "rotate")
+        return exchange->is_write() ? rotate_root_keyring(exchange) : exchange->invalid_method();
+    if (rest.size() != 2 || rest[0] != "key") return exchange->fail(404, "");
+    return exchange->is_delete() ? remove_root_key(exchange, rest[1]) : exchange->invalid_method();
+}
+
+}  // namespace drover::agent

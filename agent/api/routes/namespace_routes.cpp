@@ -1,0 +1,69 @@
+// /v1/namespaces and /v1/namespace/:name.
+#include "agent/api/routes/routes.hpp"
+#include "engine/schema/json.hpp"
+
+namespace drover::agent {
+
+using schema::JsonValue;
+
+namespace {
+
+void show_namespace(const ExchangePtr& exchange, const std::string& name) {
+    auto request = exchange->envelope();
+    request->mutable_query()->set_namespace_(name);
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(schema::to_json_value(response.namespace_()), &response);
+    });
+}
+
+void answer_written(Exchange& one, const schema::Response& response) {
+    one.answer_empty(&response);
+}
+
+// `name` is that of the path, where it has one.
+void write_namespace(const ExchangePtr& exchange, const std::string* name) {
+    const auto body = exchange->body();
+    if (!body) return;
+    auto request = exchange->envelope();
+    schema::Namespace& wanted = *request->mutable_upsert_namespace();
+    if (auto read = schema::from_json_value(*body, wanted); !read) {
+        return exchange->fail(400, "the namespace cannot be read: " + read.error().message);
+    }
+    if (name != nullptr && wanted.name() != *name) {
+        return exchange->fail(400, "Namespace name does not match request path");
+    }
+    exchange->ask(std::move(request), answer_written);
+}
+
+}  // namespace
+
+void route_namespaces(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_namespaces();
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array list;
+        for (const auto& row : response.namespaces().namespaces()) {
+            list.push_back(schema::to_json_value(row));
+        }
+        one.answer(std::move(list), &response);
+    });
+}
+
+void route_namespace(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() > 1) return exchange->fail(404, "");
+    if (rest.empty() || rest[0].empty()) {
+        return exchange->is_write() ? write_namespace(exchange, nullptr)
+                                    : exchange->fail(400, "Missing Namespace Name");
+    }
+    const std::string& name = rest[0];
+    if (exchange->is_get()) return show_namespace(exchange, name);
+    if (exchange->is_write()) return write_namespace(exchange, &name);
+    if (!exchange->is_delete()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->set_delete_namespace(name);
+    exchange->ask(std::move(request), answer_written);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,350 @@
+// Nodes, allocations and deployments.
+#include <string_view>
+
+#include "agent/api/http/list_answer.hpp"
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "engine/schema/body.hpp"
+#include "engine/schema/json.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+void answer_node_change(Exchange& one, const schema::Response& response) {
+    JsonValue::Array evaluations;
+    for (const auto& id : response.node_written().evaluation_ids())
+        evaluations.emplace_back(id_text(id));
+    const std::uint64_t created = evaluations.empty() ? 0 : response.index();
+    one.answer(
+        JsonValue::Object{
+            {"NodeModifyIndex", response.index()},
+            {"EvalIDs", evaluations.empty() ? JsonValue{} : JsonValue{std::move(evaluations)}},
+            {"EvalCreateIndex", created},
+            {"Index", response.index()}},
+        &response);
+}
+
+// What the body says of a drain; an error names the member that is of another kind.
+Result<void> read_drain(const JsonValue& body, schema::UpdateNodeDrainRequest& drain) {
+    const auto wrong = [](const char* member, const char* kind) {
+        return fail(Errc::invalid_argument, std::string{member} + " must be " + kind);
+    };
+    if (const JsonValue* spec = body.find("DrainSpec"); spec != nullptr && !spec->is_null()) {
+        if (spec->object() == nullptr) return wrong("DrainSpec", "an object or null");
+        auto& told = *drain.mutable_spec();
+        if (const JsonValue* deadline = spec->find("Deadline")) {
+            if (deadline->integer() == nullptr) {
+                return wrong("DrainSpec.Deadline", "a whole number of nanoseconds");
+            }
+            told.set_deadline(*deadline->integer());
+        }
+        if (const JsonValue* ignore = spec->find("IgnoreSystemJobs")) {
+            if (ignore->boolean() == nullptr) {
+                return wrong("DrainSpec.IgnoreSystemJobs", "true or false");
+            }
+            told.set_ignore_system_jobs(*ignore->boolean());
+        }
+    }
+    if (const JsonValue* eligible = body.find("MarkEligible")) {
+        if (eligible->boolean() == nullptr) return wrong("MarkEligible", "true or false");
+        drain.set_mark_eligible(*eligible->boolean());
+    }
+    const JsonValue* meta = body.find("Meta");
+    if (meta == nullptr || meta->is_null()) return {};
+    if (meta->object() == nullptr) return wrong("Meta", "an object with string values");
+    for (const auto& [key, value] : *meta->object()) {
+        if (value.text() == nullptr) return wrong("Meta", "an object with string values");
+        auto& pair = *drain.add_meta();
+        pair.set_key(key);
+        pair.set_value(*value.text());
+    }
+    return {};
+}
+
+void update_drain(const ExchangePtr& exchange, const std::string& raw) {
+    const auto body = exchange->body();
+    if (!body) return;
+    auto request = exchange->envelope();
+    auto& drain = *request->mutable_update_node_drain();
+    drain.set_node_id(raw);
+    if (const auto read = read_drain(*body, drain); !read) {
+        return exchange->fail(400, read.error().message);
+    }
+    exchange->ask(std::move(request), answer_node_change);
+}
+
+void order_for_node(const ExchangePtr& exchange, const std::string& node, bool purges) {
+    auto request = exchange->envelope();
+    if (purges) {
+        request->set_purge_node(node);
+    } else {
+        request->set_evaluate_node(node);
+    }
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array ids;
+        for (const auto& id : response.node_written().evaluation_ids())
+            ids.emplace_back(id_text(id));
+        const std::uint64_t created = ids.empty() ? 0 : response.index();
+        JsonValue json = JsonValue::Object{
+            {"HeartbeatTTL", 0},          {"EvalIDs", ids.empty() ? JsonValue{} : JsonValue{ids}},
+            {"EvalCreateIndex", created}, {"NodeModifyIndex", response.index()},
+            {"LeaderRPCAddr", ""},        {"NumNodes", 0},
+            {"Servers", JsonValue{}}};
+        add_query_meta(json, response);
+        one.answer(json, &response);
+    });
+}
+
+void update_eligibility(const ExchangePtr& exchange, const std::string& raw) {
+    const auto body = exchange->body();
+    if (!body) return;
+    const JsonValue* const told = body->find("Eligibility");
+    if (told == nullptr || told->text() == nullptr)
+        return exchange->fail(400, "missing node eligibility");
+    auto request = exchange->envelope();
+    request->mutable_update_node_eligibility()->set_node_id(raw);
+    request->mutable_update_node_eligibility()->set_eligibility(*told->text());
+    exchange->ask(std::move(request), answer_node_change);
+}
+
+}  // namespace
+
+void query_allocations(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {
+    const auto resources = exchange->truth("resources");
+    if (!resources) return;
+    const auto task_states = exchange->truth("task_states", true);
+    if (!task_states) return;
+    request->mutable_query()->mutable_job_stubs();
+    answer_list(exchange, std::move(request),
+                [resources = *resources, states = *task_states](const schema::Response& response) {
+                    const JobsOfAllocations jobs{response.allocations()};
+                    JsonValue::Array list;
+                    for (const auto& one : response.allocations().allocations())
+                        list.push_back(allocation_stub(one, jobs.of(one), resources, states));
+                    return list;
+                });
+}
+
+void query_nodes(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request) {
+    const auto resources = exchange->truth("resources");
+    if (!resources) return;
+    const auto os = exchange->truth("os");
+    if (!os) return;
+    answer_list(exchange, std::move(request),
+                [resources = *resources, os = *os](const schema::Response& response) {
+                    JsonValue::Array list;
+                    for (const auto& node : response.nodes().nodes())
+                        list.push_back(node_stub(node, resources, os));
+                    return list;
+                });
+}
+
+void route_nodes(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_nodes();
+    query_nodes(exchange, std::move(request));
+}
+
+void route_node(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() == 1 && rest[0] == "pools") return route_node_pools(exchange);
+    if (!rest.empty() && rest[0] == "pool") {
+        return route_node_pool(exchange, {rest.begin() + 1, rest.end()});
+    }
+    auto raw = rest.empty() ? std::nullopt : raw_id(rest[0]);
+    // No node has such an id, and so no allocations.
+    if (!raw && rest.size() == 2 && rest[1] == "allocations") raw = Uuid{}.raw();
+    if (!raw) return exchange->fail(404, "node not found");
+    auto request = exchange->envelope();
+    if (rest.size() == 1 && exchange->is_get()) {
+        request->mutable_query()->set_node(*raw);
+        return exchange->query(std::move(request),
+                               [](Exchange& one, const schema::Response& response) {
+                                   one.answer(whole_node(response.node()), &response);
+                               });
+    }
+    if (rest.size() == 2 && rest[1] == "allocations" && exchange->is_get()) {
+        request->mutable_query()->set_node_allocations(*raw);
+        return exchange->query(
+            std::move(request), [](Exchange& one, const schema::Response& response) {
+                const JobsOfAllocations jobs{response.allocations()};
+                JsonValue::Array list;
+                for (const auto& allocation : response.allocations().allocations()) {
+                    list.push_back(whole_allocation(allocation, jobs.of(allocation)));
+                }
+                one.answer(std::move(list), &response);
+            });
+    }
+    if (rest.size() == 2 && rest[1] == "eligibility" && exchange->is_write())
+        return update_eligibility(exchange, *raw);
+    if (rest.size() == 2 && rest[1] == "drain" && exchange->is_write())
+        return update_drain(exchange, *raw);
+    const bool is_order = rest.size() == 2 && (rest[1] == "purge" || rest[1] == "evaluate");
+    if (is_order && exchange->is_write()) return order_for_node(exchange, *raw, rest[1] == "purge");
+    const bool known = rest.size() == 1 || is_order ||
+                       (rest.size() == 2 && (rest[1] == "allocations" || rest[1] == "eligibility" ||
+                                             rest[1] == "drain"));
+    if (!known) return exchange->fail(404, "");
+    exchange->invalid_method();
+}
+
+void route_allocations(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_allocations();
+    query_allocations(exchange, std::move(request));
+}
+
+void route_allocation(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() == 2 && rest[1] == "checks") return route_checks(exchange, rest[0]);
+    if (rest.size() == 2 && rest[1] == "services")
+        return route_allocation_services(exchange, rest[0]);
+    const bool stops = rest.size() == 2 && rest[1] == "stop";
+    const auto raw = rest.empty() ? std::nullopt : raw_id(rest[0]);
+    if (!raw) return exchange->fail(404, stops ? "allocation not found" : "alloc not found");
+    auto request = exchange->envelope();
+    if (rest.size() == 1 && exchange->is_get()) {
+        request->mutable_query()->set_allocation(*raw);
+        return exchange->query(
+            std::move(request), [](Exchange& one, const schema::Response& response) {
+                const auto& allocation = response.allocation();
+                one.answer(whole_allocation(allocation, &allocation.job()), &response);
+            });
+    }
+    if (!stops) return rest.size() == 1 ? exchange->invalid_method() : exchange->fail(404, "");
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const auto no_delay = exchange->truth("no_shutdown_delay");
+    if (!no_delay) return;
+    request->mutable_stop_allocation()->set_allocation_id(*raw);
+    request->mutable_stop_allocation()->set_no_shutdown_delay(*no_delay);
+    const auto reschedule = exchange->truth("reschedule");
+    if (!reschedule) return;
+    request->mutable_stop_allocation()->set_reschedule(*reschedule);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(
+            JsonValue::Object{{"EvalID", id_text(response.allocation_stopped().evaluation_id())},
+                              {"Index", response.index()}},
+            &response);
+    });
+}
+
+void route_deployments(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_deployments();
+    answer_list(exchange, std::move(request), [](const schema::Response& response) {
+        JsonValue::Array list;
+        for (const auto& deployment : response.deployments().deployments())
+            list.push_back(schema::to_json_value(deployment));
+        return list;
+    });
+}
+
+namespace {
+
+void fill_ids(const JsonValue& body, std::string_view name,
+              google::protobuf::RepeatedPtrField<std::string>& ids) {
+    const JsonValue* const list = body.find(name);
+    if (list == nullptr || list->array() == nullptr) return;
+    for (const auto& item : *list->array()) {
+        const auto raw = item.text() == nullptr ? std::nullopt : raw_id(*item.text());
+        if (raw) *ids.Add() = *raw;
+    }
+}
+
+bool truth_in(const std::optional<JsonValue>& body, std::string_view name) {
+    const JsonValue* const value = body ? body->find(name) : nullptr;
+    return value != nullptr && value->boolean() != nullptr && *value->boolean();
+}
+
+void change_deployment(const ExchangePtr& exchange, const std::string& what,
+                       const std::string& raw) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    std::optional<JsonValue> body;
+    if (what != "fail") {
+        body = exchange->body();
+        if (!body) return;
+        const std::string named = string_of(*body, "DeploymentID");
+        if (!named.empty() && raw_id(named) != raw)
+            return exchange->fail(400, "Deployment ID does not match");
+    }
+    auto request = exchange->envelope();
+    schema::UpdateDeploymentRequest& update = *request->mutable_update_deployment();
+    update.set_deployment_id(raw);
+    using Action = schema::UpdateDeploymentRequest;
+    if (what == "fail") {
+        update.set_action(Action::FAIL);
+    } else if (what == "pause") {
+        update.set_action(truth_in(body, "Pause") ? Action::PAUSE : Action::RESUME);
+    } else if (what == "promote") {
+        update.set_action(Action::PROMOTE);
+        const JsonValue* const groups = body->find("Groups");
+        if (groups != nullptr && groups->array() != nullptr && !truth_in(body, "All")) {
+            for (const auto& group : *groups->array()) {
+                if (group.text() != nullptr) update.add_groups(*group.text());
+            }
+        }
+    } else {
+        update.set_action(Action::SET_HEALTH);
+        fill_ids(*body, "HealthyAllocationIDs", *update.mutable_healthy_allocation_ids());
+        fill_ids(*body, "UnhealthyAllocationIDs", *update.mutable_unhealthy_allocation_ids());
+    }
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const auto& written = response.deployment_written();
+        one.answer(
+            JsonValue::Object{{"EvalID", id_text(written.evaluation_id())},
+                              {"EvalCreateIndex", written.evaluation_create_index()},
+                              {"DeploymentModifyIndex", written.deployment_modify_index()},
+                              {"RevertedJobVersion", written.has_reverted_job_version()
+                                                         ? JsonValue{written.reverted_job_version()}
+                                                         : JsonValue{}},
+                              {"Index", response.index()}},
+            &response);
+    });
+}
+
+// Only deployments over several regions wait for others; there are none here.
+void unblock_deployment(const ExchangePtr& exchange, const std::string& raw) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->set_deployment(raw);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.fail(400, "deployment " + id_text(response.deployment().id()) + " is " +
+                          response.deployment().status() +
+                          ": only one that waits for other regions can be unblocked");
+    });
+}
+
+}  // namespace
+
+void route_deployment(const ExchangePtr& exchange, const Rest& rest) {
+    const auto raw = rest.empty() ? std::nullopt : raw_id(rest.back());
+    if (!raw) return exchange->fail(404, "deployment not found");
+    auto request = exchange->envelope();
+    if (rest.size() == 1) {
+        if (!exchange->is_get()) return exchange->invalid_method();
+        request->mutable_query()->set_deployment(*raw);
+        return exchange->query(
+            std::move(request), [](Exchange& one, const schema::Response& response) {
+                one.answer(schema::to_json_value(response.deployment()), &response);
+            });
+    }
+    const std::string& what = rest[0];
+    if (rest.size() != 2) return exchange->fail(404, "");
+    if (what == "allocations" && exchange->is_get()) {
+        request->mutable_query()->set_deployment_allocations(*raw);
+        return query_allocations(exchange, std::move(request));
+    }
+    if (what == "fail" || what == "pause" || what == "promote" || what == "allocation-health") {
+        return change_deployment(exchange, what, *raw);
+    }
+    if (what == "unblock") return unblock_deployment(exchange, *raw);
+    exchange->fail(404, "");
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,108 @@
+// The catalogue: /v1/services, /v1/service/:name, and the services of a job or an allocation.
+#include <charconv>
+
+#include "agent/api/routes/routes.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/schema/json.hpp"
+#include "engine/schema/services.hpp"
+
+namespace drover::agent {
+
+using schema::JsonValue;
+
+namespace {
+
+struct InstanceChoice {
+    std::size_t count;
+    std::string key;
+};
+
+std::optional<InstanceChoice> read_choice(const std::string& text) {
+    const std::size_t bar = text.find('|');
+    if (bar == std::string::npos || bar + 1 == text.size()) return std::nullopt;
+    InstanceChoice choice{0, text.substr(bar + 1)};
+    const auto [stop, error] = std::from_chars(text.data(), text.data() + bar, choice.count);
+    if (error != std::errc{} || stop != text.data() + bar) return std::nullopt;
+    return choice;
+}
+
+void query_instances(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
+                     const std::optional<InstanceChoice>& choice = {}) {
+    exchange->query(std::move(request), [choice](Exchange& one, const schema::Response& response) {
+        std::vector<const schema::ServiceRegistration*> instances;
+        for (const auto& row : response.services().instances()) instances.push_back(&row);
+        if (choice) schema::choose_instances(instances, choice->count, choice->key);
+        JsonValue::Array list;
+        for (const auto* const row : instances) list.push_back(schema::to_json_value(*row));
+        one.answer(std::move(list), &response);
+    });
+}
+
+void show_service(const ExchangePtr& exchange, const std::string& name) {
+    const std::string told = exchange->text("choose");
+    const auto choice = read_choice(told);
+    if (!told.empty() && !choice) {
+        return exchange->fail(400,
+                              "failed to choose services: Parameter for choose must be in form "
+                              "'<number>|<key>', not " +
+                                  quoted(told));
+    }
+    auto request = exchange->envelope();
+    request->mutable_query()->set_service(name);
+    query_instances(exchange, std::move(request), choice);
+}
+
+void delete_instance(const ExchangePtr& exchange, const std::string& name, const std::string& id) {
+    auto request = exchange->envelope();
+    request->mutable_remove_service()->set_service_name(name);
+    request->mutable_remove_service()->set_id(id);
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer_empty(&response);
+    });
+}
+
+}  // namespace
+
+void route_services(const ExchangePtr& exchange, const Rest& rest) {
+    if (!rest.empty()) return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_list_services();
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array list;
+        for (const auto& space : response.service_names().namespaces())
+            list.push_back(schema::to_json_value(space));
+        one.answer(std::move(list), &response);
+    });
+}
+
+void route_service(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() > 2) return exchange->fail(400, "invalid URI");
+    if (rest.size() == 2) {
+        if (!exchange->is_delete()) return exchange->invalid_method();
+        return delete_instance(exchange, rest[0], rest[1]);
+    }
+    if (!rest.empty() && exchange->is_delete() && exchange->request().path.ends_with('/'))
+        return exchange->fail(400, "missing service id");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    if (rest.empty()) return exchange->fail(400, "missing service name");
+    show_service(exchange, rest[0]);
+}
+
+void route_job_services(const ExchangePtr& exchange, const std::string& id) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    auto request = exchange->envelope();
+    request->mutable_query()->set_job_services(id);
+    query_instances(exchange, std::move(request));
+}
+
+void route_allocation_services(const ExchangePtr& exchange, const std::string& allocation) {
+    if (!exchange->is_get()) return exchange->invalid_method();
+    const auto raw = raw_id(allocation);
+    if (!raw) return exchange->fail(404, "allocation not found");
+    auto request = exchange->envelope();
+    request->mutable_query()->set_allocation_services(*raw);
+    query_instances(exchange, std::move(request));
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,33 @@
+// The whole state as one file: saved from a running cluster, and brought back into one.
+#include <utility>
+
+#include "agent/api/http/snapshot_restore.hpp"
+#include "agent/api/json/shapes.hpp"
+#include "agent/api/routes/routes.hpp"
+#include "engine/jobspec/hcl/digest.hpp"
+#include "engine/jobspec/hcl/text.hpp"
+
+namespace drover::agent {
+namespace {
+
+void save(const ExchangePtr& exchange) {
+    auto request = exchange->envelope();
+    request->mutable_query()->mutable_snapshot();
+    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
+        const std::string& file = response.snapshot_file();
+        one.answer_file(file, {{"Digest", "sha-256=" + hcl::base64_encoded(hcl::sha256(file))}},
+                        response);
+    });
+}
+
+}  // namespace
+
+void route_snapshot(const ExchangePtr& exchange) {
+    if (exchange->is_get()) return save(exchange);
+    if (exchange->is_write())
+        return exchange->work_if_allowed(exchange->access_check("management"),
+                                         Exchange::Effort::by_size, restore_snapshot);
+    exchange->invalid_method();
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,57 @@
+// /v1/status: where the servers are. Anybody may ask, also with a token that is no longer valid.
+#include <sstream>
+
+#include "agent/api/routes/routes.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+std::shared_ptr<schema::Request> anonymous_question(const Exchange& exchange) {
+    auto request = exchange.envelope();
+    request->clear_authentication();
+    return request;
+}
+
+void ask_for_public_peers(Exchange& exchange) {
+    auto request = anonymous_question(exchange);
+    request->mutable_host_call()->set_name(peers_call);
+    exchange.ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        JsonValue::Array peers;
+        std::istringstream lines{response.host_answer()};
+        for (std::string address; std::getline(lines, address);) peers.emplace_back(address);
+        one.answer(std::move(peers));
+    });
+}
+
+// Servers with access control refuse the first question, and those of release 0.2.0 know no other.
+void status_peers(Exchange& exchange) {
+    auto request = anonymous_question(exchange);
+    request->mutable_query()->mutable_raft_configuration();
+    exchange.consult(std::move(request), [](Exchange& one, const schema::Response& response) {
+        if (response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied))
+            return ask_for_public_peers(one);
+        if (response.has_failure()) return one.fail(response);
+        JsonValue::Array peers;
+        for (const auto& peer : response.raft_configuration().servers())
+            peers.emplace_back(peer.address());
+        one.answer(std::move(peers));
+    });
+}
+
+}  // namespace
+
+void route_status(const ExchangePtr& exchange, const Rest& rest) {
+    if (rest.size() != 1 || (rest[0] != "leader" && rest[0] != "peers"))
+        return exchange->fail(404, "");
+    if (!exchange->is_get()) return exchange->invalid_method();
+    if (rest[0] == "peers") return status_peers(*exchange);
+    auto request = anonymous_question(*exchange);
+    request->mutable_query()->mutable_leader();
+    exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
+        one.answer(response.leader().address());
+    });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,101 @@
+#include "agent/api/routes/task_routes.hpp"
+
+#include "agent/api/http/file_answer.hpp"
+#include "agent/streams/required_capabilities.hpp"
+#include "drivers/shared/os/signals.hpp"
+#include "engine/base/quoted.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+// A member of the body as text; none where it is something else, and the request is answered.
+std::optional<std::string> text_of(const ExchangePtr& exchange, const JsonValue& body,
+                                   const char* name) {
+    const JsonValue* const found = body.find(name);
+    if (found == nullptr || found->is_null()) return std::string{};
+    if (found->text() != nullptr) return *found->text();
+    exchange->fail(400, std::string{name} + ": expected a string, not " + found->kind());
+    return std::nullopt;
+}
+
+std::optional<TaskWish> restart_wish(const ExchangePtr& exchange, const JsonValue& body) {
+    const auto task = text_of(exchange, body, "TaskName");
+    if (!task) return std::nullopt;
+    const JsonValue* const all = body.find("AllTasks");
+    const bool has_all = all != nullptr && !all->is_null();
+    if (has_all && all->boolean() == nullptr) {
+        exchange->fail(400, std::string{"AllTasks: expected a truth value, not "} + all->kind());
+        return std::nullopt;
+    }
+    const bool all_tasks = has_all && *all->boolean();
+    if (all_tasks && !task->empty()) {
+        exchange->fail(400, "TaskName and AllTasks exclude each other: set one of them");
+        return std::nullopt;
+    }
+    return TaskWish{{}, TaskWish::Kind::restart, *task, all_tasks, {}};
+}
+
+std::optional<TaskWish> signal_wish(const ExchangePtr& exchange, const JsonValue& body) {
+    const auto task = text_of(exchange, body, "Task");
+    const auto signal = task ? text_of(exchange, body, "Signal") : std::nullopt;
+    if (!signal) return std::nullopt;
+    if (signal->empty()) {
+        exchange->fail(400, "Signal must be set, as \"SIGHUP\"");
+        return std::nullopt;
+    }
+    if (!drivers::parse_signal(*signal)) {
+        exchange->fail(400, "invalid signal " + drover::quoted(*signal) +
+                                "; use a name such as SIGTERM or a number");
+        return std::nullopt;
+    }
+    return TaskWish{{}, TaskWish::Kind::signal, *task, false, *signal};
+}
+
+std::optional<TaskWish> pause_wish(const ExchangePtr& exchange, const JsonValue& body) {
+    const auto task = text_of(exchange, body, "Task");
+    const auto state = task ? text_of(exchange, body, "ScheduleState") : std::nullopt;
+    if (!state) return std::nullopt;
+    TaskWish wish{{}, TaskWish::Kind::change_hours, *task};
+    if (*state == "run") {
+        wish.hours = TaskWish::Hours::run;
+    } else if (*state == "scheduled") {
+        wish.hours = TaskWish::Hours::scheduled;
+    } else if (*state != "pause") {
+        exchange->fail(400, "Not a valid task schedule state: ScheduleState is \"" + *state +
+                                "\"; write pause, run or scheduled");
+        return std::nullopt;
+    }
+    return wish;
+}
+
+std::optional<TaskWish> wish_in(const ExchangePtr& exchange, const std::string& what,
+                                const JsonValue& body) {
+    if (what == "signal") return signal_wish(exchange, body);
+    return what == "pause" ? pause_wish(exchange, body) : restart_wish(exchange, body);
+}
+
+}  // namespace
+
+void route_client_tasks(const ExchangePtr& exchange, const std::string& allocation,
+                        const std::string& what) {
+    if (!exchange->is_write()) return exchange->invalid_method();
+    const auto id = Uuid::from_text(allocation);
+    if (!id) return exchange->fail(404, "Unknown allocation \"" + allocation + "\"");
+    std::optional<JsonValue> body = JsonValue::Object{};
+    if (what != "restart" || !exchange->request().body.empty()) body = exchange->body();
+    if (!body) return;
+    if (body->object() == nullptr) return exchange->fail(400, "the body must be a JSON object");
+    auto wish = wish_in(exchange, what, *body);
+    if (!wish) return;
+    wish->allocation = *id;
+    exchange->ask(exchange->allocation_question(*id, need_for(*wish)),
+                  [exchange, wish = *wish](Exchange&, const schema::Response& response) {
+                      const auto node = Uuid::from_raw(response.allocation().node_id());
+                      if (node) return answer_when_done(exchange, *node, wish);
+                      exchange->fail(404, "Unknown allocation \"" + wish.allocation.text() + "\"");
+                  });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,13 @@
+// /v1/client/allocation/:id/restart and …/signal
+#pragma once
+
+#include <string>
+
+#include "agent/api/http/exchange.hpp"
+
+namespace drover::agent {
+
+void route_client_tasks(const ExchangePtr& exchange, const std::string& allocation,
+                        const std::string& what);
+
+}  // namespace drover::agent

@@ -1,0 +1,59 @@
+// See abandoned_tasks.hpp. Containers need none of this: their drivers sweep for dangling ones.
+#include "agent/client/abandoned_tasks.hpp"
+
+#include "agent/log/log.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "drivers/shared/executor/executor_client.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/client/records.hpp"
+
+namespace drover::agent {
+namespace {
+
+struct AbandonedAttempts {
+    std::string allocation, task;
+    std::uint64_t last;  // the engine may start later ones at any moment
+};
+
+void end_abandoned_run(const AbandonedAttempts& attempts, const drivers::RunDirectory& run) {
+    const std::string name =
+        "task " + drover::quoted(attempts.task) + " of allocation " + attempts.allocation;
+    log(LogLevel::warn, "client.task",
+        name + " still runs although an earlier agent recorded its end; it is stopped now");
+    if (const auto ended = drivers::shut_down_run(run); !ended)
+        log(LogLevel::warn, "client.task", name + ": " + ended.error().message);
+}
+
+}  // namespace
+
+void end_abandoned_tasks(const std::vector<std::pair<std::string, std::string>>& durable,
+                         const std::string& alloc_dir, DriverThreads& threads) {
+    using Stored = schema::ClientTaskRecord;
+    std::vector<AbandonedAttempts> all;
+    for (const auto& [key, value] : durable) {
+        const auto id = client::records::allocation_of(key);
+        if (!id) continue;
+        const std::string prefix = client::records::task_key(*id, "");
+        Stored record;
+        if (!key.starts_with(prefix) || !record.ParseFromString(value)) continue;
+        const bool may_run =
+            record.stage() == Stored::STARTED || record.stage() == Stored::ANNOUNCED;
+        const std::string task = key.substr(prefix.size());
+        if (record.attempt() > (may_run ? 1U : 0U) && drivers::is_plain_name(task))
+            all.push_back({id->text(), task, record.attempt() - (may_run ? 1 : 0)});
+    }
+    if (all.empty()) return;
+    threads.deliver([all = std::move(all), alloc_dir, &threads] {
+        for (const AbandonedAttempts& one : all) {
+            const drivers::AllocDir directory{alloc_dir, one.allocation};
+            for (const auto& [attempt, run] : drivers::runs_in(directory.task(one.task))) {
+                if (attempt > one.last || !run.executor_lives()) continue;
+                threads.deliver(DriverThreads::Lane::general, "abandoned tasks",
+                                [one, found = run] { end_abandoned_run(one, found); });
+            }
+        }
+    });
+}
+
+}  // namespace drover::agent

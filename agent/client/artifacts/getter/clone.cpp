@@ -1,0 +1,103 @@
+// Repositories, by calling git.
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <fstream>
+#include <vector>
+
+#include "agent/client/artifacts/getter/steps.hpp"
+#include "agent/client/artifacts/getter/url_text.hpp"
+#include "engine/base/text.hpp"
+#include "engine/jobspec/hcl/text.hpp"
+
+extern char** environ;
+
+namespace drover::agent::fetch {
+namespace {
+
+constexpr const char* log_file = "git.log";
+
+// What git said last: its errors stand there.
+std::string last_line() {
+    std::ifstream in{log_file};
+    std::string last;
+    for (std::string line; std::getline(in, line);) {
+        if (line.ends_with('\r')) line.pop_back();
+        // Only general advice follows, and ssh has given the cause before it.
+        if (!last.empty() && line.starts_with("fatal: Could not read from remote")) break;
+        if (!line.empty() && !line.starts_with("hint:")) last = line;
+    }
+    return clean_text(last, 300);
+}
+
+void git(std::vector<std::string> arguments, const Source& source) {
+    arguments.insert(arguments.begin(),
+                     {"git", "-c", "core.hooksPath=/dev/null", "-c", "protocol.file.allow=never",
+                      "-c", "protocol.ext.allow=never"});
+    std::vector<char*> words;
+    for (std::string& one : arguments) words.push_back(one.data());
+    words.push_back(nullptr);
+    posix_spawn_file_actions_t files;
+    ::posix_spawn_file_actions_init(&files);
+    ::posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
+    ::posix_spawn_file_actions_addopen(&files, 1, log_file, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+    ::posix_spawn_file_actions_adddup2(&files, 1, 2);
+    pid_t child = 0;
+    const int failed = ::posix_spawnp(&child, "git", &files, nullptr, words.data(), environ);
+    ::posix_spawn_file_actions_destroy(&files);
+    if (failed != 0) give_up("git cannot be started; install it on this node", false);
+    int status = 0;
+    while (::waitpid(child, &status, 0) < 0) {
+    }
+    if (status == 0) return;
+    const std::string said = last_line();
+    const bool is_host_unknown = said.starts_with("Host key verification failed");
+    give_up("git could not fetch " + source.shown() + ": " +
+            (is_host_unknown ? "the server's host key is unknown or has changed; add it to "
+                               "/etc/ssh/ssh_known_hosts on this node"
+                             : (said.empty() ? "it failed" : said) +
+                                   "; check the URL, `ref` and the rights of its key"));
+}
+
+// ssh takes the first value of an option, so a command that the operator passes on outranks these.
+void use_key(const Source& source, const std::string& known_hosts) {
+    std::ofstream{"known_hosts"} << known_hosts;
+    const char* const passed_on = std::getenv("GIT_SSH_COMMAND");
+    std::string ssh = passed_on != nullptr && *passed_on != '\0' ? passed_on : "ssh";
+    ssh += R"( -o BatchMode=yes -o StrictHostKeyChecking=yes)"
+           R"( -o "UserKnownHostsFile=\"$HOME/known_hosts\"")";
+    if (!source.ssh_key.empty()) {
+        const auto key = hcl::base64_decoded(source.ssh_key);
+        if (!key) give_up("sshkey: it is no base64 of a private key", false);
+        std::ofstream{"key"} << *key;
+        (void)::chmod("key", 0600);
+        ssh += " -o IdentitiesOnly=yes -i \"$HOME/key\"";
+    }
+    (void)::setenv("GIT_SSH_COMMAND", ssh.c_str(), 1);
+}
+
+}  // namespace
+
+void clone(const Order& order, const Source& source, const std::string& known_hosts,
+           const std::string& into) {
+    use_key(source, known_hosts);
+    (void)::setenv("GIT_TERMINAL_PROMPT", "0", 1);
+    if (order.insecure) (void)::setenv("GIT_SSL_NO_VERIFY", "1", 1);
+    std::vector<std::string> command{"clone", "--quiet"};
+    if (source.depth > 0) {
+        command.insert(command.end(), {"--depth", std::to_string(source.depth)});
+        if (!source.ref.empty()) command.insert(command.end(), {"--branch", source.ref});
+    }
+    command.insert(command.end(), {"--", escaped_url(source.url), into});
+    git(std::move(command), source);
+    if (!source.ref.empty() && source.depth == 0)
+        git({"-C", into, "checkout", "--quiet", source.ref}, source);
+    if (::access((into + "/.gitmodules").c_str(), F_OK) == 0)
+        git({"-C", into, "submodule", "update", "--quiet", "--init", "--recursive"}, source);
+}
+
+}  // namespace drover::agent::fetch

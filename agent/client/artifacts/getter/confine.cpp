@@ -1,0 +1,90 @@
+// Takes away what a fetcher does not need: it reads what strangers have written.
+#include <fcntl.h>
+#include <grp.h>
+#include <linux/landlock.h>
+#include <pwd.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+#include "agent/client/artifacts/getter/steps.hpp"
+
+namespace drover::agent::fetch {
+namespace {
+
+constexpr std::uint64_t reading =
+    LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
+constexpr std::uint64_t everything = (LANDLOCK_ACCESS_FS_REFER << 1U) - 1;
+constexpr std::uint64_t of_files =
+    LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE;
+
+void allow(int rules, const char* path, std::uint64_t access) {
+    const int place = ::open(path, O_PATH | O_CLOEXEC);
+    if (place < 0) return;  // what is not there needs no rule
+    landlock_path_beneath_attr rule{};
+    rule.parent_fd = place;
+    rule.allowed_access = access;
+    (void)::syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
+    (void)::close(place);
+}
+
+// An older kernel has none of this, or lets no file move between folders; there the user that it
+// becomes keeps it in.
+void restrict_files() {
+    const long version =
+        ::syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION);
+    if (version < 2) return;
+    landlock_ruleset_attr handled{};
+    handled.handled_access_fs = everything;
+    const int rules = static_cast<int>(
+        ::syscall(SYS_landlock_create_ruleset, &handled, sizeof handled.handled_access_fs, 0));
+    if (rules < 0) return;
+    for (const char* const path : {"/usr", "/bin", "/sbin", "/lib", "/lib64", "/etc", "/nix",
+                                   "/run/resolvconf", "/run/systemd/resolve"})
+        allow(rules, path, reading);
+    allow(rules, "/dev/null", of_files);
+    for (const char* const path : {"/dev/urandom", "/dev/random", "/dev/zero"})
+        allow(rules, path, LANDLOCK_ACCESS_FS_READ_FILE);
+    allow(rules, ".", everything);
+    (void)::syscall(SYS_landlock_restrict_self, rules, 0);
+    (void)::close(rules);
+}
+
+// git follows its path from the root, through folders that are closed to others: here it has a
+// short one. What other processes see stays as it is.
+void move_to_tmp() {
+    if (::unshare(CLONE_NEWNS) != 0) return;
+    const bool moved = ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
+                       ::mount(".", "/tmp", nullptr, MS_BIND, nullptr) == 0 && ::chdir("/tmp") == 0;
+    if (moved) (void)::setenv("HOME", "/tmp", 1);
+}
+
+}  // namespace
+
+void confine() {
+    ::umask(022);  // its folder is closed
+    const rlimit no_cores{0, 0};
+    (void)::setrlimit(RLIMIT_CORE, &no_cores);
+    if (::geteuid() == 0) {
+        move_to_tmp();
+        const passwd* const nobody = ::getpwnam("nobody");
+        const uid_t user = nobody == nullptr ? 65534 : nobody->pw_uid;
+        const gid_t group = nobody == nullptr ? 65534 : nobody->pw_gid;
+        if (::fchownat(AT_FDCWD, ".", user, group, 0) != 0 || ::setgroups(0, nullptr) != 0 ||
+            ::setresgid(group, group, group) != 0 || ::setresuid(user, user, user) != 0)
+            give_up("the fetcher could not become the user nobody: " +
+                    std::string{::strerrordesc_np(errno)});
+    }
+    (void)::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) restrict_files();
+}
+
+}  // namespace drover::agent::fetch

@@ -1,0 +1,175 @@
+// The fetcher itself, from its order to its answer.
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+
+#include "agent/client/artifacts/getter/proxy.hpp"
+#include "agent/client/artifacts/getter/steps.hpp"
+#include "agent/client/artifacts/getter/url_text.hpp"
+#include "engine/base/quoted.hpp"
+
+namespace drover::agent::fetch {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* body = "body";
+constexpr const char* whole = "whole";
+constexpr const char* out = "out";
+
+std::string read_all(int from) {
+    std::string text;
+    std::array<char, 4096> part{};
+    for (;;) {
+        const ssize_t got = ::read(from, part.data(), part.size());
+        if (got < 0 && errno == EINTR) continue;
+        if (got <= 0) return text;
+        text.append(part.data(), static_cast<std::size_t>(got));
+    }
+}
+
+void copy_local(const Order& order) {
+    std::FILE* const to = std::fopen(body, "wb");
+    if (to == nullptr) give_up("it could not be stored");
+    std::vector<char> part(1U << 16U);
+    std::int64_t left = order.download_bytes_max;
+    bool stored = true;
+    for (ssize_t got = 0; stored && (got = ::read(3, part.data(), part.size())) > 0;) {
+        left -= got;
+        const auto size = static_cast<std::size_t>(got);
+        stored = left >= 0 && std::fwrite(part.data(), 1, size, to) == size;
+    }
+    if (std::fclose(to) != 0 || !stored) give_up("it could not be stored: it is too large");
+}
+
+// The host keys that ssh would trust for the agent's user. The confined fetcher cannot read them.
+std::string own_known_hosts() {
+    constexpr std::uintmax_t bytes_max = 16U << 20U;
+    const passwd* const user = ::getpwuid(::geteuid());
+    if (user == nullptr) return {};
+    const fs::path path = fs::path{user->pw_dir} / ".ssh/known_hosts";
+    std::error_code error;
+    const std::uintmax_t size = fs::file_size(path, error);
+    if (error) return {};
+    std::string text(std::min(size, bytes_max), '\0');
+    std::ifstream in{path, std::ios::binary};
+    in.read(text.data(), static_cast<std::streamsize>(text.size()));
+    text.resize(static_cast<std::size_t>(in.gcount()));
+    return text;
+}
+
+// The kind of archive, or empty where nothing is unpacked. `filename` has no say in it.
+std::string packing_of(const Source& source) {
+    if (source.archive.empty()) return archive_kind(name_in_url(source.url));
+    const std::string kind = archive_kind("." + source.archive);
+    return source.archive.find('.') == std::string::npos || source.archive == kind ? kind : "";
+}
+
+// The URL's last element is a file at the top of the repository that the rest names.
+void copy_from_repository(const Order& order, Source source, const std::string& known_hosts) {
+    const std::string name = name_in_url(source.url);
+    const std::size_t slash = source.url.rfind('/', source.url.find('?'));
+    if (name.ends_with(".git") || slash <= source.url.find("://") + 2)
+        give_up("a repository is no file; mode must be any or dir", false);
+    source.url.erase(slash, std::min(source.url.find('?'), source.url.size()) - slash);
+    clone(order, source, known_hosts, "repository");
+    const fs::path file = fs::path{"repository"} / name;
+    if (!fs::is_regular_file(fs::symlink_status(file)))
+        give_up("there is no file " + drover::quoted(name) + " in " + source.shown(), false);
+    fs::rename(file, body);
+    fs::remove_all("repository");
+}
+
+void get_checked_body(const Order& order, const Source& source, const std::string& known_hosts) {
+    const Checksum wanted = expected_checksum(order, source);
+    const auto sum = [&] { return digits_of_file(wanted.algorithm, body); };
+    if (source.kind == Source::Kind::local)
+        copy_local(order);
+    else if (source.kind == Source::Kind::git)
+        copy_from_repository(order, source, known_hosts);
+    else  // Some servers label an archive as an encoding. Its checksum shows that.
+        download(order, source, body,
+                 [&] { return !wanted.digits.empty() && sum() == wanted.digits; });
+    if (wanted.digits.empty()) return;
+    if (const std::string found = sum(); found != wanted.digits)
+        give_up("its checksum is " + found + ", not " + wanted.digits +
+                "; it was changed, or damaged on the way");
+}
+
+void store_body(const Order& order, const Source& source) {
+    const std::string kind = packing_of(source), name = source.name();
+    if (!kind.empty()) {
+        return unpack(order, kind, body, whole,
+                      archive_kind(name) == kind ? name.substr(0, name.rfind('.')) : name);
+    }
+    if (order.mode == Mode::folder)
+        give_up("it is one file, and no archive; mode must be any or file", false);
+    const fs::path file = fs::path{whole} / name;
+    fs::create_directories(file.parent_path());
+    fs::rename(body, file);
+    (void)::chmod(file.c_str(), 0644);
+}
+
+// The only file below `folder`, at any depth, becomes the result.
+void take_only_file(const std::string& folder) {
+    std::vector<fs::path> files;
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator{folder}) {
+        if (!fs::is_directory(entry.symlink_status())) files.push_back(entry.path());
+    }
+    if (files.size() != 1) {
+        give_up("it holds " + std::to_string(files.size()) + " files; mode must be any or dir",
+                false);
+    }
+    fs::create_directory(out);
+    fs::rename(files[0], out / files[0].filename());
+}
+
+}  // namespace
+
+void fetch(const Order& order, const std::string& known_hosts) {
+    const auto source = parse_source(order.source, order.options);
+    if (!source) give_up(source.error().message, false);
+    fs::create_directory(whole);
+    const bool is_git = source->kind == Source::Kind::git;
+    if (!is_git) prefer_capital_proxy_variables();
+    if (is_git && order.mode != Mode::file && packing_of(*source).empty()) {
+        if (!source->checksum.empty())
+            give_up("a repository has no checksum; remove it, and set ref to a commit", false);
+        clone(order, *source, known_hosts, whole);
+    } else {
+        get_checked_body(order, *source, known_hosts);
+        store_body(order, *source);
+    }
+    const std::string folder = find_folder(whole, source->folder);
+    if (order.mode == Mode::file)
+        take_only_file(folder);
+    else
+        fs::rename(folder, out);
+    inspect(order, out);
+}
+
+int fetch_main() {
+    Outcome outcome;
+    try {
+        const auto order = parse_order(read_all(0));
+        if (!order) give_up(order.error().message, false);
+        ::alarm(static_cast<unsigned>(std::clamp<std::int64_t>(order->seconds + 5, 5, 1'000'000)));
+        const std::string known_hosts = own_known_hosts();
+        confine();
+        fetch(*order, known_hosts);
+    } catch (const Failure& failure) {
+        outcome = {failure.message, failure.recoverable};
+    } catch (const std::exception& error) {
+        outcome = {error.what(), true};
+    }
+    std::fputs(to_text(outcome).c_str(), stdout);
+    return outcome.error.empty() ? 0 : 1;
+}
+
+}  // namespace drover::agent::fetch

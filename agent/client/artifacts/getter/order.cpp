@@ -1,0 +1,81 @@
+// See order.hpp.
+#include "agent/client/artifacts/getter/order.hpp"
+
+#include "engine/schema/json_value.hpp"
+
+namespace drover::agent::fetch {
+namespace {
+
+using schema::JsonValue;
+
+JsonValue map_value(const std::map<std::string, std::string>& map) {
+    JsonValue::Object members;
+    for (const auto& [key, value] : map) members.emplace_back(key, value);
+    return members;
+}
+
+std::map<std::string, std::string> map_in(const JsonValue* value) {
+    std::map<std::string, std::string> map;
+    if (value == nullptr || value->object() == nullptr) return map;
+    for (const auto& [key, one] : *value->object()) {
+        if (one.text() != nullptr) map[key] = *one.text();
+    }
+    return map;
+}
+
+std::int64_t number_in(const JsonValue& json, std::string_view name) {
+    const auto* const found = json.find(name);
+    return found == nullptr || found->integer() == nullptr ? 0 : *found->integer();
+}
+bool truth_in(const JsonValue& json, std::string_view name) {
+    const auto* const found = json.find(name);
+    return found != nullptr && found->boolean() != nullptr && *found->boolean();
+}
+std::string text_in(const JsonValue& json, std::string_view name) {
+    const auto* const found = json.find(name);
+    return found == nullptr || found->text() == nullptr ? std::string{} : *found->text();
+}
+
+}  // namespace
+
+std::string to_text(const Order& order) {
+    return schema::print_json(JsonValue::Object{{"source", order.source},
+                                                {"options", map_value(order.options)},
+                                                {"headers", map_value(order.headers)},
+                                                {"mode", static_cast<int>(order.mode)},
+                                                {"insecure", order.insecure},
+                                                {"seconds", order.seconds},
+                                                {"download_bytes_max", order.download_bytes_max},
+                                                {"unpacked_bytes_max", order.unpacked_bytes_max},
+                                                {"unpacked_files_max", order.unpacked_files_max}});
+}
+
+Result<Order> parse_order(std::string_view text) {
+    const auto json = schema::parse_json(text);
+    if (!json) return tl::unexpected{json.error()};
+    Order order;
+    order.source = text_in(*json, "source");
+    order.options = map_in(json->find("options"));
+    order.headers = map_in(json->find("headers"));
+    order.mode = static_cast<Mode>(number_in(*json, "mode"));
+    order.insecure = truth_in(*json, "insecure");
+    order.seconds = number_in(*json, "seconds");
+    order.download_bytes_max = number_in(*json, "download_bytes_max");
+    order.unpacked_bytes_max = number_in(*json, "unpacked_bytes_max");
+    order.unpacked_files_max = number_in(*json, "unpacked_files_max");
+    return order;
+}
+
+std::string to_text(const Outcome& outcome) {
+    return schema::print_json(JsonValue::Object{
+        {"done", outcome.error.empty()}, {"error", outcome.error}, {"again", outcome.recoverable}});
+}
+
+Outcome parse_outcome(std::string_view text) {
+    const auto json = schema::parse_json(text);
+    if (!json) return {"the fetcher was ended before it was done", true};
+    if (truth_in(*json, "done")) return {};
+    return {text_in(*json, "error"), truth_in(*json, "again")};
+}
+
+}  // namespace drover::agent::fetch

@@ -1,0 +1,65 @@
+// See proxy.hpp.
+#include "agent/client/artifacts/getter/proxy.hpp"
+
+#include <curl/curl.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <memory>
+#include <sstream>
+
+#include "agent/client/artifacts/getter/url_text.hpp"
+
+namespace drover::agent::fetch {
+namespace {
+
+std::string variable_in_either_case(const std::string& capitals) {
+    for (const std::string& name : {capitals, lower_case(capitals)}) {
+        const char* const value = std::getenv(name.c_str());
+        if (value != nullptr && *value != '\0') return value;
+    }
+    return {};
+}
+
+std::string port_of(const std::string& url) {
+    const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed{::curl_url(),
+                                                                     ::curl_url_cleanup};
+    char* digits = nullptr;
+    if (!parsed || ::curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK ||
+        ::curl_url_get(parsed.get(), CURLUPART_PORT, &digits, CURLU_DEFAULT_PORT) != CURLUE_OK)
+        return {};
+    const std::unique_ptr<char, decltype(&curl_free)> owned{digits, ::curl_free};
+    return digits;
+}
+
+}  // namespace
+
+void prefer_capital_proxy_variables() {
+    for (const char* const name : {"HTTP_PROXY", "HTTPS_PROXY"}) {
+        const std::string value = variable_in_either_case(name);
+        if (!value.empty()) (void)::setenv(lower_case(name).c_str(), value.c_str(), 1);
+    }
+}
+
+std::string hosts_without_proxy(const std::string& url) {
+    const std::string port = port_of(url);
+    std::string hosts = "localhost,127.0.0.0/8,::1";
+    std::string list = variable_in_either_case("NO_PROXY");
+    std::ranges::replace(list, ',', ' ');
+    std::istringstream entries{list};
+    for (std::string host; entries >> host;) {
+        if (host == "*") return host;
+        // libcurl knows neither "HOST:PORT" nor "*.DOMAIN".
+        const bool has_brackets = host.starts_with('[');
+        const std::size_t colon = host.rfind(':');
+        if (has_brackets ? !host.ends_with(']') : std::ranges::count(host, ':') == 1) {
+            if (colon == std::string::npos || host.substr(colon + 1) != port) continue;
+            host.resize(colon);
+        }
+        std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+        hosts += ',' + host.substr(host.starts_with("*.") ? 1 : 0);
+    }
+    return hosts;
+}
+
+}  // namespace drover::agent::fetch

@@ -1,0 +1,111 @@
+// See artifact_fetcher.hpp.
+#include "agent/client/artifacts/getter_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+
+namespace drover::agent {
+namespace {
+
+using drivers::UniqueFd;
+
+constexpr std::size_t answer_bytes_max = 65536;
+
+struct Pipe {
+    UniqueFd reads, writes;
+};
+
+Pipe make_pipe() {
+    std::array<int, 2> ends{-1, -1};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
+    return {UniqueFd{ends[0]}, UniqueFd{ends[1]}};
+}
+
+std::vector<std::string> environment_of(const std::vector<std::string>& variables,
+                                        const std::string& folder) {
+    std::vector<std::string> all{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + folder,
+                                 "LANG=C.UTF-8"};
+    for (const std::string& name : variables) {
+        // Read while no thread changes the environment: the agent never does.
+        const char* const value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe)
+        if (value != nullptr) all.push_back(name + "=" + value);
+    }
+    return all;
+}
+
+// The process, or -1.
+pid_t spawn(const std::string& folder, std::vector<std::string> environment, const Pipe& in,
+            const Pipe& out, const UniqueFd& file) {
+    posix_spawn_file_actions_t files;
+    posix_spawnattr_t how;
+    ::posix_spawn_file_actions_init(&files);
+    ::posix_spawnattr_init(&how);
+    ::posix_spawn_file_actions_addchdir_np(&files, folder.c_str());
+    ::posix_spawn_file_actions_adddup2(&files, in.reads.get(), 0);
+    ::posix_spawn_file_actions_adddup2(&files, out.writes.get(), 1);
+    if (file.valid()) ::posix_spawn_file_actions_adddup2(&files, file.get(), 3);
+    ::posix_spawn_file_actions_addclosefrom_np(&files, file.valid() ? 4 : 3);
+    sigset_t none;
+    ::sigemptyset(&none);
+    ::posix_spawnattr_setsigmask(&how, &none);
+    ::posix_spawnattr_setpgroup(&how, 0);
+    ::posix_spawnattr_setflags(&how, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
+    std::string name = "drover", command = "fetch-artifact";
+    const std::array<char*, 3> words{name.data(), command.data(), nullptr};
+    std::vector<char*> variables;
+    for (std::string& one : environment) variables.push_back(one.data());
+    variables.push_back(nullptr);
+    pid_t child = -1;
+    if (::posix_spawn(&child, "/proc/self/exe", &files, &how, words.data(), variables.data()) != 0)
+        child = -1;
+    ::posix_spawn_file_actions_destroy(&files);
+    ::posix_spawnattr_destroy(&how);
+    return child;
+}
+
+}  // namespace
+
+ArtifactFetcher::ArtifactFetcher(const fetch::Order& order, const std::string& folder,
+                                 const std::vector<std::string>& variables, const UniqueFd& file)
+    : seconds_{order.seconds}, deadline_{Clock::now() + std::chrono::seconds{order.seconds + 10}} {
+    Pipe in = make_pipe(), out = make_pipe();
+    if (!in.reads.valid() || !out.reads.valid()) return;
+    process_ = spawn(folder, environment_of(variables, folder), in, out, file);
+    in.reads.reset();
+    answers_ = std::move(out.reads);
+    if (process_ > 0) (void)drivers::write_fully(in.writes.get(), to_text(order), "the fetcher");
+}
+
+ArtifactFetcher::~ArtifactFetcher() {
+    if (process_ <= 0) return;
+    (void)::kill(-process_, SIGKILL);
+    while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
+    }
+}
+
+std::optional<fetch::Outcome> ArtifactFetcher::wait(std::chrono::milliseconds moment) {
+    if (process_ <= 0) return fetch::Outcome{"the fetcher could not be started", true};
+    pollfd waited{answers_.get(), POLLIN, 0};
+    if (::poll(&waited, 1, static_cast<int>(moment.count())) <= 0) {
+        if (Clock::now() < deadline_) return std::nullopt;
+        return fetch::Outcome{
+            "it was not there after " + std::to_string(seconds_) +
+                " s; raise the client's artifact.http_read_timeout or git_timeout",
+            true};
+    }
+    std::array<char, 4096> part{};
+    const ssize_t got = ::read(answers_.get(), part.data(), part.size());
+    if (got < 0 && errno == EINTR) return std::nullopt;
+    if (got > 0) answer_.append(part.data(), static_cast<std::size_t>(got));
+    if (got > 0 && answer_.size() < answer_bytes_max) return std::nullopt;
+    return fetch::parse_outcome(answer_);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,156 @@
+// See prober.hpp.
+#include "agent/client/checks/prober.hpp"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <optional>
+#include <unordered_map>
+
+#include "agent/client/checks/probe_queue.hpp"
+#include "agent/client/checks/script_probes.hpp"
+#include "agent/client/checks/web_probes.hpp"
+
+namespace drover::agent {
+namespace {
+
+// Waking this thread and the engine's for each probe costs more than the probe.
+constexpr Duration rest_between_probes = std::chrono::milliseconds{4};
+// Sockets that are ready are served between two batches of starts.
+constexpr int probe_starts_per_turn = 32;
+// A closed connection keeps its port for a minute, and the kernel searches slowly among many.
+constexpr Duration time_wait_span = std::chrono::minutes{1};
+constexpr int connections_of_crowded_target = 2000;
+
+std::size_t share_of_open_files(std::size_t divisor, std::size_t most) {
+    rlimit files{};
+    if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return 1;
+    return std::clamp<std::size_t>(files.rlim_cur / divisor, 1, most);
+}
+
+ProbeQueue::Limits limits_of_connections() {
+    const std::size_t all = share_of_open_files(4, 4096);
+    return {all, std::clamp<std::size_t>(all / 4, 1, 64)};
+}
+
+// A script holds five descriptors, a process and a thread of its driver.
+ProbeQueue::Limits limits_of_scripts() { return {share_of_open_files(40, 128), 4}; }
+
+}  // namespace
+
+// All but run() happens on the loop's thread.
+struct Prober::Parts {
+    struct Flight {
+        ProbeQueue* queue;
+        std::string lane;
+        OnResult on_result;  // empty once it is called
+        std::unique_ptr<Probe> probe{};
+    };
+
+    explicit Parts(Exec told) : exec{std::move(told)} {}
+    ~Parts() { loop.stop(); }
+    Parts(const Parts&) = delete;
+    Parts& operator=(const Parts&) = delete;
+
+    void enqueue(client::CheckTargetPtr target, OnResult on_result);
+    void plan_turn();
+    void turn();
+    void launch(ProbeQueue& queue, ProbeQueue::Waiting next);
+    [[nodiscard]] std::unique_ptr<Probe> start(ProbeOrder order);
+    [[nodiscard]] bool count_connection(const std::string& endpoint);
+    void finish(std::uint64_t number, client::ProbeResult result);
+
+    const Exec exec;
+    SocketLoop loop{rest_between_probes};
+    ProbeQueue connections{limits_of_connections()}, scripts{limits_of_scripts()};
+    std::optional<WebProbes> web_probes;  // both are made when they are first needed
+    std::optional<ScriptProbes> script_probes;
+    std::unordered_map<std::uint64_t, Flight> flights;
+    std::vector<std::uint64_t> finished;
+    std::uint64_t launched{};
+    bool is_turn_planned{};
+    std::unordered_map<std::string, int> recent_connections;
+};
+
+void Prober::Parts::enqueue(client::CheckTargetPtr target, OnResult on_result) {
+    const bool is_script = target->check.type() == "script";
+    std::string lane = is_script ? target->allocation.raw() + target->task : endpoint_of(*target);
+    const auto overdue = (is_script ? scripts : connections)
+                             .add({std::move(lane), std::move(target), std::move(on_result),
+                                   SocketLoop::Clock::now()});
+    if (overdue) {
+        overdue->on_result({client::ProbeResult::Outcome::critical, 0,
+                            "the probe could not start, because too many others hang"});
+    }
+    plan_turn();
+}
+
+void Prober::Parts::plan_turn() {
+    if (!std::exchange(is_turn_planned, true)) loop.after({}, [this] { turn(); });
+}
+
+void Prober::Parts::turn() {
+    is_turn_planned = false;
+    for (const std::uint64_t number : std::exchange(finished, {})) {
+        const auto flight = flights.extract(number);
+        flight.mapped().queue->release(flight.mapped().lane);
+    }
+    for (ProbeQueue* const queue : {&connections, &scripts}) {
+        int starts = 0;
+        while (auto next = queue->take()) {
+            launch(*queue, std::move(*next));
+            if (++starts < probe_starts_per_turn) continue;
+            plan_turn();
+            break;
+        }
+    }
+}
+
+bool Prober::Parts::count_connection(const std::string& endpoint) {
+    if (recent_connections.empty())
+        loop.after(time_wait_span, [this] { recent_connections.clear(); });
+    return ++recent_connections[endpoint] > connections_of_crowded_target;
+}
+
+void Prober::Parts::launch(ProbeQueue& queue, ProbeQueue::Waiting next) {
+    const std::uint64_t number = ++launched;
+    const bool is_crowded = &queue == &connections && count_connection(next.lane);
+    Flight& flight =
+        flights.emplace(number, Flight{&queue, std::move(next.lane), std::move(next.on_result)})
+            .first->second;
+    flight.probe = start({std::move(next.target), is_crowded,
+                          [this, number](auto result) { finish(number, std::move(result)); }});
+}
+
+std::unique_ptr<Probe> Prober::Parts::start(ProbeOrder order) {
+    const std::string& type = order.target->check.type();
+    if (type == "script") {
+        if (!script_probes) script_probes.emplace(loop, exec);
+        return script_probes->start(std::move(order));
+    }
+    if (const auto ip = type == "tcp" ? io::Ip::parse(order.target->address) : std::nullopt)
+        return start_tcp_probe(loop, *ip, std::move(order));
+    if (!web_probes) web_probes.emplace(loop);
+    return web_probes->start(std::move(order));
+}
+
+void Prober::Parts::finish(std::uint64_t number, client::ProbeResult result) {
+    const auto found = flights.find(number);
+    if (found == flights.end() || !found->second.on_result) return;
+    result.output = as_probe_output(std::move(result.output));
+    std::exchange(found->second.on_result, {})(std::move(result));
+    finished.push_back(number);
+    plan_turn();
+}
+
+Prober::Prober(Exec exec) : parts_{std::make_unique<Parts>(std::move(exec))} {}
+Prober::~Prober() = default;
+
+void Prober::run(client::CheckTargetPtr target, OnResult on_result) {
+    parts_->loop.post([parts = parts_.get(), target = std::move(target),
+                       on_result = std::move(on_result)]() mutable {
+        parts->enqueue(std::move(target), std::move(on_result));
+    });
+}
+
+}  // namespace drover::agent

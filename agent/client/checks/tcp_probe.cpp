@@ -1,0 +1,80 @@
+// A tcp probe of an IP address: it passes when the connection is accepted.
+#include <sys/epoll.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <cstring>
+
+#include "agent/client/checks/probe.hpp"
+#include "io/net/socket_address.hpp"
+
+namespace drover::agent {
+namespace {
+
+class TcpProbe : public Probe {
+public:
+    TcpProbe(SocketLoop& loop, const io::Ip& address, ProbeOrder order)
+        : loop_{loop},
+          order_{std::move(order)},
+          peer_{address, static_cast<std::uint16_t>(order_.target->port)},
+          socket_{::socket(peer_.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)} {
+        if (!socket_.valid()) {
+            end(errno);
+            return;
+        }
+        if (order_.is_crowded) skip_time_wait(socket_.get());
+        // On this machine the handshake is over when the first call returns.
+        int error = connect();
+        if (error == EINPROGRESS) error = connect();
+        if (error == EALREADY) {
+            timer_ = loop_.after(order_.timeout(), [this] { end(ETIMEDOUT); });
+            if (loop_.watch(socket_.get(), EPOLLOUT, [this](std::uint32_t) { end(connect()); }))
+                return;
+            error = errno;
+        }
+        end(error);
+    }
+    ~TcpProbe() override { close(); }
+
+private:
+    [[nodiscard]] int connect() const {
+        return ::connect(socket_.get(), peer_.raw(), peer_.size) == 0 ? 0 : errno;
+    }
+
+    // Where nothing listens, the kernel may pick the target's own port as the source.
+    [[nodiscard]] bool has_reached_itself() const {
+        SocketAddress own;
+        return ::getsockname(socket_.get(), own.raw(), &own.size) == 0 && own.size == peer_.size &&
+               std::memcmp(own.raw(), peer_.raw(), own.size) == 0;
+    }
+
+    void end(int error) {
+        if (error == 0 && has_reached_itself()) {
+            skip_time_wait(socket_.get());
+            error = ECONNREFUSED;
+        }
+        close();
+        if (error != 0) return order_.done(failed_connection(*order_.target, error));
+        order_.done({client::ProbeResult::Outcome::passing, 0, "nomad: tcp ok"});
+    }
+
+    void close() {
+        loop_.cancel(timer_);
+        loop_.forget(socket_.get());
+        socket_.reset();
+    }
+
+    SocketLoop& loop_;
+    const ProbeOrder order_;
+    const SocketAddress peer_;
+    drivers::UniqueFd socket_;
+    SocketLoop::Timer timer_{};
+};
+
+}  // namespace
+
+std::unique_ptr<Probe> start_tcp_probe(SocketLoop& loop, const io::Ip& address, ProbeOrder order) {
+    return std::make_unique<TcpProbe>(loop, address, std::move(order));
+}
+
+}  // namespace drover::agent

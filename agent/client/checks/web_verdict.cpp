@@ -1,0 +1,101 @@
+// What the end of a transfer means for its check. See web_request.hpp.
+#include <google/protobuf/unknown_field_set.h>
+
+#include <cerrno>
+
+#include "agent/client/checks/web_request.hpp"
+
+namespace drover::agent {
+namespace {
+
+using client::ProbeResult;
+using Verdict = ProbeResult::Outcome;
+
+constexpr std::size_t grpc_frame_head_bytes = 5;
+
+long transfer_number(const WebRequest& request, CURLINFO what) {
+    long number = 0;
+    ::curl_easy_getinfo(request.handle, what, &number);
+    return number;
+}
+
+// A proxy in front of a container accepts a connection, and closes it if nothing listens behind.
+bool was_turned_away(const WebRequest& request, CURLcode end) {
+    if (request.is_answered) return false;
+    if (end == CURLE_GOT_NOTHING || end == CURLE_RECV_ERROR || end == CURLE_SEND_ERROR) return true;
+    const std::string_view reason{request.error.data()};
+    return end == CURLE_SSL_CONNECT_ERROR && (reason.find("reset by peer") != reason.npos ||
+                                              reason.find("SSL_ERROR_SYSCALL") != reason.npos ||
+                                              reason.find("unexpected eof") != reason.npos);
+}
+
+ProbeResult failed_transfer(const WebRequest& request, const client::CheckTarget& target,
+                            CURLcode end) {
+    const auto error = static_cast<int>(transfer_number(request, CURLINFO_OS_ERRNO));
+    if (end == CURLE_COULDNT_CONNECT && error != 0 && !request.is_answered)
+        return failed_connection(target, error);
+    if (end == CURLE_OPERATION_TIMEDOUT) {
+        if (target.check.type() == "tcp") return failed_connection(target, ETIMEDOUT);
+        return {Verdict::critical, 0, "context deadline exceeded: no answer within the timeout"};
+    }
+    return {was_turned_away(request, end) ? Verdict::refused : Verdict::critical, 0,
+            request.error[0] != '\0' ? request.error.data() : ::curl_easy_strerror(end)};
+}
+
+ProbeResult judge_http(const WebRequest& request, const client::CheckTarget& target, CURLcode end) {
+    const auto status = static_cast<int>(transfer_number(request, CURLINFO_RESPONSE_CODE));
+    // The status decides, whatever becomes of the body. That of a redirect which led nowhere does
+    // not.
+    const bool is_final = status / 100 != 3 || end == CURLE_OK || request.body_bytes > 0;
+    if (status == 200) return {Verdict::passing, status, "nomad: http ok"};
+    if (status > 200 && is_final)
+        return {status < 400 ? Verdict::passing : Verdict::critical, status, request.body};
+    ProbeResult result = failed_transfer(request, target, end);
+    result.output = "nomad: \"" + request.shown + "\": " + result.output;
+    return result;
+}
+
+std::string serving_status(const std::string& body) {
+    google::protobuf::UnknownFieldSet fields;
+    if (body.size() < grpc_frame_head_bytes || body[0] != '\0' ||
+        !fields.ParseFromString(body.substr(grpc_frame_head_bytes)))
+        return "not readable";
+    std::uint64_t status = 0;
+    for (int i = 0; i < fields.field_count(); ++i) {
+        const auto& field = fields.field(i);
+        if (field.number() == 1 && field.type() == field.TYPE_VARINT) status = field.varint();
+    }
+    constexpr std::array names{"UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"};
+    return status < names.size() ? names[status] : std::to_string(status);
+}
+
+ProbeResult judge_grpc(const WebRequest& request, const client::CheckTarget& target, CURLcode end) {
+    ProbeResult result{Verdict::critical, 0, {}};
+    if (request.grpc_status == "0") {
+        const std::string status = serving_status(request.body);
+        if (status == "SERVING") return {Verdict::passing, 0, "nomad: grpc ok"};
+        result.output = "the serving status is " + status;
+    } else if (!request.grpc_status.empty()) {
+        result.output =
+            "the call failed with code " + request.grpc_status + " (" + request.grpc_message + ")";
+    } else if (end == CURLE_OK) {
+        result.output = "the answer is no gRPC; its HTTP status is " +
+                        std::to_string(transfer_number(request, CURLINFO_RESPONSE_CODE));
+    } else {
+        result = failed_transfer(request, target, end);
+    }
+    result.output = "nomad: grpc " + endpoint_of(target) + ": " + result.output;
+    return result;
+}
+
+}  // namespace
+
+ProbeResult judge_web_request(const WebRequest& request, const client::CheckTarget& target,
+                              CURLcode end) {
+    if (target.check.type() == "grpc") return judge_grpc(request, target, end);
+    if (target.check.type() != "tcp") return judge_http(request, target, end);
+    if (end != CURLE_OK) return failed_transfer(request, target, end);
+    return {Verdict::passing, 0, "nomad: tcp ok"};
+}
+
+}  // namespace drover::agent

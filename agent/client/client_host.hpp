@@ -1,0 +1,215 @@
+// Runs one node agent engine for real: its thread, its durable state in RocksDB, the allocation
+// directories, and tasks through the drivers. It decides nothing.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "agent/client/check_results.hpp"
+#include "agent/client/disk_watch.hpp"
+#include "agent/client/exec_sessions.hpp"
+#include "agent/client/fingerprint/meta.hpp"
+#include "agent/client/meter.hpp"
+#include "agent/client/migration.hpp"
+#include "agent/client/network/networks.hpp"
+#include "agent/client/starting_tasks.hpp"
+#include "agent/client/task_ends.hpp"
+#include "agent/client/task_schedule.hpp"
+#include "agent/config/config.hpp"
+#include "agent/streams/task_requests.hpp"
+#include "drivers/registry.hpp"
+#include "drivers/shared/fingerprint/usage.hpp"
+#include "engine/base/uuid.hpp"
+#include "engine/client/boundary.hpp"
+#include "engine/client/client.hpp"
+#include "io/runtime/elastic_pool.hpp"
+#include "io/runtime/engine_thread.hpp"
+#include "io/store/store.hpp"
+
+namespace drover::schema {
+class Node;
+}
+
+namespace drover::agent {
+
+class External;
+class NodeIdentity;
+class Prober;
+class TaskSetups;
+struct PreparedTask;
+struct TemplateWish;
+
+class ClientHost {
+public:
+    using Reply = std::function<void(client::ResponsePtr response, std::string reason)>;
+    // Asks some server; the reply is called once, with a response or with a reason for none. What
+    // it returns abandons the request, and then there may be no reply.
+    using AskServer = std::function<std::function<void()>(client::RequestPtr request,
+                                                          Duration timeout, Reply reply)>;
+
+    // Fingerprints the machine, opens the state, restores the agent, and begins.
+    [[nodiscard]] static Result<std::unique_ptr<ClientHost>> start(const Config& config,
+                                                                   const std::string& http_address,
+                                                                   AskServer ask,
+                                                                   DataArrivals::Open open_data);
+    // Leaves the tasks running, except in dev mode: what it leaves behind is nobody's.
+    ~ClientHost();
+    ClientHost(const ClientHost&) = delete;
+    ClientHost& operator=(const ClientHost&) = delete;
+
+    // The machine's addresses may have changed: where they have, the node is registered anew, and
+    // its tasks go on. From one thread at a time.
+    void moved(const std::string& http_address);
+    [[nodiscard]] const Uuid& node_id() const { return node_id_; }
+    // As it was last told to the servers.
+    [[nodiscard]] std::shared_ptr<const schema::Node> node() const;
+    // The same, once it tells all: a new node starts with what is learnt quickly.
+    [[nodiscard]] std::shared_ptr<const schema::Node> complete_node_within(Duration patience) const;
+    [[nodiscard]] bool registered() const { return registered_; }
+    // As of the engine's last step.
+    [[nodiscard]] client::Conditions conditions() const {
+        const std::lock_guard lock{conditions_mutex_};
+        return conditions_;
+    }
+    // Why the node cannot serve, for /v1/agent/health.
+    [[nodiscard]] std::optional<std::string> health_problem() const {
+        const client::Conditions now = conditions();
+        if (!now.cluster_problem.empty()) return now.cluster_problem;
+        if (!now.disk_problem.empty()) return now.disk_problem;
+        return std::nullopt;
+    }
+    [[nodiscard]] const metrics::NodeMeter& meter() const { return meter_; }
+    // What the engine has stored, for client::records::read(). It waits for the disk, as the next.
+    [[nodiscard]] std::vector<std::pair<std::string, std::string>> stored_records() const;
+    // As NodeMeta::change(); the node is then registered anew.
+    [[nodiscard]] Result<void> change_meta(const std::string& changes);
+    [[nodiscard]] const NodeMeta& meta() const { return meta_; }
+    [[nodiscard]] NodeIdentity& identity() const { return *identity_; }
+    // Where the allocation's files are; empty where this node does not hold it.
+    [[nodiscard]] std::string allocation_directory(const Uuid& allocation) const;
+    [[nodiscard]] HasEnded watch_end(const Uuid& allocation, const std::string& task);
+    // Of its running tasks, as their drivers tell them. It may wait for a container engine.
+    [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
+    // `on_done` is called once, from any thread, unless the agent ends before.
+    using OnDone = std::function<void(std::optional<Error>)>;
+    void fulfil(const TaskWish& wish, OnDone on_done);
+    void tell_hours(const TaskWish& wish, OnHours on_hours);
+    void tell_checks(const Uuid& allocation, OnChecks on_checks);
+    [[nodiscard]] std::unique_ptr<RunningCommand> run(CommandWish wish, CommandReceiver receiver);
+
+private:
+    using Engine = io::EngineThread<client::Client, client::Input, client::Effect>;
+
+    ClientHost(Config config, AskServer ask, DataArrivals::Open open_data);
+    [[nodiscard]] Result<void> prepare(const std::string& http_address);
+    [[nodiscard]] Result<void> restore();
+
+    void perform(client::Client& engine, std::vector<client::Effect>& effects);
+    void carry_out(client::Effect& effect);
+    void send_request(const client::SendRequest& effect);
+    void write_state(const client::WriteState& effect);
+    void submit_state(io::KvBatch batch, client::StateWriteId write);
+    [[nodiscard]] Result<void> reopen_store();
+    // For the requests of templates and identities, which only the node's own cluster may answer.
+    [[nodiscard]] AskServer ask_own_cluster();
+    void prepare_ground(const client::PrepareGround& effect);
+    void end_network(const client::EndNetwork& effect);
+    void end_network(const std::string& allocation);
+    // Tells the servers when a container engine has come or gone.
+    void follow_engines();
+    [[nodiscard]] std::function<void(client::DiskSpaceMeasured)> on_space_measured();
+    // Both run periodically on a worker.
+    void restore_firewall();
+    void retry_network_plugins();
+    // Adds what a new node left out at first.
+    void complete_node();
+    // What an earlier process of the agent had begun to end, or never got to know of.
+    void end_forgotten_networks(const std::set<std::string>& known);
+    void end_forgotten_directories(const std::set<std::string>& known);
+    void destroy_ground(const client::DestroyGround& effect);
+    void start_task(client::StartTask&& effect);
+    [[nodiscard]] std::function<void(std::string)> progress_of(const client::TaskKey& key,
+                                                               const std::string& event_type);
+    void launch_task(const client::StartTask& effect, const PreparedTask& prepared,
+                     drivers::Driver& driver, const std::stop_token& given_up);
+    [[nodiscard]] drivers::TaskSpec spec_of(const client::StartTask& effect,
+                                            const PreparedTask& prepared) const;
+    [[nodiscard]] bool attach_task(const client::StartTask& effect, drivers::Driver& driver);
+    void recover_task(const client::RecoverTask& effect);
+    void stop_task(const client::StopTask& effect);
+    void destroy_task(const client::DestroyTask& effect);
+    void signal_tasks(const client::SignalTasks& effect);
+    void answer(client::AskId ask, std::optional<Error> refusal);
+    void exited(const client::TaskKey& key, const drivers::TaskExit& exit);
+    // What a template that has changed wants of its task.
+    void act(const client::TaskKey& key, const TemplateWish& wish);
+    void run_scripts(const client::RunScripts& effect);
+    void prepare_prober();
+    [[nodiscard]] Result<void> prepare_external();
+    void begin_external(std::set<std::string> allocations);
+    void run_probe(client::RunProbe&& effect);
+    void announce_services(client::AnnounceServices&& effect);
+    void start_failed(const client::TaskKey& key, std::string reason, bool recoverable);
+    void note_running(const client::TaskKey& key, const drivers::TaskHandle& handle);
+    void end_tasks();
+    [[nodiscard]] Result<drivers::TaskHandle> running_task(const Uuid& allocation,
+                                                           const std::string& task);
+
+    Config config_;
+    AskServer ask_;
+    Uuid node_id_;
+    std::string node_name_;
+    mutable std::mutex node_mutex_;
+    std::shared_ptr<schema::Node> node_;
+    std::set<std::string> unanswered_plugins_;  // guarded by node_mutex_
+    NodeMeta meta_;
+    metrics::NodeMeter meter_;
+    std::unique_ptr<io::RocksStore> store_;
+    mutable std::mutex store_mutex_;  // guards the pointer once the engine runs
+    std::atomic<bool> store_failed_{false};
+    mutable std::mutex conditions_mutex_;
+    client::Conditions conditions_;
+    drivers::DriverRegistry drivers_;
+    std::unique_ptr<External> external_;
+    std::unique_ptr<TaskSetups> setups_;
+    std::unique_ptr<NodeIdentity> identity_;
+    network::Networks networks_;
+    std::atomic<bool> firewall_failed_{false};  // so that a lasting failure is logged once
+    std::mutex running_mutex_;
+    std::map<client::TaskKey, drivers::TaskHandle> running_;
+    StartingTasks starting_;
+    std::mutex asked_mutex_;
+    std::map<client::AskId, OnDone> asked_;
+    std::uint64_t asks_{};
+    std::atomic<bool> registered_{false};
+    bool is_complete_ = false;  // or being completed; of the engine's thread, once it runs
+    std::promise<void> completed_;
+    std::shared_future<void> all_known_{completed_.get_future()};
+    // The server's thread replies whenever it likes: after the end it finds the door closed, and
+    // the end waits for a reply that is just coming in.
+    struct Door {
+        std::mutex mutex;
+        bool open = true;
+    };
+    TaskEnds ends_;
+    TaskHours hours_;
+    CheckResults check_results_;
+    std::unique_ptr<Prober> prober_;
+    std::shared_ptr<Door> door_ = std::make_shared<Door>();
+    DataArrivals arrivals_;
+    DriverThreads work_;
+    std::unique_ptr<Engine> engine_;
+    std::unique_ptr<DiskWatch> disk_watch_;
+    std::unique_ptr<TaskCommands> commands_ = std::make_unique<TaskCommands>();
+};
+
+}  // namespace drover::agent

@@ -1,0 +1,22 @@
+// The template functions that read Consul's catalogue and key-value store, by blocking queries.
+#pragma once
+
+#include "agent/client/consul_vault/http_loop.hpp"
+#include "agent/client/templates/lookup.hpp"
+
+namespace drover::agent::external {
+
+struct ConsulAccess {
+    std::function<void(HttpLoop::Work)> post;
+    HttpLoop* loop;  // for work on it
+    const ConsulCluster* cluster;
+    std::string token, space;
+    Duration wait;
+    TemplateRetry retry;
+    Duration max_stale;
+};
+
+void add_consul_functions(const ConsulAccess& access, go_template::Functions& all,
+                          lookups::Asker& asker);
+
+}  // namespace drover::agent::external

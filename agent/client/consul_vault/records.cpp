@@ -1,0 +1,54 @@
+// See records.hpp.
+#include "agent/client/consul_vault/records.hpp"
+
+#include <openssl/sha.h>
+
+#include <array>
+
+#include "agent/log/log.hpp"
+#include "io/disk/durable_file.hpp"
+
+namespace drover::agent::external {
+namespace {
+
+schema::JsonValue record_in(const std::filesystem::path& file) {
+    const auto text = io::read_file(file, 0, schema::JsonLimits{}.bytes);
+    return schema::parse_json(text.value_or("")).value_or(schema::JsonValue{});
+}
+
+}  // namespace
+
+std::filesystem::path Records::file_of(const std::string& key) const {
+    constexpr std::string_view digits = "0123456789abcdef";
+    std::array<unsigned char, SHA256_DIGEST_LENGTH> hash{};
+    ::SHA256(reinterpret_cast<const unsigned char*>(key.data()), key.size(), hash.data());
+    std::string name;
+    for (const unsigned char byte : hash) name += digits[byte % digits.size()];
+    return folder_ / (name + ".json");
+}
+
+void Records::save(const std::string& key, const schema::JsonValue& record) const {
+    auto done = io::make_directories(folder_);
+    if (done) done = io::write_file_durably(file_of(key), schema::print_json(record));
+    if (!done) log(LogLevel::warn, "client.external", done.error().message);
+}
+
+void Records::remove(const std::string& key) const {
+    std::error_code ignored;  // it may never have been saved
+    std::filesystem::remove(file_of(key), ignored);
+}
+
+schema::JsonValue Records::load(const std::string& key) const { return record_in(file_of(key)); }
+
+std::vector<schema::JsonValue> Records::load_all() const {
+    std::vector<schema::JsonValue> all;
+    std::error_code ignored;  // the first record makes the folder
+    for (const auto& entry : std::filesystem::directory_iterator{folder_, ignored}) {
+        if (entry.path().extension() != ".json") continue;
+        if (auto record = record_in(entry.path()); record.object())
+            all.push_back(std::move(record));
+    }
+    return all;
+}
+
+}  // namespace drover::agent::external

@@ -1,0 +1,166 @@
+// See vault_functions.hpp.
+#include "agent/client/consul_vault/vault_functions.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "agent/client/consul_vault/consul_query.hpp"
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/reading.hpp"
+#include "engine/base/quoted.hpp"
+
+namespace drover::agent::external {
+namespace {
+
+using ShapeSecret = Json (*)(const Json& answer);
+
+Json data_of_secret(const Json& answer) {
+    return go_template::sorted(members_of(member(answer, "data")));
+}
+
+Json versioned_data_of_secret(const Json& answer) { return data_of_secret(member(answer, "data")); }
+
+Json whole_secret(const Json& answer) {
+    Json auth;
+    if (const Json& told = member(answer, "auth"); told.object() != nullptr) {
+        auth = Json::Object{
+            {"ClientToken", text_in(told, "client_token")},
+            {"Accessor", text_in(told, "accessor")},
+            {"Policies", items_of(member(told, "policies"))},
+            {"Metadata", go_template::string_map(members_of(member(told, "metadata")))},
+            {"LeaseDuration", number_in(told, "lease_duration")},
+            {"Renewable", truth_in(told, "renewable")}};
+    }
+    return Json::Object{{"RequestID", text_in(answer, "request_id")},
+                        {"LeaseID", text_in(answer, "lease_id")},
+                        {"LeaseDuration", number_in(answer, "lease_duration")},
+                        {"Renewable", truth_in(answer, "renewable")},
+                        {"Data", data_of_secret(answer)},
+                        {"Warnings", member(answer, "warnings")},
+                        {"Auth", std::move(auth)},
+                        {"WrapInfo", Json{}}};
+}
+
+Json names_of_secrets(const Json& answer) {
+    return sorted_texts(member(member(answer, "data"), "keys"));
+}
+
+Json certificate_of_secret(const Json& answer) {
+    const Json& data = member(answer, "data");
+    const auto pem = [](const std::string& text) {
+        return text.empty() || text.ends_with('\n') ? text : text + '\n';
+    };
+    Json::Array chain;
+    for (const Json& one : items_of(member(data, "ca_chain"))) {
+        if (one.text() != nullptr) chain.emplace_back(pem(*one.text()));
+    }
+    Json parts = Json::Object{{"Cert", pem(text_in(data, "certificate"))},
+                              {"Key", pem(text_in(data, "private_key"))},
+                              {"CA", pem(text_in(data, "issuing_ca"))},
+                              {"CAChain", std::move(chain)}};
+    parts.set("Data", Json{parts});
+    return parts;
+}
+
+SecretWish wish_for_secret(SecretWish::Kind kind, std::string text) {
+    SecretWish wish{kind, {}};
+    for (const auto& [name, value] : query_pairs(cut_off(text, '?')))
+        wish.query += (wish.query.empty() ? "" : "&") + escaped(name) + '=' + escaped(value);
+    if (kind == SecretWish::Kind::list) wish.query = "list=true";
+    const std::size_t first = text.find_first_not_of("/ ");
+    if (first != std::string::npos)
+        wish.path = text.substr(first, text.find_last_not_of("/ ") + 1 - first);
+    return wish;
+}
+
+// Further arguments are the KEY=VALUE of a write.
+SecretWish wish_of_arguments(const go_template::Arguments& arguments) {
+    const bool is_write = arguments.size() > 1;
+    SecretWish wish = wish_for_secret(is_write ? SecretWish::Kind::write : SecretWish::Kind::read,
+                                      go_template::text_in(arguments[0]));
+    if (is_write) wish.data = Json::Object{};
+    for (std::size_t i = 1; i < arguments.size(); ++i) {
+        const std::string pair = go_template::text_in(arguments[i]);
+        if (pair.empty()) continue;
+        const std::size_t equals = pair.find('=');
+        if (equals == std::string::npos)
+            go_template::refuse("argument " + std::to_string(i + 1) + " must be KEY=VALUE");
+        wish.data.set(trimmed_text(pair.substr(0, equals)), trimmed_text(pair.substr(equals + 1)));
+    }
+    return wish;
+}
+
+lookups::Lookup lookup_of_secret(const VaultAccess& access, const SecretWish& wish,
+                                 const char* purpose, ShapeSecret shape) {
+    constexpr std::array verbs{"read", "write", "list"};
+    const auto fetch = [=](std::uint64_t after, const std::stop_token&, lookups::OnFetched done) {
+        // It is not cancelled: a secret that Vault has made is kept for the next to ask.
+        access.post([=, done = std::move(done)] {
+            access.secrets->fetch(access.task, wish, after == 0, [=](Result<lookups::Fetched> got) {
+                if (got && got->value) got->value = shape(*got->value);
+                done(std::move(got));
+            });
+        });
+    };
+    return {schema::print_json(
+                Json::Array{"vault", access.task.first, access.task.second, purpose, wish.key()}),
+            std::string{"vault."} + verbs.at(static_cast<std::size_t>(wish.kind)) + '(' +
+                wish.path + ')',
+            access.retry, fetch};
+}
+
+void add_vault_functions(const VaultAccess& access, go_template::Functions& all,
+                         lookups::Asker& asker) {
+    using go_template::Arguments;
+    const auto ask = [access, &asker](const SecretWish& wish, const char* purpose,
+                                      ShapeSecret shape) {
+        if (wish.path.empty()) return Json{};
+        const Json* const value = asker.ask(lookup_of_secret(access, wish, purpose, shape));
+        return value == nullptr ? Json{} : *value;
+    };
+    all["secret"] = {1, go_template::Function::any, [ask](const Arguments& arguments) {
+                         return ask(wish_of_arguments(arguments), "secret", whole_secret);
+                     }};
+    all["secrets"] = {1, 1, [ask](const Arguments& arguments) {
+                          const std::string path = go_template::text_in(arguments[0]);
+                          return Json{items_of(ask(wish_for_secret(SecretWish::Kind::list, path),
+                                                   "secrets", names_of_secrets))};
+                      }};
+    all["pkiCert"] = {1, go_template::Function::any, [ask](const Arguments& arguments) {
+                          SecretWish wish = wish_of_arguments(arguments);
+                          wish.kind = SecretWish::Kind::write;
+                          return ask(wish, "pkiCert", certificate_of_secret);
+                      }};
+}
+
+Result<lookups::Lookup> lookup_of_block(const VaultAccess& access, const schema::Secret& block) {
+    std::string engine = "kv";
+    for (const auto& pair : block.config()) {
+        if (pair.key() != "engine") {
+            return fail(Errc::invalid_argument, "config has " + drover::quoted(pair.key()) +
+                                                    ", but provider vault knows only engine");
+        }
+        engine = pair.value().text();
+    }
+    if (engine != "kv" && engine != "kv_v2") {
+        return fail(Errc::invalid_argument,
+                    "config.engine " + drover::quoted(engine) + " must be kv or kv_v2");
+    }
+    return lookup_of_secret(access, wish_for_secret(SecretWish::Kind::read, block.path()),
+                            engine.c_str(),
+                            engine == "kv" ? data_of_secret : versioned_data_of_secret);
+}
+
+}  // namespace
+
+void add_vault_sources(const VaultAccess& access, TemplateSources& sources) {
+    sources.functions.emplace_back([access](go_template::Functions& all, lookups::Asker& asker) {
+        add_vault_functions(access, all, asker);
+    });
+    sources.secret_providers["vault"] = [access](const schema::Secret& block) {
+        return lookup_of_block(access, block);
+    };
+}
+
+}  // namespace drover::agent::external

@@ -1,0 +1,18 @@
+// The template functions secret, secrets and pkiCert, and `secret` blocks with provider "vault".
+#pragma once
+
+#include "agent/client/consul_vault/vault_secrets.hpp"
+#include "agent/client/templates/template_sources.hpp"
+
+namespace drover::agent::external {
+
+struct VaultAccess {
+    std::function<void(HttpLoop::Work)> post;
+    VaultSecrets* secrets;  // for work on the loop
+    TaskName task;
+    TemplateRetry retry;
+};
+
+void add_vault_sources(const VaultAccess& access, TemplateSources& sources);
+
+}  // namespace drover::agent::external

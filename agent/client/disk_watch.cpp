@@ -1,0 +1,121 @@
+#include "agent/client/disk_watch.hpp"
+
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "engine/base/saturating.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr Duration pause_when_full = std::chrono::seconds{5};
+constexpr Duration space_interval = std::chrono::seconds{5};
+// Of more allocations each look goes on where the last one left off, so that a full node rests too.
+constexpr std::size_t walked_at_once = 64;
+// Less is no news.
+constexpr std::uint64_t step = std::uint64_t{1} << 20;
+
+std::uint32_t percent(std::uint64_t used, std::uint64_t all) {
+    return all == 0 ? 0 : static_cast<std::uint32_t>(used * 100 / all);
+}
+
+// What a task puts into its folders, links not followed. What goes while we look is left out.
+std::uint64_t bytes_below(const fs::path& folder) {
+    std::uint64_t bytes = 0;
+    std::error_code error;
+    fs::recursive_directory_iterator next{folder, fs::directory_options::skip_permission_denied,
+                                          error};
+    while (!error && next != fs::recursive_directory_iterator{}) {
+        std::error_code gone;
+        if (next->symlink_status(gone).type() == fs::file_type::regular) {
+            const auto size = next->file_size(gone);
+            if (!gone) bytes += size;
+        }
+        next.increment(error);
+    }
+    return bytes;
+}
+
+// Blocks that only root may use do not count as free: tasks cannot have them.
+void report_space(const DiskWatch::Space& space) {
+    if (!space.report) return;
+    client::DiskSpaceMeasured measured;
+    for (const std::string& path : space.paths) {
+        struct statvfs info{};
+        if (::statvfs(path.c_str(), &info) != 0) continue;
+        measured.disks.push_back({path, info.f_bavail * info.f_frsize,
+                                  info.f_blocks * info.f_frsize, info.f_favail, info.f_files});
+    }
+    space.report(std::move(measured));
+}
+
+}  // namespace
+
+DiskWatch::DiskWatch(std::string directory, Duration interval, Tell tell, Space space)
+    : directory_{std::move(directory)},
+      interval_{interval},
+      tell_{std::move(tell)},
+      space_{std::move(space)} {
+    report_space(space_);
+    thread_ = std::thread{[this] { run(); }};
+}
+
+DiskWatch::~DiskWatch() {
+    {
+        const std::lock_guard lock{mutex_};
+        stopping_ = true;
+    }
+    over_.notify_all();
+    thread_.join();
+}
+
+void DiskWatch::run() {
+    std::unique_lock lock{mutex_};
+    Instant next_scan = saturating_add(io::now(), interval_);
+    const auto pause = [&] { return std::min<Duration>(next_scan - io::now(), space_interval); };
+    while (!over_.wait_for(lock, pause(), [this] { return stopping_; })) {
+        lock.unlock();
+        report_space(space_);
+        if (io::now() >= next_scan) {
+            auto measured = measure();
+            const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
+            next_scan = saturating_add(
+                io::now(), nearly_full ? std::min(interval_, pause_when_full) : interval_);
+            tell_(std::move(measured));
+        }
+        lock.lock();
+    }
+}
+
+client::DisksMeasured DiskWatch::measure() {
+    client::DisksMeasured measured;
+    struct statvfs info{};
+    if (::statvfs(directory_.c_str(), &info) == 0) {
+        const std::uint64_t used = info.f_blocks - info.f_bfree;
+        measured.used_percent = percent(used, used + info.f_bavail);
+        measured.inodes_percent = percent(info.f_files - info.f_ffree, info.f_files);
+    }
+    std::map<Uuid, std::uint64_t> held;
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator{directory_, error}) {
+        const auto id = Uuid::from_text(entry.path().filename().string());
+        if (id) held[*id] = told_[*id];
+    }
+    auto next = held.upper_bound(walked_last_);
+    for (std::size_t i = 0; i < std::min(held.size(), walked_at_once); ++i, ++next) {
+        if (next == held.end()) next = held.begin();
+        auto& [id, told] = *next;
+        walked_last_ = id;
+        const std::uint64_t bytes = bytes_below(fs::path{directory_} / id.text());
+        if (bytes >= told + step) measured.bytes.emplace_back(id, told = bytes);
+    }
+    told_ = std::move(held);
+    return measured;
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,154 @@
+// What people want of tasks that run here: the engine decides, the drivers deliver.
+#include <optional>
+#include <utility>
+
+#include "agent/client/client_host.hpp"
+#include "agent/client/prestart.hpp"
+#include "agent/client/templates/change_script.hpp"
+
+namespace drover::agent {
+namespace {
+
+client::HoursAsked::Wish wish_for(TaskWish::Hours hours) {
+    using Wish = client::HoursAsked::Wish;
+    if (hours == TaskWish::Hours::pause) return Wish::pause;
+    return hours == TaskWish::Hours::run ? Wish::run : Wish::follow_schedule;
+}
+
+}  // namespace
+
+void ClientHost::fulfil(const TaskWish& wish, OnDone on_done) {
+    client::AskId ask{};
+    {
+        const std::lock_guard lock{asked_mutex_};
+        ask = client::AskId{++asks_};
+        asked_.emplace(ask, std::move(on_done));
+    }
+    if (wish.kind == TaskWish::Kind::collect_node) {
+        engine_->deliver(client::GarbageAsked{ask});
+    } else if (wish.kind == TaskWish::Kind::abandon_cluster) {
+        engine_->deliver(client::AbandonClusterAsked{ask});
+    } else if (wish.kind == TaskWish::Kind::collect_allocation) {
+        engine_->deliver(client::GarbageAsked{ask, wish.allocation});
+    } else if (wish.kind == TaskWish::Kind::change_hours) {
+        engine_->deliver(client::HoursAsked{ask, wish.allocation, wish.task, wish_for(wish.hours)});
+    } else if (wish.kind == TaskWish::Kind::restart) {
+        engine_->deliver(client::RestartAsked{ask, wish.allocation, wish.task, wish.all_tasks});
+    } else {
+        engine_->deliver(client::SignalAsked{ask, wish.allocation, wish.task, wish.signal});
+    }
+}
+
+void ClientHost::tell_hours(const TaskWish& wish, OnHours on_hours) {
+    hours_.ask(wish.allocation, wish.task, std::move(on_hours));
+    engine_->deliver(client::TimePassed{});  // its next step answers
+}
+
+void ClientHost::act(const client::TaskKey& key, const TemplateWish& wish) {
+    engine_->deliver(client::TaskFilesChanged{key,
+                                              wish.splay,
+                                              wish.restart,
+                                              {wish.signals.begin(), wish.signals.end()},
+                                              wish.scripts,
+                                              wish.is_of_identity,
+                                              wish.rolling,
+                                              wish.reason});
+}
+
+void ClientHost::run_scripts(const client::RunScripts& effect) {
+    work_.deliver(DriverThreads::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
+        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        if (driver == nullptr) return;
+        for (const client::ScriptPtr& script : effect.scripts) {
+            const auto done =
+                run_in_task(*driver, {effect.handle.driver, effect.handle.opaque}, *script);
+            engine_->deliver(
+                client::ScriptEnded{effect.key, script, done ? "" : done.error().message});
+        }
+    });
+}
+
+void ClientHost::answer(client::AskId ask, std::optional<Error> refusal) {
+    OnDone on_done;
+    {
+        const std::lock_guard lock{asked_mutex_};
+        const auto asked = asked_.extract(ask);
+        if (asked.empty()) return;
+        on_done = std::move(asked.mapped());
+    }
+    on_done(std::move(refusal));
+}
+
+HasEnded ClientHost::watch_end(const Uuid& allocation, const std::string& task) {
+    auto answer = ends_.watch(allocation, task);
+    engine_->deliver(client::TimePassed{});  // it may have ended long ago
+    return answer;
+}
+
+Result<drivers::TaskHandle> ClientHost::running_task(const Uuid& allocation,
+                                                     const std::string& task) {
+    const std::lock_guard lock{running_mutex_};
+    // The keys are in order: the last one is of the latest start.
+    auto after = running_.upper_bound({allocation, task, UINT64_MAX});
+    if (after != running_.begin()) {
+        const auto& [key, handle] = *std::prev(after);
+        if (key.allocation == allocation && key.task == task) return handle;
+    }
+    return fail(Errc::not_found, "task \"" + task + "\" is not running");
+}
+
+drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
+    std::map<std::string, drivers::TaskHandle> handles;
+    {
+        const std::lock_guard lock{running_mutex_};
+        for (auto at = running_.lower_bound({allocation, "", 0});
+             at != running_.end() && at->first.allocation == allocation; ++at) {
+            handles[at->first.task] = at->second;
+        }
+    }
+    drivers::MainProcesses main;
+    for (const auto& [task, handle] : handles) {
+        drivers::Driver* const driver = drivers_.find(handle.driver);
+        if (driver == nullptr) continue;
+        const auto status = driver->inspect(handle);
+        if (status && status->state == drivers::TaskStatus::State::running && status->pid > 0)
+            main[static_cast<pid_t>(status->pid)] = task;
+    }
+    return main;
+}
+
+std::unique_ptr<RunningCommand> ClientHost::run(CommandWish wish, CommandReceiver receiver) {
+    return commands_->run(
+        [this, wish = std::move(wish)](
+            drivers::ExecReceiver output) -> Result<std::unique_ptr<drivers::ExecSession>> {
+            if (config_.client.disable_remote_exec)
+                return fail(Errc::permission_denied,
+                            "node " + node_name_ +
+                                " runs no further commands in its tasks: disable_remote_exec is "
+                                "set in its agent's client block");
+            const auto task = running_task(wish.allocation, wish.task);
+            if (!task) return tl::unexpected{task.error()};
+            drivers::Driver* const driver = drivers_.find(task->driver);
+            if (driver == nullptr)
+                return fail(Errc::not_found, "this node no longer has the driver " + task->driver);
+            return driver->exec(*task, {wish.arguments, wish.tty}, std::move(output));
+        },
+        std::move(receiver));
+}
+
+void ClientHost::signal_tasks(const client::SignalTasks& effect) {
+    const std::string owner = effect.tasks.empty() ? "" : effect.tasks.front().second.driver;
+    work_.deliver(DriverThreads::Lane::urgent, owner, [this, effect] {
+        std::optional<Error> refusal;
+        for (const auto& [key, handle] : effect.tasks) {
+            drivers::Driver* const driver = drivers_.find(handle.driver);
+            if (driver == nullptr) continue;
+            const auto sent = driver->signal({handle.driver, handle.opaque}, effect.signal);
+            if (!sent && !refusal)
+                refusal = Error{sent.error().code, key.task + ": " + sent.error().message};
+        }
+        answer(effect.ask, std::move(refusal));
+    });
+}
+
+}  // namespace drover::agent

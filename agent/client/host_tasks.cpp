@@ -1,0 +1,328 @@
+// Starts, finds again and ends tasks through their drivers.
+#include <algorithm>
+#include <utility>
+
+#include "agent/client/client_host.hpp"
+#include "agent/client/fingerprint/devices.hpp"
+#include "agent/client/network/task_network.hpp"
+#include "agent/client/prestart.hpp"
+#include "agent/client/task_dir/crash_log.hpp"
+#include "agent/log/log.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "engine/client/shared_job.hpp"
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/client_state.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/task.pb.h"
+#include "engine/schema/value.pb.h"
+
+namespace drover::agent {
+namespace {
+
+drivers::ConfigValue to_config(const schema::Value& value);
+
+drivers::Config to_config(const google::protobuf::RepeatedPtrField<schema::ValuePair>& pairs) {
+    drivers::Config config;
+    for (const auto& pair : pairs) config[pair.key()] = to_config(pair.value());
+    return config;
+}
+
+drivers::ConfigValue to_config(const schema::Value& value) {
+    switch (value.kind_case()) {
+        case schema::Value::kBoolean:
+            return value.boolean();
+        case schema::Value::kInteger:
+            return static_cast<std::int64_t>(value.integer());
+        case schema::Value::kReal:
+            return value.real();
+        case schema::Value::kText:
+            return value.text();
+        case schema::Value::kList: {
+            drivers::ConfigValue::List list;
+            for (const auto& item : value.list().items()) list.push_back(to_config(item));
+            return list;
+        }
+        case schema::Value::kObject:
+            return to_config(value.object().fields());
+        case schema::Value::kNull:
+        case schema::Value::KIND_NOT_SET:
+            break;
+    }
+    return {};
+}
+
+drivers::TaskHandle to_driver(const client::TaskHandle& handle) {
+    return {handle.driver, handle.opaque};
+}
+
+// What the scheduler granted counts: cores bring their megahertz, and memory_max holds only where
+// the cluster allows oversubscription.
+drivers::TaskLimits limits_of(const schema::Allocation& allocation, const schema::Task& task) {
+    for (const auto& given : allocation.allocated_resources().tasks()) {
+        if (given.task() != task.name()) continue;
+        const auto& cores = given.cpu().reserved_cores();
+        return {given.cpu().cpu_shares(),
+                {cores.begin(), cores.end()},
+                given.memory().memory_mb(),
+                given.memory().memory_max_mb()};
+    }
+    return {task.resources().cpu(), {}, task.resources().memory_mb(), 0};
+}
+
+drivers::TaskSpec make_spec(const client::StartTask& effect, const PreparedTask& prepared,
+                            const Config& whole) {
+    const ClientBlock& config = whole.client;
+    const drivers::AllocDir directory{whole.alloc_dir(), effect.key.allocation.text()};
+    const schema::Allocation& allocation = *effect.allocation;
+    const schema::Task& task = prepared.task;
+    drivers::TaskSpec spec;
+    spec.namespace_id = allocation.namespace_();
+    spec.job_id = allocation.job_id();
+    spec.group = allocation.task_group();
+    spec.alloc_id = effect.key.allocation.text();
+    spec.alloc_name = allocation.name();
+    spec.task = task.name();
+    const schema::Job job = effect.job->head();
+    spec.job_name = job.name();
+    spec.parent_job_id = job.parent_id();
+    spec.attempt = effect.key.attempt;
+    spec.config = to_config(task.config());
+    spec.task_dir = directory.task(task.name());
+    spec.alloc_dir = directory.shared();
+    spec.log_dir = directory.logs();
+    spec.environment.assign(prepared.environment.begin(), prepared.environment.end());
+    spec.mounts = prepared.mounts;
+    spec.user = task.user();
+    spec.kill_signal = task.kill_signal();
+    if (task.has_kill_timeout()) spec.kill_timeout = Duration{task.kill_timeout()};
+    spec.kill_timeout = std::min(spec.kill_timeout, config.max_kill_timeout);
+    if (task.has_log_config()) {
+        spec.logs.files_max = task.log_config().max_files();
+        spec.logs.file_size_bytes_max =
+            std::int64_t{task.log_config().max_file_size_mb()} * 1024 * 1024;
+        spec.logs.disabled = task.log_config().disabled();
+    }
+    spec.limits = limits_of(allocation, task);
+    spec.control_groups = config.cgroup_parent;
+    add_devices(allocation, spec);
+    return spec;
+}
+
+client::DriverNetworkPtr network_of(const drivers::TaskAddress& given) {
+    if (given.address.empty()) return nullptr;
+    auto network = std::make_shared<schema::DriverNetwork>();
+    network->set_address(given.address);
+    network->set_is_advertised(given.is_advertised);
+    for (const auto& [label, port] : given.ports) {
+        schema::IntPair& pair = *network->add_ports();
+        pair.set_key(label);
+        pair.set_value(port);
+    }
+    return network;
+}
+
+std::string user_refusal(const schema::Task& task) {
+    return "this node runs no task of " + task.driver() + " as user \"" + task.user() +
+           "\": choose another user, or change \"user.denylist\" in the client's options";
+}
+
+// The children of a periodic or parameterized job share their parent's threads.
+std::string owner_of_start(const client::StartTask& start) {
+    const std::string& job = start.allocation->job_id();
+    return start.allocation->namespace_() + "/" + job.substr(0, job.find('/'));
+}
+
+}  // namespace
+
+void ClientHost::note_running(const client::TaskKey& key, const drivers::TaskHandle& handle) {
+    const std::lock_guard lock{running_mutex_};
+    running_[key] = handle;
+}
+
+void ClientHost::end_tasks() {
+    const std::lock_guard lock{running_mutex_};
+    for (const auto& [key, handle] : running_) {
+        drivers::Driver* const driver = drivers_.find(handle.driver);
+        if (driver == nullptr) continue;
+        if (auto ended = driver->destroy(handle); !ended)
+            log(LogLevel::warn, "client.task", key.task + ": " + ended.error().message);
+    }
+    running_.clear();
+}
+
+void ClientHost::exited(const client::TaskKey& key, const drivers::TaskExit& exit) {
+    setups_->ended(key);
+    engine_->deliver(
+        client::TaskExited{key, {exit.exit_code, exit.signal, exit.oom_killed, exit.error}});
+}
+
+// An empty reason says that it was given up.
+void ClientHost::start_failed(const client::TaskKey& key, std::string reason, bool recoverable) {
+    if (starting_.end(key)) reason.clear();
+    engine_->deliver(client::TaskStartFailed{key, std::move(reason), recoverable});
+}
+
+drivers::TaskSpec ClientHost::spec_of(const client::StartTask& effect,
+                                      const PreparedTask& prepared) const {
+    drivers::TaskSpec spec = make_spec(effect, prepared, config_);
+    spec.network = task_network(effect, networks_);
+    spec.node_id = node_id_.text();
+    spec.node_name = node_name_;
+    return spec;
+}
+
+// Finds what an agent that was killed has started, before anything is fetched or written for it.
+bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& driver) {
+    const drivers::TaskSpec spec = spec_of(effect, {*effect.task, {}, {}});
+    const auto found = driver.attach(
+        spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
+    if (!found || !*found) return false;  // the start finds what is wrong
+    const drivers::TaskHandle& handle = (*found)->handle;
+    starting_.end(effect.key);
+    note_running(effect.key, handle);
+    driver.watch_output(handle, progress_of(effect.key, client::output_gap_event));
+    auto task = std::make_shared<schema::Task>(*effect.task);
+    task->clear_env();
+    for (const auto& [name, value] : effect.environment) {
+        auto& pair = *task->add_env();
+        pair.set_key(name);
+        pair.set_value(value);
+    }
+    const client::TaskHandle told{handle.driver, handle.opaque};
+    const auto variables = setups_->recovered({effect.key, told, std::move(task)});
+    engine_->deliver(
+        client::TaskStarted{effect.key, told, network_of((*found)->address), variables});
+    setups_->follow(effect.key);
+    return true;
+}
+
+void ClientHost::start_task(client::StartTask&& asked) {
+    const auto given_up = starting_.begin(asked.key);
+    // Held once: an environment may be large.
+    const auto start = std::make_shared<const client::StartTask>(std::move(asked));
+    const auto run = [this, given_up, owner = owner_of_start(*start),
+                      allocation = start->key.allocation](DriverThreads::Work work) {
+        auto attributed = [allocation, work = std::move(work)] {
+            const WorkingOn working{allocation};
+            work();
+        };
+        work_.deliver(DriverThreads::Lane::starts, owner, std::move(attributed), given_up);
+    };
+    const auto begin = [this, start, given_up, run] {
+        const client::StartTask& effect = *start;
+        const std::string& name = effect.task->driver();
+        drivers::Driver* const driver = drivers_.find(name);
+        if (driver == nullptr)
+            return start_failed(effect.key, "this node has no driver \"" + name + "\"", false);
+        if (attach_task(effect, *driver)) return;
+        if (!drivers_.is_offered(name)) {
+            return start_failed(
+                effect.key, "the options of this node's client exclude the driver " + name, false);
+        }
+        if (config_.client.denies_user(name, effect.task->user())) {
+            return start_failed(
+                effect.key, setups_->redaction_of(effect).apply(user_refusal(*effect.task)), false);
+        }
+        const auto launch = [this, start, driver, given_up](const TaskSetups::Outcome& prepared) {
+            if (prepared) return launch_task(*start, *prepared, *driver, given_up);
+            setups_->ended(start->key);
+            start_failed(start->key, prepared.error().reason, prepared.error().recoverable);
+        };
+        setups_->prepare({start, given_up, run, progress_of(effect.key, ""),
+                          progress_of(effect.key, "Template"), launch});
+    };
+    starting_.after_cleanup(start->key, [run, begin] { run(begin); });
+}
+
+std::function<void(std::string)> ClientHost::progress_of(const client::TaskKey& key,
+                                                         const std::string& event_type) {
+    return [this, key, event_type](std::string message) {
+        engine_->deliver(client::TaskProgress{key, std::move(message), event_type});
+    };
+}
+
+void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask& prepared,
+                             drivers::Driver& driver, const std::stop_token& given_up) {
+    drivers::TaskSpec spec = spec_of(effect, prepared);
+    spec.on_progress = [report = progress_of(effect.key, ""), redaction = prepared.redaction](
+                           const std::string& message) { report(redaction.apply(message)); };
+    spec.given_up = given_up;
+    auto started = driver.start(
+        spec, [this, key = effect.key, redaction = prepared.redaction](drivers::TaskExit exit) {
+            exit.error = redaction.apply(exit.error);
+            exited(key, exit);
+        });
+    if (!started) {
+        setups_->ended(effect.key);
+        return start_failed(effect.key, prepared.redaction.apply(started.error().message),
+                            drivers::is_recoverable(started.error()));
+    }
+    starting_.end(effect.key);
+    note_running(effect.key, started->handle);
+    driver.watch_output(started->handle, progress_of(effect.key, client::output_gap_event));
+    setups_->started(effect);
+    const client::TaskHandle handle{started->handle.driver, started->handle.opaque};
+    engine_->deliver(
+        client::TaskStarted{effect.key, handle, network_of(started->address), prepared.variables});
+    setups_->follow(effect.key);
+    if (!prepared.scripts.empty()) run_scripts({effect.key, handle, prepared.scripts});
+}
+
+void ClientHost::recover_task(const client::RecoverTask& effect) {
+    work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
+        const WorkingOn working{effect.key.allocation};
+        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        if (driver == nullptr) {
+            engine_->deliver(client::TaskRecoveryFailed{
+                effect.key, "this node no longer has the driver \"" + effect.handle.driver + "\""});
+            return;
+        }
+        driver->watch_output(to_driver(effect.handle),
+                             progress_of(effect.key, client::output_gap_event));
+        auto recovered = driver->recover(
+            to_driver(effect.handle),
+            [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
+        using State = drivers::Recovered::State;
+        if (!recovered) {
+            engine_->deliver(client::TaskRecoveryFailed{effect.key, recovered.error().message});
+        } else if (recovered->state == State::running) {
+            note_running(effect.key, to_driver(effect.handle));
+            engine_->deliver(client::TaskRecovered{effect.key, setups_->recovered(effect)});
+            setups_->follow(effect.key);
+        } else if (recovered->state == State::exited) {
+            exited(effect.key, recovered->exit);
+        } else {
+            engine_->deliver(client::TaskRecoveryFailed{effect.key, recovered->reason});
+        }
+    });
+}
+
+void ClientHost::stop_task(const client::StopTask& effect) {
+    if (effect.handle.driver.empty()) return starting_.give_up(effect.key);
+    work_.deliver(DriverThreads::Lane::urgent, effect.handle.driver, [this, effect] {
+        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        if (driver == nullptr) return;
+        auto stopped = driver->stop(to_driver(effect.handle), effect.signal, effect.kill_timeout);
+        if (!stopped)
+            log(LogLevel::warn, "client.task", effect.key.task + ": " + stopped.error().message);
+    });
+}
+
+void ClientHost::destroy_task(const client::DestroyTask& effect) {
+    starting_.begin_cleanup(effect.key);
+    work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
+        drivers::Driver* const driver = drivers_.find(effect.handle.driver);
+        if (driver == nullptr) return starting_.end_cleanup(effect.key);
+        {
+            const std::lock_guard lock{running_mutex_};
+            running_.erase(effect.key);
+        }
+        setups_->ended(effect.key);  // its exit may have been told before its start
+        if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
+            log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);
+        }
+        starting_.end_cleanup(effect.key);
+    });
+}
+
+}  // namespace drover::agent

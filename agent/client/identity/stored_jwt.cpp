@@ -1,0 +1,51 @@
+// See held_identity.hpp.
+#include "agent/client/identity/stored_jwt.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/jobspec/hcl/text.hpp"
+#include "engine/schema/body.hpp"
+#include "io/disk/durable_file.hpp"
+
+namespace drover::agent {
+
+Result<HeldIdentity> HeldIdentity::of(std::string token, WallTime received) {
+    constexpr std::int64_t lifetime_seconds_max = std::int64_t{1} << 32U;
+    const std::size_t begin = token.find('.') + 1;
+    std::string part = token.substr(begin, token.find('.', begin) - begin);
+    std::ranges::replace(part, '-', '+');
+    std::ranges::replace(part, '_', '/');
+    part.append((4 - part.size() % 4) % 4, '=');
+    auto claims = schema::parse_json(hcl::base64_decoded(part).value_or(""));
+    if (!claims || claims->object() == nullptr)
+        return fail(Errc::corrupt, "the identity is no JWT");
+    std::optional<Duration> lifetime;
+    const auto second = [&](const char* name) {
+        return std::max<std::int64_t>(integer_of(*claims, name), 0);
+    };
+    if (second("exp") != 0) {
+        lifetime = std::chrono::seconds{
+            std::clamp<std::int64_t>(second("exp") - second("iat"), 1, lifetime_seconds_max)};
+    }
+    return HeldIdentity{std::move(token), std::move(*claims), lifetime, received};
+}
+
+Result<HeldIdentity> HeldIdentity::load(const std::filesystem::path& file) {
+    constexpr std::size_t token_bytes_max = std::size_t{1} << 20U;
+    struct stat facts{};
+    if (::stat(file.c_str(), &facts) != 0) return fail(Errc::not_found, "there is no identity yet");
+    auto text = io::read_file(file, 0, token_bytes_max);
+    if (!text) return tl::unexpected{text.error()};
+    return of(std::move(*text),
+              WallTime{facts.st_mtim.tv_sec * 1'000'000'000 + facts.st_mtim.tv_nsec});
+}
+
+Result<void> HeldIdentity::save(const std::filesystem::path& file) const {
+    if (auto made = io::make_directories(file.parent_path()); !made) return made;
+    return io::write_file_durably(file, token);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,377 @@
+#include "agent/client/network/networks.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "agent/client/network/cni_chain.hpp"
+#include "agent/client/network/cni_lists.hpp"
+#include "agent/client/network/firewall.hpp"
+#include "agent/client/network/netns.hpp"
+#include "drivers/shared/os/posix.hpp"
+
+namespace drover::network {
+namespace {
+
+using schema::JsonValue;
+
+constexpr const char* record_name = "record";
+constexpr std::size_t record_max = 16U << 20U;
+
+// One chain of plugins at a time, of all agents of this machine: they share its firewall.
+class Lock {
+public:
+    explicit Lock(int flags = 0)
+        : file_{::open("/run/drover-networks.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600)} {
+        while (file_.valid() && !is_held_) {
+            is_held_ = ::flock(file_.get(), LOCK_EX | flags) == 0;
+            if (!is_held_ && errno != EINTR) break;
+        }
+    }
+    [[nodiscard]] bool is_held() const { return is_held_; }
+
+private:
+    drivers::UniqueFd file_;
+    bool is_held_ = false;
+};
+
+std::string text_in(const JsonValue& object, std::string_view name) {
+    const JsonValue* const member = object.find(name);
+    const std::string* const text = member == nullptr ? nullptr : member->text();
+    return text == nullptr ? std::string{} : *text;
+}
+
+std::vector<std::string> texts_in(const JsonValue& object, std::string_view name) {
+    std::vector<std::string> texts;
+    const JsonValue* const member = object.find(name);
+    if (member == nullptr || member->array() == nullptr) return texts;
+    for (const JsonValue& one : *member->array()) {
+        if (one.text() != nullptr) texts.push_back(*one.text());
+    }
+    return texts;
+}
+
+// For both protocols, because a job does not say which one it means.
+JsonValue port_mappings(const Wish& wish, bool everywhere) {
+    JsonValue::Array mappings;
+    for (const Port& port : wish.ports) {
+        for (const char* const protocol : {"tcp", "udp"}) {
+            JsonValue::Object mapping{{"hostPort", port.host_port},
+                                      {"containerPort", port.inner_port},
+                                      {"protocol", protocol}};
+            if (!everywhere && !port.host_ip.empty()) mapping.emplace_back("hostIP", port.host_ip);
+            mappings.emplace_back(std::move(mapping));
+        }
+    }
+    return JsonValue::Object{{"portMappings", std::move(mappings)}};
+}
+
+std::string arguments_of(const Wish& wish) {
+    std::string text = "IgnoreUnknown=true";
+    for (const auto& [key, value] : wish.arguments) text += ";" + key + "=" + value;
+    return text;
+}
+
+// Its own addresses are those of the interface that the plugins were asked to make.
+Made made_of(const JsonValue& result) {
+    Made made;
+    const JsonValue* const addresses = result.find("ips");
+    if (addresses != nullptr && addresses->array() != nullptr) {
+        for (const JsonValue& one : *addresses->array()) {
+            std::string address = text_in(one, "address");
+            address.resize(std::min(address.find('/'), address.size()));
+            const bool v6 = address.find(':') != std::string::npos;
+            std::string& target = v6 ? made.address_v6 : made.address;
+            if (target.empty()) target = std::move(address);
+        }
+    }
+    if (!made.address.empty() || !made.address_v6.empty()) made.interface = Call{}.interface;
+    if (const JsonValue* const dns = result.find("dns")) {
+        made.dns = {texts_in(*dns, "nameservers"), texts_in(*dns, "search"),
+                    texts_in(*dns, "options")};
+    }
+    return made;
+}
+
+bool has_ports(const Chain& chain) {
+    const JsonValue* const mappings = chain.runtime.find("portMappings");
+    return mappings != nullptr && mappings->array() != nullptr && !mappings->array()->empty();
+}
+
+// Whether bridge_list() has made the list; operators write those of other networks.
+bool is_of_bridge(const Chain& chain, const BridgeOptions& bridge) {
+    const JsonValue* const plugins = chain.list.find("plugins");
+    const auto* const list = plugins == nullptr ? nullptr : plugins->array();
+    return text_in(chain.list, "name") == bridge.name && list != nullptr && list->size() == 3 &&
+           text_in((*list)[1], "iptablesAdminChainName") == admin_chain;
+}
+
+bool has_space(const std::string& mode) { return !mode.empty() && mode != "host"; }
+
+std::string name_of(const Wish& wish) {
+    return wish.hostname.empty() ? wish.allocation.substr(0, 8) : wish.hostname;
+}
+
+}  // namespace
+
+struct Networks::Record {
+    std::string hostname;
+    std::string arguments;
+    Chain chain;
+    bool finished = false;
+};
+
+Folders folders_in(const std::string& path) {
+    Folders folders;
+    for (std::size_t at = 0; at <= path.size();) {
+        const std::size_t end = std::min(path.find(':', at), path.size());
+        if (end > at) folders.push_back(path.substr(at, end - at));
+        at = end + 1;
+    }
+    return folders;
+}
+
+Networks::Networks(NetworkOptions options, std::string folder, std::string spaces)
+    : options_{std::move(options)},
+      plugins_{folders_in(options_.plugin_path)},
+      folder_{std::move(folder)},
+      spaces_{std::move(spaces)} {}
+
+std::string Networks::folder_of(const std::string& allocation) const {
+    return folder_ + "/" + allocation;
+}
+std::string Networks::space_of(const std::string& allocation) const {
+    return spaces_ + "/" + allocation;
+}
+
+Result<std::optional<Networks::Record>> Networks::read(const std::string& allocation) const {
+    const std::string path = folder_of(allocation) + "/" + record_name;
+    const auto text = drivers::read_file(path, record_max);
+    if (!text && text.error().code == Errc::not_found) return std::nullopt;
+    if (!text) return tl::unexpected{text.error()};
+    auto value = schema::parse_json(*text);
+    const bool sound = value && value->find("list") != nullptr && value->find("begun") != nullptr &&
+                       value->find("begun")->integer() != nullptr;
+    if (!sound) return fail(Errc::corrupt, path + " is damaged; remove its folder");
+    Record record;
+    record.hostname = text_in(*value, "hostname");
+    record.arguments = text_in(*value, "arguments");
+    record.chain.list = *value->find("list");
+    if (const auto* runtime = value->find("runtime")) record.chain.runtime = *runtime;
+    if (const auto* result = value->find("result")) record.chain.result = *result;
+    record.chain.begun = static_cast<std::size_t>(*value->find("begun")->integer());
+    record.finished = value->find("finished") != nullptr;
+    return record;
+}
+
+Result<void> Networks::write(const std::string& allocation, const Record& record) const {
+    JsonValue::Object value{{"hostname", record.hostname},
+                            {"arguments", record.arguments},
+                            {"list", record.chain.list},
+                            {"runtime", record.chain.runtime},
+                            {"begun", std::uint64_t{record.chain.begun}},
+                            {"result", record.chain.result}};
+    if (record.finished) value.emplace_back("finished", true);
+    const std::string folder = folder_of(allocation);
+    if (auto made = drivers::make_directories(folder); !made) return made;
+    // What plugins keep on disk themselves outlives the machine's fall.
+    const auto durability = record.chain.begun == 0 ? drivers::Durability::power_loss
+                                                    : drivers::Durability::process_crash;
+    return drivers::replace_file(folder, record_name, schema::print_json(std::move(value)),
+                                 durability);
+}
+
+Result<JsonValue> Networks::list_of(const std::string& mode) const {
+    if (mode == "none") return JsonValue::Object{{"plugins", JsonValue::Array{}}};
+    if (mode == "bridge") return bridge_list(options_.bridge);
+    const std::string name = mode.substr(std::min(mode.find('/') + 1, mode.size()));
+    auto lists = read_lists(options_.list_folder);
+    const auto found = lists.sound.find(name);
+    if (found != lists.sound.end()) return found->second;
+    std::string reason = "no network \"" + name + "\" in " + options_.list_folder;
+    for (const auto& problem : lists.problems) reason += "; " + problem;
+    return fail(Errc::not_found, reason);
+}
+
+Call Networks::call_of(const std::string& allocation, const Record& record) const {
+    const std::string space = space_of(allocation);
+    return {allocation, space_stands(space) ? space : "", Call{}.interface, record.arguments};
+}
+
+// Makes the namespace, where it is missing, and calls the plugins.
+Result<void> Networks::begin(const Wish& wish, Record& record) const {
+    if (auto noted = write(wish.allocation, record); !noted) return noted;
+    if (!space_stands(space_of(wish.allocation))) {
+        if (auto made = make_space(spaces_, wish.allocation); !made) return made;
+    }
+    if (wish.mode == "bridge") {
+        if (auto accepted = accept_traffic_to(options_.bridge); !accepted) return accepted;
+    }
+    auto added = add(record.chain, plugins_, call_of(wish.allocation, record),
+                     [&] { return write(wish.allocation, record); });
+    if (!added) return added;
+    if (auto named = write_names(wish, made_of(record.chain.result)); !named) return named;
+    record.finished = true;
+    return write(wish.allocation, record);
+}
+
+Result<void> Networks::write_names(const Wish& wish, const Made& made) const {
+    const std::string folder = folder_of(wish.allocation);
+    if (auto there = drivers::make_directories(folder); !there) return there;
+    const auto put = [&](const char* name, const std::string& text) {
+        return drivers::replace_file(folder, name, text, drivers::Durability::process_crash,
+                                     drivers::readable_file);
+    };
+    const Dns& dns = wish.dns.empty() ? made.dns : wish.dns;
+    auto written = put("resolv.conf", resolv_conf(dns, resolv_conf_of_host()));
+    if (!written || !has_space(wish.mode)) return written;
+    std::vector<std::string> addresses;
+    for (const auto& address : {made.address, made.address_v6}) {
+        if (!address.empty()) addresses.push_back(address);
+    }
+    return put("hosts", hosts_file(addresses, name_of(wish)));
+}
+
+Result<void> Networks::take_back(const std::string& allocation, Record& record) const {
+    record.finished = false;
+    const Call call = call_of(allocation, record);
+    if (remove(record.chain, plugins_, call)) return {};
+    // The bridge plugin fails if a reload of the firewall has removed its chain. It has deleted the
+    // interface by then, and does not look for the chain a second time.
+    return remove(record.chain, plugins_, call);
+}
+
+Result<Made> Networks::make(const Wish& wish) const {
+    if (!has_space(wish.mode)) {
+        if (wish.dns.empty()) return Made{};
+        if (auto named = write_names(wish, {}); !named) return tl::unexpected{named.error()};
+        return Made{};
+    }
+    if (::geteuid() != 0) {
+        return fail(Errc::unsupported, "network mode \"" + wish.mode +
+                                           "\" needs an agent that runs as root; with mode "
+                                           "\"host\" the tasks use the host's network");
+    }
+    auto list = list_of(wish.mode);
+    if (!list) return tl::unexpected{list.error()};
+    const Lock lock;
+    auto known = read(wish.allocation);
+    if (!known) return tl::unexpected{known.error()};
+    std::string damage;
+    if (*known) {
+        Record& record = **known;
+        const Call call = call_of(wish.allocation, record);
+        if (record.finished && !call.namespace_path.empty()) {
+            const auto stands = check(record.chain, plugins_, call);
+            // A failure must not end tasks that run: restore_firewall() retries and reports it.
+            if (stands && wish.mode == "bridge") (void)accept_traffic_to(options_.bridge);
+            if (stands) return made_of(record.chain.result);
+            damage = stands.error().message;
+        }
+        // Tasks that run in the namespace stay in it: only what the plugins made is made anew.
+        if (auto removed = take_back(wish.allocation, record); !removed)
+            return tl::unexpected{removed.error()};
+    }
+    const bool everywhere = options_.binds_wildcard && options_.host_networks.empty();
+    Record record{name_of(wish), arguments_of(wish), {}, false};
+    record.chain.list = std::move(*list);
+    record.chain.runtime = port_mappings(wish, everywhere);
+    if (auto begun = begin(wish, record); !begun) {
+        if (take_back(wish.allocation, record) && end_space(space_of(wish.allocation)))
+            (void)drivers::remove_tree(folder_of(wish.allocation));
+        return tl::unexpected{begun.error()};
+    }
+    Made made = made_of(record.chain.result);
+    made.mended = std::move(damage);
+    return made;
+}
+
+Result<void> Networks::end(const std::string& allocation) const {
+    const std::string folder = folder_of(allocation);
+    std::error_code error;
+    if (!std::filesystem::exists(folder, error)) return {};
+    const Lock lock;
+    auto record = read(allocation);
+    if (!record) return tl::unexpected{record.error()};
+    Result<void> removed;
+    if (*record) removed = take_back(allocation, **record);
+    // Its interfaces go with the namespace, whatever the plugins say. What they have left outside
+    // is tried again when the agent starts next.
+    if (auto ended = end_space(space_of(allocation)); !ended) return ended;
+    return removed ? drivers::remove_tree(folder) : removed;
+}
+
+// The allocations that are connected to the bridge now.
+std::map<std::string, Networks::Record> Networks::bridge_records() const {
+    std::map<std::string, Record> records;
+    for (const std::string& allocation : left_behind({})) {
+        auto record = read(allocation).value_or(std::nullopt);
+        if (record && record->finished && is_of_bridge(record->chain, options_.bridge) &&
+            space_stands(space_of(allocation))) {
+            records.emplace(allocation, std::move(*record));
+        }
+    }
+    return records;
+}
+
+Result<std::size_t> Networks::restore_firewall() const {
+    if (left_behind({}).empty()) return 0U;
+    const Lock lock{LOCK_NB};
+    if (!lock.is_held()) return 0U;
+    const auto records = bridge_records();
+    if (records.empty()) return 0U;
+    std::set<std::string> damaged;
+    bool masqueraded = true;
+    for (const bool ipv6 : {false, true}) {
+        if ((ipv6 ? options_.bridge.subnet_ipv6 : options_.bridge.subnet).empty()) continue;
+        const auto rules = FirewallRules::read(ipv6);
+        if (!rules) return tl::unexpected{rules.error()};
+        for (const auto& [allocation, record] : records) {
+            const Made made = made_of(record.chain.result);
+            const std::string& address = ipv6 ? made.address_v6 : made.address;
+            if (address.empty()) continue;
+            masqueraded = masqueraded && rules->masquerades(allocation);
+            const bool mapped = !has_ports(record.chain) || rules->maps_ports_of(allocation);
+            if (!rules->forwards(address) || !mapped) damaged.insert(allocation);
+        }
+    }
+    auto restored = accept_traffic_to(options_.bridge);
+    if (restored && !masqueraded) restored = masquerade_traffic_from(options_.bridge);
+    for (const std::string& allocation : damaged) {
+        const Record& record = records.at(allocation);
+        auto added = add_rules_again(record.chain, plugins_, call_of(allocation, record));
+        if (restored) restored = std::move(added);
+    }
+    return restored.map([&] { return damaged.size(); });
+}
+
+std::vector<std::string> Networks::left_behind(const std::set<std::string>& known) const {
+    std::vector<std::string> left;
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator{folder_, error}) {
+        std::string name = entry.path().filename().string();
+        if (!known.contains(name)) left.push_back(std::move(name));
+    }
+    return left;
+}
+
+Surroundings Networks::surroundings(const std::string& allocation, const std::string& mode) const {
+    Surroundings made;
+    const std::string folder = folder_of(allocation);
+    std::error_code error;
+    const auto file = [&](const char* name) {
+        const std::string path = folder + "/" + name;
+        return std::filesystem::exists(path, error) ? path : std::string{};
+    };
+    made.resolv_conf = file("resolv.conf");
+    if (!has_space(mode)) return made;
+    made.namespace_path = space_of(allocation);
+    made.hosts_file = file("hosts");
+    if (const auto record = read(allocation); record && *record)
+        made.hostname = (*record)->hostname;
+    return made;
+}
+
+}  // namespace drover::network

@@ -1,0 +1,101 @@
+// Between what the engine asks of an allocation's network and what makes it.
+#include "agent/client/network/task_network.hpp"
+
+#include "engine/client/shared_job.hpp"
+#include "engine/schema/allocation.pb.h"
+#include "engine/schema/job.pb.h"
+#include "engine/schema/network.pb.h"
+
+namespace drover::agent {
+namespace {
+
+// The ports that the group holds on this node.
+template <class OnPort>
+void each_port(const schema::Allocation& allocation, OnPort on_port) {
+    for (const auto& port : allocation.allocated_resources().shared().ports())
+        on_port(port, port.to() > 0 ? port.to() : port.value());
+}
+
+// The ports that the task holds for itself: old job files ask for them in its resources.
+void add_own_ports(const client::StartTask& effect, std::vector<drivers::TaskPort>& ports) {
+    for (const auto& task : effect.allocation->allocated_resources().tasks()) {
+        if (task.task() != effect.key.task) continue;
+        for (const auto& network : task.networks()) {
+            for (const auto* list : {&network.reserved_ports(), &network.dynamic_ports()}) {
+                for (const auto& port : *list) {
+                    ports.push_back({port.label(), network.ip(), port.value(), port.to(), true});
+                }
+            }
+        }
+    }
+}
+
+network::Dns to_dns(const schema::DNSConfig& dns) {
+    return {{dns.servers().begin(), dns.servers().end()},
+            {dns.searches().begin(), dns.searches().end()},
+            {dns.options().begin(), dns.options().end()}};
+}
+
+std::shared_ptr<const schema::AllocNetworkStatus> to_status(const network::Made& made) {
+    if (made.interface.empty()) return nullptr;
+    auto status = std::make_shared<schema::AllocNetworkStatus>();
+    status->set_interface_name(made.interface);
+    status->set_address(made.address);
+    status->set_address_ipv6(made.address_v6);
+    if (made.dns.empty()) return status;
+    auto& dns = *status->mutable_dns();
+    dns.mutable_servers()->Assign(made.dns.servers.begin(), made.dns.servers.end());
+    dns.mutable_searches()->Assign(made.dns.searches.begin(), made.dns.searches.end());
+    dns.mutable_options()->Assign(made.dns.options.begin(), made.dns.options.end());
+    return status;
+}
+
+}  // namespace
+
+network::Wish network_wish(const client::PrepareGround& effect) {
+    network::Wish wish;
+    wish.allocation = effect.allocation.text();
+    if (!effect.network) return wish;
+    const schema::NetworkResource& asked = *effect.network;
+    const schema::Allocation& placed = *effect.placed;
+    wish.mode = asked.mode();
+    wish.hostname = asked.hostname();
+    wish.dns = to_dns(asked.dns());
+    wish.arguments = {{"NOMAD_ALLOC_ID", wish.allocation},
+                      {"NOMAD_NAMESPACE", placed.namespace_()},
+                      {"NOMAD_JOB_ID", placed.job_id()},
+                      {"NOMAD_GROUP_NAME", placed.task_group()}};
+    for (const auto& pair : asked.cni().args())
+        wish.arguments.emplace_back(pair.key(), pair.value());
+    each_port(placed, [&](const schema::PortMapping& port, int inner) {
+        wish.ports.push_back({port.host_ip(), port.value(), inner});
+    });
+    return wish;
+}
+
+client::GroundPrepared prepared_ground(const Uuid& allocation, const network::Made& made) {
+    return {allocation, to_status(made)};
+}
+
+drivers::TaskNetwork task_network(const client::StartTask& effect,
+                                  const network::Networks& networks) {
+    drivers::TaskNetwork made;
+    const auto group = effect.job->group(effect.allocation->task_group());
+    if (group && !group->networks().empty()) {
+        const schema::NetworkResource& asked = group->networks(0);
+        if (!asked.mode().empty()) made.mode = asked.mode();
+        made.has_dns = !to_dns(asked.dns()).empty();
+    }
+    auto around = networks.surroundings(effect.key.allocation.text(), made.mode);
+    made.namespace_path = std::move(around.namespace_path);
+    made.hostname = std::move(around.hostname);
+    made.hosts_file = std::move(around.hosts_file);
+    made.resolv_conf = std::move(around.resolv_conf);
+    each_port(*effect.allocation, [&](const schema::PortMapping& port, int inner) {
+        made.ports.push_back({port.label(), port.host_ip(), port.value(), inner});
+    });
+    add_own_ports(effect, made.ports);
+    return made;
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,392 @@
+// See task_setups.hpp.
+#include "agent/client/prestart.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/client/consul_vault/consul_vault.hpp"
+#include "agent/client/task_dir/volumes.hpp"
+#include "agent/client/templates/cluster_functions.hpp"
+#include "agent/log/log.hpp"
+#include "drivers/shared/alloc_dir/task_file.hpp"
+#include "engine/client/shared_job.hpp"
+#include "engine/schema/node.pb.h"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+bool names_secrets(const std::string& path) {
+    return path.find("secrets") != std::string::npos ||
+           path.find("NOMAD_SECRETS_DIR") != std::string::npos;
+}
+
+// Other tasks get no mount: each one slows down every later task's mount namespace, and jobs of
+// release 0.2.0 may rely on a folder without a limit.
+bool is_given_secrets(const schema::Task& task) {
+    const auto as_file = [](const auto& one) { return one.file(); };
+    return task.resources().secrets_mb() > 0 || task.has_vault() || task.has_consul() ||
+           !task.secrets().empty() || as_file(task.identity()) ||
+           std::ranges::any_of(task.identities(), as_file) ||
+           std::ranges::any_of(task.templates(),
+                               [](const auto& one) { return names_secrets(one.dest_path()); }) ||
+           std::ranges::any_of(task.artifacts(),
+                               [](const auto& one) { return names_secrets(one.relative_dest()); });
+}
+
+std::shared_ptr<const lookups::ClusterAccess> cluster_access(const SetupRules& rules,
+                                                             const schema::Node& node,
+                                                             const std::string& region) {
+    return std::make_shared<lookups::ClusterAccess>(
+        lookups::ClusterAccess{rules.ask_server, region, node.id(), node.secret_id(),
+                               rules.templates.block_query_wait, rules.templates.nomad_retry});
+}
+
+}  // namespace
+
+TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
+                       TemplateWatch::Act act, CallServer call)
+    : rules_{std::move(rules)},
+      node_{std::move(node)},
+      region_{std::move(region)},
+      cluster_{cluster_access(rules_, *node_(), region_)},
+      origins_{rules_.client_dir},
+      artifacts_{rules_.artifacts, rules_.fetch_dir},
+      watch_{act},
+      identities_{rules_.alloc_dir, rules_.client_dir, std::move(call), std::move(act)} {}
+
+// One start. Only one thread at a time has it.
+struct TaskSetups::Preparing {
+    Request request;
+    PreparedTask prepared;
+    ArtifactProgress artifacts{};
+    bool has_downloaded{};
+
+    [[nodiscard]] std::function<void(std::string)> redacted(
+        const std::function<void(std::string)>& report) const {
+        return [report, redaction = prepared.redaction](const std::string& message) {
+            report(redaction.apply(message));
+        };
+    }
+    // Ends the start after a step that failed, and where its task is no longer wanted.
+    [[nodiscard]] bool ends_with(const Step& step) const {
+        if (step && !request.given_up.stop_requested()) return false;
+        SetupFailure failure = step ? SetupFailure{"the start was given up", true} : step.error();
+        // The engine knows a failed download by its first word, which a URL may hold too.
+        const std::string kind = failure.reason.starts_with("artifact ") ? "artifact " : "";
+        failure.reason = kind + prepared.redaction.apply(failure.reason.substr(kind.size()));
+        request.then(tl::unexpected{std::move(failure)});
+        return true;
+    }
+};
+
+Redaction TaskSetups::redaction_of(const client::StartTask& start) const {
+    Redaction redaction;
+    const auto group = start.job->group(start.allocation->task_group());
+    if (!group) return redaction;
+    const auto written = std::ranges::find(group->tasks(), start.key.task, &schema::Task::name);
+    if (written == group->tasks().end()) return redaction;
+    const auto node = node_();
+    std::optional<client::Interpolation> known;  // most tasks name no variable
+    redaction.hide_references(*written, [&](const std::string& reference) {
+        if (!known) {
+            known.emplace(*node, region_);
+            known->add_environment({start.environment.begin(), start.environment.end()});
+        }
+        return known->text(reference);
+    });
+    return redaction;
+}
+
+void TaskSetups::prepare(Request request) {
+    const auto start = request.start;
+    const schema::Task& task = *start->task;
+    const auto one = std::make_shared<Preparing>(
+        Preparing{std::move(request),
+                  {task,
+                   {start->environment.begin(), start->environment.end()},
+                   {},
+                   {},
+                   redaction_of(*start)}});
+    if (one->ends_with({})) return;
+    Step done;
+    if (const auto usable = refuse_secrets_in_artifacts(task); !usable)
+        done = tl::unexpected{SetupFailure{usable.error().message, false}};
+    if (done) done = mount_secrets(task, {rules_.alloc_dir, start->key.allocation.text()});
+    if (done) done = put_payload(*start);
+    if (done) done = find_volumes(*start, one->prepared);
+    if (!one->ends_with(done)) download(one);
+}
+
+void TaskSetups::download(const PreparingPtr& one) {
+    if (one->ends_with({})) return;
+    const client::StartTask& start = *one->request.start;
+    auto wanted = advance_artifacts(*start.task, {rules_.alloc_dir, start.key.allocation.text()},
+                                    isolation_of(*start.task) == "chroot", artifacts_.rules(),
+                                    one->artifacts);
+    if (!wanted) return (void)one->ends_with(tl::unexpected{wanted.error()});
+    if (!*wanted) return log_in(one);
+    if (!std::exchange(one->has_downloaded, true))
+        one->request.on_progress("Downloading Artifacts");
+    artifacts_.fetch(std::move(**wanted), one->request.given_up, [this, one](Fetched fetched) {
+        one->artifacts.arrived = std::move(fetched);
+        one->request.run([this, one] { download(one); });
+    });
+    artifacts_.tend();
+}
+
+// Identities come after downloads, which may take longer than one lives; templates may use them.
+void TaskSetups::log_in(const PreparingPtr& one) {
+    const Request& request = one->request;
+    const client::StartTask& start = *request.start;
+    const auto on_progress = one->redacted(request.on_progress);
+    if (one->ends_with(give_identities(start, one->prepared, on_progress, request.given_up)))
+        return;
+    if (rules_.external == nullptr || !rules_.external->needs_tokens(start)) return fill(one);
+    rules_.external->log_in(
+        start, on_progress, request.given_up,
+        [this, one](const std::optional<SetupFailure>& failure) {
+            one->request.run([this, one, failure] {
+                if (failure) return (void)one->ends_with(tl::unexpected{*failure});
+                if (!one->ends_with(give_tokens(*one->request.start, one->prepared))) fill(one);
+            });
+        });
+}
+
+// Root in a container may lack the right to mount. Its tasks still start, as under another user.
+TaskSetups::Step TaskSetups::mount_secrets(const schema::Task& task,
+                                           const drivers::AllocDir& directory) {
+    // Only what is used costs memory, so this is more than Nomad's 1 MiB.
+    constexpr int usual_mebibytes = 16;
+    if (!rules_.mounts_secrets || !is_given_secrets(task)) return {};
+    const int asked = task.resources().secrets_mb();
+    const auto mounted = directory.mount_secrets(task.name(), asked > 0 ? asked : usual_mebibytes);
+    if (!mounted && !has_warned_of_disk_.exchange(true)) {
+        log(LogLevel::warn, "client.alloc_dir",
+            "the secrets of tasks stay on the disk: " + mounted.error().message);
+    }
+    if (!mounted || !*mounted) return {};
+    const auto forgotten = forget_artifacts_in_secrets(
+        task, directory, isolation_of(task) == "chroot", artifacts_.rules());
+    if (forgotten) return {};
+    return tl::unexpected{SetupFailure{forgotten.error().message, true}};
+}
+
+TaskSetups::Step TaskSetups::put_payload(const client::StartTask& start) {
+    if (!start.payload) return {};
+    const drivers::AllocDir directory{rules_.alloc_dir, start.key.allocation.text()};
+    const auto written = drivers::write_task_file(
+        directory.local(start.key.task), start.task->dispatch_payload().file(), *start.payload);
+    if (written) return {};
+    return tl::unexpected{SetupFailure{"the dispatch payload: " + written.error().message, true}};
+}
+
+TaskSetups::Step TaskSetups::find_volumes(const client::StartTask& start,
+                                          PreparedTask& prepared) const {
+    if (start.task->volume_mounts().empty()) return {};
+    const auto group = start.job->group(start.allocation->task_group());
+    const auto index = prepared.environment.find("NOMAD_ALLOC_INDEX");
+    auto mounts = mounts_of(*start.task, group.value_or(schema::TaskGroup{}),
+                            index == prepared.environment.end() ? "0" : index->second,
+                            rules_.host_volumes, isolation_of(*start.task) != "none");
+    if (!mounts) return tl::unexpected{SetupFailure{mounts.error().message, false}};
+    prepared.mounts = std::move(*mounts);
+    return {};
+}
+
+TaskSetups::Step TaskSetups::give_identities(const client::StartTask& start, PreparedTask& prepared,
+                                             const std::function<void(std::string)>& on_progress,
+                                             const std::stop_token& given_up) {
+    auto added = identities_.prepare(
+        {start.key, *start.task, isolation_of(*start.task) == "chroot"}, on_progress, given_up);
+    if (!added) return tl::unexpected{added.error()};
+    return add_variables(start, std::move(*added), prepared);
+}
+
+TaskSetups::Step TaskSetups::give_tokens(const client::StartTask& start, PreparedTask& prepared) {
+    auto added = rules_.external->give_tokens(start, isolation_of(*start.task) == "chroot");
+    if (!added) return tl::unexpected{SetupFailure{added.error().message, true}};
+    return add_variables(start, std::move(*added), prepared);
+}
+
+std::string_view TaskSetups::isolation_of(const schema::Task& task) const {
+    const auto found = rules_.isolations.find(task.driver());
+    if (found == rules_.isolations.end()) return "none";
+    return found->second;
+}
+
+// Every source of data for templates and `secret` blocks is added here.
+TemplateSources TaskSetups::sources_of(const client::TaskKey& key, const schema::Task& task,
+                                       const TaskOrigin& origin) {
+    TemplateSources sources;
+    const auto reader = std::make_shared<lookups::ClusterReader>(
+        cluster_, lookups::Workload{key.allocation.text(), origin.namespace_, origin.job,
+                                    origin.group, task.name(), origin.tasks_with_services});
+    sources.functions.push_back(lookups::cluster_functions(reader));
+    sources.secret_providers["nomad"] = [reader](const schema::Secret& block) {
+        return lookups::cluster_secret(*reader, block);
+    };
+    if (rules_.external != nullptr) rules_.external->add_sources(key, task, sources);
+    return sources;
+}
+
+TemplateTask TaskSetups::templates_of(const client::TaskKey& key, const schema::Task& task,
+                                      std::map<std::string, std::string> environment,
+                                      TaskOrigin origin) {
+    // The text comes back as it is where nobody knows the name.
+    const auto of_node = [current = node_,
+                          region = region_](const std::string& name) -> std::optional<std::string> {
+        const std::string asked = "${" + name + "}";
+        const auto node = current();
+        std::string known = client::Interpolation{*node, region}.text(asked);
+        return known == asked ? std::nullopt : std::optional{std::move(known)};
+    };
+    std::vector<schema::Secret> secrets{task.secrets().begin(), task.secrets().end()};
+    if (!secrets.empty()) {
+        const auto node = node_();
+        client::Interpolation interpolation{*node, region_};
+        interpolation.add_environment(environment);
+        for (schema::Secret& secret : secrets) {
+            secret.set_path(interpolation.text(secret.path()));
+            for (auto& pair : *secret.mutable_config()) interpolation.apply(*pair.mutable_value());
+        }
+    }
+    TemplateView view{drivers::AllocDir{rules_.alloc_dir, key.allocation.text()},
+                      key.task,
+                      std::move(environment),
+                      of_node,
+                      rules_.templates,
+                      isolation_of(task) == "chroot",
+                      sources_of(key, task, origin)};
+    return {key,
+            std::move(view),
+            std::move(origin),
+            {task.templates().begin(), task.templates().end()},
+            std::move(secrets),
+            node_()->secret_id()};
+}
+
+void TaskSetups::fill(const PreparingPtr& one) {
+    const Request& request = one->request;
+    const client::StartTask& start = *request.start;
+    if (start.task->templates().empty() && start.task->secrets().empty())
+        return request.then(std::move(one->prepared));
+    TemplateTask task =
+        templates_of(start.key, *start.task, one->prepared.environment, origin_of(start));
+    task.keeps = start.keeps_templates;
+    if (!task.templates.empty()) origins_.save(start.key, task.origin);
+    auto on_filled = [this, one](FilledOrNot outcome) {
+        one->request.run([this, one, filled = std::move(outcome)]() mutable {
+            if (one->ends_with(filled ? Step{} : tl::unexpected{filled.error()})) return;
+            one->prepared.scripts = std::move(filled->scripts);
+            one->prepared.variables = keep_variables(*one->request.start, *filled);
+            if (one->ends_with(add_variables(*one->request.start, std::move(filled->variables),
+                                             one->prepared, filled->secrets)))
+                return;
+            one->request.then(std::move(one->prepared));
+        });
+    };
+    watch_.fill(std::move(task),
+                {one->redacted(request.on_missing), request.given_up, std::move(on_filled)});
+}
+
+KeptValuesFile TaskSetups::kept_file_of(const client::TaskKey& key) const {
+    return {{rules_.alloc_dir, key.allocation.text()}, key.task, node_()->secret_id()};
+}
+
+// A task without services needs them too: an update may add a service while it runs.
+client::VariablesPtr TaskSetups::keep_variables(const client::StartTask& start,
+                                                const FilledTask& filled) const {
+    KeptValuesFile::Variables of_templates = filled.variables, of_secrets = filled.secrets;
+    for (const auto& [variable, names] : origin_of(start).secrets_in_env)
+        of_secrets.insert(of_templates.extract(variable));
+    const auto saved = kept_file_of(start.key).save_variables(of_templates, of_secrets);
+    if (!saved && !start.task->services().empty()) {
+        log(LogLevel::warn, "client.template",
+            start.key.task + ": its services lose its variables at a restart of the agent: " +
+                saved.error().message);
+    }
+    of_templates.merge(of_secrets);
+    return std::make_shared<const KeptValuesFile::Variables>(std::move(of_templates));
+}
+
+// The config is interpolated anew from the job's own text: a template's variable wins over one of
+// the same name that the engine has put in already, and no value is expanded twice.
+TaskSetups::Step TaskSetups::add_variables(const client::StartTask& start,
+                                           std::map<std::string, std::string> added,
+                                           PreparedTask& prepared,
+                                           const SecretValues& secrets) const {
+    if (added.empty() && secrets.empty()) return {};
+    for (const auto& [name, value] : secrets) prepared.redaction.hide_variable(name, value);
+    for (const auto& [name, value] : added) prepared.redaction.hide_variable(name, value);
+    added.merge(prepared.environment);
+    prepared.environment = std::move(added);
+    const auto node = node_();
+    client::Interpolation interpolation{*node, region_};
+    interpolation.add_environment(prepared.environment);
+    interpolation.add_environment(secrets);
+    const auto group = start.job->group(start.allocation->task_group());
+    if (!group) return {};
+    for (const schema::Task& written : group->tasks()) {
+        if (written.name() != start.key.task) continue;
+        // The job names its own variables as it wrote them, with any characters.
+        for (const auto& pair : written.env()) {
+            const auto given = prepared.environment.find(client::variable_name(pair.key()));
+            if (given != prepared.environment.end())
+                interpolation.add_environment({{pair.key(), given->second}});
+        }
+        *prepared.task.mutable_config() = written.config();
+        for (auto& pair : *prepared.task.mutable_config())
+            interpolation.apply(*pair.mutable_value());
+        prepared.redaction.hide_references(
+            written, [&](const std::string& reference) { return interpolation.text(reference); });
+    }
+    if (!interpolation.is_exhausted()) return {};
+    return tl::unexpected{SetupFailure{client::Interpolation::exhausted_text, false}};
+}
+
+void TaskSetups::started(const client::StartTask& start) {
+    const bool is_root = isolation_of(*start.task) == "chroot";
+    identities_.runs({start.key, *start.task, is_root});
+    if (rules_.external != nullptr) rules_.external->runs(start.key, *start.task, is_root);
+}
+
+client::VariablesPtr TaskSetups::recovered(const client::RecoverTask& task) {
+    const bool is_root = isolation_of(*task.task) == "chroot";
+    auto environment = identities_.runs({task.key, *task.task, is_root});
+    if (rules_.external != nullptr)
+        environment.merge(rules_.external->runs(task.key, *task.task, is_root));
+    if (task.task->templates().empty() && task.task->secrets().empty()) return nullptr;
+    auto variables =
+        std::make_shared<const KeptValuesFile::Variables>(kept_file_of(task.key).load_variables());
+    if (task.task->templates().empty()) return variables;
+    for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
+    watch_.find_again(
+        templates_of(task.key, *task.task, std::move(environment), origins_.load(task)));
+    return variables;
+}
+
+void TaskSetups::follow(const client::TaskKey& key) {
+    watch_.follow(key);
+    if (rules_.external != nullptr) rules_.external->follow(key);
+}
+
+void TaskSetups::ended(const client::TaskKey& key) {
+    if (rules_.external != nullptr) rules_.external->ended(key);
+    watch_.forget(key);
+    identities_.forget(key);
+}
+
+void TaskSetups::remove_allocation(const std::string& allocation) {
+    watch_.remove_allocation(allocation);
+    origins_.remove_allocation(allocation);
+    identities_.remove_allocation(allocation);
+}
+
+void TaskSetups::stop() {
+    watch_.stop();
+    identities_.stop();
+    artifacts_.stop();
+}
+
+}  // namespace drover::agent

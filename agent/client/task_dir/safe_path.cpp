@@ -1,0 +1,179 @@
+// See place.hpp.
+#include "agent/client/task_dir/safe_path.hpp"
+
+#include <fcntl.h>
+#include <linux/openat2.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <vector>
+
+#include "drivers/shared/os/posix.hpp"
+
+namespace drover::agent {
+namespace {
+
+using drivers::fail_errno;
+using drivers::UniqueFd;
+
+constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+constexpr std::size_t file_bytes_max = 64UL << 20U;
+
+bool lies_in(std::string_view path, std::string_view folder) {
+    return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+}
+
+// The directory belongs to the user that the task runs as, who is the one to read it.
+void give_to_owner_of(const UniqueFd& directory, const UniqueFd& made) {
+    struct stat info{};
+    if (::fstat(directory.get(), &info) != 0 || info.st_uid == ::geteuid()) return;
+    (void)!::fchown(made.get(), info.st_uid, info.st_gid);
+}
+
+Result<UniqueFd> step_into(const UniqueFd& parent, const std::string& name,
+                           const std::string& whole) {
+    const bool made = ::mkdirat(parent.get(), name.c_str(), drivers::private_directory) == 0;
+    if (!made && errno != EEXIST) return fail_errno("create", whole, errno);
+    UniqueFd folder{::openat(parent.get(), name.c_str(), folder_flags)};
+    if (!folder.valid()) return fail_errno("open", whole, errno);
+    if (made) {
+        give_to_owner_of(parent, folder);
+        (void)!::fchmod(folder.get(), drivers::readable_directory);
+    }
+    return folder;
+}
+
+std::string folder_of(const std::string& path) {
+    const std::size_t slash = path.rfind('/');
+    return slash == std::string::npos ? "" : path.substr(0, slash);
+}
+
+Result<void> write_new(const UniqueFd& folder, const std::string& name, std::string_view bytes,
+                       const FileLook& look, const std::string& whole) {
+    const UniqueFd file = drivers::open_private(folder.get(), name, O_WRONLY | O_EXCL);
+    if (!file.valid()) return fail_errno("create", whole, errno);
+    if (auto written = drivers::write_fully(file.get(), bytes, whole); !written) return written;
+    give_to_owner_of(folder, file);
+    const bool owned = look.user || look.group;
+    constexpr auto same = static_cast<unsigned>(-1);
+    if (owned && ::fchown(file.get(), look.user.value_or(same), look.group.value_or(same)) != 0)
+        return fail_errno("give to uid and gid", whole, errno);
+    if (::fchmod(file.get(), look.mode) != 0) return fail_errno("set perms of", whole, errno);
+    if (look.changed_at) {
+        constexpr std::int64_t second = 1'000'000'000;
+        const std::int64_t at = look.changed_at->value();
+        const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {at / second, at % second}}};
+        (void)::futimens(file.get(), times.data());
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<Place> find_place(const drivers::AllocDir& directory, const std::string& task,
+                         std::string_view path, bool is_root) {
+    const std::string own = directory.task(task);
+    std::string from = task;
+    if (lies_in(path, directory.path())) {
+        path.remove_prefix(directory.path().size());
+        from = "";
+    } else if (lies_in(path, "/alloc")) {
+        from = "";
+    }
+    const auto refuse = [&](const std::string& why) {
+        return fail(Errc::invalid_argument, "\"" + std::string{path} + "\" " + why);
+    };
+    std::vector<std::string> parts;
+    const std::string whole = from + "/" + std::string{path};
+    for (std::string_view rest = whole; !rest.empty();) {
+        const std::size_t end = std::min(rest.find('/'), rest.size());
+        const std::string part{rest.substr(0, end)};
+        rest.remove_prefix(std::min(end + 1, rest.size()));
+        if (part.empty() || part == ".") continue;
+        if (part.find('\0') != std::string::npos) return refuse("cannot be the name of a file");
+        if (part != "..") {
+            parts.push_back(part);
+        } else if (parts.empty()) {
+            return refuse("leaves the allocation's directory");
+        } else {
+            parts.pop_back();
+        }
+    }
+    if (is_root && parts.size() > 1 && parts[0] == task && parts[1] == "alloc")
+        parts.erase(parts.begin());
+    if (parts.empty() || (parts[0] != task && parts[0] != "alloc"))
+        return refuse("is neither in the task's directory nor in the one that tasks share");
+    const auto& kept = drivers::driver_folders;
+    if (parts[0] == task && parts.size() > 1 && std::ranges::find(kept, parts[1]) != kept.end())
+        return refuse("is where the agent keeps what it knows of the task; choose another folder");
+    Place place{parts[0] == task ? own : directory.shared(), {}};
+    for (std::size_t i = 1; i < parts.size(); ++i)
+        place.path += (place.path.empty() ? "" : "/") + parts[i];
+    return place;
+}
+
+Result<UniqueFd> open_place(const Place& folder) {
+    UniqueFd at{::open(folder.root.c_str(), folder_flags)};
+    if (!at.valid()) return fail_errno("open", folder.root, errno);
+    for (std::string_view rest = folder.path; !rest.empty();) {
+        const std::size_t end = std::min(rest.find('/'), rest.size());
+        auto next = step_into(at, std::string{rest.substr(0, end)}, folder.whole());
+        if (!next) return next;
+        at = std::move(*next);
+        rest.remove_prefix(std::min(end + 1, rest.size()));
+    }
+    return at;
+}
+
+Result<void> write_place(const Place& place, std::string_view bytes, const FileLook& look) {
+    const std::string whole = place.whole();
+    if (place.path.empty()) return fail(Errc::invalid_argument, whole + ": is a folder");
+    const auto folder = open_place({place.root, folder_of(place.path)});
+    if (!folder) return tl::unexpected{folder.error()};
+    static std::atomic<std::uint64_t> count{0};
+    const std::string name = place.path.substr(place.path.rfind('/') + 1);
+    const std::string made =
+        ".drover-" + std::to_string(::getpid()) + "-" + std::to_string(++count);
+    auto written = write_new(*folder, made, bytes, look, whole);
+    if (written && ::renameat(folder->get(), made.c_str(), folder->get(), name.c_str()) != 0)
+        written = fail_errno("replace", whole, errno);
+    if (!written) (void)::unlinkat(folder->get(), made.c_str(), 0);
+    return written;
+}
+
+Result<UniqueFd> open_file(const Place& place) {
+    const std::string whole = place.whole();
+    const UniqueFd root{::open(place.root.c_str(), folder_flags)};
+    if (!root.valid()) return fail_errno("open", place.root, errno);
+    const std::string path = place.path.empty() ? "." : place.path;
+    UniqueFd file = drivers::open_within(root.get(), path, O_RDONLY | O_NONBLOCK, RESOLVE_BENEATH);
+    if (!file.valid() && errno == EXDEV)
+        return fail(Errc::invalid_argument, whole + ": is a link out of " + place.root);
+    if (!file.valid()) return fail_errno("open", whole, errno);
+    struct stat info{};
+    if (::fstat(file.get(), &info) != 0) return fail_errno("read", whole, errno);
+    if (!S_ISREG(info.st_mode)) return fail(Errc::invalid_argument, whole + ": is no plain file");
+    return file;
+}
+
+Result<std::string> read_place(const Place& place) {
+    const std::string whole = place.whole();
+    const auto file = open_file(place);
+    if (!file) return tl::unexpected{file.error()};
+    std::string out;
+    for (std::vector<char> part(1U << 16U);;) {
+        const ssize_t got = ::read(file->get(), part.data(), part.size());
+        if (got < 0 && errno == EINTR) continue;
+        if (got < 0) return fail_errno("read", whole, errno);
+        if (got == 0) return out;
+        out.append(part.data(), static_cast<std::size_t>(got));
+        if (out.size() > file_bytes_max)
+            return fail(Errc::invalid_argument, whole + ": is larger than 64 MiB");
+    }
+}
+
+}  // namespace drover::agent

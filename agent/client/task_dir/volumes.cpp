@@ -1,0 +1,43 @@
+// See volumes.hpp.
+#include "agent/client/task_dir/volumes.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+namespace drover::agent {
+
+Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
+                                                  const schema::TaskGroup& group,
+                                                  const std::string& index,
+                                                  const HostVolumes& volumes, bool own_root) {
+    std::vector<drivers::TaskMount> mounts;
+    for (const schema::VolumeMount& mount : task.volume_mounts()) {
+        const auto refuse = [&](const std::string& why) {
+            return fail(Errc::invalid_argument, "volume_mount \"" + mount.volume() + "\": " + why);
+        };
+        const auto request = std::ranges::find(group.volumes(), mount.volume(),
+                                               [](const auto& one) { return one.name(); });
+        if (request == group.volumes().end()) return refuse("the group has no such volume");
+        const std::string source =
+            request->source() + (request->per_alloc() ? "[" + index + "]" : "");
+        const auto known = volumes.find(source);
+        if (known == volumes.end())
+            return refuse("this node has no host_volume \"" + source + "\" any more");
+        const std::string& path = known->second.path;
+        if (!own_root)
+            return refuse(
+                "driver " + task.driver() +
+                " shows its tasks the machine's own files, so that nothing can be mounted "
+                "for one of them; use " +
+                path + " itself, or the driver exec or docker");
+        if (::access(path.c_str(), F_OK) != 0)
+            return refuse(path + " is not there; is its disk mounted?");
+        mounts.push_back({path, mount.destination(),
+                          known->second.read_only || request->read_only() || mount.read_only(),
+                          mount.propagation_mode().empty() ? "private" : mount.propagation_mode()});
+    }
+    return mounts;
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,290 @@
+// See cluster_functions.hpp.
+#include "agent/client/templates/cluster_functions.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include "agent/go_template/budget.hpp"
+#include "agent/go_template/fields.hpp"
+#include "agent/go_template/reading.hpp"
+#include "agent/go_template/times.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/schema/catalog.pb.h"
+#include "engine/schema/services.hpp"
+#include "engine/schema/task.pb.h"
+
+namespace drover::agent::lookups {
+namespace {
+
+using go_template::Arguments;
+using go_template::refuse;
+using go_template::text_in;
+using go_template::with_fields;
+using schema::JsonValue;
+using Form = ClusterReader::VariableForm;
+
+constexpr std::size_t query_bytes_max = 512;
+
+std::string query_in(const JsonValue& argument) {
+    std::string query = text_in(argument);
+    if (query.size() > query_bytes_max) refuse("its argument is longer than any name or path");
+    return query;
+}
+
+// Removes the mark and what follows it from the text, and returns what followed.
+std::string cut_at(std::string& text, char mark) {
+    const std::size_t at = text.find(mark);
+    if (at == std::string::npos) return {};
+    std::string rest = text.substr(at + 1);
+    text.resize(at);
+    return rest;
+}
+
+void check_region(const ClusterReader& reader, const std::string& region) {
+    if (region.empty() || region == reader.region()) return;
+    refuse("region " + drover::quoted(region) + " cannot be read: a template reads its own, " +
+           drover::quoted(reader.region()));
+}
+
+std::string without_slashes(std::string path) {
+    path.erase(0, path.find_first_not_of(" /"));
+    path.erase(path.find_last_not_of(" /") + 1);
+    return path;
+}
+
+// ---- services
+
+struct ServiceQuery {
+    std::string tag, name;
+    std::string statuses{};  // each between commas; empty: any
+    bool has_filter{};
+};
+
+// "tag.name@region|status,status"
+ServiceQuery service_query(const ClusterReader& reader, std::string text) {
+    ServiceQuery query;
+    if (std::string filter = cut_at(text, '|'); !filter.empty()) {
+        query.has_filter = true;
+        query.statuses = filter == "any" ? "" : "," + filter + ",";
+        while (!query.statuses.empty() && !filter.empty()) {
+            std::string rest = cut_at(filter, ',');
+            if (filter != "passing" && filter != "warning" && filter != "critical")
+                refuse(drover::quoted(filter) +
+                       " is no state: write any, or some of passing, warning and critical");
+            filter = std::move(rest);
+        }
+    }
+    check_region(reader, cut_at(text, '@'));
+    const std::size_t dot = text.rfind('.');
+    if (dot != std::string::npos) query.tag = text.substr(0, dot);
+    query.name = dot == std::string::npos ? text : text.substr(dot + 1);
+    const auto is_of_name = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_'; };
+    if (query.name.empty() || !std::ranges::all_of(query.name, is_of_name))
+        refuse(drover::quoted(text) + " is no service: write \"name\" or \"tag.name\"");
+    return query;
+}
+
+bool is_asked_for(const JsonValue& instance, const ServiceQuery& query) {
+    const std::string status = "," + *instance.find("Status")->text() + ",";
+    if (!query.statuses.empty() && query.statuses.find(status) == std::string::npos) return false;
+    const JsonValue::Array& tags = *instance.find("Tags")->array();
+    return query.tag.empty() || std::ranges::count(tags, JsonValue{query.tag}) != 0;
+}
+
+// Checks must not make a template change where Nomad's would not, unless that spares traffic. A
+// group that lost its own instances from a list would restart for ever, and an empty list would
+// restart the clients of a database whenever the database restarts.
+void hide_failing(std::vector<const JsonValue*>& instances, const ClusterReader& reader) {
+    const auto is_failing = [](const JsonValue* one) {
+        return *one->find("Status")->text() == "critical";
+    };
+    if (std::ranges::all_of(instances, is_failing)) return;
+    std::erase_if(instances, [&](const JsonValue* one) {
+        return is_failing(one) && !reader.is_of_own_group(*one);
+    });
+}
+
+// The same ones as `choose` of the HTTP API.
+std::vector<const JsonValue*> chosen_of(const std::vector<const JsonValue*>& all,
+                                        const JsonValue& count, const std::string& key) {
+    std::int64_t wanted = go_template::integer_in(count);
+    if (wanted < 0) refuse("the number of instances must not be negative");
+    std::vector<schema::ServiceRegistration> named(all.size());
+    std::vector<const schema::ServiceRegistration*> candidates;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        named[i].set_id(*all[i]->find("ID")->text());
+        candidates.push_back(&named[i]);
+    }
+    schema::choose_instances(candidates, static_cast<std::size_t>(wanted), key);
+    std::vector<const JsonValue*> chosen;
+    for (const auto* const one : candidates)
+        chosen.push_back(all[static_cast<std::size_t>(one - named.data())]);
+    return chosen;
+}
+
+JsonValue nomad_service(ClusterReader& reader, Asker& asker, const Arguments& all) {
+    if (all.size() == 2) refuse("takes a name, or a number, a key and a name");
+    const ServiceQuery query = service_query(reader, query_in(all.back()));
+    const JsonValue* const known = asker.ask(reader.service(query.name));
+    if (known == nullptr) return JsonValue::Array{};
+    // The result may be far smaller than the list that is searched, or hashed for a choice.
+    go_template::spend_steps(known->array()->size() * (all.size() == 3 ? 8 : 1));
+    std::vector<const JsonValue*> instances;
+    for (const JsonValue& one : *known->array()) {
+        if (is_asked_for(one, query)) instances.push_back(&one);
+    }
+    if (!query.has_filter) hide_failing(instances, reader);
+    if (all.size() == 3) instances = chosen_of(instances, all[0], text_in(all[1]));
+    JsonValue::Array out;
+    for (const JsonValue* const one : instances) {
+        // Status and Weight are fields, so that toJSON writes what it writes with Nomad.
+        const JsonValue::Object& members = *one->object();
+        const auto own = members.end() - 2;
+        out.push_back(with_fields(JsonValue::Object(members.begin(), own),
+                                  JsonValue::Object(own, members.end())));
+    }
+    return out;
+}
+
+JsonValue nomad_services(ClusterReader& reader, Asker& asker, const Arguments& all) {
+    std::string text = all.empty() ? "" : query_in(all[0]);
+    check_region(reader, cut_at(text, '@'));
+    if (!text.empty()) refuse("takes no name: nomadService does");
+    const JsonValue* const known = asker.ask(reader.services());
+    return known == nullptr ? JsonValue{JsonValue::Array{}} : *known;
+}
+
+// ---- variables
+
+struct VariableQuery {
+    std::string space, path;
+};
+
+// "path@namespace.region"
+VariableQuery variable_query(const ClusterReader& reader, const Arguments& all) {
+    std::string path = all.empty() ? "" : query_in(all[0]);
+    std::string space = cut_at(path, '@');
+    check_region(reader, cut_at(space, '.'));
+    return {space.empty() ? reader.own_namespace() : space, without_slashes(std::move(path))};
+}
+
+// A number of nanoseconds that is printed as Go prints a time.
+JsonValue time_value(const JsonValue& nanoseconds) {
+    const JsonValue time =
+        go_template::value_of_time(go_template::time_at(WallTime{*nanoseconds.integer()}));
+    const JsonValue& text = *go_template::field_of(time, go_template::printed_field);
+    return with_fields(nanoseconds, {{go_template::printed_field, text}, {"Time", time}});
+}
+
+JsonValue with_times(JsonValue variable) {
+    for (const char* const name : {"CreateTime", "ModifyTime"})
+        variable.set(name, time_value(*variable.find(name)));
+    return variable;
+}
+
+JsonValue metadata_value(const JsonValue& metadata) {
+    return with_fields(with_times(metadata),
+                       {{go_template::printed_field, *metadata.find("Path")}});
+}
+
+// Its parent lacks the items, or a variable would grow with the square of their number. It is a
+// struct in Nomad, so it counts as true even where it is empty or missing.
+JsonValue item_value(const std::string& key, const JsonValue& value, const JsonValue& metadata) {
+    return with_fields(value, {{"Key", key},
+                               {"Value", value},
+                               {"Metadata", metadata},
+                               {"Parent", metadata},
+                               {go_template::type_field, "dependency.NomadVarItem"}});
+}
+
+JsonValue variable_value(const JsonValue& whole) {
+    const JsonValue& plain = *whole.find("Items");
+    JsonValue metadata = whole;
+    metadata.remove("Items");
+    const JsonValue of_item =
+        with_fields(metadata, {{go_template::printed_field, *whole.find("Path")}});
+    JsonValue parent = with_times(whole);
+    parent.set("Items", go_template::string_map(plain));
+    JsonValue::Object items;
+    JsonValue::Array keys, values, tuples;
+    for (const auto& [key, value] : *plain.object()) {
+        items.emplace_back(key, item_value(key, value, of_item));
+        keys.emplace_back(key);
+        values.push_back(value);
+        tuples.emplace_back(JsonValue::Object{{"K", key}, {"V", value}});
+    }
+    return with_fields(std::move(items), {{"Keys", std::move(keys)},
+                                          {"Values", std::move(values)},
+                                          {"Tuples", std::move(tuples)},
+                                          {"ItemsMap", plain},
+                                          {"Metadata", metadata_value(metadata)},
+                                          {"Parent", std::move(parent)},
+                                          {go_template::missing_field, item_value("", "", {})}});
+}
+
+JsonValue nomad_var(ClusterReader& reader, Asker& asker, const Arguments& all) {
+    const auto [space, path] = variable_query(reader, all);
+    if (path.empty()) return with_fields({}, {{go_template::printed_field, "<nil>"}});
+    const JsonValue* const known = asker.ask(reader.variable(space, path, Form::whole));
+    return known == nullptr ? JsonValue{} : variable_value(*known);
+}
+
+JsonValue nomad_var_exists(ClusterReader& reader, Asker& asker, const Arguments& all) {
+    const auto [space, path] = variable_query(reader, all);
+    if (path.empty()) return false;
+    const JsonValue* const known = asker.ask(reader.variable(space, path, Form::existence));
+    return known == nullptr ? JsonValue{false} : *known;
+}
+
+template <bool needs_one>
+JsonValue nomad_var_list(ClusterReader& reader, Asker& asker, const Arguments& all) {
+    auto [space, prefix] = variable_query(reader, all);
+    // "a/" does not list "ab".
+    if (std::string written = all.empty() ? "" : text_in(all[0]); !prefix.empty()) {
+        (void)cut_at(written, '@');
+        if (written.ends_with('/')) prefix += '/';
+    }
+    JsonValue::Array out;
+    if (const JsonValue* const known = asker.ask(reader.variables(space, prefix, needs_one))) {
+        for (const JsonValue& one : *known->array()) out.push_back(metadata_value(one));
+    }
+    return out;
+}
+
+}  // namespace
+
+AddFunctions cluster_functions(std::shared_ptr<ClusterReader> reader) {
+    return [reader = std::move(reader)](go_template::Functions& all, Asker& asker) {
+        using Body = JsonValue (*)(ClusterReader&, Asker&, const Arguments&);
+        const auto add = [&](const char* name, std::size_t least, std::size_t most, Body body) {
+            all[name] = {least, most, [reader, &asker, body](const Arguments& arguments) {
+                             return body(*reader, asker, arguments);
+                         }};
+            all[name].takes = go_template::Function::Takes::printed;
+        };
+        add("nomadService", 1, 3, nomad_service);
+        add("nomadServices", 0, 1, nomad_services);
+        add("nomadVar", 1, 1, nomad_var);
+        add("nomadVarExists", 1, 1, nomad_var_exists);
+        add("nomadVarList", 0, 1, nomad_var_list<false>);
+        add("nomadVarListSafe", 0, 1, nomad_var_list<true>);
+    };
+}
+
+Result<Lookup> cluster_secret(ClusterReader& reader, const schema::Secret& block) {
+    std::string space = reader.own_namespace();
+    for (const auto& pair : block.config()) {
+        if (pair.key() != "namespace" || !pair.value().has_text()) {
+            return fail(Errc::invalid_argument,
+                        "config " + drover::quoted(pair.key()) +
+                            " cannot be used: provider nomad takes only namespace, a string");
+        }
+        if (!pair.value().text().empty()) space = pair.value().text();
+    }
+    if (!block.env().empty())
+        return fail(Errc::invalid_argument, "provider nomad takes no env block: remove it");
+    return reader.variable(space, without_slashes(block.path()), Form::items);
+}
+
+}  // namespace drover::agent::lookups

@@ -1,0 +1,105 @@
+// See kept_values.hpp.
+#include "agent/client/templates/saved_values.hpp"
+
+#include <linux/magic.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "agent/client/task_dir/safe_path.hpp"
+#include "agent/crypto/cipher.hpp"
+#include "drivers/shared/os/record.hpp"
+#include "engine/jobspec/hcl/digest.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr const char* last_values_name = ".drover-last-values";
+constexpr const char* variables_name = ".drover-variables";
+// The file takes room from the task's own secrets.
+constexpr std::size_t kept_bytes_max = 256UL << 10U;
+
+Place kept_place(const KeptValuesFile& file, const char* name) {
+    return {file.directory.task(file.task), std::string{"secrets/"} + name};
+}
+
+secrets::SecretBytes kept_key(const KeptValuesFile& file) {
+    return secrets::SecretBytes::copy_of(hcl::sha256("last values of tasks\n" + file.node_secret));
+}
+
+// The file of one task is of no use in the folder of another, or under the other name.
+std::string kept_context(const KeptValuesFile& file, std::string_view name) {
+    const std::string& path = file.directory.path();
+    return path.substr(path.rfind('/') + 1) + "/" + file.task +
+           (name == variables_name ? "/variables" : "");
+}
+
+void add_kept_pairs(drivers::Record& record, const char* key,
+                    const std::map<std::string, std::string>& pairs) {
+    for (const auto& [name, value] : pairs) {
+        record.add(key, name);
+        record.add(key, value);
+    }
+}
+
+std::map<std::string, std::string> kept_pairs(const drivers::Record& record, const char* key) {
+    std::map<std::string, std::string> pairs;
+    const auto all = record.all(key);
+    for (std::size_t i = 0; i + 1 < all.size(); i += 2) pairs[all[i]] = all[i + 1];
+    return pairs;
+}
+
+KeptValues load_kept(const KeptValuesFile& file, const char* name) {
+    const auto sealed = read_place(kept_place(file, name));
+    if (!sealed) return {};
+    const auto plain = secrets::decrypt_bytes(kept_key(file), *sealed, kept_context(file, name));
+    if (!plain) return {};
+    const auto record = drivers::Record::parse(plain->reveal(), name);
+    if (!record) return {};
+    KeptValues values{std::nullopt, kept_pairs(*record, "text")};
+    if (record->has("secret")) values.secrets = kept_pairs(*record, "secret");
+    return values;
+}
+
+Result<void> save_kept(const KeptValuesFile& file, const char* name, const KeptValues& values) {
+    const auto folder = open_place({file.directory.task(file.task), "secrets"});
+    if (!folder) return tl::unexpected{folder.error()};
+    struct statfs system{};
+    const bool is_in_memory =
+        ::fstatfs(folder->get(), &system) == 0 && system.f_type == TMPFS_MAGIC;
+    drivers::Record record;
+    if (values.secrets && is_in_memory) add_kept_pairs(record, "secret", *values.secrets);
+    add_kept_pairs(record, "text", values.env_texts);
+    const std::string plain = record.encode();
+    const bool is_empty = !record.has("secret") && !record.has("text");
+    Result<void> saved;
+    if (plain.size() > kept_bytes_max) {
+        saved = fail(Errc::invalid_argument, "they are larger than 256 KiB");
+    } else if (!is_empty) {
+        saved = write_place(kept_place(file, name),
+                            secrets::encrypt_bytes(kept_key(file), plain, kept_context(file, name)),
+                            {.user = ::geteuid(), .group = ::getegid()});
+    }
+    if (is_empty || !saved) (void)::unlinkat(folder->get(), name, 0);
+    return saved;
+}
+
+}  // namespace
+
+KeptValues KeptValuesFile::load() const { return load_kept(*this, last_values_name); }
+
+Result<void> KeptValuesFile::save(const KeptValues& values) const {
+    return save_kept(*this, last_values_name, values);
+}
+
+KeptValuesFile::Variables KeptValuesFile::load_variables() const {
+    KeptValues values = load_kept(*this, variables_name);
+    if (values.secrets) values.env_texts.merge(*values.secrets);
+    return std::move(values.env_texts);
+}
+
+Result<void> KeptValuesFile::save_variables(const Variables& of_templates,
+                                            const Variables& of_secrets) const {
+    return save_kept(*this, variables_name, {of_secrets, of_templates});
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,458 @@
+// See task_templates.hpp.
+#include "agent/client/templates/task_templates.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/client/task_dir/crash_log.hpp"
+#include "agent/client/templates/env_file.hpp"
+#include "agent/log/log.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr Duration file_look_interval = std::chrono::seconds{2};
+constexpr Duration shortest_look_pause = std::chrono::milliseconds{5};
+constexpr Duration longest_look_pause = std::chrono::hours{24};
+// Between two events, and before one that names only answers that are on their way.
+constexpr Duration missing_message_pause = std::chrono::seconds{3};
+constexpr std::size_t missing_names_max = 3;
+// Texts that are followed stay in memory. A task with small ones is never refused.
+constexpr std::size_t held_by_node_max = 256UL << 20U, held_by_any_task = 256UL << 10U;
+
+bool is_answered(const lookups::Gap& gap) { return gap.known.is_answered; }
+
+// The source has said neither that it is gone nor that the task may not read it.
+bool is_outage(const lookups::Gap& gap) {
+    return gap.known.failure && gap.known.failure->code != Errc::permission_denied;
+}
+
+// Failures come first: they need a person.
+std::string missing_text(std::vector<lookups::Gap> gaps) {
+    std::ranges::stable_sort(gaps, {}, [](const lookups::Gap& gap) {
+        return std::tuple<bool, bool, const std::string&>{!gap.known.failure, !is_answered(gap),
+                                                          gap.name};
+    });
+    const auto twice = std::ranges::unique(gaps, {}, &lookups::Gap::name);
+    gaps.erase(twice.begin(), twice.end());
+    std::string text = "Missing: ";
+    for (std::size_t i = 0; i < std::min(gaps.size(), missing_names_max); ++i)
+        text += (i == 0 ? "" : ", ") + gaps[i].name;
+    if (gaps.size() > missing_names_max)
+        text += ", and " + std::to_string(gaps.size() - missing_names_max) + " more";
+    if (const auto& failure = gaps.front().known.failure) text += ": " + failure->message;
+    return text;
+}
+
+tl::unexpected<SetupFailure> refuse_block(const schema::Template& block, const std::string& why,
+                                          bool recoverable) {
+    return tl::unexpected{
+        SetupFailure{"template \"" + block.dest_path() + "\": " + why, recoverable}};
+}
+
+bool may_tell_time(const schema::Template& block) {
+    const std::string& text = block.embedded_tmpl();
+    return !block.source_path().empty() || text.find("timestamp") != std::string::npos ||
+           text.find("sprig_now") != std::string::npos;
+}
+
+void add_to_wish(TemplateWish& wish, const schema::Template& block) {
+    const std::string& mode = block.change_mode();
+    if (mode != "noop") wish.splay = std::max(wish.splay, Duration{block.splay()});
+    if (mode == "signal") wish.signals.insert(block.change_signal());
+    if (mode == "script")
+        wish.scripts.push_back(std::make_shared<schema::ChangeScript>(block.change_script()));
+    if (!mode.empty() && mode != "restart") return;
+    wish.restart = true;
+    wish.rolling = wish.rolling || block.rolling();
+}
+
+}  // namespace
+
+TaskTemplates::TaskTemplates(TemplateTask task, lookups::LookupHub& hub, std::uint64_t number,
+                             std::shared_ptr<LastFilling> last)
+    : task_{std::move(task)},
+      hub_{&hub},
+      number_{number},
+      last_{std::move(last)},
+      next_message_{Clock::now() + missing_message_pause} {
+    task_.view.is_cancelled = [this] { return has_ended_.load(); };
+    for (schema::Template& block : std::exchange(task_.templates, {})) {
+        Part& part = parts_.emplace_back(Part{std::move(block)});
+        part.file_changes = GatheredChanges{wait_of(part.block, task_.view.rules)};
+        part.data_changes = GatheredChanges{data_wait_of(part.block, task_.view.rules)};
+    }
+}
+
+// The secrets hold their lookups as the part after the last.
+TaskTemplates::~TaskTemplates() {
+    for (std::size_t i = 0; i <= parts_.size(); ++i) hub_->keep_only({number_, i}, {});
+}
+
+bool TaskTemplates::follows_anything() const {
+    return !secrets_ || !std::ranges::all_of(parts_, &Part::is_retired);
+}
+
+KeptValuesFile TaskTemplates::kept_file() const {
+    return {task_.view.directory, task_.view.task, task_.node_secret};
+}
+
+void TaskTemplates::load_kept_values() {
+    if (last_->saved) return;
+    last_->saved = kept_file().load();
+    last_->secrets = last_->saved->secrets;
+    last_->texts = last_->saved->env_texts;
+}
+
+void TaskTemplates::save_kept_values() {
+    KeptValues values;
+    if (last_->secrets && !last_->secrets->empty()) values.secrets = last_->secrets;
+    for (const Part& part : parts_) {
+        const auto text = last_->texts.find(part.block.dest_path());
+        if (part.block.envvars() && text != last_->texts.end()) values.env_texts.insert(*text);
+    }
+    if (values == last_->saved) return;
+    if (const auto saved = kept_file().save(values); !saved) {
+        log(LogLevel::warn, "client.template",
+            task_.key.task +
+                ": its secrets and variables are not kept for a restart of the agent: " +
+                saved.error().message);
+    }
+    last_->saved = std::move(values);
+}
+
+Result<void> TaskTemplates::hold_text(std::size_t index, std::size_t bytes) {
+    std::size_t& size = last_->sizes[index];
+    const std::size_t held = last_->held - size + bytes;
+    if (bytes > size && held > held_by_any_task &&
+        *last_->held_by_node + (bytes - size) > held_by_node_max) {
+        return fail(Errc::overloaded,
+                    "the texts of the templates that this node keeps up to date come to more than "
+                    "256 MiB; make them shorter, or run fewer of them on one node");
+    }
+    *last_->held_by_node += bytes;
+    *last_->held_by_node -= std::exchange(size, bytes);
+    last_->held = held;
+    return {};
+}
+
+// After a restart of the agent only the file has it. The task may have edited that, so it never
+// stands in for variables.
+std::optional<std::string> TaskTemplates::last_text(const Part& part) const {
+    const auto before = last_->texts.find(part.block.dest_path());
+    if (before != last_->texts.end()) return before->second;
+    if (part.block.envvars()) return std::nullopt;
+    auto there = find_filled_in(part.block, task_.view);
+    return there ? std::optional{std::move(there->text)} : std::nullopt;
+}
+
+// A rendering that breaks off may not have come to lookups that the next whole one needs again.
+TaskTemplates::Rendering TaskTemplates::render(std::size_t index, WallTime at) {
+    const WorkingOn working{task_.key.allocation, WorkingOn::Memory::large};
+    Part& part = parts_[index];
+    lookups::Asking asking{*hub_, {number_, index}};
+    Rendering rendering{fill_in(part.block, task_.view, at, asking), {}};
+    rendering.gaps = asking.gaps();
+    std::set<std::string> keys = asking.keys();
+    if (rendering.filled && rendering.gaps.empty()) {
+        part.keys = keys;
+    } else {
+        keys.insert(part.keys.begin(), part.keys.end());
+    }
+    hub_->keep_only({number_, index}, keys);
+    part.has_lookups = !keys.empty();
+    part.awaits_answers = !std::ranges::all_of(rendering.gaps, is_answered);
+    if (!rendering.filled || !rendering.gaps.empty()) return rendering;
+    const bool stays = part.has_lookups || !rendering.filled->files.empty() ||
+                       part.block.envvars() || part.block.once();
+    if (auto held = hold_text(index, stays ? rendering.filled->text.size() : 0); !held)
+        rendering.filled = tl::unexpected{held.error()};
+    return rendering;
+}
+
+void TaskTemplates::retire_if_constant(std::size_t index) {
+    Part& part = parts_[index];
+    part.is_retired = part.block.once() || (!part.has_lookups && part.last.files.empty());
+    if (part.is_retired) hub_->keep_only({number_, index}, {});
+    if (part.is_retired && !part.block.envvars()) std::string{}.swap(part.last.text);
+}
+
+// ---- before the start
+
+TaskTemplates::Progress TaskTemplates::fill(const News& news,
+                                            const std::function<void(std::string)>& tell) {
+    const std::lock_guard lock{last_->mutex};
+    if (has_ended_) return {};
+    load_kept_values();
+    Progress progress = fill_all(news, tell);
+    if (has_ended_) return {};  // a cancelled rendering is no failure of the task
+    save_kept_values();
+    return progress;
+}
+
+TaskTemplates::Progress TaskTemplates::fill_all(const News& news,
+                                                const std::function<void(std::string)>& tell) {
+    has_begun_ = true;
+    Gaps gaps;
+    Step done = find_secrets(gaps);
+    for (std::size_t i = 0; done && secrets_ && !has_ended_ && i < parts_.size(); ++i) {
+        const Part& part = parts_[i];
+        if (part.is_retired || (part.is_filled && !news.contains(i))) continue;
+        const bool one_waits = !gaps.empty();
+        done = fill_part(i, gaps);
+        // It may read the file of the template that waits.
+        if (!done && one_waits && done.error().recoverable) done = {};
+    }
+    if (has_ended_) return {};
+    if (!done) return {FilledOrNot{tl::unexpected{done.error()}}};
+    if (!gaps.empty()) return wait_for(gaps, tell);
+    if (!bridged_.empty()) tell(missing_text(bridged_) + "; the task restarts with what it had");
+    return {filled_task()};
+}
+
+TaskTemplates::Progress TaskTemplates::wait_for(const Gaps& gaps,
+                                                const std::function<void(std::string)>& tell) {
+    const auto hopeless =
+        std::ranges::find_if(gaps, [](const auto& gap) { return gap.known.is_hopeless; });
+    if (hopeless != gaps.end()) {
+        return {FilledOrNot{tl::unexpected{SetupFailure{
+            "Template failed: " + hopeless->name + ": " + hopeless->known.failure->message,
+            true}}}};
+    }
+    const std::string message = missing_text(gaps);
+    if (message == message_) return {};
+    const bool is_first_finding = message_.empty() && std::ranges::all_of(gaps, is_answered);
+    if (!is_first_finding && Clock::now() < next_message_) return {.again = next_message_};
+    next_message_ = Clock::now() + missing_message_pause;
+    tell(message_ = message);
+    return {};
+}
+
+TaskTemplates::Step TaskTemplates::find_secrets(Gaps& gaps) {
+    if (secrets_) return {};
+    const lookups::Holder holder{number_, parts_.size()};
+    lookups::Asking asking{*hub_, holder};
+    auto values = read_secrets(task_.secrets, task_.view.sources, asking);
+    if (!values) return tl::unexpected{SetupFailure{values.error().message, false}};
+    if (!asking.gaps().empty()) {
+        const auto is_withdrawn = [](const auto& gap) {
+            return is_answered(gap) && !is_outage(gap);
+        };
+        if (std::ranges::any_of(asking.gaps(), is_withdrawn)) last_->secrets.reset();
+        const bool is_bridged =
+            task_.keeps && last_->secrets && std::ranges::all_of(asking.gaps(), is_outage);
+        Gaps& noted = is_bridged ? bridged_ : gaps;
+        noted.insert(noted.end(), asking.gaps().begin(), asking.gaps().end());
+        if (!is_bridged) return {};
+        values = *last_->secrets;
+    }
+    if (const auto known = check_secret_names(task_.origin, *values); !known)
+        return tl::unexpected{SetupFailure{known.error().message, true}};
+    auto variables = variables_with_secrets(task_.view.environment, task_.origin, *values);
+    if (!variables) return tl::unexpected{SetupFailure{variables.error().message, false}};
+    hub_->keep_only(holder, {});
+    last_->secrets = secrets_ = std::move(*values);
+    secret_variables_ = std::move(*variables);
+    for (const auto& [name, value] : secret_variables_) task_.view.environment[name] = value;
+    task_.view.has_secrets = !secret_variables_.empty();
+    task_.view.unknown_variables.clear();
+    return {};
+}
+
+// A template with `once` stays as it is for all restarts that keep templates.
+bool TaskTemplates::keep_once(Part& part) {
+    if (!task_.keeps || !part.block.once()) return false;
+    const auto there = find_filled_in(part.block, task_.view);
+    const auto before = last_->texts.find(part.block.dest_path());
+    if (!there || (part.block.envvars() && before == last_->texts.end())) return false;
+    if (part.block.envvars()) part.last.text = before->second;
+    return part.is_filled = part.is_retired = true;
+}
+
+TaskTemplates::Step TaskTemplates::fill_part(std::size_t index, Gaps& gaps) {
+    Part& part = parts_[index];
+    if (keep_once(part)) return {};
+    part.is_filled = false;
+    auto [filled, own_gaps] = render(index, io::wall_now());
+    if (!own_gaps.empty()) {
+        // A running task would keep its file too.
+        auto before = task_.keeps && !part.awaits_answers ? last_text(part) : std::nullopt;
+        const bool is_bridged = before.has_value();
+        Gaps& noted = is_bridged ? bridged_ : gaps;
+        noted.insert(noted.end(), own_gaps.begin(), own_gaps.end());
+        if (!is_bridged) return {};
+        filled = RenderedTemplate{std::move(*before), {}, io::wall_now()};
+    }
+    // A file that is not there yet may come, as from a task that prepares it.
+    if (!filled) {
+        return refuse_block(part.block, filled.error().message,
+                            filled.error().code != Errc::unsupported);
+    }
+    if (auto placed = place_first(part, std::move(*filled)); !placed) return placed;
+    part.is_filled = true;
+    retire_if_constant(index);
+    return {};
+}
+
+// The task may have edited the file. One that follows something is kept up to date, and so is one
+// of variables: they reach the driver's config, which no task may choose. One with a token
+// would keep a token that has ended.
+TaskTemplates::Step TaskTemplates::place_first(Part& part, RenderedTemplate filled) {
+    const bool keeps = task_.keeps && filled.files.empty() && !part.has_lookups &&
+                       !part.block.envvars() && !filled.has_token;
+    if (auto there = keeps ? find_filled_in(part.block, task_.view) : fail(Errc::not_found, "")) {
+        part.last = std::move(*there);
+        return {};
+    }
+    if (const auto put = put_in_place(part.block, task_.view, filled); !put) {
+        return refuse_block(part.block, put.error().message,
+                            put.error().code != Errc::invalid_argument);
+    }
+    if (part.has_lookups || part.block.once()) last_->texts[part.block.dest_path()] = filled.text;
+    part.last = std::move(filled);
+    part.was_written = true;
+    return {};
+}
+
+FilledOrNot TaskTemplates::filled_task() const {
+    FilledTask filled{secret_variables_, *secrets_, {}};
+    for (const Part& part : parts_) {
+        const schema::ChangeScript& script = part.block.change_script();
+        if (part.was_written && script.run_on_first_render())
+            filled.scripts.push_back(std::make_shared<schema::ChangeScript>(script));
+        if (!part.block.envvars()) continue;
+        auto variables = parse_env(part.last.text);
+        if (!variables) return refuse_block(part.block, variables.error().message, true);
+        for (auto& [name, value] : *variables) filled.variables[name] = std::move(value);
+    }
+    return filled;
+}
+
+// ---- while the task runs
+
+TaskTemplates::Progress TaskTemplates::follow(const News& news) {
+    const std::lock_guard lock{last_->mutex};
+    if (has_ended_) return {};
+    load_kept_values();
+    Progress progress;
+    const bool looks_for_secrets = !secrets_ && (!has_begun_ || news.contains(parts_.size()));
+    if (looks_for_secrets && find_secrets_again()) {
+        has_begun_ = true;
+        for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) find_again(i);
+    }
+    if (!has_begun_) return {};
+    for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) {
+        Part& part = parts_[i];
+        if (!part.is_retired && is_due(part, news.contains(i)) && fill_again(i))
+            add_to_wish(progress.wish, part.block);
+    }
+    if (has_ended_) return {};
+    save_kept_values();
+    progress.again = next_look();
+    return progress;
+}
+
+// Templates see the secrets in the environment, so they say the same only with them. Without them
+// the other templates are followed. Returns whether the templates have to be found again.
+bool TaskTemplates::find_secrets_again() {
+    if (task_.origin.secrets_in_env.empty()) {
+        secrets_.emplace();
+        return true;
+    }
+    Gaps gaps;
+    const Step found = find_secrets(gaps);
+    if (secrets_) return true;
+    if (has_begun_ || !std::ranges::all_of(gaps, is_answered)) return false;
+    log(LogLevel::warn, "client.template",
+        task_.key.task + ": templates that use its secrets stay as they are: " +
+            (found ? missing_text(gaps) : found.error().reason));
+    for (const auto& [variable, names] : task_.origin.secrets_in_env)
+        task_.view.unknown_variables.insert(variable);
+    return true;
+}
+
+// What the task was started with, or was told of last, is what stands there. Where the template
+// would be another text now, it counts as changed.
+void TaskTemplates::find_again(std::size_t index) {
+    Part& part = parts_[index];
+    part.is_retired = part.block.once();
+    if (part.is_retired) return;
+    part.last =
+        find_filled_in(part.block, task_.view).value_or(RenderedTemplate{{}, {}, io::wall_now()});
+    auto [filled, gaps] = render(index, part.last.at);
+    if (filled && gaps.empty()) {
+        part.last.files = std::move(filled->files);
+        if (filled->text != part.last.text) {
+            for (auto& [path, trace] : part.last.files) trace.clear();
+            ++part.news;
+        } else if (part.has_lookups) {
+            last_->texts[part.block.dest_path()] = part.last.text;
+        }
+    }
+    retire_if_constant(index);
+    if (!part.has_lookups) part.news_rendered = part.news;
+}
+
+bool TaskTemplates::is_due(Part& part, bool has_news) {
+    const auto now = Clock::now();
+    if (has_news) ++part.news;
+    GatheredChanges::Traces files;
+    for (const auto& [path, trace] : part.last.files) files[path] = trace_of(path);
+    const bool files_settled = part.file_changes.settled(part.last.files, files, now);
+    const bool data_settled = part.data_changes.settled({{"", std::to_string(part.news_rendered)}},
+                                                        {{"", std::to_string(part.news)}}, now);
+    // The change that led to new lookups has had its wait.
+    return files_settled || data_settled || (has_news && part.awaits_answers);
+}
+
+// Whether the text is another now. The passing of time alone is no change.
+bool TaskTemplates::fill_again(std::size_t index) {
+    Part& part = parts_[index];
+    part.news_rendered = part.news;
+    (void)part.data_changes.settled({}, {}, Clock::now());
+    for (auto& [path, trace] : part.last.files) trace = trace_of(path);
+    const bool tells_time = may_tell_time(part.block);
+    Rendering rendering = render(index, tells_time ? part.last.at : io::wall_now());
+    const auto is_another = [&] {
+        return rendering.gaps.empty() && rendering.filled &&
+               rendering.filled->text != part.last.text;
+    };
+    if (tells_time && is_another()) rendering = render(index, io::wall_now());
+    const auto warn = [&](const std::string& why) {
+        log(LogLevel::warn, "client.template",
+            task_.key.task + ": template \"" + part.block.dest_path() + "\": " + why +
+                "; the file stays as it is until this is mended");
+        return false;
+    };
+    if (part.awaits_answers || has_ended_) return false;
+    if (!rendering.gaps.empty()) return warn(missing_text(rendering.gaps));
+    if (!rendering.filled) return warn(rendering.filled.error().message);
+    const bool changed = is_another();
+    if (changed) {
+        const auto put = put_in_place(part.block, task_.view, *rendering.filled);
+        if (!put) return warn(put.error().message);
+    }
+    part.last = std::move(*rendering.filled);
+    if (part.has_lookups) last_->texts[part.block.dest_path()] = part.last.text;
+    return changed;
+}
+
+// Only templates that read files are looked at without news.
+std::optional<TaskTemplates::Clock::time_point> TaskTemplates::next_look() const {
+    const auto now = Clock::now();
+    std::optional<Duration> shortest;
+    const auto consider = [&](std::optional<Duration> pause) {
+        if (pause) shortest = std::min(*pause, shortest.value_or(longest_look_pause));
+    };
+    for (const Part& part : parts_) {
+        if (part.is_retired) continue;
+        if (!part.last.files.empty()) consider(file_look_interval);
+        consider(part.file_changes.left(now));
+        consider(part.data_changes.left(now));
+    }
+    if (!shortest) return std::nullopt;
+    return now + std::max(*shortest, shortest_look_pause);
+}
+
+}  // namespace drover::agent

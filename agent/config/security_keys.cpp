@@ -1,0 +1,135 @@
+// The keys of a configuration file that fill a Protection. See protection.hpp.
+#include <algorithm>
+#include <initializer_list>
+
+#include "agent/config/config_block.hpp"
+#include "agent/config/security.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr std::int64_t count_max = 1'000'000'000;
+
+void read_word(ConfigBlock& block, std::string_view key, std::string& target,
+               std::initializer_list<std::string_view> words) {
+    block.read(key, target);
+    if (std::ranges::find(words, target) != words.end()) return;
+    std::string known;
+    for (const std::string_view word : words) known.append(known.empty() ? "" : ", ").append(word);
+    block.refuse(key, "is \"" + target + "\"; write one of: " + known);
+}
+
+void read_time(ConfigBlock& block, std::string_view key, Duration& target) {
+    block.read(key, target);
+    if (target < Duration::zero()) block.refuse(key, "must not be negative");
+}
+
+void read_acl(ConfigBlock& block, acl::Config& acl, std::vector<std::string>& idle) {
+    block.read("enabled", acl.enabled);
+    read_time(block, "token_min_expiration_ttl", acl.token_lifetime.shortest);
+    read_time(block, "token_max_expiration_ttl", acl.token_lifetime.longest);
+    // No agent keeps a token or a policy, and there is one region.
+    block.accept({"token_ttl", "policy_ttl", "role_ttl", "replication_token"}, idle);
+    block.finish();
+}
+
+void read_tls(ConfigBlock& block, TlsBlock& tls) {
+    block.read("http", tls.http);
+    block.read("rpc", tls.rpc);
+    block.read("ca_file", tls.ca_file);
+    block.read("cert_file", tls.cert_file);
+    block.read("key_file", tls.key_file);
+    block.read("verify_https_client", tls.verify_https_client);
+    block.read("verify_server_hostname", tls.verify_server_hostname);
+    block.read("rpc_upgrade_mode", tls.rpc_upgrade_mode);
+    block.read("tls_cipher_suites", tls.cipher_suites);
+    block.read("tls_min_version", tls.min_version);
+    block.read("tls_prefer_server_cipher_suites", tls.prefer_server_cipher_suites);
+    block.finish();
+}
+
+void read_limits(ConfigBlock& block, LimitsBlock& limits) {
+    read_time(block, "https_handshake_timeout", limits.https_handshake_timeout);
+    read_time(block, "rpc_handshake_timeout", limits.rpc_handshake_timeout);
+    block.read_number("http_max_conns_per_client", limits.http_max_conns_per_client, 0, count_max);
+    block.read_number("rpc_max_conns_per_client", limits.rpc_max_conns_per_client, 0, count_max);
+    block.finish();
+}
+
+void read_keyrings(ConfigBlock& root, KeyringBlock& keyring, std::vector<std::string>& idle) {
+    for (auto& [provider, block] : root.labelled("keyring")) {
+        if (provider != "aead") {
+            root.refuse("keyring", "names the provider \"" + provider +
+                                       "\", which this release does not have, so it would protect "
+                                       "nothing; write keyring \"aead\" with a key_file");
+        }
+        block.read("key_file", keyring.key_file);
+        block.accept({"name", "active"}, idle);
+        block.finish();
+    }
+}
+
+void read_sink(ConfigBlock& block, AuditBlock& audit) {
+    std::string type = "file";
+    std::string format = "json";
+    read_word(block, "type", type, {"file"});
+    read_word(block, "format", format, {"json"});
+    read_word(block, "delivery_guarantee", audit.delivery_guarantee, {"enforced", "best-effort"});
+    block.read("path", audit.path);
+    block.read("mode", audit.mode);
+    read_time(block, "rotate_duration", audit.rotate_duration);
+    block.read_number("rotate_bytes", audit.rotate_bytes, 0, INT64_MAX);
+    block.read_number("rotate_max_files", audit.rotate_max_files, 0, count_max);
+    block.finish();
+}
+
+void read_audit(ConfigBlock& block, AuditBlock& audit) {
+    block.read("enabled", audit.enabled);
+    auto sinks = block.labelled("sink");
+    if (sinks.size() > 1) block.refuse("sink", "is there more than once; keep one");
+    for (auto& [name, sink] : sinks) read_sink(sink, audit);
+    for (auto& [name, one] : block.labelled("filter")) {
+        std::string type = "HTTPEvent";
+        read_word(one, "type", type, {"HTTPEvent"});
+        AuditBlock::Filter& filter = audit.filters.emplace_back();
+        one.read("endpoints", filter.endpoints);
+        one.read("stages", filter.stages);
+        one.read("operations", filter.operations);
+        one.finish();
+    }
+    block.finish();
+}
+
+}  // namespace
+
+void read_protection(ConfigBlock& root, Protection& protection, std::vector<std::string>& idle) {
+    if (auto block = root.block("acl")) read_acl(*block, protection.acl, idle);
+    if (auto block = root.block("tls")) read_tls(*block, protection.tls);
+    if (auto block = root.block("limits")) read_limits(*block, protection.limits);
+    if (auto block = root.block("audit")) read_audit(*block, protection.audit);
+    read_keyrings(root, protection.keyring, idle);
+}
+
+void read_server_protection(ConfigBlock& server, Protection& protection) {
+    server.read("encrypt", protection.gossip_key);
+    read_time(server, "acl_token_gc_threshold", protection.acl.expired_token_age);
+    read_time(server, "root_key_gc_interval", protection.keyring.gc_interval);
+    read_time(server, "root_key_gc_threshold", protection.keyring.gc_threshold);
+    read_time(server, "root_key_rotation_threshold", protection.keyring.rotation_threshold);
+    IdentityBlock& identity = protection.identity;
+    server.read("oidc_issuer", identity.oidc_issuer);
+    if (auto block = server.block("client_introduction")) {
+        read_word(*block, "enforcement", identity.introduction_enforcement,
+                  {"none", "warn", "strict"});
+        read_time(*block, "default_identity_ttl", identity.introduction_ttl);
+        read_time(*block, "max_identity_ttl", identity.introduction_ttl_max);
+        block->finish();
+    }
+    protection.acl.requires_introduction = identity.introduction_enforcement == "strict";
+}
+
+void read_client_protection(ConfigBlock& client, Protection& protection) {
+    client.read("intro_token", protection.identity.introduction_token);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,131 @@
+// See file_rules_keys.hpp.
+#include "agent/config/task_files_keys.hpp"
+
+#include <array>
+#include <utility>
+
+namespace drover::agent {
+namespace {
+
+void read_wait(ConfigBlock& block, Duration& min, Duration& max) {
+    block.read("min", min);
+    block.read("max", max);
+    if (min < Duration{}) block.refuse("min", "must not be negative");
+    if (max < Duration{}) block.refuse("max", "must not be negative");
+    if (max > Duration{} && min > max) block.refuse("min", "must not be more than max");
+    block.finish();
+}
+
+void read_retry(ConfigBlock& parent, std::string_view key, TemplateRetry& retry) {
+    auto block = parent.block(key);
+    if (!block) return;
+    block->read_number("attempts", retry.attempts, 0, 1'000'000'000);
+    block->read("backoff", retry.backoff);
+    block->read("max_backoff", retry.max_backoff);
+    if (retry.backoff < Duration{}) block->refuse("backoff", "must not be negative");
+    if (retry.max_backoff < Duration{}) block->refuse("max_backoff", "must not be negative");
+    if (retry.max_backoff > Duration{} && retry.backoff > retry.max_backoff)
+        block->refuse("backoff", "must not be more than max_backoff");
+    block->finish();
+}
+
+void read_lookup_rules(ConfigBlock& block, TemplateRules& rules) {
+    block.read("block_query_wait", rules.block_query_wait);
+    if (rules.block_query_wait < Duration{})
+        block.refuse("block_query_wait", "must not be negative");
+    if (rules.block_query_wait == Duration{})
+        rules.block_query_wait = TemplateRules{}.block_query_wait;
+    (void)block.has("max_stale");  // it applies to Consul alone, so read_clusters() reads it
+    read_retry(block, "nomad_retry", rules.nomad_retry);
+    read_retry(block, "consul_retry", rules.consul_retry);
+    read_retry(block, "vault_retry", rules.vault_retry);
+}
+
+void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::string>& idle) {
+    std::vector<std::string> denied;
+    block.read("function_blacklist", denied);
+    block.read("function_denylist", denied);
+    if (!denied.empty()) rules.denied = std::move(denied);
+    block.read("disable_file_sandbox", rules.reads_anywhere);
+    if (auto wait = block.block("wait")) {
+        read_wait(*wait, rules.wait.min, rules.wait.max);
+        rules.is_wait_told = true;
+    }
+    if (auto bounds = block.block("wait_bounds"))
+        read_wait(*bounds, rules.wait_min_least, rules.wait_max_most);
+    read_lookup_rules(block, rules);
+    block.accept({"vault_default_lease_duration"}, idle);
+    block.finish();
+}
+
+// "100GB", "512MiB" or a plain number of bytes; 0 where it is none of them.
+std::int64_t bytes_in(const std::string& text) {
+    constexpr std::array<std::pair<std::string_view, std::int64_t>, 10> units{{
+        {"KiB", 1LL << 10U},
+        {"MiB", 1LL << 20U},
+        {"GiB", 1LL << 30U},
+        {"TiB", 1LL << 40U},
+        {"KB", 1'000},
+        {"MB", 1'000'000},
+        {"GB", 1'000'000'000},
+        {"TB", 1'000'000'000'000},
+        {"B", 1},
+        {"", 1},
+    }};
+    const std::size_t end = std::min(text.find_first_not_of("0123456789"), text.size());
+    if (end == 0 || end > 12) return 0;
+    const std::size_t unit = std::min(text.find_first_not_of(' ', end), text.size());
+    for (const auto& [name, factor] : units) {
+        std::int64_t bytes = 0;
+        if (text.substr(unit) == name &&
+            !__builtin_mul_overflow(std::stoll(text.substr(0, end)), factor, &bytes))
+            return bytes;
+    }
+    return 0;
+}
+
+void read_size(ConfigBlock& block, std::string_view key, std::int64_t& target) {
+    std::string text = std::to_string(target / 1'000'000'000) + "GB";
+    block.read(key, text);
+    target = bytes_in(text);
+    if (target <= 0) block.refuse(key, "\"" + text + "\" is no size; write it like 100GB");
+}
+
+void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::string>& idle) {
+    block.read("http_read_timeout", rules.http_timeout);
+    block.read("git_timeout", rules.git_timeout);
+    block.read("s3_timeout", rules.s3_timeout);
+    read_size(block, "http_max_size", rules.download_bytes_max);
+    read_size(block, "decompression_size_limit", rules.unpacked_bytes_max);
+    block.read_number("decompression_file_count_limit", rules.unpacked_files_max, 1, 1'000'000'000);
+    std::string names;
+    block.read("set_environment_variables", names);
+    for (std::string_view rest = names; !rest.empty();) {
+        const std::size_t end = std::min(rest.find(','), rest.size());
+        if (end > 0) rules.environment.emplace_back(rest.substr(0, end));
+        rest.remove_prefix(std::min(end + 1, rest.size()));
+    }
+    block.accept({"gcs_timeout", "hg_timeout", "disable_artifact_inspection",
+                  "disable_filesystem_isolation", "filesystem_isolation_extra_paths"},
+                 idle);
+    block.finish();
+}
+
+}  // namespace
+
+void read_file_rules(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle) {
+    if (auto templates = block.block("template"))
+        read_templates(*templates, client.templates, idle);
+    if (auto artifacts = block.block("artifact"))
+        read_artifacts(*artifacts, client.artifacts, idle);
+    for (auto& [name, volume] : block.labelled("host_volume")) {
+        HostVolume& one = client.host_volumes[name];
+        volume.read("path", one.path);
+        volume.read("read_only", one.read_only);
+        if (!one.path.starts_with('/'))
+            volume.refuse("path", "must be the absolute path of a folder or file");
+        volume.finish();
+    }
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,105 @@
+// See cipher.hpp.
+#include "agent/crypto/cipher.hpp"
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/rand.h>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+
+#include "engine/base/ensure.hpp"
+
+namespace drover::agent::secrets {
+namespace {
+
+constexpr std::size_t gcm_nonce_size = 12;
+constexpr std::size_t gcm_tag_size = 16;
+
+using GcmContext = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
+
+const unsigned char* octets_of(std::string_view text) {
+    return reinterpret_cast<const unsigned char*>(text.data());
+}
+
+// It has worked through all of `input`; only the tag is left.
+GcmContext run_gcm(bool encrypts, const SecretBytes& key, std::string_view nonce,
+                   std::string_view context, std::string_view input, unsigned char* output) {
+    GcmContext gcm{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
+    int size = 0;
+    ENSURE(gcm != nullptr && key.reveal().size() == cipher_key_size);
+    ENSURE(EVP_CipherInit_ex(gcm.get(), EVP_aes_256_gcm(), nullptr, octets_of(key.reveal()),
+                             octets_of(nonce), encrypts ? 1 : 0) == 1);
+    ENSURE(EVP_CipherUpdate(gcm.get(), nullptr, &size, octets_of(context),
+                            static_cast<int>(context.size())) == 1);
+    ENSURE(input.empty() || EVP_CipherUpdate(gcm.get(), output, &size, octets_of(input),
+                                             static_cast<int>(input.size())) == 1);
+    return gcm;
+}
+
+bool finish_gcm(const GcmContext& gcm) {
+    std::array<unsigned char, gcm_tag_size> unused{};
+    int size = 0;
+    return EVP_CipherFinal_ex(gcm.get(), unused.data(), &size) == 1;
+}
+
+}  // namespace
+
+SecretBytes SecretBytes::copy_of(std::string_view source) {
+    SecretBytes copy{source.size()};
+    std::copy_n(octets_of(source), source.size(), copy.data());
+    return copy;
+}
+
+SecretBytes SecretBytes::take(std::string& source) {
+    SecretBytes taken = copy_of(source);
+    OPENSSL_cleanse(source.data(), source.size());
+    return taken;
+}
+
+SecretBytes SecretBytes::random(std::size_t size) {
+    SecretBytes made{size};
+    ENSURE(RAND_priv_bytes(made.data(), static_cast<int>(size)) == 1);
+    return made;
+}
+
+SecretBytes::~SecretBytes() {
+    if (!bytes_.empty()) OPENSSL_cleanse(bytes_.data(), bytes_.size());
+}
+
+Uuid random_id() {
+    Uuid id;
+    ENSURE(RAND_bytes(id.bytes.data(), static_cast<int>(id.bytes.size())) == 1);
+    return id;
+}
+
+std::string encrypt_bytes(const SecretBytes& key, std::string_view plain,
+                          std::string_view context) {
+    std::string whole(gcm_nonce_size + plain.size() + gcm_tag_size, '\0');
+    auto* const out = reinterpret_cast<unsigned char*>(whole.data());
+    ENSURE(RAND_bytes(out, static_cast<int>(gcm_nonce_size)) == 1);
+    const GcmContext gcm =
+        run_gcm(true, key, {whole.data(), gcm_nonce_size}, context, plain, out + gcm_nonce_size);
+    ENSURE(finish_gcm(gcm));
+    ENSURE(EVP_CIPHER_CTX_ctrl(gcm.get(), EVP_CTRL_GCM_GET_TAG, static_cast<int>(gcm_tag_size),
+                               out + gcm_nonce_size + plain.size()) == 1);
+    return whole;
+}
+
+Result<SecretBytes> decrypt_bytes(const SecretBytes& key, std::string_view encrypted,
+                                  std::string_view context) {
+    if (encrypted.size() < gcm_nonce_size + gcm_tag_size)
+        return fail(Errc::corrupt, "the encrypted bytes are cut short");
+    const std::size_t size = encrypted.size() - gcm_nonce_size - gcm_tag_size;
+    SecretBytes plain{size};
+    const GcmContext gcm = run_gcm(false, key, encrypted.substr(0, gcm_nonce_size), context,
+                                   encrypted.substr(gcm_nonce_size, size), plain.data());
+    std::string tag{encrypted.substr(gcm_nonce_size + size)};
+    ENSURE(EVP_CIPHER_CTX_ctrl(gcm.get(), EVP_CTRL_GCM_SET_TAG, static_cast<int>(gcm_tag_size),
+                               tag.data()) == 1);
+    if (!finish_gcm(gcm)) return fail(Errc::corrupt, "the key does not fit the encrypted bytes");
+    return plain;
+}
+
+}  // namespace drover::agent::secrets

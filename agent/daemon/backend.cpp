@@ -1,0 +1,284 @@
+// The client of this agent, the HTTP API, and what both ask.
+#include <utility>
+
+#include "agent/api/http/audit_log.hpp"
+#include "agent/api/json/checks.hpp"
+#include "agent/api/json/members.hpp"
+#include "agent/api/json/stats.hpp"
+#include "agent/client/identity/node_identity.hpp"
+#include "agent/daemon/agent_impl.hpp"
+#include "agent/log/log.hpp"
+#include "agent/streams/authorizer.hpp"
+#include "agent/streams/file_streams.hpp"
+#include "agent/streams/node_request.hpp"
+#include "agent/streams/remote_exec.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/schema/server.pb.h"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr std::size_t measurement_bytes = 1024;
+constexpr const char* follows_servers_text =
+    "the servers have access control, so this agent checks tokens too. Set acl.enabled = true "
+    "here: "
+    "without it the agent checks none after a start until a server has answered";
+constexpr Duration ask_timeout = std::chrono::minutes{11};
+
+server::ResponsePtr failed_response(Errc code, std::string message) {
+    auto response = std::make_shared<schema::Response>();
+    response->mutable_failure()->set_code(static_cast<std::uint32_t>(code));
+    response->mutable_failure()->set_message(std::move(message));
+    return response;
+}
+
+Result<std::shared_ptr<AuditLog>> audit_log_for(const Config& config) {
+    if (!config.protection.audit.enabled) return std::shared_ptr<AuditLog>{};
+    return AuditLog::open(config.protection.audit, config.data_dir,
+                          [](const std::string& text) { log(LogLevel::warn, "audit", text); });
+}
+
+// The addresses of the servers are public, and the rest of the Raft configuration is not.
+void answer_peers_calls(Reception& reception) {
+    reception.on_call(peers_call, [&reception](const server::RequestPtr& call, auto reply) {
+        schema::Request question;
+        question.set_request_id(call->request_id());
+        question.mutable_query()->mutable_raft_configuration();
+        reception.ask_as_server(std::move(question), [reply](const server::ResponsePtr& response) {
+            const schema::Failure& failure = response->failure();
+            if (response->has_failure())
+                return reply(fail(static_cast<Errc>(failure.code()), failure.message()));
+            std::string lines;
+            for (const auto& peer : response->raft_configuration().servers())
+                lines += peer.address() + "\n";
+            reply(std::move(lines));
+        });
+    });
+}
+
+}  // namespace
+
+// This step also prepares what the API needs of its backend, on an agent without a client too.
+Result<void> Agent::Impl::start_client() {
+    auto audit = audit_log_for(config_);
+    if (!audit) return tl::unexpected{audit.error()};
+    audit_log_ = std::move(*audit);
+    if (server) answer_peers_calls(server->reception());
+    if (!config_.client.enabled) return {};
+    if (config_.client.drain_on_shutdown && !config_.leave_on_terminate &&
+        !config_.leave_on_interrupt) {
+        log(LogLevel::warn, "agent",
+            "client.drain_on_shutdown has no effect; set leave_on_terminate or leave_on_interrupt");
+    }
+    ClientHost::AskServer ask_server;
+    if (server) {
+        ask_server = [this](const client::RequestPtr& request, Duration,
+                            const ClientHost::Reply& reply) {
+            const Asked asked = server->ask(
+                request, [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
+            return [this, asked] { abandon(asked); };
+        };
+    } else {
+        // Only servers with access control name the caller in their answers.
+        const auto follow_servers = [this](const schema::Response& response) {
+            const bool is_named = !response.caller().empty();
+            if (config_.protection.acl.enabled || (!is_named && response.has_failure())) return;
+            if (servers_check_access_.exchange(is_named) == is_named) return;
+            logs->access().set_enabled(is_named);
+            if (is_named) log(LogLevel::warn, "client", follows_servers_text);
+        };
+        ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
+                                            const ClientHost::Reply& reply) {
+            const Asked asked = link->ask(
+                request, timeout,
+                [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
+                    if (response) follow_servers(*response);
+                    reply(std::move(response), std::move(reason));
+                });
+            return [this, asked] { abandon(asked); };
+        };
+    }
+    auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
+        return transport->open_stream(
+            way_to(node), opening_for_data(node, allocation, node_credential(config_, node_id)),
+            std::move(handlers));
+    };
+    auto started = ClientHost::start(config_, addressing().http.advertised, std::move(ask_server),
+                                     std::move(open_data));
+    if (!started) return tl::unexpected{started.error()};
+    client = std::move(*started);
+    return {};
+}
+
+Backend::Asked Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
+    if (server) return server->ask(std::move(request), std::move(on_response));
+    return link->ask(std::move(request), ask_timeout,
+                     [on_response = std::move(on_response)](
+                         server::ResponsePtr response, const std::string& reason, bool never_sent) {
+                         if (response) {
+                             on_response(std::move(response));
+                         } else {
+                             on_response(failed_response(
+                                 never_sent ? Errc::internal : Errc::unknown_outcome, reason));
+                         }
+                     });
+}
+
+void Agent::Impl::abandon(Asked asked) {
+    if (server) {
+        server->abandon(asked);
+    } else {
+        link->abandon(asked);
+    }
+}
+
+Uuid Agent::Impl::mint() {
+    const std::lock_guard lock{prng_mutex};
+    return Uuid::mint(io::wall_now(), prng);
+}
+
+bool Agent::Impl::offer(std::function<void()> work) {
+    return measuring.offer(std::move(work), measurement_bytes);
+}
+
+// The thread for joins and gossip keys is nearly always idle, and its two queues take turns.
+bool Agent::Impl::offer_parsing(std::function<void()> work) {
+    constexpr unsigned parsing_lane = 1;
+    return serf_work.offer_in_lane(parsing_lane, std::move(work), 0);
+}
+
+bool Agent::Impl::offer_serf_work(std::function<void()> work) {
+    return serf_work.offer(std::move(work), measurement_bytes);
+}
+
+std::string Agent::Impl::http_address() const {
+    const Addressing where = addressing();
+    const bool is_exact =
+        config_.ports.http == 0 || where.http.listen.front().starts_with("unix://");
+    return is_exact && !http.empty() ? http.front()->address() : where.http.advertised;
+}
+
+AgentFacts Agent::Impl::facts() const {
+    AgentFacts facts;
+    if (config_.client.enabled) facts.node_id = node_id.text();
+    facts.http_address = addressing().http.advertised;
+    facts.client_healthy = client && client->registered();
+    if (client) facts.client_problem = client->health_problem().value_or("");
+    if (!server) return facts;
+    facts.server_id = Uuid::from_raw(self()->id())->text();
+    facts.server_healthy = server->leader() != 0;
+    facts.server_problem = server->health_problem().value_or("");
+    facts.log_syncs = server->log_syncs();
+    schema::MemberList list = server->members();
+    if (list.members().empty()) {  // it waits for its cluster
+        auto& own = *list.add_members();
+        *own.mutable_server() = *self();
+        own.set_status("alive");
+    }
+    facts.members = members_of(list, config_);
+    add_remote_servers(facts.members);
+    return facts;
+}
+
+std::unique_ptr<Reading> Agent::Impl::read_files(const Uuid& node, FileRequest request,
+                                                 FileReceiver receiver) {
+    const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
+        if (!client || node != node_id) {
+            return ask_remotely(rounds, *transport, way_to(node), opening_for(node, request),
+                                std::move(watched));
+        }
+        LocalFiles files = find_files(request);
+        if (!files.directory.empty())
+            return read_local_files(rounds, std::move(files), request, std::move(watched));
+        watched.on_end(
+            Error{Errc::not_found, "no files of this allocation are kept here any more"});
+        return nullptr;
+    };
+    return logs->access().read(grant_for(request, {request.token}), std::move(receiver), begin);
+}
+
+LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
+    if (!client) return {};
+    LocalFiles files{client->allocation_directory(request.allocation), {}};
+    const bool follows_output = request.follow && request.wanted == FileRequest::Wanted::output;
+    if (follows_output && !files.directory.empty())
+        files.has_ended = client->watch_end(request.allocation, request.task);
+    return files;
+}
+
+std::unique_ptr<Reading> Agent::Impl::fulfil(const Uuid& node, TaskWish wish,
+                                             FileReceiver receiver) {
+    if (client && node == node_id) {
+        fulfil_here(wish, std::move(receiver));
+        return nullptr;
+    }
+    return ask_remotely(rounds, *transport, way_to(node), opening_for(node, wish),
+                        std::move(receiver));
+}
+
+void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
+    if (!client)
+        return receiver.on_end(Error{Errc::not_found, "this agent runs no tasks yet; try again"});
+    if (wish.kind == TaskWish::Kind::tell_hours) {
+        return client->tell_hours(wish, [receiver](const Result<std::string>& told) {
+            if (!told) return receiver.on_end(told.error());
+            FileChunk chunk;
+            chunk.bytes = schema::print_json(schema::JsonValue::Object{{"ScheduleState", *told}});
+            (void)receiver.on_chunk(chunk);
+            receiver.on_end({});
+        });
+    }
+    if (wish.kind == TaskWish::Kind::tell_checks) {
+        return client->tell_checks(wish.allocation, [receiver](const auto& checks) {
+            // An allocation that has not arrived yet, or whose files have gone, has no results.
+            FileChunk chunk;
+            chunk.bytes = checks ? schema::print_json(checks_json(*checks)) : "{}";
+            (void)receiver.on_chunk(chunk);
+            receiver.on_end({});
+        });
+    }
+    const bool renews = wish.kind == TaskWish::Kind::renew_identity;
+    if (renews || wish.kind == TaskWish::Kind::tell_identity) {
+        return client->identity().ask(renews, [receiver, renews](const Result<HeldIdentity>& held) {
+            if (!held) return receiver.on_end(held.error());
+            schema::JsonValue json{schema::JsonValue::Object{}};
+            if (!renews) json.set("Claims", held->claims);
+            FileChunk chunk;
+            chunk.bytes = schema::print_json(json);
+            (void)receiver.on_chunk(chunk);
+            receiver.on_end({});
+        });
+    }
+    const bool of_node = wish.kind == TaskWish::Kind::measure_node;
+    if (!of_node && wish.kind != TaskWish::Kind::measure_allocation)
+        return client->fulfil(wish, std::move(receiver.on_end));
+    const auto on_end = receiver.on_end;
+    const bool taken = offer([this, wish, of_node, receiver = std::move(receiver)] {
+        FileChunk told;
+        told.bytes = schema::print_json(
+            of_node ? use_of_host(config().alloc_dir())
+                    : use_of_allocation(wish.allocation, wish.task,
+                                        client->main_processes(wish.allocation)));
+        (void)receiver.on_chunk(told);
+        receiver.on_end({});
+    });
+    if (taken) return;
+    on_end(Error{Errc::overloaded,
+                 "too many requests for statistics are waiting on this agent; try again later"});
+}
+
+std::unique_ptr<RunningCommand> Agent::Impl::run(const Uuid& node, CommandWish wish,
+                                                 CommandReceiver receiver) {
+    const auto begin = [&](CommandReceiver watched) {
+        if (client && node == node_id) return client->run(wish, std::move(watched));
+        return run_remotely(*transport, way_to(node), opening_for(node, wish), std::move(watched));
+    };
+    return logs->access().run(grant_for(wish, {wish.token}), std::move(receiver), begin);
+}
+
+io::Target Agent::Impl::way_to(const Uuid& node) const {
+    return server ? io::Target{io::Node{node.text()}} : io::Target{io::Address{link->current()}};
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,335 @@
+// The way into a cluster: the server's own description, the transport, the join handshake.
+#include <algorithm>
+#include <utility>
+
+#include "agent/config/release.hpp"
+#include "agent/daemon/agent_impl.hpp"
+#include "agent/log/log.hpp"
+#include "agent/rpc/known_servers.hpp"
+#include "agent/streams/migration_token.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/schema/server.pb.h"
+#include "engine/state/features.hpp"
+#include "io/disk/id_file.hpp"
+
+namespace drover::agent {
+
+Result<void> Agent::Impl::describe_server() {
+    if (!config_.server.enabled) return {};
+    if (auto guarded = guard_raft_version(config_); !guarded) return guarded;
+    const auto identity = load_server_identity(config_.server_dir());
+    if (!identity) return tl::unexpected{identity.error()};
+    const Addressing where = addressing();
+    auto info = std::make_shared<schema::ServerInfo>();
+    info->set_raft_id(identity->raft_id);
+    info->set_id(identity->id.raw());
+    info->set_name(config_.name + "." + config_.region);
+    info->set_address(where.rpc.advertised);
+    info->set_serf_address(where.serf.advertised);
+    info->set_http_address(where.http.advertised);
+    info->set_region(config_.region);
+    info->set_datacenter(config_.datacenter);
+    info->set_release(std::string{release});
+    info->set_raft_protocol(config_.server.raft_protocol);
+    info->set_schedulers(config_.server.num_schedulers);
+    self_ = std::move(info);
+    auto opened = ServerHost::open(config_, self_, on_halt);
+    if (!opened) return tl::unexpected{opened.error()};
+    server = std::move(*opened);
+    answer_data_proof_checks(server->reception());
+    return {};
+}
+
+NodeService::Local Agent::Impl::local_services() {
+    NodeService::Local here;
+    here.find_files = [this](const FileRequest& request) { return find_files(request); };
+    here.fulfil = [this](const TaskWish& wish, FileReceiver receiver) {
+        fulfil_here(wish, std::move(receiver));
+    };
+    here.run = [this](CommandWish wish,
+                      CommandReceiver receiver) -> std::unique_ptr<RunningCommand> {
+        if (client) return client->run(std::move(wish), std::move(receiver));
+        CommandOutput last;
+        last.failure = Error{Errc::not_found, "this agent runs no tasks yet; try again"};
+        receiver.on_output(std::move(last));
+        return nullptr;
+    };
+    here.ask = [this](server::RequestPtr request, OnResponse on_response) {
+        return ask(std::move(request), std::move(on_response));
+    };
+    here.abandon = [this](Asked asked) { abandon(asked); };
+    here.inspector = &inspector;
+    here.checks_access = config_.protection.acl.enabled;
+    return here;
+}
+
+// The node shows its secret only over TLS.
+Result<io::TransportOptions> Agent::Impl::node_options() {
+    io::TransportOptions options = options_for(AgentPort::rpc);
+    options.self = stranger();
+    options.self.node = node_id.text();
+    if (!options.tls) return options;
+    const auto secret = load_identity(config_.client_dir() + "/secret-id",
+                                      "restore it, or remove it to register a new node");
+    if (!secret) return tl::unexpected{secret.error()};
+    options.self.proof = secret->text();
+    return options;
+}
+
+Result<void> Agent::Impl::start_node_lines() {
+    if (!server || !config_.client.enabled || config_.dev_mode) return {};
+    auto options = node_options();
+    if (!options) return tl::unexpected{options.error()};
+    auto started = NodeLines::start(
+        std::move(*options),
+        [this](const io::Peer& from, const std::string& opening, io::Stream stream) {
+            if (allows(from, PeerAct::open_stream))
+                logs->serve(*transport, opening, std::move(stream));
+        });
+    if (!started) return tl::unexpected{started.error()};
+    node_lines = std::move(*started);
+    return {};
+}
+
+Result<void> Agent::Impl::start_transport() {
+    const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
+    logs = std::make_unique<NodeService>(rounds, local_node, local_services(), server != nullptr);
+    if (auto started = start_node_lines(); !started) return started;
+    auto chosen =
+        server ? Result<io::TransportOptions>{options_for(AgentPort::rpc)} : node_options();
+    if (!chosen) return tl::unexpected{chosen.error()};
+    io::TransportOptions options = std::move(*chosen);
+    if (server) {
+        options.self = stranger();
+        options.self.node = Uuid::from_raw(self_->id())->text();
+        options.self.address = self_->address();
+        options.listen = addressing().rpc.listen.front();
+    }
+    // Without access control the engine checks no node's secret, and a stream carries no token.
+    const bool doubts_nodes = server && options.tls && config_.protection.acl.enabled;
+    options.doubts_identities = doubts_nodes;
+    io::TransportHandlers handlers;
+    handlers.on_message = [this](const io::Peer& from, io::Lane, std::string bytes) {
+        if (!allows(from, PeerAct::send_peer_message)) return;
+        const auto id = Uuid::from_text(from.node);
+        if (server && id)
+            server->message(membership::raft_id_of(*id), from.address, std::move(bytes));
+    };
+    handlers.on_request = [this](const io::Peer& from, std::string bytes,
+                                 const io::Responder& responder) {
+        if (!allows(from, server ? PeerAct::send_request : PeerAct::name_servers)) return;
+        if (server) return server->request(from, std::move(bytes), responder);
+        link->told(bytes);
+        responder.respond({});
+    };
+    handlers.on_drained = [this] {
+        if (server) server->drained();
+    };
+    handlers.on_stream = [this](const io::Peer& from, const std::string& opening,
+                                io::Stream stream) {
+        if (!allows(from, PeerAct::open_stream)) return;
+        logs->serve(*transport, opening, std::move(stream));
+    };
+    handlers.on_peer = [this](const io::PeerEvent& event) { peer_event(event); };
+    auto opened = io::Transport::open(std::move(options), std::move(handlers));
+    if (!opened) return tl::unexpected{opened.error()};
+    // The handlers use it, so it must be in its place before they run.
+    transport = std::move(*opened);
+    if (doubts_nodes) {
+        node_proofs = std::make_unique<NodeProofs>(
+            rounds, *transport, [this](server::RequestPtr request, OnResponse on_response) {
+                server->ask(std::move(request), std::move(on_response));
+            });
+    }
+    if (!server) {
+        KnownServers known{config_.client_dir() + "/servers", addressing().servers};
+        auto remembered = known.load();
+        const auto remember = [this, known](std::vector<std::string> named) {
+            (void)offer([known, named = std::move(named)] { known.save(named); });
+        };
+        link = std::make_unique<ServerLink>(*transport, addressing().servers, std::move(remembered),
+                                            remember);
+    }
+    transport->run();
+    return {};
+}
+
+void Agent::Impl::peer_event(const io::PeerEvent& event) {
+    if (server) server->peer_event(event);
+    if (link) link->peer_event(event);
+    if (node_proofs) node_proofs->peer_event(event);
+    if (node_lines) node_lines->peer_event(event);
+    if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event))
+        refusals.rejected(rejected->remote, rejected->reason);
+}
+
+Result<void> Agent::Impl::start_server() {
+    if (!server) return {};
+    if (server->has_state()) {
+        if (auto started = server->start({}, *transport); !started) return started;
+        return start_join();
+    }
+    const Addressing where = addressing();
+    const bool is_alone = where.start_join.empty() && where.retry_join.empty();
+    if (config_.server.bootstrap_expect == 1 && is_alone) {
+        if (auto started = server->start({self()}, *transport); !started) return started;
+        const auto joinable = start_join();
+        if (joinable || !config_.dev_mode) return joinable;
+        // Several dev agents may share a machine, and only one of them has the port.
+        log(LogLevel::info, "server.join",
+            "this dev agent cannot join other regions: " + joinable.error().message);
+        return {};
+    }
+    if (auto started = start_join(); !started) return started;
+    return join_somebody(where);
+}
+
+membership::Card Agent::Impl::card() const {
+    const auto info = self();
+    const std::uint32_t level = config_.server.supported_feature_level;
+    membership::Card card{*Uuid::from_raw(info->id()),
+                          info->raft_id(),
+                          info->name(),
+                          info->region(),
+                          info->serf_address(),
+                          info->address(),
+                          config_.server.bootstrap_expect,
+                          info->raft_protocol(),
+                          info->release(),
+                          server->has_state() || server->running(),
+                          state::oldest_level,
+                          level != 0 ? level : state::newest_level};
+    card.datacenter = info->datacenter();
+    return card;
+}
+
+Result<void> Agent::Impl::start_join() {
+    const Addressing where = addressing();
+    membership::Config handshake;
+    handshake.self = card();
+    handshake.join_addresses = where.start_join;
+    handshake.join_addresses.insert(handshake.join_addresses.end(), where.retry_join.begin(),
+                                    where.retry_join.end());
+    handshake.retry_interval = config_.server.join.retry_interval;
+    JoinHandlers handlers;
+    handlers.on_decided = [this](const std::vector<membership::Card>& founders) {
+        found(founders);
+    };
+    handlers.on_newcomer = [this](const membership::Card& newcomer) { admit(newcomer); };
+    handlers.on_card = [this](const membership::Card& known) {
+        server->said(known.raft_id, known.peer_address, known.told_at_ns);
+    };
+    handlers.on_greeting = [this](const membership::Card& from) { greeted(from); };
+    handlers.is_of_region = [this](const io::Peer& peer) {
+        return rights.check(peer, PeerAct::join).has_value();
+    };
+    const auto regions =
+        std::make_shared<OtherRegions>(config_.server_dir() + "/other-regions", handshake.self);
+    io::TransportOptions options = options_for(AgentPort::serf);
+    options.listen = where.serf.listen.front();
+    auto started =
+        Join::start(std::move(options), gossip_keyring, std::move(handshake),
+                    config_.server_dir() + "/join-promise", regions, std::move(handlers));
+    if (!started) return tl::unexpected{started.error()};
+    join = std::move(*started);
+    other_regions = regions;
+    answer_regions_calls();
+    server->on_membership(
+        [this](bool member) { member ? join->became_member() : join->lost_membership(); });
+    return {};
+}
+
+// The handshake of a connection by which this agent only finds out whether a server answers.
+io::Handshake Agent::Impl::stranger() {
+    return {io::Lane::general,
+            "",
+            config_.region,
+            mint().text(),
+            "",
+            std::string{release},
+            protocol_version,
+            protocol_version};
+}
+
+// start_join: who is the first of a cluster needs retry_join.
+Result<void> Agent::Impl::join_somebody(const Addressing& where) {
+    if (where.start_join.empty()) return {};
+    auto contact = Contact::start(where.start_join, stranger(), config_.server.join.retry_interval,
+                                  options_for(AgentPort::serf));
+    if (!contact) return tl::unexpected{contact.error()};
+    const auto met = (*contact)->wait(1);
+    if (met) return {};
+    return fail(Errc::not_found,
+                "start_join: this server could join no other (" + met.error().message +
+                    "); start one of these servers first, or write retry_join (-retry-join), which "
+                    "goes on trying");
+}
+
+// retry_max: an agent that belongs to no cluster yet gives up after this many rounds.
+Result<void> Agent::Impl::limit_joining() {
+    const JoinBlock& block = server ? config_.server.join : config_.client.join;
+    const Addressing where = addressing();
+    const auto& addresses = server ? where.retry_join : where.servers;
+    if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
+    auto contact = Contact::start(addresses, stranger(), block.retry_interval,
+                                  options_for(server ? AgentPort::serf : AgentPort::rpc));
+    if (!contact) return tl::unexpected{contact.error()};
+    join_limit = std::make_unique<JoinLimit>(
+        std::move(*contact), block.retry_max,
+        [this, rounds = block.retry_max](const std::string& reasons) {
+            halt("retry_join: no server answered in " + std::to_string(rounds) +
+                 " rounds, as many as " + "retry_max allows: " + reasons);
+        });
+    return {};
+}
+
+void Agent::Impl::found(const std::vector<membership::Card>& founders) {
+    std::vector<server::ServerInfoPtr> voters;
+    for (const auto& card : founders) {
+        auto info = std::make_shared<schema::ServerInfo>();
+        info->set_raft_id(card.raft_id);
+        info->set_id(card.id.raw());
+        info->set_name(card.name);
+        info->set_region(card.region);
+        info->set_address(card.peer_address);
+        info->set_serf_address(card.join_address);
+        info->set_raft_protocol(card.raft_protocol);
+        info->set_release(card.release);
+        voters.push_back(std::move(info));
+    }
+    if (auto started = server->start(std::move(voters), *transport); !started)
+        on_halt(started.error().message);
+}
+
+void Agent::Impl::admit(const membership::Card& newcomer) {
+    const auto known = server->servers();
+    const auto is_newcomer = [&](const server::ServerInfoPtr& one) {
+        return one->raft_id() == newcomer.raft_id;
+    };
+    // An operator has removed the newcomer for good meanwhile; the next member that it asks tells
+    // it.
+    if (newcomer.outside && std::none_of(known.begin(), known.end(), is_newcomer)) return;
+    auto request = std::make_shared<schema::Request>();
+    request->set_request_id(mint().raw());
+    request->set_region(config_.region);
+    auto& info = *request->mutable_register_server()->mutable_server();
+    info.set_raft_id(newcomer.raft_id);
+    info.set_id(newcomer.id.raw());
+    info.set_name(newcomer.name);
+    info.set_region(newcomer.region);
+    info.set_address(newcomer.peer_address);
+    info.set_serf_address(newcomer.join_address);
+    info.set_raft_protocol(newcomer.raft_protocol);
+    info.set_release(newcomer.release);
+    info.set_level_min(newcomer.level_min);
+    info.set_level_max(newcomer.level_max);
+    server->reception().ask_as_server(
+        std::move(*request), [name = newcomer.name](const server::ResponsePtr& response) {
+            if (response->has_failure()) {
+                log(LogLevel::warn, "server.join",
+                    name + " was not admitted: " + response->failure().message());
+            }
+        });
+}
+
+}  // namespace drover::agent

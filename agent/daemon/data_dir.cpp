@@ -1,0 +1,79 @@
+// See data_dir.hpp.
+#include "agent/daemon/data_dir.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
+#include <vector>
+
+#include "agent/log/log.hpp"
+#include "drivers/shared/alloc_dir/alloc_dir.hpp"
+#include "io/disk/durable_file.hpp"
+#include "io/disk/private_file.hpp"
+
+namespace drover::agent {
+namespace {
+
+namespace fs = std::filesystem;
+
+// A folder that holds other things as well, somebody's home perhaps, is not the agent's to close.
+bool is_ours_alone(const fs::path& data_dir) {
+    constexpr std::array<std::string_view, 6> ours{"alloc",        "artifacts", "client",
+                                                   "host_volumes", "plugins",   "server"};
+    std::error_code error;
+    const fs::directory_iterator entries{data_dir, error};
+    return !error && std::all_of(begin(entries), end(entries), [&](const auto& entry) {
+        return std::ranges::find(ours, entry.path().filename().string()) != ours.end();
+    });
+}
+
+void close_folder(const fs::path& folder, bool passage) {
+    struct stat info{};
+    if (::stat(folder.c_str(), &info) != 0) return;
+    const mode_t mode = info.st_mode & (passage ? 0711U : 0700U);
+    if (mode == (info.st_mode & 07777U) || ::chmod(folder.c_str(), mode) == 0) return;
+    log(LogLevel::warn, "agent",
+        folder.string() + ": other users may list it; make it belong to the agent's user");
+}
+
+}  // namespace
+
+std::string warn_of_nomad_state(const std::string& server_dir) {
+    const fs::path raft = fs::path{server_dir} / "raft";
+    std::error_code error;
+    if (!fs::exists(raft / "raft.db", error) || fs::exists(raft / "store", error)) return {};
+    return (raft / "raft.db").string() +
+           " is the state of a Nomad server, which Drover does not read: this server begins "
+           "without its jobs. Run the job files again, and give Drover a data_dir of its own";
+}
+
+Result<void> prepare_data_dir(const Config& config) {
+    const fs::path data_dir{config.data_dir};
+    std::vector<fs::path> folders{data_dir};
+    if (config.client.enabled) {
+        folders.insert(folders.end(), {config.client_dir(), config.alloc_dir()});
+    }
+    for (const fs::path& folder : folders) {
+        if (auto made = io::make_directories(folder); !made) return made;
+    }
+    if (const std::string warning = warn_of_nomad_state(config.server_dir());
+        config.server.enabled && !warning.empty()) {
+        log(LogLevel::warn, "agent", warning);
+    }
+    const bool passage = drivers::close_allocations(config.alloc_dir());
+    close_folder(config.alloc_dir(), passage);
+    if (is_ours_alone(data_dir)) close_folder(data_dir, passage);
+    std::error_code error;
+    for (const fs::path& part : {fs::path{config.server_dir()}, fs::path{config.client_dir()}}) {
+        if (!fs::is_directory(part, error)) continue;
+        if (auto closed = io::close_to_others(part); !closed) {
+            log(LogLevel::warn, "agent", closed.error().message);
+        }
+    }
+    return {};
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,369 @@
+// The agent as its inspector sees it: statistics, metrics, and the way to other agents.
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <future>
+#include <thread>
+
+#include "agent/config/release.hpp"
+#include "agent/daemon/agent_impl.hpp"
+#include "agent/daemon/metrics_exporter.hpp"
+#include "agent/debug/host_data.hpp"
+#include "agent/debug/own_process.hpp"
+#include "agent/debug/paced_answer.hpp"
+#include "agent/streams/authorizer.hpp"
+#include "agent/streams/node_request.hpp"
+#include "engine/base/duration.hpp"
+#include "io/net/address.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+using schema::JsonValue;
+
+constexpr long inspections_max = 128;
+constexpr Duration result_poll = std::chrono::milliseconds{2};
+constexpr Duration eligibility_timeout = std::chrono::seconds{5};
+constexpr const char* needs_debug =
+    "Permission denied: this needs enable_debug = true on the agent, or access control";
+
+const char* truth_text(bool truth) { return truth ? "true" : "false"; }
+
+std::string server_id_of(const schema::ServerInfo& server) {
+    return Uuid::from_raw(server.id()).value_or(Uuid{}).text();
+}
+
+JsonValue runtime_stats() {
+    utsname system{};
+    const std::string machine = ::uname(&system) == 0 ? system.machine : "";
+    const std::string cores = std::to_string(std::thread::hardware_concurrency());
+    return JsonValue::Object{{"kernel.name", "linux"},
+                             {"arch", machine == "x86_64"    ? "amd64"
+                                      : machine == "aarch64" ? "arm64"
+                                                             : machine},
+                             {"version", "drover" + std::string{release}},
+                             {"max_procs", cores},
+                             {"cpu_count", cores},
+                             {"goroutines", std::to_string(own_memory().threads)}};
+}
+
+JsonValue raft_stats(ServerHost& server, const Config& config) {
+    const metrics::RaftFigures& raft = server.meter().raft();
+    const raft::Role role = raft.role;
+    const Instant heard = raft.last_contact;
+    const std::string contact = heard == Instant{} ? "never" : duration_text(io::now() - heard);
+    const std::uint64_t applied = raft.applied;
+    const std::uint64_t commit = std::max(raft.commit.load(), applied);
+    return JsonValue::Object{
+        {"state", role == raft::Role::leader     ? "Leader"
+                  : role == raft::Role::follower ? "Follower"
+                                                 : "Candidate"},
+        {"term", std::to_string(raft.term.load())},
+        {"commit_index", std::to_string(commit)},
+        {"applied_index", std::to_string(applied)},
+        {"fsm_pending", std::to_string(commit - applied)},
+        {"last_log_index", std::to_string(raft.last.load())},
+        {"last_log_term", std::to_string(raft.last_term.load())},
+        {"last_contact", role == raft::Role::leader ? "0" : contact},
+        {"num_peers", std::to_string(std::max<std::uint64_t>(raft.voters, 1) - 1)},
+        {"protocol_version", std::to_string(config.server.raft_protocol)},
+        {"log_syncs", std::to_string(server.log_syncs())}};
+}
+
+// The hosts of its addresses, with spaces between them.
+std::string hosts_of(const Endpoint& endpoint) {
+    std::string hosts;
+    for (const std::string& address : endpoint.listen) {
+        const auto parts = io::split_address(address);
+        if (!hosts.empty()) hosts += ' ';
+        hosts += !parts ? address : parts->host.empty() ? "0.0.0.0" : parts->host;
+    }
+    return hosts;
+}
+
+// Empty where the system chooses the port.
+std::function<std::size_t()> counter_of_connections(const std::vector<std::string>& addresses) {
+    if (addresses.empty() || addresses.front().ends_with(":0")) return {};
+    return [addresses] { return own_connections_at(addresses); };
+}
+
+}  // namespace
+
+struct Agent::Impl::Inspecting : Inspector {
+    explicit Inspecting(Impl& whole)
+        : agent{whole},
+          exporter{whole.config_,
+                   whole.rounds,
+                   {whole.server.get(), whole.client.get(),
+                    counter_of_connections(whole.addressing().http.listen),
+                    whole.certificate ? whole.certificate->credentials() : nullptr,
+                    [this] { return ask_eligibility(); }}} {}
+
+    std::future<std::string> ask_eligibility() {
+        const auto node = agent.client->node();
+        const auto request = std::make_shared<schema::Request>();
+        request->mutable_authentication()->set_node_id(node->id());
+        request->mutable_authentication()->set_node_secret(node->secret_id());
+        request->set_request_id(agent.mint().raw());
+        request->set_region(agent.config_.region);
+        request->set_consistency(schema::STALE);
+        request->set_timeout_ns(eligibility_timeout.count());
+        request->mutable_query()->set_node(node->id());
+        const auto promise = std::make_shared<std::promise<std::string>>();
+        auto told = promise->get_future();
+        (void)agent.ask(request, [promise](const server::ResponsePtr& response) {
+            promise->set_value(response->node().scheduling_eligibility());
+        });
+        return told;
+    }
+
+    // ---- inspections
+
+    std::unique_ptr<Reading> inspect(Inspection inspection, FileReceiver receiver) override {
+        const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
+            const auto way = find_way(inspection);
+            if (way && *way) {
+                return ask_remotely(agent.rounds, *agent.transport, **way, opening_for(inspection),
+                                    std::move(watched));
+            }
+            auto producer =
+                way ? producer_for(inspection) : Result<Producer>{tl::unexpected{way.error()}};
+            if (!producer) {
+                watched.on_end(producer.error());
+                return nullptr;
+            }
+            return read_produced(
+                agent.rounds, [seat = seats, produce = std::move(*producer)] { return produce(); },
+                std::move(watched));
+        };
+        return agent.logs->access().read(grant_for(inspection), std::move(receiver), begin);
+    }
+
+    Result<std::optional<io::Target>> find_way(Inspection& inspection) override {
+        using Way = std::optional<io::Target>;
+        if (inspection.node) {
+            if (agent.config_.client.enabled && *inspection.node == agent.node_id) return Way{};
+            return Way{agent.way_to(*inspection.node)};
+        }
+        if (inspection.server.empty()) return Way{};
+        if (!agent.server) return Way{io::Address{agent.link->current()}};
+        const std::string named = inspection.server;
+        const std::uint64_t leader = agent.server->leader();
+        if (named == "leader" && leader == 0) return fail(Errc::no_leader, "No cluster leader");
+        const auto is_meant = [&](const server::ServerInfoPtr& one) {
+            if (named == "leader") return one->raft_id() == leader;
+            return named == one->name() || named + "." + one->region() == one->name() ||
+                   named == server_id_of(*one);
+        };
+        if (is_meant(agent.self())) return Way{};
+        for (const server::ServerInfoPtr& one : agent.server->servers()) {
+            const auto address = agent.server->destination(one->raft_id());
+            if (!address || !is_meant(one)) continue;
+            inspection.server = server_id_of(*one);
+            return Way{*address};
+        }
+        return fail(Errc::not_found, unknown_server_text + named);
+    }
+
+    Result<Producer> producer_for(const Inspection& asked) {
+        using Kind = Inspection::Kind;
+        const Config& config = agent.config();
+        if (seats.use_count() > inspections_max) {
+            return fail(Errc::overloaded,
+                        "this agent serves 128 monitors and profiles already; end some of them");
+        }
+        if (asked.kind == Kind::monitor) return log_monitor(asked.subject, asked.other_form);
+        if (asked.kind == Kind::log_file) return log_file_content(config);
+        if (asked.kind == Kind::read_meta || asked.kind == Kind::change_meta)
+            return in_background([this, asked] { return meta_after(asked); });
+        if (!agent.checks_access() && !config.enable_debug && !config.dev_mode)
+            return fail(Errc::permission_denied, needs_debug);
+        if (asked.kind == Kind::profile)
+            return profile_called(asked.subject, asked.seconds, asked.other_form);
+        const std::string id =
+            agent.server && !asked.node ? agent.self()->name() : agent.node_id.text();
+        return in_background([id] { return Result<JsonValue>{host_data(id)}; });
+    }
+
+    Result<JsonValue> meta_after(const Inspection& asked) {
+        if (!agent.client) return fail(Errc::not_found, "No local Node and node_id not provided");
+        if (asked.kind == Inspection::Kind::change_meta) {
+            const auto changed = agent.client->change_meta(asked.subject);
+            if (!changed) return tl::unexpected{changed.error()};
+        }
+        return agent.client->meta().json();
+    }
+
+    // For work that waits for a disk. The agent ends its pool before its node.
+    Result<Producer> in_background(std::function<Result<JsonValue>()> work) {
+        const auto task =
+            std::make_shared<std::packaged_task<Result<JsonValue>()>>(std::move(work));
+        const std::shared_future<Result<JsonValue>> result = task->get_future();
+        if (!agent.offer([task] { (*task)(); }))
+            return fail(Errc::overloaded, "too many requests wait on this agent; try again later");
+        // The producer holds the task too: one that is dropped at the end would break its promise.
+        return Producer{[task, result]() -> Result<Produced> {
+            if (result.wait_for(Duration{}) != std::future_status::ready)
+                return Produced{{}, result_poll};
+            if (!result.get()) return tl::unexpected{result.get().error()};
+            return Produced{schema::print_json(*result.get())};
+        }};
+    }
+
+    // ---- the agent itself
+
+    bool tell_metrics(MetricsForm form, std::function<void(std::string)> then) override {
+        return exporter.tell(form, std::move(then));
+    }
+
+    void add_server_stats(JsonValue& stats) const {
+        std::string leader;
+        std::map<std::string, int> counts;
+        std::set<std::string> regions{agent.config_.region};
+        const AgentFacts facts = agent.facts();
+        for (const Member& member : facts.members) {
+            if (member.leader) leader = io::join_address(member.address, member.rpc_port);
+            ++counts[member.status];
+            if (!member.region.empty()) regions.insert(member.region);
+        }
+        const bool leads = agent.server->leader() == agent.self()->raft_id();
+        stats.set(
+            "nomad",
+            JsonValue::Object{{"server", "true"},
+                              {"leader", truth_text(leads)},
+                              {"leader_addr", leader},
+                              {"bootstrap", truth_text(agent.config_.server.bootstrap_expect == 1)},
+                              {"known_regions", std::to_string(regions.size())}});
+        stats.set("raft", raft_stats(*agent.server, agent.config_));
+        stats.set("serf",
+                  JsonValue::Object{{"members", std::to_string(facts.members.size())},
+                                    {"failed", std::to_string(counts["failed"])},
+                                    {"left", std::to_string(counts["left"])},
+                                    {"encrypted", truth_text(agent.gossip_keyring != nullptr)}});
+    }
+
+    JsonValue stats() const override {
+        JsonValue stats = JsonValue::Object{{"runtime", runtime_stats()}};
+        if (agent.server) add_server_stats(stats);
+        if (!agent.client) return stats;
+        std::string known;
+        for (const std::string& address : servers()) known += (known.empty() ? "" : ",") + address;
+        const auto facts = agent.client->meter().facts();
+        stats.set("client", JsonValue::Object{
+                                {"node_id", agent.node_id.text()},
+                                {"registered", truth_text(agent.client->registered())},
+                                {"known_servers", known},
+                                {"num_allocations", std::to_string(facts.allocations)},
+                                {"last_heartbeat", duration_text(io::now() - facts.last_heartbeat)},
+                                {"heartbeat_ttl", duration_text(facts.heartbeat_ttl)}});
+        return stats;
+    }
+
+    std::pair<Addresses, Addresses> addresses() const override {
+        const Addressing where = agent.addressing();
+        return {Addresses{hosts_of(where.http), hosts_of(where.rpc), hosts_of(where.serf)},
+                Addresses{where.http.advertised, where.rpc.advertised, where.serf.advertised}};
+    }
+
+    // ---- the servers of its node
+
+    std::vector<std::string> servers() const override {
+        std::set<std::string> addresses;
+        if (agent.link) addresses = agent.link->servers();
+        if (agent.server) {
+            addresses.insert(agent.self()->address());
+            for (const auto& one : agent.server->servers()) {
+                if (one->departure() == schema::STAYS) addresses.insert(one->address());
+            }
+        }
+        addresses.erase("");
+        return {addresses.begin(), addresses.end()};
+    }
+
+    // A node that shares its agent with a server reaches that server's cluster, and no other.
+    [[nodiscard]] bool may_turn_to(const std::string& id) const {
+        if (!agent.server || id == server_id_of(*agent.self())) return true;
+        return std::ranges::any_of(agent.server->servers(),
+                                   [&](const auto& one) { return id == server_id_of(*one); });
+    }
+
+    Result<void> turn_to(std::vector<std::string> addresses) {
+        for (std::string& address : addresses) {
+            auto whole = io::complete_address(address, Ports{}.rpc);
+            if (!whole) return tl::unexpected{whole.error()};
+            address = std::move(*whole);
+        }
+        auto contact = Contact::start(addresses, agent.stranger(), std::chrono::seconds{1},
+                                      agent.options_for(AgentPort::rpc));
+        if (!contact) return tl::unexpected{contact.error()};
+        std::vector<std::string> reached;
+        std::string reasons;
+        for (Contact::Meeting& meeting : (*contact)->meet_each()) {
+            if (meeting.failure.empty() && !may_turn_to(meeting.node))
+                meeting.failure = "it is not in the cluster of this agent's own server";
+            if (meeting.failure.empty()) reached.push_back(meeting.address);
+            reasons += (reasons.empty() ? "" : "; ") + ("Server at address " + meeting.address) +
+                       " failed ping: " + meeting.failure;
+        }
+        if (reached.empty()) return fail(Errc::invalid_argument, reasons);
+        if (agent.link) agent.link->turn_to(reached);
+        return {};
+    }
+
+    void set_servers(std::vector<std::string> addresses,
+                     std::function<void(Result<void>)> then) override {
+        if (agent.offer_serf_work([this, addresses, then] { then(turn_to(addresses)); })) return;
+        then(fail(Errc::overloaded, "this agent is dialling servers already; try again later"));
+    }
+
+    // ---- the schedulers of its server
+
+    SchedulerPool schedulers() override {
+        const std::lock_guard lock{mutex};
+        const server::ServerInfoPtr self = agent.self();
+        const bool leads = agent.server->leader() == self->raft_id();
+        const std::uint32_t count = std::max(self->schedulers(), leads ? 1U : 0U);
+        name_workers(count);
+        SchedulerPool pool{self->name(), self->schedulers(), types, {}};
+        for (std::uint32_t i = 0; i < count; ++i) {
+            pool.workers.push_back(workers[i]);
+            pool.workers.back().is_planning = agent.server->meter().is_planning(i);
+        }
+        return pool;
+    }
+
+    void set_schedulers(std::uint32_t count, std::vector<std::string> told) override {
+        const std::lock_guard lock{mutex};
+        types = std::move(told);
+        name_workers(count);
+        const std::lock_guard place{agent.place_mutex};
+        auto self = std::make_shared<schema::ServerInfo>(*agent.self_);
+        self->set_schedulers(count);
+        agent.self_ = self;
+        agent.server->moved(std::move(self));
+    }
+
+    void name_workers(std::uint32_t count) {
+        while (workers.size() < count) workers.push_back({agent.mint(), io::wall_now(), false});
+    }
+
+    void stop() override { exporter.stop(); }
+
+    Impl& agent;
+    metrics::Exporter exporter;
+    const std::shared_ptr<int> seats = std::make_shared<int>();  // each inspection holds a copy
+    std::mutex mutex;                                            // guards the two below
+    std::vector<std::string> types = all_scheduler_types();
+    std::vector<SchedulerPool::Worker> workers;
+};
+
+Result<void> Agent::Impl::start_inspector() {
+    auto made = std::make_unique<Inspecting>(*this);
+    if (server) made->name_workers(std::max(config_.server.num_schedulers, 1U));
+    own_inspector = std::move(made);
+    inspector = own_inspector.get();
+    return {};
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,143 @@
+// Servers of other clusters and regions: an operator has this server join them, or its
+// configuration names them.
+#include <algorithm>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "agent/api/json/members.hpp"
+#include "agent/config/release.hpp"
+#include "agent/daemon/agent_impl.hpp"
+#include "agent/log/log.hpp"
+#include "engine/schema/server.pb.h"
+#include "io/net/address.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr Duration admission_patience = std::chrono::seconds{3};
+constexpr Duration look_interval = std::chrono::milliseconds{100};
+constexpr std::size_t foreigners_max = 256;
+
+void add(std::string& list, const std::string& one) { list += (list.empty() ? "" : "; ") + one; }
+
+}  // namespace
+
+Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& told) {
+    if (!join) {
+        return fail(
+            Errc::invalid_argument,
+            "this dev agent does not listen on its serf port, so it cannot join other servers: set "
+            "ports.serf to a free port");
+    }
+    std::vector<std::string> addresses;
+    for (const auto& text : told) {
+        auto complete = io::complete_address(text, config_.ports.serf);
+        if (!complete) return tl::unexpected{complete.error()};
+        addresses.push_back(std::move(*complete));
+    }
+    const bool was_member = server->leader() != 0;
+    auto contact = Contact::start(addresses, stranger(), config_.server.join.retry_interval,
+                                  options_for(AgentPort::serf));
+    if (!contact) return tl::unexpected{contact.error()};
+    const auto meetings = (*contact)->meet_each();
+    JoinOutcome joined;
+    std::vector<std::string> answering;
+    for (const auto& meeting : meetings) {
+        if (meeting.failure.empty()) {
+            answering.push_back(meeting.address);
+        } else {
+            add(joined.error, meeting.address + ": " + meeting.failure);
+        }
+    }
+    joined.count = static_cast<std::uint32_t>(answering.size());
+    join->greet(std::move(answering));
+    if (was_member) joined.warning = outsiders(meetings);
+    return joined;
+}
+
+// The servers that answered and did not become members of this server's cluster: they may belong to
+// another one.
+std::string Agent::Impl::outsiders(const std::vector<Contact::Meeting>& meetings) const {
+    std::string named;
+    for (Duration waited{}; waited <= admission_patience; waited += look_interval) {
+        const auto members = server->servers();
+        named.clear();
+        for (const auto& meeting : meetings) {
+            const auto id = Uuid::from_text(meeting.node);
+            const auto is_it = [&](const server::ServerInfoPtr& one) {
+                return id && one->raft_id() == membership::raft_id_of(*id);
+            };
+            if (meeting.failure.empty() && meeting.region == config_.region &&
+                std::ranges::none_of(members, is_it))
+                add(named, meeting.address);
+        }
+        if (named.empty()) return {};
+        std::this_thread::sleep_for(look_interval);
+    }
+    return "a server answers at " + named +
+           " and is not a member of this cluster yet. One that belongs to another cluster cannot "
+           "change: stop it, delete the folder server in its data_dir (or the files in its "
+           "server.data_dir) and start it again";
+}
+
+void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
+    if (!other_regions) return;
+    for (const auto& [card, is_alive] : other_regions->servers()) {
+        schema::ServerInfo info;
+        info.set_id(card.id.raw());
+        info.set_name(card.name);
+        info.set_region(card.region);
+        info.set_datacenter(card.datacenter);
+        info.set_address(card.peer_address);
+        info.set_serf_address(card.join_address);
+        info.set_raft_protocol(card.raft_protocol);
+        info.set_release(card.release);
+        Member& member = members.emplace_back(member_of(info));
+        member.status = is_alive ? "alive" : "failed";
+        member.bootstrap_expect = card.bootstrap_expect;
+    }
+}
+
+void Agent::Impl::answer_regions_calls() {
+    server->reception().on_call(
+        regions_call, [regions = other_regions](const server::RequestPtr& asked, auto reply) {
+            const bool wants_all = asked->host_call().payload() == all_regions;
+            std::set<std::string> names;
+            for (const auto& [card, is_alive] : regions->servers()) {
+                if (is_alive || wants_all) names.insert(card.region);
+            }
+            std::string lines;
+            for (const std::string& name : names) lines += name + "\n";
+            reply(std::move(lines));
+        });
+}
+
+bool Agent::Impl::forget_remote_server(const std::string& name) {
+    const auto is_meant = [&](const auto& one) { return one.card.name == name; };
+    if (!other_regions || std::ranges::none_of(other_regions->servers(), is_meant)) return false;
+    join->forget(name);
+    return true;
+}
+
+// Two clusters that know of each other stay two, and their operator may have meant one: a server
+// that first ran alone has a cluster of its own.
+void Agent::Impl::greeted(const membership::Card& from) {
+    if (!from.is_member() || from.region != config_.region || server->leader() == 0) return;
+    const auto members = server->servers();
+    if (std::ranges::any_of(members,
+                            [&](const auto& one) { return one->raft_id() == from.raft_id; }))
+        return;
+    if (foreigners.size() >= foreigners_max && !foreigners.contains(from.raft_id)) return;
+    std::optional<Instant>& since = foreigners.try_emplace(from.raft_id, io::now()).first->second;
+    if (!since || io::now() - *since < admission_patience) return;
+    since.reset();
+    log(LogLevel::warn, "server.join",
+        from.name + " (" + from.join_address +
+            ") belongs to another cluster, or was removed from this one, and does not join it. To "
+            "let it join, stop it, delete the folder server in its data_dir (or the files in its "
+            "server.data_dir) and start it again");
+}
+
+}  // namespace drover::agent

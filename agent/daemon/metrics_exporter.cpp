@@ -1,0 +1,237 @@
+// See exporter.hpp.
+#include "agent/daemon/metrics_exporter.hpp"
+
+#include <netdb.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <atomic>
+
+#include "agent/client/gauges.hpp"
+#include "agent/debug/own_process.hpp"
+#include "agent/log/log.hpp"
+#include "agent/metrics/formats.hpp"
+#include "agent/metrics/process_metrics.hpp"
+#include "agent/server/gauges.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "io/net/address.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/worker_pool.hpp"
+
+namespace drover::agent::metrics {
+namespace {
+
+constexpr std::size_t waiting_scrapes_max = 64;
+constexpr std::size_t scrape_bytes = 1024;
+constexpr Duration resolve_again_after = std::chrono::minutes{1};
+constexpr Duration sink_patience = std::chrono::milliseconds{200};
+
+class DatagramSink {
+public:
+    DatagramSink(std::string key, std::string address, StatsdLines lines)
+        : key_{std::move(key)}, address_{std::move(address)}, lines_{std::move(lines)} {}
+
+    void send(const Report& report) {
+        if (!socket_.valid() || io::now() - resolved_at_ > resolve_again_after) connect();
+        if (!socket_.valid()) return;
+        const Instant give_up_at = io::now() + sink_patience;
+        for (const std::string& datagram : lines_.datagrams(report)) {
+            // A Unix socket queues only some ten datagrams, and one push has more.
+            pollfd room{socket_.get(), POLLOUT, 0};
+            const auto left = std::chrono::ceil<std::chrono::milliseconds>(give_up_at - io::now());
+            if (is_unix() && left.count() > 0) ::poll(&room, 1, static_cast<int>(left.count()));
+            if (::send(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) >= 0)
+                continue;
+            const int error = errno;
+            // A Unix socket whose server has started anew must be connected anew.
+            if (is_unix() && error != EAGAIN) socket_.reset();
+            return complain(drivers::errno_text(error));
+        }
+    }
+
+private:
+    [[nodiscard]] bool is_unix() const { return address_.starts_with(unix_sink_scheme); }
+
+    void connect_to(const sockaddr* address, socklen_t size) {
+        socket_.reset(::socket(address->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+        if (::connect(socket_.get(), address, size) == 0) return;
+        complain(drivers::errno_text(errno));
+        socket_.reset();
+    }
+
+    void connect_to_path(const std::string& path) {
+        sockaddr_un address{};
+        address.sun_family = AF_UNIX;
+        if (path.size() >= sizeof address.sun_path) return complain("the path is too long");
+        path.copy(address.sun_path, path.size());
+        connect_to(reinterpret_cast<const sockaddr*>(&address), sizeof address);
+    }
+
+    void connect() {
+        resolved_at_ = io::now();
+        if (is_unix()) return connect_to_path(address_.substr(unix_sink_scheme.size()));
+        const auto where = io::split_address(address_);
+        if (!where) return complain(where.error().message);
+        addrinfo wanted{};
+        wanted.ai_socktype = SOCK_DGRAM;
+        addrinfo* found = nullptr;
+        const int error = ::getaddrinfo(where->host.c_str(), where->port.c_str(), &wanted, &found);
+        if (error != 0) return complain(::gai_strerror(error));
+        // Most statsd servers listen for IPv4 only, and "localhost" names ::1 first.
+        const addrinfo* chosen = found;
+        while (chosen->ai_family != AF_INET && chosen->ai_next != nullptr) chosen = chosen->ai_next;
+        connect_to(chosen->ai_addr, chosen->ai_addrlen);
+        ::freeaddrinfo(found);
+    }
+
+    void complain(const std::string& reason) {
+        if (std::exchange(complaint_, reason) == reason) return;
+        log(LogLevel::warn, "telemetry",
+            "metrics did not reach " + key_ + " " + address_ + ": " + reason +
+                "; check the address and its server");
+    }
+
+    std::string key_, address_, complaint_;
+    StatsdLines lines_;
+    drivers::UniqueFd socket_;
+    Instant resolved_at_;
+};
+
+std::string host_label(const Config& config, const Telemetry& telemetry) {
+    if (telemetry.disable_hostname) return {};
+    if (telemetry.use_node_name) return config.name;
+    std::array<char, 256> name{};
+    return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : config.name;
+}
+
+// Negative once a certificate has expired. Of several authorities the first one counts.
+void gather_expiry(const io::Credentials& credentials, Report& to) {
+    const std::vector<io::Certificate> certificates = credentials.certificates();
+    const auto add = [&](const char* name, std::size_t position) {
+        if (position >= certificates.size()) return;
+        const std::chrono::duration<double> left = certificates[position].ends - io::wall_now();
+        to.gauges.push_back({name, left.count()});
+    };
+    add("agent.tls.cert.expiration_seconds", 0);
+    add("agent.tls.ca.expiration_seconds", 1);
+}
+
+// Filters them, and adds the label `host`. Neighbours go on sharing their labels.
+template <class Metric>
+void prepare_for_export(std::vector<Metric>& metrics, const Telemetry& telemetry,
+                        const std::string& host) {
+    std::erase_if(metrics,
+                  [&](const Metric& one) { return !telemetry.allows("nomad." + one.name); });
+    if (host.empty()) return;
+    LabelsPtr plain;
+    std::shared_ptr<Labels> with_host;
+    for (Metric& one : metrics) {
+        if (!with_host || one.labels != plain) {
+            plain = one.labels;
+            with_host = std::make_shared<Labels>(plain ? *plain : Labels{});
+            with_host->emplace_back("host", host);
+        }
+        one.labels = with_host;
+    }
+}
+
+}  // namespace
+
+struct Exporter::Impl {
+    Impl(const Config& config, Sources told)
+        : telemetry{telemetry_of(config)},
+          host{host_label(config, telemetry)},
+          sources{std::move(told)} {}
+
+    std::shared_ptr<const Report> gather() {
+        auto report = std::make_shared<Report>();
+        const OwnMemory memory = own_memory();
+        const auto add = [&report](const char* name, std::uint64_t value) {
+            report->gauges.push_back({name, static_cast<double>(value)});
+        };
+        add("runtime.alloc_bytes", memory.anonymous);
+        add("runtime.sys_bytes", memory.resident);
+        add("runtime.num_goroutines", memory.threads);
+        if (sources.http_connections)
+            add("nomad.agent.http.connections", sources.http_connections());
+        if (sources.credentials) gather_expiry(*sources.credentials, *report);
+        if (sources.server != nullptr) gather_server(*sources.server, telemetry, *report);
+        if (node) node->gather(*report);
+        prepare_for_export(report->gauges, telemetry, host);
+        prepare_for_export(report->recorded, telemetry, host);
+        return report;
+    }
+
+    std::string text(MetricsForm form, Instant asked) {
+        if (!shared || shared_at < asked) {
+            shared_at = io::now();
+            shared = gather();
+        }
+        const auto report = shared;
+        if (--waiting == 0) shared.reset();
+        if (form == MetricsForm::prometheus)
+            return prometheus_text(*report) + process_metrics_text();
+        const Intervals intervals{telemetry.in_memory_collection_interval};
+        const Duration until_start = intervals.start_of(intervals.shown_at(shared_at)) - io::now();
+        return json_text(*report, io::wall_now() + until_start, intervals.length,
+                         form == MetricsForm::pretty_json);
+    }
+
+    void push() {
+        const auto report = gather();
+        for (DatagramSink& sink : sinks) sink.send(*report);
+        is_pushing = false;
+    }
+
+    const Telemetry telemetry;
+    const std::string host;
+    const Sources sources;
+    std::atomic<std::size_t> waiting{0};
+    std::atomic<bool> is_pushing{false};
+    // The worker's thread alone uses these four.
+    std::optional<NodeGauges> node;
+    std::vector<DatagramSink> sinks;
+    std::shared_ptr<const Report> shared;
+    Instant shared_at;
+    io::WorkerPool worker{{.threads = 1, .queue_bytes_max = waiting_scrapes_max * scrape_bytes}};
+    std::unique_ptr<Rounds::Turn> pushing;
+};
+
+Exporter::Exporter(const Config& config, Rounds& rounds, Sources sources)
+    : impl_{std::make_unique<Impl>(config, std::move(sources))} {
+    const Telemetry& told = impl_->telemetry;
+    if (impl_->sources.client != nullptr)
+        impl_->node.emplace(*impl_->sources.client, told, impl_->sources.eligibility);
+    if (!told.statsd_address.empty())
+        impl_->sinks.emplace_back("statsd_address", told.statsd_address, StatsdLines{false, {}});
+    if (!told.datadog_address.empty()) {
+        impl_->sinks.emplace_back("datadog_address", told.datadog_address,
+                                  StatsdLines{true, told.datadog_tags});
+    }
+    if (impl_->sinks.empty()) return;
+    impl_->pushing = rounds.begin([impl = impl_.get()] {
+        if (!impl->is_pushing.exchange(true)) impl->worker.deliver([impl] { impl->push(); });
+        return std::optional{impl->telemetry.collection_interval};
+    });
+}
+
+Exporter::~Exporter() { stop(); }
+
+void Exporter::stop() {
+    impl_->pushing.reset();
+    impl_->worker.stop();
+}
+
+bool Exporter::tell(MetricsForm form, std::function<void(std::string)> then) {
+    ++impl_->waiting;
+    const bool is_taken =
+        impl_->worker.offer([impl = impl_.get(), form, asked = io::now(),
+                             then = std::move(then)] { then(impl->text(form, asked)); },
+                            scrape_bytes);
+    if (!is_taken) --impl_->waiting;
+    return is_taken;
+}
+
+}  // namespace drover::agent::metrics

@@ -1,0 +1,71 @@
+#include "agent/daemon/sd_notify.hpp"
+
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstddef>
+#include <cstring>
+
+#include "agent/log/log.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr const char* variable = "NOTIFY_SOCKET";
+
+tl::unexpected<Error> failed(const std::string& what) {
+    return fail(Errc::internal, what + ": " + std::strerror(errno));
+}
+
+std::string monotonic_microseconds() {
+    timespec now{};
+    ::clock_gettime(CLOCK_MONOTONIC, &now);
+    return std::to_string(std::int64_t{now.tv_sec} * 1'000'000 + now.tv_nsec / 1000);
+}
+
+}  // namespace
+
+ServiceManager::ServiceManager() {
+    if (const char* told = ::getenv(variable)) socket_ = told;
+    ::unsetenv(variable);
+}
+
+void ServiceManager::ready(const std::string& status) const { tell("READY=1\nSTATUS=" + status); }
+void ServiceManager::reloading() const {
+    tell("RELOADING=1\nMONOTONIC_USEC=" + monotonic_microseconds());
+}
+void ServiceManager::stopping() const { tell("STOPPING=1"); }
+
+void ServiceManager::tell(std::string_view state) const {
+    if (socket_.empty()) return;
+    if (auto sent = send(state); !sent)
+        log(LogLevel::warn, "agent", "the service manager cannot be told: " + sent.error().message);
+}
+
+Result<void> ServiceManager::send(std::string_view state) const {
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    if ((socket_.front() != '/' && socket_.front() != '@') ||
+        socket_.size() >= sizeof address.sun_path) {
+        return fail(Errc::invalid_argument,
+                    std::string{variable} + " \"" + socket_ +
+                        "\": must be a path, or @ and the name of an abstract socket");
+    }
+    std::memcpy(address.sun_path, socket_.data(), socket_.size());
+    if (socket_.front() == '@') address.sun_path[0] = '\0';
+    const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + socket_.size());
+    const int socket = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (socket < 0) return failed("no socket");
+    const ssize_t sent = ::sendto(socket, state.data(), state.size(), MSG_NOSIGNAL,
+                                  reinterpret_cast<const sockaddr*>(&address), size);
+    Result<void> outcome;
+    if (sent < 0) outcome = failed(socket_);
+    ::close(socket);
+    return outcome;
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,102 @@
+// How an agent guards its ports: its certificate, the gossip keys, and the limits.
+#include <utility>
+
+#include "agent/config/tls.hpp"
+#include "agent/daemon/agent_impl.hpp"
+#include "agent/log/log.hpp"
+#include "agent/server/membership/gossip_rotation.hpp"
+#include "engine/schema/server.pb.h"
+
+namespace drover::agent {
+namespace {
+
+io::TransportKey transport_key_of(const std::shared_ptr<GossipKeyring>& keyring) {
+    static constexpr std::string_view purpose = "handshake";
+    // Both sides log the error, so it does not say which of them lacks the key.
+    const auto check = [keyring](const std::string& proof) -> Result<void> {
+        if (keyring->unseal(proof, purpose)) return {};
+        return fail(Errc::permission_denied,
+                    proof.empty() ? "only one side encrypts the serf port; set server.encrypt to "
+                                    "the same key on every server"
+                                  : "the two servers have different gossip keys; copy "
+                                    "server/serf.keyring in data_dir from a member and restart");
+    };
+    return {[keyring] { return keyring->seal("", purpose); }, check};
+}
+
+}  // namespace
+
+Result<void> Agent::Impl::load_secrets() {
+    const Protection& protection = config_.protection;
+    if (protection.tls.http || protection.tls.rpc) {
+        auto loaded = OwnCertificate::load(config_, rights, rounds);
+        if (!loaded) return tl::unexpected{loaded.error()};
+        certificate = std::move(*loaded);
+    }
+    if (!config_.server.enabled) return {};
+    const std::string file = config_.server_dir() + "/serf.keyring";
+    auto opened = GossipKeyring::open(file, protection.gossip_key);
+    if (!opened) return tl::unexpected{opened.error()};
+    gossip_keyring = std::move(*opened);
+    if (!gossip_keyring) return {};
+    if (protection.gossip_key.empty()) {
+        log(LogLevel::info, "server.join",
+            "the serf port is encrypted with the keys in " + file + "; delete it to end that");
+    } else if (gossip_keyring->contents().keys.front() != protection.gossip_key) {
+        log(LogLevel::warn, "server.join",
+            "server.encrypt has no effect: the keys in " + file +
+                " count. Change them with `drover operator gossip keyring`, or delete the file");
+    }
+    return {};
+}
+
+io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
+    const Protection& protection = config_.protection;
+    io::TransportOptions options;
+    options.handshake_timeout = timeout_of(protection.limits.rpc_handshake_timeout);
+    // A node's templates park up to HubLimits::lookups_max queries, and its heartbeats must pass.
+    if (port == AgentPort::rpc) options.incoming_requests_max = 12288;
+    options.connections_per_address_max = protection.limits.rpc_max_conns_per_client;
+    // On the serf port as well: whoever is heard there can have a server added to the cluster.
+    if (protection.tls.rpc) {
+        options.tls = io::TransportTls{certificate->credentials(), protection.tls.rpc_upgrade_mode,
+                                       [this, port](const io::Peer& peer, bool dialled) {
+                                           return rights.admit(peer, port, dialled);
+                                       }};
+    }
+    if (port == AgentPort::serf && gossip_keyring) options.key = transport_key_of(gossip_keyring);
+    return options;
+}
+
+bool Agent::Impl::allows(const io::Peer& peer, PeerAct act) {
+    const auto allowed = rights.check(peer, act);
+    if (!allowed) refusals.warn(allowed.error().message);
+    return allowed.has_value();
+}
+
+Result<KeyringReport> Agent::Impl::order_keyring(const KeyringOrder& order) {
+    if (!gossip_keyring) {
+        return fail(Errc::unsupported,
+                    "this server has no gossip keyring, because its serf port is not encrypted; "
+                    "set server.encrypt on every server and restart them");
+    }
+    const auto own = self();
+    std::vector<KeyringHolder> holders{{own->name(), ""}};
+    const schema::MemberList list = server->members();
+    for (const auto& member : list.members()) {
+        const schema::ServerInfo& other = member.server();
+        if (!join || other.raft_id() == own->raft_id() || member.status() == "left") continue;
+        if (other.serf_address().empty()) {
+            return fail(Errc::conflict,
+                        "the serf address of " + other.name() + " is not known yet; try again");
+        }
+        holders.push_back({other.name(), other.serf_address()});
+    }
+    return order_keyrings(
+        *gossip_keyring, order, holders,
+        [this](const std::string& address, std::string bytes, io::RequestCallback callback) {
+            join->ask(address, std::move(bytes), std::move(callback));
+        });
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,15 @@
+// Drains this agent's own node before the agent leaves (`client.drain_on_shutdown`). The servers
+// decide what moves and when; this only asks for the drain and waits.
+#pragma once
+
+#include "agent/api/http/backend.hpp"
+#include "agent/config/config.hpp"
+
+namespace drover::agent {
+
+// Blocks until the drained tasks have stopped. Fails if no server accepts the drain, or if tasks
+// still run five seconds after the deadline.
+[[nodiscard]] Result<void> drain_own_node(Backend& backend, const Uuid& node,
+                                          const ShutdownDrain& drain);
+
+}  // namespace drover::agent

@@ -1,0 +1,104 @@
+// See producer.hpp.
+#include "agent/debug/paced_answer.hpp"
+
+#include <filesystem>
+#include <fstream>
+
+#include "agent/log/subscription.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr std::size_t produced_chunk_bytes = std::size_t{64} << 10;
+constexpr Duration full_receiver_pause = std::chrono::milliseconds{20};
+constexpr Duration monitor_pause = std::chrono::milliseconds{100};
+constexpr Duration monitor_heartbeat = std::chrono::seconds{1};
+
+class ProducedReading : public Reading {
+public:
+    ProducedReading(Rounds& rounds, Producer producer, FileReceiver receiver)
+        : producer_{std::move(producer)},
+          receiver_{std::move(receiver)},
+          turn_{rounds.begin([this] { return look(); })} {}
+
+private:
+    std::optional<Duration> look() {
+        if (!step_.bytes) {
+            auto next = producer_();
+            if (!next) {
+                receiver_.on_end(next.error());
+                return std::nullopt;
+            }
+            step_ = std::move(*next);
+            sent_ = 0;
+        }
+        while (step_.bytes) {
+            FileChunk chunk;
+            chunk.bytes = next_chunk();
+            const Taken taken = receiver_.on_chunk(chunk);
+            if (taken == Taken::later) return full_receiver_pause;
+            if (taken == Taken::never) return std::nullopt;
+            sent_ += chunk.bytes.size();
+            if (sent_ == step_.bytes->size()) step_.bytes.reset();
+        }
+        if (!step_.pause) receiver_.on_end({});
+        return step_.pause;
+    }
+
+    // Readers of a log decode each frame by itself, so a chunk ends with a line where it can.
+    [[nodiscard]] std::string next_chunk() const {
+        std::string bytes = step_.bytes->substr(sent_, produced_chunk_bytes);
+        const std::size_t line_end = bytes.rfind('\n');
+        if (bytes.size() == produced_chunk_bytes && line_end != std::string::npos)
+            bytes.resize(line_end + 1);
+        return bytes;
+    }
+
+    const Producer producer_;
+    const FileReceiver receiver_;
+    Produced step_;
+    std::size_t sent_{};
+    const std::unique_ptr<Rounds::Turn> turn_;
+};
+
+}  // namespace
+
+std::unique_ptr<Reading> read_produced(Rounds& rounds, Producer producer, FileReceiver receiver) {
+    return std::make_unique<ProducedReading>(rounds, std::move(producer), std::move(receiver));
+}
+
+Result<Producer> log_monitor(const std::string& level, bool as_json) {
+    const auto wanted = parse_log_level(level);
+    if (!wanted) return fail(Errc::invalid_argument, "Unknown log level: " + level);
+    const auto watch = std::make_shared<LogWatch>(*wanted, as_json);
+    log(LogLevel::debug, "monitor", "a monitor has begun to follow this log");
+    return Producer{[watch, heartbeat_at = Instant{}]() mutable -> Result<Produced> {
+        std::string lines = watch->take();
+        const Instant now = io::now();
+        if (lines.empty() && now < heartbeat_at) return Produced{{}, monitor_pause};
+        heartbeat_at = now + monitor_heartbeat;
+        return Produced{std::move(lines), monitor_pause};
+    }};
+}
+
+Result<Producer> log_file_content(const Config& config) {
+    std::string path = config.log_outputs.file;
+    if (path.empty()) return fail(Errc::invalid_argument, "No nomad log file defined");
+    std::error_code error;
+    if (std::filesystem::is_directory(path, error)) path += "/nomad.log";
+    // It stays open, so a rotation in the meantime changes nothing.
+    const auto file = std::make_shared<std::ifstream>(path, std::ios::binary);
+    const std::uintmax_t size = std::filesystem::file_size(path, error);
+    if (error || !*file) return fail(Errc::internal, "log_file " + path + " cannot be read");
+    return Producer{[file, left = size]() mutable -> Result<Produced> {
+        std::string bytes(std::min<std::uintmax_t>(left, produced_chunk_bytes), '\0');
+        file->read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+        bytes.resize(static_cast<std::size_t>(file->gcount()));
+        left -= bytes.size();
+        if (left == 0 || bytes.empty()) return Produced{std::move(bytes)};
+        return Produced{std::move(bytes), Duration{}};
+    }};
+}
+
+}  // namespace drover::agent

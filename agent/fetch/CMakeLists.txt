@@ -1,6 +1,0 @@
-find_package(CURL REQUIRED)
-find_package(LibArchive REQUIRED)
-find_package(ZLIB REQUIRED)
-
-drover_room(drover_fetch engine_schema engine_hcl)
-target_link_libraries(drover_fetch PRIVATE CURL::libcurl LibArchive::LibArchive OpenSSL::Crypto ZLIB::ZLIB)

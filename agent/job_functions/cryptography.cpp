@@ -1,0 +1,90 @@
+#include "agent/job_functions/cryptography.hpp"
+
+#include <crypt.h>
+#include <openssl/bio.h>
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/pem.h>
+#include <openssl/rsa.h>
+
+#include <array>
+#include <climits>
+#include <memory>
+
+namespace drover::agent {
+namespace {
+
+constexpr std::size_t password_bytes_max = 72;  // bcrypt takes no notice of more
+
+template <auto Free>
+struct Freed {
+    template <class One>
+    void operator()(One* one) const {
+        Free(one);
+    }
+};
+using Bio = std::unique_ptr<BIO, Freed<BIO_free_all>>;
+using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
+using Context = std::unique_ptr<EVP_PKEY_CTX, Freed<EVP_PKEY_CTX_free>>;
+
+// Without it, the library would ask at the terminal.
+int no_passphrase(char*, int, int, void* asked) {
+    *static_cast<bool*>(asked) = true;
+    return 0;
+}
+
+tl::expected<Key, std::string> read_key(const std::string& text) {
+    if (text.size() > INT_MAX) return tl::unexpected{std::string{"the private key is too long"}};
+    const Bio bytes{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
+    bool is_protected = false;
+    Key key{PEM_read_bio_PrivateKey(bytes.get(), nullptr, no_passphrase, &is_protected)};
+    ERR_clear_error();
+    if (key && EVP_PKEY_get_base_id(key.get()) == EVP_PKEY_RSA) return key;
+    const bool is_of_ssh = text.find("BEGIN OPENSSH PRIVATE KEY") != std::string::npos;
+    std::string reason = "argument 2 is not an RSA private key in PEM form";
+    if (is_protected) reason = "the private key has a passphrase; give a key without one";
+    if (is_of_ssh) reason += "; ssh-keygen -p -m PEM -f FILE converts an OpenSSH key";
+    return tl::unexpected{std::move(reason)};
+}
+
+}  // namespace
+
+tl::expected<std::string, std::string> hash_password(const std::string& password, int cost) {
+    if (password.size() > password_bytes_max) {
+        return tl::unexpected{"has " + std::to_string(password.size()) + " bytes; bcrypt takes " +
+                              std::to_string(password_bytes_max) + " at most"};
+    }
+    if (password.find('\0') != std::string::npos) {
+        return tl::unexpected{std::string{"holds a zero byte, where bcrypt would end"}};
+    }
+    std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};
+    // Without bytes of ours, the salt comes from the system's entropy.
+    const bool salted = crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost), nullptr, 0,
+                                         salt.data(), static_cast<int>(salt.size())) != nullptr;
+    const auto room = std::make_unique<crypt_data>();
+    const char* const text =
+        salted ? crypt_rn(password.c_str(), salt.data(), room.get(), sizeof *room) : nullptr;
+    if (text == nullptr) return tl::unexpected{std::string{"could not be hashed on this machine"}};
+    return std::string{text};
+}
+
+tl::expected<std::string, std::string> decrypt_rsa(const std::string& encrypted,
+                                                   const std::string& private_key) {
+    const auto key = read_key(private_key);
+    if (!key) return tl::unexpected{key.error()};
+    const Context context{EVP_PKEY_CTX_new(key->get(), nullptr)};
+    std::string out(static_cast<std::size_t>(EVP_PKEY_get_size(key->get())), '\0');
+    std::size_t size = out.size();
+    const bool done =
+        context && EVP_PKEY_decrypt_init(context.get()) > 0 &&
+        EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_PADDING) > 0 &&
+        EVP_PKEY_decrypt(context.get(), reinterpret_cast<unsigned char*>(out.data()), &size,
+                         reinterpret_cast<const unsigned char*>(encrypted.data()),
+                         encrypted.size()) > 0;
+    ERR_clear_error();
+    if (!done) return tl::unexpected{std::string{"argument 1 was not encrypted for this key"}};
+    out.resize(size);
+    return out;
+}
+
+}  // namespace drover::agent

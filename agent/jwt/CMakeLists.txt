@@ -1,1 +1,0 @@
-drover_room(drover_jwt engine_schema OpenSSL::Crypto)

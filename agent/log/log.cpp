@@ -1,0 +1,208 @@
+#include "agent/log/log.hpp"
+
+#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/spdlog.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+#include "agent/config/config.hpp"
+#include "agent/log/line.hpp"
+#include "agent/log/rotating_file.hpp"
+#include "agent/log/subscription.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr mode_t log_file_mode = 0640;
+constexpr const char* syslog_socket = "/dev/log";
+
+std::atomic<bool> as_json{false}, with_location{false};
+std::atomic<LogLevel> own_level{LogLevel::info};
+
+// Beside the standard output. A reload replaces them as a whole.
+struct Outputs {
+    std::unique_ptr<AuditFile> file;  // both logs are rotated in the same way
+    bool file_fails{};
+    std::optional<int> facility;
+};
+std::mutex outputs_mutex;
+Outputs outputs;
+
+spdlog::logger& logger() {
+    static const std::shared_ptr<spdlog::logger> one = [] {
+        auto made = std::make_shared<spdlog::logger>(
+            "drover", std::make_shared<spdlog::sinks::stdout_sink_mt>());
+        made->set_pattern("%v");
+        made->flush_on(spdlog::level::trace);
+        return made;
+    }();
+    return *one;
+}
+
+void print(const LogLine& line) { logger().info(as_json ? json_of(line) : "    " + text_of(line)); }
+
+std::string upper_case(std::string_view name) {
+    std::string upper{name};
+    std::transform(upper.begin(), upper.end(), upper.begin(),
+                   [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
+    return upper;
+}
+
+Result<int> parse_facility(const std::string& name) {
+    constexpr std::array<std::pair<std::string_view, int>, 20> facilities{{
+        {"KERN", LOG_KERN},     {"USER", LOG_USER},         {"MAIL", LOG_MAIL},
+        {"DAEMON", LOG_DAEMON}, {"AUTH", LOG_AUTH},         {"SYSLOG", LOG_SYSLOG},
+        {"LPR", LOG_LPR},       {"NEWS", LOG_NEWS},         {"UUCP", LOG_UUCP},
+        {"CRON", LOG_CRON},     {"AUTHPRIV", LOG_AUTHPRIV}, {"FTP", LOG_FTP},
+        {"LOCAL0", LOG_LOCAL0}, {"LOCAL1", LOG_LOCAL1},     {"LOCAL2", LOG_LOCAL2},
+        {"LOCAL3", LOG_LOCAL3}, {"LOCAL4", LOG_LOCAL4},     {"LOCAL5", LOG_LOCAL5},
+        {"LOCAL6", LOG_LOCAL6}, {"LOCAL7", LOG_LOCAL7},
+    }};
+    for (const auto& [known, number] : facilities) {
+        if (known == upper_case(name)) return number;
+    }
+    return fail(Errc::invalid_argument,
+                "syslog_facility \"" + name + "\": write one such as DAEMON, or LOCAL0 to LOCAL7");
+}
+
+// As Nomad maps them: syslog's own "info" stands for DEBUG.
+int priority_of(LogLevel level) {
+    constexpr std::array priorities{LOG_DEBUG, LOG_INFO, LOG_NOTICE, LOG_WARNING, LOG_ERR, LOG_ERR};
+    return priorities.at(static_cast<std::size_t>(level));
+}
+
+// Null for a device or a pipe, such as /dev/stdout.
+Result<std::unique_ptr<AuditFile>> open_log_file(const LogOutputs& wanted) {
+    std::error_code error;
+    std::filesystem::path path = std::filesystem::absolute(wanted.file, error);
+    if (!path.has_filename() || std::filesystem::is_directory(path, error)) path /= "nomad.log";
+    AuditBlock rotation;
+    rotation.rotate_duration = wanted.rotate_duration;
+    rotation.rotate_bytes = static_cast<std::uint64_t>(wanted.rotate_bytes);
+    rotation.rotate_max_files = static_cast<std::uint32_t>(wanted.rotate_max_files);
+    const auto found = std::filesystem::status(path, error);
+    if (std::filesystem::is_other(found)) return nullptr;
+    // An operator may have closed the file further.
+    const mode_t mode = error ? log_file_mode : static_cast<mode_t>(found.permissions()) & 0777U;
+    auto file = std::make_unique<AuditFile>(path, mode, rotation);
+    if (const auto opened = file->open(); !opened)
+        return fail(Errc::invalid_argument, "log_file: " + opened.error().message);
+    return file;
+}
+
+void write_to_outputs(const LogLine& line) {
+    const std::lock_guard lock{outputs_mutex};
+    if (outputs.facility) {
+        const std::string text = as_json ? json_of(line) : text_without_time(line);
+        ::syslog(*outputs.facility | priority_of(line.level), "%s", text.c_str());
+    }
+    if (!outputs.file) return;
+    std::string text = (as_json ? json_of(line) : text_of(line)) + "\n";
+    const auto written = outputs.file->append(text);
+    if (std::exchange(outputs.file_fails, !written) || written) return;
+    const std::string trouble =
+        "log_file: " + written.error().message + "; lines are missing there until it is mended";
+    print({line.time, LogLevel::error, "agent", trouble});
+}
+
+// With its folder: "agent/daemon/agent.cpp:12".
+std::string place_text(const std::source_location& where) {
+    const std::filesystem::path file{where.file_name()};
+    return (file.parent_path().filename() / file.filename()).string() + ":" +
+           std::to_string(where.line());
+}
+
+}  // namespace
+
+LogLevel level_of(Severity severity) {
+    switch (severity) {
+        case Severity::debug:
+            return LogLevel::debug;
+        case Severity::info:
+            return LogLevel::info;
+        case Severity::warning:
+            return LogLevel::warn;
+        case Severity::error:
+            return LogLevel::error;
+    }
+    return LogLevel::info;
+}
+
+Result<LogLevel> parse_log_level(std::string_view name) {
+    std::string upper = upper_case(name);
+    if (upper == "WARNING") upper = "WARN";
+    if (upper == "ERR") upper = "ERROR";
+    for (const LogLevel level : {LogLevel::trace, LogLevel::debug, LogLevel::info, LogLevel::warn,
+                                 LogLevel::error, LogLevel::off}) {
+        if (name_of(level) == upper) return level;
+    }
+    return fail(Errc::invalid_argument, "log_level \"" + std::string{name} +
+                                            "\": must be TRACE, DEBUG, INFO, WARN, ERROR or OFF");
+}
+
+void configure_log(LogLevel level, bool json) {
+    own_level = level;
+    as_json = json;
+}
+
+Result<void> check_log(const Config& config) {
+    if (const auto level = parse_log_level(config.log_level); !level)
+        return tl::unexpected{level.error()};
+    if (const auto facility = parse_facility(config.log_outputs.syslog_facility); !facility)
+        return tl::unexpected{facility.error()};
+    return {};
+}
+
+Result<void> configure_log(const Config& config) {
+    if (auto checked = check_log(config); !checked) return checked;
+    const LogOutputs& wanted = config.log_outputs;
+    Outputs next;
+    if (!wanted.file.empty()) {
+        auto file = open_log_file(wanted);
+        if (!file) return tl::unexpected{file.error()};
+        next.file = std::move(*file);
+    }
+    const bool lacks_file = !wanted.file.empty() && !next.file;
+    if (wanted.syslog) {
+        next.facility = *parse_facility(wanted.syslog_facility);
+        ::openlog("drover", LOG_PID, *next.facility);
+    }
+    {
+        const std::lock_guard lock{outputs_mutex};
+        outputs = std::move(next);
+    }
+    with_location = wanted.include_location;
+    configure_log(*parse_log_level(config.log_level), config.log_json);
+    if (lacks_file) {
+        log(LogLevel::warn, "agent",
+            "log_file \"" + wanted.file + "\" has no effect: it is not a regular file");
+    }
+    if (wanted.syslog && ::access(syslog_socket, W_OK) != 0) {
+        log(LogLevel::warn, "agent",
+            std::string{"enable_syslog: lines are lost until a syslog daemon listens at "} +
+                syslog_socket);
+    }
+    return {};
+}
+
+bool is_logged(LogLevel level) { return level >= own_level.load() || LogWatch::any_wants(level); }
+
+void log(LogLevel level, std::string_view part, const std::string& text,
+         const std::source_location& where) {
+    if (!is_logged(level)) return;
+    const LogLine line{std::chrono::system_clock::now(), level, part, text,
+                       with_location ? place_text(where) : std::string{}};
+    if (LogWatch::any_wants(level)) LogWatch::tell_all(line);
+    if (level < own_level.load()) return;
+    print(line);
+    write_to_outputs(line);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,156 @@
+// See audit_file.hpp. "audit.log" is put aside as "audit-UNIX_NANOSECONDS.log".
+#include "agent/log/rotating_file.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "io/disk/durable_file.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr std::size_t stamp_digits = 19;
+
+tl::unexpected<Error> file_trouble(const std::filesystem::path& path, const char* action,
+                                   int number) {
+    return fail(Errc::internal, path.string() + " cannot be " + action + ": " +
+                                    std::generic_category().message(number));
+}
+
+// An agent that is restarted every day must rotate too. Some file systems keep no such time.
+WallTime birth_of(int descriptor) {
+    struct statx facts{};
+    if (::statx(descriptor, "", AT_EMPTY_PATH, STATX_BTIME, &facts) != 0 ||
+        (facts.stx_mask & STATX_BTIME) == 0 || facts.stx_btime.tv_sec == 0)
+        return io::wall_now();
+    return WallTime{facts.stx_btime.tv_sec * 1'000'000'000 + facts.stx_btime.tv_nsec};
+}
+
+}  // namespace
+
+AuditFile::AuditFile(std::filesystem::path path, mode_t mode, const AuditBlock& settings)
+    : path_{std::move(path)},
+      mode_{mode},
+      age_max_{settings.rotate_duration},
+      bytes_max_{settings.rotate_bytes},
+      files_max_{settings.rotate_max_files} {}
+
+AuditFile::~AuditFile() { close(); }
+
+Result<void> AuditFile::open() {
+    struct stat named{};
+    struct stat held{};
+    if (descriptor_ >= 0 && ::stat(path_.c_str(), &named) == 0 &&
+        ::fstat(descriptor_, &held) == 0 && named.st_dev == held.st_dev &&
+        named.st_ino == held.st_ino) {
+        bytes_ = static_cast<std::uint64_t>(held.st_size);
+        return {};
+    }
+    close();
+    if (auto made = io::make_directories(path_.parent_path()); !made) return made;
+    // Without O_NONBLOCK a named pipe would hold this thread until somebody reads it.
+    descriptor_ =
+        ::open(path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK, mode_);
+    if (descriptor_ < 0) return file_trouble(path_, "opened", errno);
+    if (::fstat(descriptor_, &held) != 0 || !S_ISREG(held.st_mode)) {
+        close();
+        return fail(Errc::invalid_argument, path_.string() + " is not a regular file");
+    }
+    if ((held.st_mode & 0777U) != mode_ && ::fchmod(descriptor_, mode_) != 0) {
+        const int number = errno;
+        close();
+        return file_trouble(path_, "given its mode", number);
+    }
+    bytes_ = static_cast<std::uint64_t>(held.st_size);
+    created_ = birth_of(descriptor_);
+    return {};
+}
+
+Result<void> AuditFile::append(std::string& lines) {
+    if (auto opened = open(); !opened) return opened;
+    if (bytes_ > 0 && age_max_ > Duration::zero() && io::wall_now() - created_ >= age_max_) {
+        if (auto rotated = rotate(); !rotated) return rotated;
+    }
+    while (!lines.empty()) {
+        const std::size_t size = fitting_bytes(lines);
+        auto done = size == 0 ? rotate() : write(std::string_view{lines}.substr(0, size));
+        if (!done) return done;
+        lines.erase(0, size);
+    }
+    return {};
+}
+
+// An empty file takes one line, however long that is.
+std::size_t AuditFile::fitting_bytes(const std::string& lines) const {
+    if (bytes_max_ == 0 || bytes_ + lines.size() <= bytes_max_) return lines.size();
+    if (bytes_ >= bytes_max_) return 0;
+    const std::size_t end = lines.rfind('\n', bytes_max_ - bytes_ - 1);
+    if (end != std::string::npos) return end + 1;
+    return bytes_ == 0 ? lines.find('\n') + 1 : 0;
+}
+
+// A full disk must not leave half a line, since the next try writes all of them again.
+Result<void> AuditFile::write(std::string_view lines) {
+    for (std::size_t done = 0; done < lines.size();) {
+        const ssize_t count = ::write(descriptor_, lines.data() + done, lines.size() - done);
+        if (count > 0) {
+            done += static_cast<std::size_t>(count);
+        } else if (count == 0 || errno != EINTR) {
+            const int number = count == 0 ? EIO : errno;
+            if (::ftruncate(descriptor_, static_cast<off_t>(bytes_)) != 0) close();
+            return file_trouble(path_, "written", number);
+        }
+    }
+    bytes_ += lines.size();
+    return {};
+}
+
+Result<void> AuditFile::sync() const {
+    if (descriptor_ < 0 || ::fdatasync(descriptor_) == 0) return {};
+    return file_trouble(path_, "synced", errno);
+}
+
+Result<void> AuditFile::rotate() {
+    if (auto synced = sync(); !synced) return synced;
+    std::filesystem::path aside = path_;
+    aside.replace_filename(path_.stem().string() + "-" + std::to_string(io::wall_now().value()) +
+                           path_.extension().string());
+    if (std::rename(path_.c_str(), aside.c_str()) != 0)
+        return file_trouble(path_, "renamed", errno);
+    remove_oldest();
+    return open();
+}
+
+void AuditFile::remove_oldest() const {
+    if (files_max_ == 0) return;
+    const std::string start = path_.stem().string() + "-";
+    const std::string end = path_.extension().string();
+    std::vector<std::filesystem::path> rotated;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry{path_.parent_path(), error};
+         !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
+        const std::string name = entry->path().filename().string();
+        if (name.size() == start.size() + stamp_digits + end.size() && name.starts_with(start) &&
+            name.ends_with(end) &&
+            name.find_first_not_of("0123456789", start.size()) >= start.size() + stamp_digits)
+            rotated.push_back(entry->path());
+    }
+    std::sort(rotated.begin(), rotated.end());
+    for (std::size_t i = 0; i + files_max_ < rotated.size(); ++i)
+        std::filesystem::remove(rotated[i], error);
+}
+
+void AuditFile::close() {
+    if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
+}
+
+}  // namespace drover::agent

@@ -1,1 +1,0 @@
-drover_room(drover_network drivers engine_schema)

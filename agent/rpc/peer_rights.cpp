@@ -1,0 +1,86 @@
+#include "agent/rpc/peer_rights.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+namespace drover::agent {
+namespace {
+
+struct PeerRule {
+    bool is_open_to_nodes;
+    const char* doing;
+};
+
+PeerRule rule_for(PeerAct act) {
+    switch (act) {
+        case PeerAct::connect:
+            return {true, "connect to the RPC port"};
+        case PeerAct::send_request:
+            return {true, "send requests"};
+        case PeerAct::open_stream:
+            return {true, "open streams"};
+        case PeerAct::answer_dial:
+            return {false, "answer as a server"};
+        case PeerAct::pose_as_server:
+            return {false, "connect as a server"};
+        case PeerAct::send_peer_message:
+            return {false, "send Raft messages"};
+        case PeerAct::name_servers:
+            return {false, "say where the servers are"};
+        case PeerAct::join:
+            break;
+    }
+    return {false, "use the serf port"};
+}
+
+// A wildcard counts for nothing: *.global.nomad would be a server and a node at once.
+bool certificate_names(const io::Certificate& certificate, const std::string& wanted) {
+    const auto is_wanted = [&](const std::string& name) {
+        return std::ranges::equal(name, wanted, [](unsigned char left, unsigned char right) {
+            return std::tolower(left) == std::tolower(right);
+        });
+    };
+    return is_wanted(certificate.name) || std::ranges::any_of(certificate.dns_names, is_wanted);
+}
+
+bool is_server_of_a_region(const io::Certificate& certificate) {
+    const auto names_server = [](const std::string& name) {
+        return name.starts_with("server.") && name.ends_with(".nomad") &&
+               name.size() > std::string_view{"server..nomad"}.size() &&
+               name.find('*') == std::string::npos;
+    };
+    return names_server(certificate.name) ||
+           std::ranges::any_of(certificate.dns_names, names_server);
+}
+
+}  // namespace
+
+PeerRights::PeerRights(const std::string& region, bool checks_names)
+    : server_name_{"server." + region + ".nomad"},
+      node_name_{"client." + region + ".nomad"},
+      checks_names_{checks_names} {}
+
+Result<void> PeerRights::check(const io::Peer& peer, PeerAct act) const {
+    if (!checks_names_ || !peer.certificate) return {};
+    const io::Certificate& shown = *peer.certificate;
+    const PeerRule rule = rule_for(act);
+    if (certificate_names(shown, server_name_)) return {};
+    if (rule.is_open_to_nodes && certificate_names(shown, node_name_)) return {};
+    return fail(Errc::permission_denied, "the certificate of \"" + shown.name + "\" may not " +
+                                             rule.doing + ": that needs the name " +
+                                             (rule.is_open_to_nodes ? node_name_ + " or " : "") +
+                                             server_name_);
+}
+
+Result<void> PeerRights::admit(const io::Peer& peer, AgentPort port, bool dialled) const {
+    // A server of another region may greet. Anything else on that port needs PeerAct::join.
+    if (port == AgentPort::serf && peer.certificate && is_server_of_a_region(*peer.certificate))
+        return {};
+    if (dialled) return check(peer, PeerAct::answer_dial);  // only servers listen
+    if (port == AgentPort::serf) return check(peer, PeerAct::join);
+    // A server takes whoever tells an address for another server (server_peers.cpp).
+    const bool poses = !peer.address.empty() || peer.lane == io::Lane::raft;
+    return check(peer, poses ? PeerAct::pose_as_server : PeerAct::connect);
+}
+
+}  // namespace drover::agent

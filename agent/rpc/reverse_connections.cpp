@@ -1,0 +1,44 @@
+// See node_lines.hpp.
+#include "agent/rpc/reverse_connections.hpp"
+
+#include <utility>
+
+namespace drover::agent {
+
+Result<std::unique_ptr<NodeLines>> NodeLines::start(io::TransportOptions options,
+                                                    OnStream on_stream) {
+    io::TransportHandlers handlers;
+    handlers.on_stream = std::move(on_stream);
+    // Servers tell their nodes where all of them are. This node asks only its own server.
+    handlers.on_request = [](const io::Peer&, const std::string&, const io::Responder& responder) {
+        responder.respond({});
+    };
+    auto started = io::Transport::start(std::move(options), std::move(handlers));
+    if (!started) return tl::unexpected{started.error()};
+    std::unique_ptr<NodeLines> lines{new NodeLines};
+    lines->transport_ = std::move(*started);
+    return lines;
+}
+
+void NodeLines::peer_event(const io::PeerEvent& event) {
+    const std::lock_guard lock{mutex_};
+    if (!transport_) return;
+    if (const auto* come = std::get_if<io::PeerConnected>(&event); come && come->dialled) {
+        if (++dialled_[come->address] == 1) transport_->keep(io::Address{come->address});
+    }
+    if (const auto* gone = std::get_if<io::PeerDisconnected>(&event); gone && gone->dialled) {
+        const auto known = dialled_.find(gone->address);
+        if (known == dialled_.end() || --known->second > 0) return;
+        dialled_.erase(known);
+        transport_->drop(io::Address{gone->address});
+    }
+}
+
+// The transport waits for its thread, so it goes after the lock.
+void NodeLines::stop() {
+    std::unique_ptr<io::Transport> ending;
+    const std::lock_guard lock{mutex_};
+    ending = std::move(transport_);
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,175 @@
+// See server_gauges.hpp.
+#include "agent/server/gauges.hpp"
+
+#include <future>
+#include <set>
+
+#include "agent/metrics/task_labels.hpp"
+#include "agent/server/server_host.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent::metrics {
+namespace {
+
+constexpr Duration engine_patience = std::chrono::seconds{2};
+
+// `ask` gets a callback, which may be called late or never.
+template <class Answer, class Ask>
+std::optional<Answer> await_engine(const Ask& ask) {
+    const auto promise = std::make_shared<std::promise<Answer>>();
+    auto future = promise->get_future();
+    ask([promise](Answer answer) { promise->set_value(std::move(answer)); });
+    if (future.wait_for(engine_patience) != std::future_status::ready) return std::nullopt;
+    return future.get();
+}
+
+server::ResponsePtr response_of(ServerHost& server, schema::Request request) {
+    request.set_timeout_ns(engine_patience.count());
+    const auto response = await_engine<server::ResponsePtr>(
+        [&](auto then) { server.reception().ask_as_server(std::move(request), std::move(then)); });
+    return response ? *response : std::make_shared<const schema::Response>();
+}
+
+void gather_autopilot(ServerHost& server, Report& to) {
+    schema::Request request;
+    request.mutable_autopilot_health();
+    const server::ResponsePtr response = response_of(server, std::move(request));
+    if (!response->has_autopilot_health()) return;
+    const schema::AutopilotHealth& health = response->autopilot_health();
+    to.gauges.push_back({"nomad.autopilot.healthy", health.healthy() ? 1.0 : 0.0});
+    to.gauges.push_back(
+        {"nomad.autopilot.failure_tolerance", static_cast<double>(health.failure_tolerance())});
+    const Instant now = io::now();
+    for (const schema::ServerHealth& one : health.servers()) {
+        if (one.leader() || !one.alive()) continue;
+        server.meter().last_contact.add_since(now - Duration{one.last_contact_ns()}, now);
+    }
+}
+
+Labels labels_of_job(const schema::Job& job) {
+    Labels labels{{"job", job.id()}, {"namespace", job.namespace_()}};
+    add_parent_labels(job, labels);
+    return labels;
+}
+
+void gather_summary(const schema::Job& job, const schema::JobSummary& summary, Report& to) {
+    for (const schema::TaskGroupSummary& group : summary.summary()) {
+        const auto labels = std::make_shared<Labels>(labels_of_job(job));
+        labels->emplace_back("task_group", group.group());
+        const auto add = [&](const std::string& state, std::int32_t count) {
+            to.gauges.push_back({"nomad.job_summary." + state, static_cast<double>(count), labels});
+        };
+        add("queued", group.queued());
+        add("starting", group.starting());
+        add("running", group.running());
+        add("complete", group.complete());
+        add("failed", group.failed());
+        add("lost", group.lost());
+        add("unknown", group.unknown());
+    }
+}
+
+// What placements asked for in vain, in MHz and MB.
+struct Lacking {
+    double cpu{}, memory{};
+};
+struct Shortage {
+    std::map<Labels, Lacking> by_job, by_place;
+};
+
+void add_shortage(const schema::Evaluation& evaluation, Shortage& shortage) {
+    for (const auto& group : evaluation.failed_tg_allocs()) {
+        const schema::AllocMetric& failed = group.value();
+        const auto add_to = [&failed](Lacking& sum) {
+            for (const auto& task : failed.resources_exhausted()) {
+                sum.cpu += task.value().cpu();
+                sum.memory += task.value().memory_mb();
+            }
+        };
+        add_to(shortage.by_job[Labels{{"job", evaluation.job_id()},
+                                      {"namespace", evaluation.namespace_()}}]);
+        std::vector<std::string> classes;
+        for (const auto& pair : failed.class_exhausted()) classes.push_back(pair.key());
+        if (classes.empty()) classes.emplace_back();
+        for (const auto& datacenter : failed.nodes_available()) {
+            for (const std::string& node_class : classes) {
+                add_to(shortage.by_place[Labels{{"datacenter", datacenter.key()},
+                                                {"node_class", node_class},
+                                                {"node_pool", failed.node_pool()}}]);
+            }
+        }
+    }
+}
+
+void gather_shortage(const std::string& prefix, const std::map<Labels, Lacking>& sums, Report& to) {
+    for (const auto& [labels, sum] : sums) {
+        const auto shared = std::make_shared<const Labels>(labels);
+        to.gauges.push_back({prefix + "cpu", sum.cpu, shared});
+        to.gauges.push_back({prefix + "memory", sum.memory, shared});
+    }
+}
+
+void gather_wait(const schema::Evaluation& evaluation, WallTime now, Report& to) {
+    const std::chrono::duration<double> left = WallTime{evaluation.wait_until()} - now;
+    if (left.count() <= 0) return;
+    const auto labels =
+        std::make_shared<const Labels>(Labels{{"eval_id", state::to_uuid(evaluation.id()).text()},
+                                              {"job", evaluation.job_id()},
+                                              {"namespace", evaluation.namespace_()}});
+    to.gauges.push_back({"nomad.broker.eval_waiting", left.count(), labels});
+}
+
+void gather_evaluations(const state::StateView& view, Report& to) {
+    const WallTime now = io::wall_now();
+    double escaped = 0;
+    // A new blocked evaluation has not run yet: the one that made it knows what is lacking. That
+    // of a system job makes one for each node, and counts once.
+    std::set<std::string> counted;
+    Shortage shortage;
+    for (const state::EvaluationPtr& evaluation : view.evaluations()) {
+        if (evaluation->status() == "pending") gather_wait(*evaluation, now, to);
+        if (evaluation->status() != "blocked") continue;
+        if (evaluation->escaped_computed_class()) ++escaped;
+        state::EvaluationPtr failed = evaluation;
+        if (failed->failed_tg_allocs().empty() && !failed->previous_eval().empty())
+            failed = view.evaluation(state::to_uuid(evaluation->previous_eval()));
+        if (failed && counted.insert(failed->id()).second) add_shortage(*failed, shortage);
+    }
+    gather_shortage("nomad.blocked_evals.", shortage.by_place, to);
+    gather_shortage("nomad.blocked_evals.job.", shortage.by_job, to);
+    to.gauges.push_back({"nomad.blocked_evals.total_escaped", escaped});
+    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // there are no quotas
+}
+
+void gather_state(const state::StateView& view, const Telemetry& telemetry, Report& to) {
+    std::map<std::string, double> jobs{{"pending", 0.0}, {"running", 0.0}, {"dead", 0.0}};
+    for (const state::JobPtr& job : view.jobs()) {
+        ++jobs[job->status()];
+        if (job->dispatched() && telemetry.disable_dispatched_job_summary_metrics) continue;
+        if (const auto summary = view.job_summary({job->namespace_(), job->id()}))
+            gather_summary(*job, *summary, to);
+    }
+    for (const auto& [status, count] : jobs)
+        to.gauges.push_back({"nomad.job_status." + status, count});
+    gather_evaluations(view, to);
+}
+
+}  // namespace
+
+void gather_server(ServerHost& server, const Telemetry& telemetry, Report& to) {
+    schema::Request request;
+    request.set_consistency(schema::STALE);
+    request.mutable_query()->mutable_gauges();
+    const server::ResponsePtr response = response_of(server, std::move(request));
+    for (const auto& gauge : response->gauges().gauges())
+        to.gauges.push_back({gauge.key(), gauge.value()});
+    if (server.running() && server.meter().leads()) {
+        gather_autopilot(server, to);
+        const auto view =
+            await_engine<state::StateView>([&](auto then) { server.show_state(std::move(then)); });
+        if (view) gather_state(*view, telemetry, to);
+    }
+    server.meter().report(io::now(), telemetry.in_memory_retention_period, to);
+}
+
+}  // namespace drover::agent::metrics

@@ -1,0 +1,230 @@
+// ServerHost and the other servers: where to send, which connections to keep, who is in reach. The
+// address book decides; here are its senses and its hands.
+#include <algorithm>
+#include <future>
+#include <utility>
+
+#include "agent/log/log.hpp"
+#include "agent/server/server_host.hpp"
+#include "engine/base/match.hpp"
+#include "engine/membership/membership.hpp"
+#include "engine/schema/decoding.hpp"
+#include "engine/schema/request.pb.h"
+#include "engine/server/wire.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr Duration ask_others_pause = std::chrono::seconds{1};
+constexpr Duration ask_others_patience = std::chrono::seconds{2};
+
+io::Address address_of(const membership::Place& place) { return {place.address, place.node}; }
+
+// Null for who is no server: a node agent listens nowhere.
+std::optional<std::uint64_t> server_of(const io::Handshake& peer, const std::string& dialled) {
+    const auto id = Uuid::from_text(peer.node);
+    if (!id || (peer.address.empty() && dialled.empty())) return std::nullopt;
+    return membership::raft_id_of(*id);
+}
+
+template <typename Event>
+membership::PeerConnection connection_of(const Event& event) {
+    return {event.peer.node, event.peer.address, event.address, event.remote};
+}
+
+}  // namespace
+
+server::ServerInfoPtr ServerHost::self() const {
+    const std::lock_guard lock{mutex_};
+    return self_;
+}
+
+// ---- what is told of them
+
+void ServerHost::learn(const std::function<void(membership::AddressBook&, Instant)>& change) {
+    std::vector<membership::AddressBook::News> news;
+    {
+        const std::lock_guard lock{mutex_};
+        const Instant now = io::now();
+        change(book_, now);
+        follow_book();
+        tell_nodes();
+        news = book_.news(now);
+    }
+    for (const auto& one : news) {
+        log(one.good ? LogLevel::info : LogLevel::warn, "server.members", one.text);
+    }
+}
+
+void ServerHost::follow_book() {
+    if (transport_ == nullptr) return;
+    std::set<membership::Place> wanted;
+    for (membership::Place& place : book_.places()) wanted.insert(std::move(place));
+    for (const membership::Place& place : kept_) {
+        if (!wanted.contains(place)) transport_->drop(address_of(place));
+    }
+    for (const membership::Place& place : wanted) {
+        if (!kept_.contains(place)) transport_->keep(address_of(place));
+    }
+    kept_ = std::move(wanted);
+}
+
+void ServerHost::peer_event(const io::PeerEvent& event) {
+    std::visit(Match{[&](const io::PeerConnected& one) {
+                         if (!one.dialled) meter_.accepted_connections.add(io::now());
+                         const auto id = server_of(one.peer, one.address);
+                         if (!id) return node_connected(one.peer.node);
+                         learn([&](membership::AddressBook& book, Instant now) {
+                             book.opened(now, *id, connection_of(one));
+                         });
+                     },
+                     [&](const io::PeerDisconnected& one) {
+                         const auto id = server_of(one.peer, one.address);
+                         if (!id) return node_disconnected(one.peer.node);
+                         learn([&](membership::AddressBook& book, Instant now) {
+                             book.closed(now, *id, connection_of(one));
+                         });
+                     },
+                     [&](const io::DialFailed& one) {
+                         learn([&](membership::AddressBook& book, Instant now) {
+                             book.dial_failed(now, {one.address.text, one.address.node},
+                                              one.reason);
+                             ask_others_where(now);
+                         });
+                     },
+                     [](const io::ConnectionRejected&) {}, [](const io::MessageTooLarge&) {}},
+               event);
+}
+
+void ServerHost::said(std::uint64_t raft_id, const std::string& address, std::int64_t told_at) {
+    learn([&](membership::AddressBook& book, Instant now) {
+        book.said(now, raft_id, address, told_at);
+    });
+}
+
+void ServerHost::update_peers(const server::UpdatePeers& effect) {
+    learn(
+        [&](membership::AddressBook& book, Instant now) { book.registered(now, effect.servers); });
+}
+
+// Of two servers that moved at the same time neither can dial the other; a third one hears both.
+void ServerHost::ask_others_where(Instant now) {
+    if (transport_ == nullptr || !book_.misses_somebody()) return;
+    if (now - asked_others_ < ask_others_pause) return;
+    asked_others_ = now;
+    schema::Request request;
+    request.mutable_query()->mutable_members();
+    const std::string bytes = request.SerializeAsString();
+    for (const membership::Place& place : book_.reached()) {
+        transport_->request(address_of(place), bytes, ask_others_patience,
+                            [this](const io::RequestOutcome& outcome) {
+                                schema::Response response;
+                                if (!outcome || !schema::parse_repairing(*outcome, response))
+                                    return;
+                                if (!response.has_members()) return;
+                                learn([&](membership::AddressBook& book, Instant) {
+                                    book.heard_of(response.members());
+                                });
+                            });
+    }
+}
+
+// ---- what they are told
+
+std::optional<io::Address> ServerHost::destination(std::uint64_t raft_id) const {
+    const std::lock_guard lock{mutex_};
+    const membership::Place* const place = book_.place(raft_id);
+    return place == nullptr ? std::nullopt : std::optional{address_of(*place)};
+}
+
+void ServerHost::send(const server::SendMessage& effect) {
+    const auto to = destination(effect.to.value());
+    if (!to) return;
+    // Consensus does not wait behind a snapshot.
+    const bool bulk = std::holds_alternative<server::SnapshotPart>(effect.message);
+    transport_->send(*to, bulk ? io::Lane::general : io::Lane::raft,
+                     server::encode_peer_message(effect.message));
+}
+
+void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
+                            OnResponse on_response) {
+    if (raft_id == raft_id_) {
+        reception_.ask(std::move(request), std::move(on_response));
+        return;
+    }
+    auto answer = [on_response = std::move(on_response)](const io::RequestOutcome& outcome) {
+        auto response = std::make_shared<schema::Response>();
+        if (!outcome || !response->ParseFromString(*outcome)) {
+            response->Clear();
+            response->mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::no_leader));
+            response->mutable_failure()->set_message("the server does not answer");
+        }
+        on_response(std::move(response));
+    };
+    const auto to = destination(raft_id);
+    if (!to) return answer(tl::unexpected{io::RequestFailure{}});
+    transport_->request(*to, request->SerializeAsString(), ask_others_patience, std::move(answer));
+}
+
+void ServerHost::moved(server::ServerInfoPtr self) {
+    {
+        const std::lock_guard lock{mutex_};
+        self_ = self;
+        book_.moved(self);
+    }
+    if (running_) engine_->deliver(server::SelfChanged{std::move(self)});
+}
+
+void ServerHost::leave(Duration patience) {
+    if (!running_) return;
+    auto request = std::make_shared<schema::Request>();
+    auto& removal = *request->mutable_remove_peer();
+    removal.set_id(Uuid::from_raw(self()->id())->text());
+    removal.set_departure(schema::LEFT);
+    request->set_timeout_ns(patience.count());
+    // Outlives this call where no answer comes in time.
+    auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
+    auto answer = answered->get_future();
+    reception_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
+        answered->set_value(std::move(response));
+    });
+    if (answer.wait_for(patience) != std::future_status::ready) {
+        log(LogLevel::warn, "server.members",
+            "stopping as a member: nobody confirmed in time that this server may leave");
+        return;
+    }
+    const server::ResponsePtr response = answer.get();
+    if (response->has_failure()) {
+        log(LogLevel::warn, "server.members",
+            "stopping as a member: " + response->failure().message());
+    } else {
+        log(LogLevel::info, "server.members", "this server has left its cluster");
+    }
+}
+
+// ---- who they are
+
+std::vector<server::ServerInfoPtr> ServerHost::servers() const {
+    const std::lock_guard lock{mutex_};
+    return book_.servers();
+}
+
+schema::MemberList ServerHost::members() const {
+    const std::lock_guard lock{mutex_};
+    return book_.members(io::now(), leader_);
+}
+
+// Which connections a server has, its engine does not know.
+bool ServerHost::answer_by_itself(const schema::Request& request,
+                                  const OnResponse& on_response) const {
+    if (!request.has_query() || !request.query().has_members()) return false;
+    if (!request.region().empty() && request.region() != config_.region) return false;
+    auto response = std::make_shared<schema::Response>();
+    response->set_request_id(request.request_id());
+    *response->mutable_members() = members();
+    on_response(std::move(response));
+    return true;
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,87 @@
+// How a server's host runs queries on its query threads. A query that turns out to be slow starts
+// again in a lane, which never takes more than one thread: the other one stays free for short reads
+// and for the pulls of nodes.
+#include <utility>
+
+#include "agent/server/server_host.hpp"
+#include "engine/state/query/query_budget.hpp"
+
+namespace drover::agent {
+namespace {
+
+constexpr unsigned slow_lane = 1;
+constexpr std::uint64_t quick_steps = 200'000;  // a few milliseconds, or 2000 rows
+constexpr std::size_t quick_response_bytes = std::size_t{1} << 20;
+constexpr Duration stuck_after = std::chrono::seconds{10};
+
+struct RunningQuery {
+    server::AnswerQuery effect;
+    std::function<bool()> is_cancelled;
+    ServerHost::OnResponse respond;
+};
+using RunningQueryPtr = std::shared_ptr<const RunningQuery>;
+
+void reject_as_busy(const RunningQuery& query) {
+    schema::Response busy;
+    busy.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::overloaded));
+    busy.mutable_failure()->set_message(
+        "too many queries wait to be answered by this server; try again later");
+    query.respond(std::make_shared<const schema::Response>(std::move(busy)));
+}
+
+void run_slowly(io::WorkerPool& pool, const RunningQueryPtr& query) {
+    const auto work = [query] {
+        if (query->is_cancelled()) return;
+        state::QueryBudget budget{UINT64_MAX, query->is_cancelled};
+        query->respond(server::answer(query->effect, &budget));
+    };
+    if (!pool.offer_in_lane(slow_lane, work, query->effect.request->ByteSizeLong()))
+        reject_as_busy(*query);
+}
+
+void try_quickly(io::WorkerPool& pool, const RunningQueryPtr& query) {
+    state::QueryBudget budget{quick_steps, {}};
+    const server::ResponsePtr response = server::answer(query->effect, &budget);
+    if (budget.is_over() && budget.exceeds_total()) return run_slowly(pool, query);
+    // The API prints a response on the thread that brings it, which takes longer than the query.
+    const std::size_t bytes =
+        query->effect.request->query().has_node_work() ? 0 : response->ByteSizeLong();
+    const auto respond = [query, response] { query->respond(response); };
+    if (bytes <= quick_response_bytes || !pool.offer_in_lane(slow_lane, respond, bytes)) respond();
+}
+
+std::string seconds_text(Duration time) {
+    return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count()) + " s";
+}
+
+}  // namespace
+
+void ServerHost::answer(server::AnswerQuery effect) {
+    const server::Ticket ticket = effect.ticket;
+    const auto query = std::make_shared<const RunningQuery>(RunningQuery{
+        std::move(effect),
+        [this, ticket] {
+            const std::lock_guard lock{mutex_};
+            return !running_ || !asked_.contains(ticket.value());
+        },
+        [this, ticket](server::ResponsePtr response) { respond(ticket, std::move(response)); }});
+    if (query->effect.file) return run_slowly(queries_, query);
+    if (!queries_.offer([this, query] { try_quickly(queries_, query); },
+                        query->effect.request->ByteSizeLong()))
+        reject_as_busy(*query);
+}
+
+std::optional<std::string> ServerHost::health_problem() const {
+    // A server that has not started yet has no leader, which says enough.
+    if (!running_) {
+        if (leader_ == 0) return std::nullopt;
+        return "the server has stopped; its log says why";
+    }
+    if (const Duration step = engine_->stepping_for(); step > stuck_after)
+        return "the server's engine has been in one step for " + seconds_text(step);
+    if (const Duration wait = queries_.longest_wait(); wait > stuck_after)
+        return "queries have waited " + seconds_text(wait) + " for a thread";
+    return std::nullopt;
+}
+
+}  // namespace drover::agent

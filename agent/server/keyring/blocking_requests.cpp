@@ -1,0 +1,91 @@
+// See inquiries.hpp.
+#include "agent/server/keyring/blocking_requests.hpp"
+
+#include <utility>
+
+#include "agent/crypto/cipher.hpp"
+
+namespace drover::agent::secrets {
+
+Inquiries::Answer Inquiries::as_server(schema::Request question) {
+    question.mutable_authentication()->mutable_vouched()->set_server(true);
+    return await(std::move(question));
+}
+
+Inquiries::Answer Inquiries::on_behalf(const schema::Request& received, schema::Request question) {
+    *question.mutable_authentication() = received.authentication();
+    return await(std::move(question));
+}
+
+Result<void> Inquiries::require(const schema::Request& received, const std::string& need) {
+    schema::Request question;
+    question.mutable_query()->mutable_check_access()->set_need(need);
+    const auto answer = on_behalf(received, std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    return {};
+}
+
+std::vector<Inquiries::Answer> Inquiries::of_servers(const std::vector<std::uint64_t>& raft_ids,
+                                                     schema::Request question) {
+    question.set_request_id(random_id().raw());
+    const auto request = std::make_shared<const schema::Request>(std::move(question));
+    std::vector<Slot> slots;
+    for (const std::uint64_t raft_id : raft_ids) {
+        slots.push_back(std::make_shared<server::ResponsePtr>());
+        if (rest(Duration{})) engine_.ask_server(raft_id, request, filling(slots.back()));
+    }
+    std::vector<Answer> answers;
+    for (const Slot& slot : slots) answers.push_back(await_filled(slot));
+    return answers;
+}
+
+Result<std::uint32_t> Inquiries::feature_level(schema::Consistency consistency) {
+    schema::Request question;
+    question.set_consistency(consistency);
+    question.mutable_query()->mutable_upgrade_status();
+    const auto answer = as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    return (*answer)->upgrade_status().level();
+}
+
+Inquiries::Answer Inquiries::await(schema::Request question) {
+    question.set_request_id(random_id().raw());
+    const auto answer = std::make_shared<server::ResponsePtr>();
+    if (rest(Duration{})) {
+        engine_.ask(std::make_shared<const schema::Request>(std::move(question)), filling(answer),
+                    io::Wake::now);
+    }
+    return await_filled(answer);
+}
+
+Reception::OnResponse Inquiries::filling(const Slot& slot) const {
+    return [shared = shared_, slot](server::ResponsePtr response) {
+        const std::lock_guard lock{shared->mutex};
+        *slot = std::move(response);
+        shared->changed.notify_all();
+    };
+}
+
+Inquiries::Answer Inquiries::await_filled(const Slot& answer) {
+    const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
+    std::unique_lock lock{shared_->mutex};
+    shared_->changed.wait(lock, [&] { return *answer != nullptr || shared_->is_stopped; });
+    if (*answer == nullptr) return tl::unexpected{stopped};
+    if (!(*answer)->has_failure()) return *answer;
+    const schema::Failure& failure = (*answer)->failure();
+    return fail(static_cast<Errc>(failure.code()), failure.message());
+}
+
+bool Inquiries::rest(Duration time) {
+    std::unique_lock lock{shared_->mutex};
+    if (time <= Duration{}) return !shared_->is_stopped;
+    return !shared_->changed.wait_for(lock, time, [&] { return shared_->is_stopped; });
+}
+
+void Inquiries::stop() {
+    const std::lock_guard lock{shared_->mutex};
+    shared_->is_stopped = true;
+    shared_->changed.notify_all();
+}
+
+}  // namespace drover::agent::secrets

@@ -1,0 +1,305 @@
+// See reception.hpp.
+#include "agent/server/keyring/front_end.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+#include "agent/rpc/identity_calls.hpp"
+#include "agent/server/keyring/admission.hpp"
+#include "agent/server/keyring/identity_endpoint.hpp"
+#include "agent/server/keyring/rotator.hpp"
+#include "agent/server/login/logins.hpp"
+#include "engine/state/sealed_secrets.hpp"
+#include "io/runtime/worker_pool.hpp"
+
+namespace drover::agent {
+namespace {
+
+using Patience = secrets::Admission::Patience;
+
+// Marks the tickets of requests that wait for keys; the engine's tickets never get so high.
+constexpr Reception::Asked held_ticket_bit = Reception::Asked{1} << 63U;
+constexpr unsigned key_work_threads = 4;
+// What a waiting request holds beside its own bytes. It limits their number to some thousands.
+constexpr std::size_t key_work_overhead = 8192;
+// How often a write is sealed again. Each time takes another rotation in the meantime.
+constexpr int reseal_attempts = 5;
+
+server::ResponsePtr response_to(const schema::Request& request, Result<std::string> outcome) {
+    if (!outcome) return secrets::refusal_of(request.request_id(), outcome.error());
+    auto response = std::make_shared<schema::Response>();
+    response->set_request_id(request.request_id());
+    response->set_host_answer(std::move(*outcome));
+    return response;
+}
+
+Error too_much_key_work() {
+    return {Errc::overloaded, "too many requests wait for this server's keys; try again later"};
+}
+
+std::uint64_t bootstrap_reset_index(const Config& config) {
+    std::uint64_t index = 0;
+    std::ifstream{config.server_dir() + "/acl-bootstrap-reset"} >> index;
+    return index;
+}
+
+bool needs_fresh_secret(const schema::Request& request) {
+    return request.has_change_acl() || request.has_change_variable();
+}
+
+}  // namespace
+
+struct Reception::Impl {
+    using Received = std::shared_ptr<schema::Request>;
+    struct Held {
+        Asked in_engine{};
+        bool is_abandoned{};
+    };
+
+    const Config& config;
+    Engine engine;
+    secrets::Inquiries inquiries{engine};
+    secrets::Keyring keyring{inquiries, config.protection.keyring.key_file};
+    secrets::Admission admission{config, inquiries, keyring};
+    secrets::IdentityCalls identities{config, inquiries, keyring};
+    std::unique_ptr<secrets::KeyKeeper> keeper{};
+    std::unique_ptr<Logins> logins{};
+
+    std::mutex mutex{};  // guards what follows
+    std::map<std::string, CallHandler> calls{};
+    std::map<Asked, Held> held{};
+    Asked last_held{held_ticket_bit};
+    std::unique_ptr<io::WorkerPool> key_work{};  // from its first use on
+    // Anybody can make a request wait for a key, and must not hold up the signing of identities.
+    std::unique_ptr<io::WorkerPool> held_work{};
+    bool is_stopped{};
+
+    [[nodiscard]] bool offer(std::unique_ptr<io::WorkerPool>& pool, io::WorkerPool::Work work,
+                             std::size_t bytes) {
+        const std::lock_guard lock{mutex};
+        if (is_stopped) return false;
+        if (!pool)
+            pool = std::make_unique<io::WorkerPool>(
+                io::WorkerPoolOptions{.threads = key_work_threads});
+        return pool->offer(std::move(work), bytes + key_work_overhead);
+    }
+
+    void call(const server::RequestPtr& request, OnResponse on_response) {
+        CallHandler handler;
+        {
+            const std::lock_guard lock{mutex};
+            const auto found = calls.find(request->host_call().name());
+            if (found != calls.end()) handler = found->second;
+        }
+        auto reply = [request, on_response = std::move(on_response)](Result<std::string> outcome) {
+            on_response(response_to(*request, std::move(outcome)));
+        };
+        if (!handler) return reply(fail(Errc::unsupported, "this server does not know the call"));
+        handler(request, std::move(reply));
+    }
+
+    Asked pass_on(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+        if (!request->has_host_call())
+            return engine.ask(std::move(request), std::move(on_response), wake);
+        call(request, std::move(on_response));
+        return 0;
+    }
+
+    // None where it must wait and may not.
+    std::optional<Asked> admit(const Received& request, const OnResponse& on_response,
+                               io::Wake wake, Patience patience) {
+        const auto admitted = admission.admit(*request, patience);
+        if (!admitted) {
+            on_response(secrets::refusal_of(request->request_id(), admitted.error()));
+            return 0;
+        }
+        if (admitted->must_wait) return std::nullopt;
+        return pass_on(
+            request,
+            [this, request, on_response, doubt = admitted->doubt](server::ResponsePtr response) {
+                release(request, doubt, response, on_response);
+            },
+            wake);
+    }
+
+    void release(const Received& request, const std::string& doubt,
+                 const server::ResponsePtr& response, const OnResponse& on_response) {
+        if (auto ready = admission.release(*request, doubt, response, Patience::none))
+            return on_response(std::move(ready));
+        const auto work = [this, request, doubt, response, on_response] {
+            on_response(admission.release(*request, doubt, response, Patience::waits));
+        };
+        if (offer(key_work, work, response->ByteSizeLong())) return;
+        // A write has happened, and must not be told as refused.
+        on_response(request->has_query()
+                        ? secrets::refusal_of(request->request_id(), too_much_key_work())
+                        : response);
+    }
+
+    // Where the leader refuses the write because this server's keys were outdated, it is sealed
+    // again with the current ones. `plain` is the request before admit().
+    OnResponse resealing(server::RequestPtr plain, OnResponse on_response, int attempts) {
+        return [this, plain, on_response, attempts](server::ResponsePtr response) {
+            const schema::Failure& failure = response->failure();
+            if (attempts == 0 || !state::asks_to_seal_again(failure.code(), failure.message()))
+                return on_response(std::move(response));
+            const auto work = [this, plain, on_response, attempts] {
+                if (const auto keys = keyring.refresh(); !keys)
+                    return on_response(secrets::refusal_of(plain->request_id(), keys.error()));
+                (void)admit(std::make_shared<schema::Request>(*plain),
+                            resealing(plain, on_response, attempts - 1), io::Wake::now,
+                            Patience::waits);
+            };
+            if (!offer(held_work, work, plain->ByteSizeLong())) on_response(std::move(response));
+        };
+    }
+
+    Asked hold(const Received& request, OnResponse on_response) {
+        Asked ticket = 0;
+        {
+            const std::lock_guard lock{mutex};
+            held.emplace(ticket = ++last_held, Held{});
+        }
+        const OnResponse answer = [this, ticket,
+                                   told = std::move(on_response)](server::ResponsePtr response) {
+            {
+                const std::lock_guard lock{mutex};
+                held.erase(ticket);
+            }
+            told(std::move(response));
+        };
+        const auto work = [this, request, answer, ticket] {
+            const Asked asked = admit(request, answer, io::Wake::now, Patience::waits).value_or(0);
+            change_held(ticket, [asked](Held& one) { one.in_engine = asked; });
+        };
+        if (!offer(held_work, work, request->ByteSizeLong()))
+            answer(secrets::refusal_of(request->request_id(), too_much_key_work()));
+        return ticket;
+    }
+
+    // The asker may go before or after its request reaches the engine.
+    void change_held(Asked ticket, const std::function<void(Held&)>& change) {
+        Held now;
+        {
+            const std::lock_guard lock{mutex};
+            const auto found = held.find(ticket);
+            if (found == held.end()) return;
+            change(found->second);
+            now = found->second;
+        }
+        if (now.is_abandoned && now.in_engine != 0) engine.abandon(now.in_engine);
+    }
+};
+
+Reception::Reception(const Config& config, Engine engine)
+    : impl_{new Impl{config, std::move(engine)}} {
+    for (const std::string& name : secrets::IdentityCalls::names()) {
+        on_call(name, [this](const server::RequestPtr& call,
+                             const std::function<void(Result<std::string>)>& reply) {
+            if (!impl_->offer(
+                    impl_->key_work,
+                    [this, call, reply] { reply(impl_->identities.answer(*call)); },
+                    call->ByteSizeLong()))
+                reply(tl::unexpected{too_much_key_work()});
+        });
+    }
+    on_call(secrets::key_file_call, [this](const server::RequestPtr&,
+                                           const std::function<void(Result<std::string>)>& reply) {
+        const std::string& file = impl_->config.protection.keyring.key_file;
+        if (file.empty()) return reply(std::string{});
+        const auto work = [file, reply] {
+            // The cause names a file, and anybody may ask.
+            const auto fingerprint = secrets::key_file_fingerprint(file);
+            if (!fingerprint) return reply(fail(Errc::internal, "the key file cannot be read"));
+            reply(*fingerprint);
+        };
+        if (!impl_->offer(impl_->key_work, work, 0)) reply(tl::unexpected{too_much_key_work()});
+    });
+}
+
+Reception::~Reception() { stop(); }
+
+void Reception::start() {
+    impl_->logins = Logins::start(*this, impl_->config);
+    const Protection& protection = impl_->config.protection;
+    KeyringBlock rules = protection.keyring;
+    // A retired key outlives the introduction tokens that it has signed.
+    if (protection.acl.enabled)
+        rules.gc_threshold = std::max(rules.gc_threshold, protection.identity.introduction_ttl_max);
+    impl_->keeper = std::make_unique<secrets::KeyKeeper>(impl_->inquiries, impl_->keyring,
+                                                         std::move(rules), impl_->engine.leads);
+}
+
+void Reception::stop() {
+    impl_->logins.reset();
+    impl_->inquiries.stop();
+    impl_->keeper.reset();
+    std::unique_ptr<io::WorkerPool> key_work;
+    std::unique_ptr<io::WorkerPool> held_work;
+    {
+        const std::lock_guard lock{impl_->mutex};
+        impl_->is_stopped = true;
+        key_work = std::move(impl_->key_work);
+        held_work = std::move(impl_->held_work);
+    }
+    if (held_work) held_work->stop();
+    if (key_work) key_work->stop();
+}
+
+Reception::Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+    if (request->has_register_server()) {
+        on_response(response_to(*request, fail(Errc::permission_denied, "Permission denied")));
+        return 0;
+    }
+    // Nearly all requests pass as they are, without a copy.
+    const bool needs_keys = impl_->admission.concerns(*request);
+    if (!needs_keys && !request->authentication().has_vouched() && !request->forwarded() &&
+        !needs_fresh_secret(*request))
+        return impl_->pass_on(std::move(request), std::move(on_response), wake);
+
+    const auto received = std::make_shared<schema::Request>(*request);
+    received->clear_forwarded();
+    schema::Vouched& vouched = *received->mutable_authentication()->mutable_vouched();
+    vouched.Clear();
+    if (needs_fresh_secret(*request)) vouched.set_fresh_secret(secrets::random_id().text());
+    if (request->change_acl().has_bootstrap())
+        vouched.set_bootstrap_reset_index(bootstrap_reset_index(impl_->config));
+    if (!needs_keys) return impl_->pass_on(received, std::move(on_response), wake);
+    if (secrets::Admission::holds_secrets(*received)) {
+        on_response = impl_->resealing(std::make_shared<const schema::Request>(*received),
+                                       std::move(on_response), reseal_attempts);
+    }
+    if (const auto asked = impl_->admit(received, on_response, wake, Patience::none)) return *asked;
+    return impl_->hold(received, std::move(on_response));
+}
+
+Reception::Asked Reception::ask_as_server(schema::Request request, OnResponse on_response) {
+    schema::Vouched& vouched = *request.mutable_authentication()->mutable_vouched();
+    vouched.set_server(true);
+    if (needs_fresh_secret(request)) vouched.set_fresh_secret(secrets::random_id().text());
+    return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(request)),
+                             std::move(on_response), io::Wake::now);
+}
+
+Reception::Asked Reception::ask_on_behalf(const schema::Request& call, schema::Request question,
+                                          OnResponse on_response) {
+    *question.mutable_authentication() = call.authentication();
+    return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(question)),
+                             std::move(on_response), io::Wake::now);
+}
+
+void Reception::abandon(Asked asked) {
+    if ((asked & held_ticket_bit) == 0) return impl_->engine.abandon(asked);
+    impl_->change_held(asked, [](Impl::Held& one) { one.is_abandoned = true; });
+}
+
+void Reception::on_call(const std::string& name, CallHandler handler) {
+    const std::lock_guard lock{impl_->mutex};
+    impl_->calls[name] = std::move(handler);
+}
+
+}  // namespace drover::agent

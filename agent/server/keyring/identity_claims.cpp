@@ -1,0 +1,195 @@
+// See identity_claims.hpp.
+#include "agent/server/keyring/identity_claims.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "engine/base/duration.hpp"
+#include "engine/base/quoted.hpp"
+#include "engine/schema/json_members.hpp"
+
+namespace drover::agent::secrets {
+namespace {
+
+using schema::JsonValue;
+
+constexpr const char* own_audience = "nomadproject.io";
+constexpr const char* introduction_subject = "node-introduction:";
+constexpr Duration usual_node_identity_ttl = std::chrono::hours{24};
+// The server that signed a token may be ahead of the one that is shown it a moment later.
+constexpr std::int64_t early_seconds_max = 60;
+
+std::int64_t unix_seconds(WallTime time) { return time.value() / 1'000'000'000; }
+
+JsonValue common_claims(const Issuer& issuer, const std::string& subject, JsonValue audience,
+                        Duration ttl) {
+    JsonValue claims{JsonValue::Object{}};
+    const std::int64_t now = unix_seconds(issuer.now);
+    if (!issuer.url.empty()) claims.set("iss", issuer.url);
+    claims.set("sub", subject);
+    if (!audience.is_null()) claims.set("aud", std::move(audience));
+    claims.set("iat", now);
+    claims.set("nbf", now);
+    const std::int64_t seconds = std::chrono::ceil<std::chrono::seconds>(ttl).count();
+    if (seconds > 0) claims.set("exp", now + seconds);
+    claims.set("jti", random_id().text());
+    return claims;
+}
+
+JsonValue audience_of(const schema::WorkloadIdentity& identity) {
+    if (identity.audience().empty()) return {};
+    if (identity.audience_size() == 1) return identity.audience(0);
+    JsonValue::Array all;
+    for (const std::string& one : identity.audience()) all.emplace_back(one);
+    return all;
+}
+
+const schema::WorkloadIdentity* find_identity(const schema::Allocation& allocation,
+                                              const std::string& task_name,
+                                              const std::string& name) {
+    for (const schema::TaskGroup& group : allocation.job().task_groups()) {
+        if (group.name() != allocation.task_group()) continue;
+        for (const schema::Task& task : group.tasks()) {
+            if (task.name() != task_name) continue;
+            if (name == "default") return &task.identity();
+            for (const schema::WorkloadIdentity& identity : task.identities()) {
+                if (identity.name() == name) return &identity;
+            }
+        }
+    }
+    return nullptr;
+}
+
+bool is_meant_for_cluster(const JsonValue& claims) {
+    const JsonValue own{own_audience};
+    const JsonValue* const audience = claims.find("aud");
+    if (audience == nullptr) return false;
+    if (const auto* const all = audience->array()) return std::ranges::count(*all, own) != 0;
+    return *audience == own;
+}
+
+tl::unexpected<Error> disbelieve(const std::string& why) {
+    return fail(Errc::permission_denied, "the identity token " + why);
+}
+
+Result<schema::Vouched> vouch_for_claims(const JsonValue& claims) {
+    schema::Vouched vouched;
+    if (const auto allocation = Uuid::from_text(text_member(claims, "nomad_allocation_id"))) {
+        vouched.mutable_workload()->set_allocation_id(allocation->raw());
+        vouched.mutable_workload()->set_task(text_member(claims, "nomad_task"));
+    } else if (text_member(claims, "sub").starts_with(introduction_subject)) {
+        vouched.mutable_introduction()->set_node_name(text_member(claims, "nomad_node_name"));
+        vouched.mutable_introduction()->set_node_pool(text_member(claims, "nomad_node_pool"));
+    } else if (const auto node = Uuid::from_text(text_member(claims, "nomad_node_id"))) {
+        vouched.set_node_id(node->raw());
+    } else {
+        return disbelieve("names no workload and no node");
+    }
+    return vouched;
+}
+
+}  // namespace
+
+bool has_ended_on_node(const schema::Allocation& allocation) {
+    const std::string& status = allocation.client_status();
+    return status == "complete" || status == "failed" || status == "lost";
+}
+
+Result<JsonValue> workload_claims(const Issuer& issuer, const schema::Allocation& allocation,
+                                  const std::string& task, const std::string& identity) {
+    const schema::WorkloadIdentity* const block = find_identity(allocation, task, identity);
+    if (block == nullptr) {
+        return fail(Errc::not_found, "task " + drover::quoted(task) + " has no identity " +
+                                         drover::quoted(identity));
+    }
+    JsonValue claims = claims_of_block(issuer, allocation, task, *block);
+    claims.set("nomad_task", task);
+    return claims;
+}
+
+JsonValue claims_of_block(const Issuer& issuer, const schema::Allocation& allocation,
+                          const std::string& workload, const schema::WorkloadIdentity& block) {
+    const schema::Job& job = allocation.job();
+    const std::string& job_id = job.parent_id().empty() ? job.id() : job.parent_id();
+    const std::string name = block.name().empty() ? "default" : block.name();
+    JsonValue claims = common_claims(issuer,
+                                     issuer.region + ':' + job.namespace_() + ':' + job_id + ':' +
+                                         allocation.task_group() + ':' + workload + ':' + name,
+                                     audience_of(block), Duration{block.ttl()});
+    claims.set("nomad_namespace", job.namespace_());
+    claims.set("nomad_job_id", job_id);
+    claims.set("nomad_allocation_id", Uuid::from_raw(allocation.id()).value_or(Uuid{}).text());
+    return claims;
+}
+
+JsonValue introduction_claims(const Issuer& issuer, const schema::Vouched::Introduction& allowed,
+                              Duration ttl) {
+    JsonValue claims =
+        common_claims(issuer,
+                      introduction_subject + issuer.region + ':' + allowed.node_pool() + ':' +
+                          allowed.node_name() + ":default",
+                      own_audience, ttl);
+    claims.set("nomad_node_pool", allowed.node_pool());
+    claims.set("nomad_node_name", allowed.node_name());
+    return claims;
+}
+
+Duration node_identity_ttl_in(const schema::NodePool& pool) {
+    const Duration told = parse_duration(pool.node_identity_ttl()).value_or(Duration{});
+    return told > Duration{} ? told : usual_node_identity_ttl;
+}
+
+JsonValue node_claims(const Issuer& issuer, const schema::Node& node, Duration ttl) {
+    const std::string id = Uuid::from_raw(node.id()).value_or(Uuid{}).text();
+    JsonValue claims = common_claims(
+        issuer, "node:" + issuer.region + ':' + node.node_pool() + ':' + id + ":default",
+        own_audience, ttl);
+    claims.set("nomad_node_id", id);
+    claims.set("nomad_node_pool", node.node_pool());
+    claims.set("nomad_node_datacenter", node.datacenter());
+    if (!node.node_class().empty()) claims.set("nomad_node_class", node.node_class());
+    return claims;
+}
+
+Result<std::string> sign_claims(const KeySet& keys, const JsonValue& claims) {
+    const auto key = keys.active();
+    if (!key) return tl::unexpected{key.error()};
+    JsonValue::Object header;
+    header.emplace_back("kid", (*key)->id.text());
+    return jwt::sign((*key)->signing, (*key)->signing_algorithm, std::move(header), claims);
+}
+
+JsonValue public_key_set(const KeySet& keys) {
+    JsonValue::Array all;
+    for (const auto& [id, key] : keys.unwrapped) {
+        if (!key) continue;
+        JsonValue& jwk = all.emplace_back(jwt::jwk_of((*key)->signing));
+        jwk.set("kid", (*key)->id.text());
+        jwk.set("alg", (*key)->signing_algorithm);
+        jwk.set("use", "sig");
+    }
+    JsonValue set{JsonValue::Object{}};
+    set.set("keys", std::move(all));
+    return set;
+}
+
+Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view text, WallTime now) {
+    const auto token = jwt::read(text);
+    const auto key_id = token ? Uuid::from_text(token->key_id) : std::nullopt;
+    if (!key_id) return disbelieve("is no JWT of this cluster");
+    const auto key = keys.find(key_id->raw());
+    if (!key) return fail(Errc::not_found, "the identity token names no key that this server has");
+    if (token->algorithm != (*key)->signing_algorithm ||
+        !jwt::is_signed_by(*token, (*key)->signing))
+        return disbelieve("has a wrong signature");
+    const std::int64_t second = unix_seconds(now);
+    if (integer_member(token->claims, "nbf").value_or(0) > second + early_seconds_max)
+        return disbelieve("is not valid yet; compare the servers' clocks");
+    if (const auto end = integer_member(token->claims, "exp"); end && *end <= second)
+        return disbelieve("has expired");
+    if (!is_meant_for_cluster(token->claims))
+        return disbelieve("is meant for another audience than nomadproject.io");
+    return vouch_for_claims(token->claims);
+}
+
+}  // namespace drover::agent::secrets

@@ -1,0 +1,136 @@
+// See identity_calls.hpp.
+#include "agent/server/keyring/identity_endpoint.hpp"
+
+#include <openssl/crypto.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/log/log.hpp"
+#include "agent/rpc/identity_calls.hpp"
+#include "agent/server/keyring/identity_external.hpp"
+#include "engine/base/duration.hpp"
+#include "engine/schema/json_members.hpp"
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent::secrets {
+namespace {
+
+using schema::JsonValue;
+
+constexpr schema::JsonLimits call_payload_limits{.depth = 2, .bytes = 4096};
+
+tl::unexpected<Error> only_for_its_node() {
+    return fail(Errc::permission_denied,
+                "Permission denied: an identity is given only to the node that it is for");
+}
+
+}  // namespace
+
+std::vector<std::string> IdentityCalls::names() {
+    return {public_keys_call, issuer_call, workload_identity_call, node_identity_call,
+            introduction_call};
+}
+
+Issuer IdentityCalls::issuer() const {
+    return {config_.region, config_.protection.identity.oidc_issuer, io::wall_now()};
+}
+
+Result<std::string> IdentityCalls::answer(const schema::Request& call) {
+    const std::string& name = call.host_call().name();
+    if (name == issuer_call) return issuer().url;
+    Result<JsonValue> claims;
+    if (name != public_keys_call) claims = claims_for(call);
+    if (!claims) return tl::unexpected{claims.error()};
+    // A key that has retired must not sign for an allocation that was placed since
+    // (key_keeper.cpp).
+    if (name == workload_identity_call) {
+        if (const auto fresh = keyring_.refresh(schema::STALE); !fresh)
+            return tl::unexpected{fresh.error()};
+    }
+    const auto keys = keyring_.with_active_key();
+    if (!keys) return tl::unexpected{keys.error()};
+    if (name != public_keys_call) return sign_claims(**keys, *claims);
+    // A verifier would keep the incomplete set. The cause names a file, and anybody may ask.
+    if (!(*keys)->active())
+        return fail(Errc::overloaded,
+                    "this server cannot use the active root key; ask another one");
+    return schema::print_json(public_key_set(**keys));
+}
+
+Result<JsonValue> IdentityCalls::claims_for(const schema::Request& call) {
+    const std::string& name = call.host_call().name();
+    Result<JsonValue> wanted;
+    if (name != node_identity_call)
+        wanted = schema::parse_json(call.host_call().payload(), call_payload_limits);
+    if (!wanted) return wanted;
+    if (name == introduction_call) {
+        if (auto may = inquiries_.require(call, "node:write"); !may)
+            return tl::unexpected{may.error()};
+        return for_introduction(*wanted);
+    }
+    const auto node = calling_node(call);
+    if (!node) return tl::unexpected{node.error()};
+    if (name == node_identity_call) return for_node(*node);
+    return for_workload(*node, *wanted);
+}
+
+// With access control the engine compares the secret, and hides it. Without, it does neither.
+Result<schema::Node> IdentityCalls::calling_node(const schema::Request& call) {
+    const schema::Authentication& who = call.authentication();
+    if (!Uuid::from_raw(who.node_id()) || who.node_secret().empty()) return only_for_its_node();
+    schema::Request question;
+    question.mutable_query()->set_node(who.node_id());
+    const auto answer = inquiries_.on_behalf(call, std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    const std::string& stored = (*answer)->node().secret_id();
+    const bool is_proven =
+        config_.protection.acl.enabled ||
+        (stored.size() == who.node_secret().size() &&
+         CRYPTO_memcmp(stored.data(), who.node_secret().data(), stored.size()) == 0);
+    if (!is_proven) return only_for_its_node();
+    return (*answer)->node();
+}
+
+Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const JsonValue& wanted) {
+    schema::Request question;
+    question.mutable_query()->set_allocation(
+        Uuid::from_text(text_member(wanted, "Allocation")).value_or(Uuid{}).raw());
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    const schema::Allocation& allocation = (*answer)->allocation();
+    if (allocation.node_id() != node.id()) return only_for_its_node();
+    if (has_ended_on_node(allocation))
+        return fail(Errc::permission_denied, "Permission denied: the allocation has ended");
+    return claims_for_workload(issuer(), config_.external.get(), node, allocation, wanted);
+}
+
+Result<JsonValue> IdentityCalls::for_node(const schema::Node& node) {
+    schema::Request question;
+    question.mutable_query()->set_node_pool(node.node_pool());
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer && answer.error().code != Errc::not_found) return tl::unexpected{answer.error()};
+    const schema::NodePool pool = answer ? (*answer)->node_pool() : schema::NodePool{};
+    return node_claims(issuer(), node, node_identity_ttl_in(pool));
+}
+
+Result<JsonValue> IdentityCalls::for_introduction(const JsonValue& wanted) const {
+    const IdentityBlock& rules = config_.protection.identity;
+    Duration ttl{integer_member(wanted, "TTL").value_or(0)};
+    if (ttl < Duration{}) return fail(Errc::invalid_argument, "TTL must not be negative");
+    if (ttl == Duration{}) ttl = rules.introduction_ttl;
+    if (ttl > rules.introduction_ttl_max) {
+        log(LogLevel::warn, "server.identity",
+            "an introduction token gets the max_identity_ttl of " +
+                duration_text(rules.introduction_ttl_max) + " in place of " + duration_text(ttl));
+    }
+    schema::Vouched::Introduction allowed;
+    allowed.set_node_name(text_member(wanted, "NodeName"));
+    allowed.set_node_pool(text_member(wanted, "NodePool"));
+    if (allowed.node_pool().empty()) allowed.set_node_pool("default");
+    // A TTL of 0 would never end.
+    return introduction_claims(issuer(), allowed,
+                               std::max(std::min(ttl, rules.introduction_ttl_max), Duration{1}));
+}
+
+}  // namespace drover::agent::secrets

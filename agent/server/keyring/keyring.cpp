@@ -1,0 +1,211 @@
+// See keyring.hpp.
+#include "agent/server/keyring/keyring.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/log/log.hpp"
+#include "engine/state/features.hpp"
+
+namespace drover::agent::secrets {
+namespace {
+
+// A new cluster reports the first level until its servers have agreed on theirs.
+constexpr int new_cluster_looks = 20;
+constexpr Duration new_cluster_pause = std::chrono::milliseconds{100};
+
+}  // namespace
+
+Result<UsableKeyPtr> KeySet::find(const std::string& raw_id) const {
+    const auto found = unwrapped.find(raw_id);
+    if (found != unwrapped.end()) return found->second;
+    return fail(Errc::internal, "root key " + Uuid::from_raw(raw_id).value_or(Uuid{}).text() +
+                                    " was removed from the keyring");
+}
+
+KeySetPtr Keyring::known() const {
+    const std::lock_guard lock{mutex_};
+    return known_;
+}
+
+Result<KeySetPtr> Keyring::refresh(schema::Consistency consistency) {
+    schema::Request question;
+    question.set_consistency(consistency);
+    return load(std::move(question));
+}
+
+Result<KeySetPtr> Keyring::follow(Duration patience) {
+    schema::Request question;
+    question.set_consistency(schema::STALE);
+    question.mutable_query()->set_min_index(std::max<std::uint64_t>(known()->index, 1));
+    question.mutable_query()->set_wait_ns(patience.count());
+    return load(std::move(question));
+}
+
+// A key that could not be unwrapped is tried again each time: its key file may be there by now.
+Result<KeySetPtr> Keyring::load(schema::Request question) {
+    question.mutable_query()->mutable_list_root_keys();
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    const KeySetPtr before = known();
+    auto keys = std::make_shared<KeySet>();
+    keys->index = (*answer)->index();
+    for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
+        auto key = before->find(stored.id());
+        if (!key) key = unwrap_root_key(stored, key_file_);
+        if (!key && !before->unwrapped.contains(stored.id()))
+            log(LogLevel::error, "server.keyring", key.error().message);
+        keys->unwrapped.emplace(stored.id(), std::move(key));
+        keys->listed.emplace_back(stored).clear_material();
+        if (!key_file_.empty() && is_unprotected(stored)) keys->unprotected.insert(stored.id());
+        if (stored.state() != "active") continue;
+        keys->active_id = stored.id();
+        keys->active_algorithm = stored.algorithm();
+    }
+    const std::lock_guard lock{mutex_};
+    if (keys->index >= known_->index) known_ = keys;
+    return KeySetPtr{keys};
+}
+
+// The engine refuses the key as well, but a leader of an older release could not say why.
+Result<void> Keyring::check_feature_level() {
+    std::uint32_t level = 0;
+    for (int look = 0; look < new_cluster_looks && level <= state::oldest_level; ++look) {
+        if (look != 0) inquiries_.rest(new_cluster_pause);
+        const auto answer = inquiries_.feature_level(schema::DEFAULT);
+        if (!answer) return tl::unexpected{answer.error()};
+        level = *answer;
+    }
+    if (level >= state::access_level) return {};
+    return fail(Errc::unsupported,
+                "variables and identities need feature level 3, and the cluster is at level " +
+                    std::to_string(level) +
+                    "; once every server supports it, run `drover operator upgrade finalize`");
+}
+
+Result<KeySetPtr> Keyring::with_active_key() {
+    if (KeySetPtr keys = known(); keys->active()) return keys;
+    auto keys = refresh();
+    if (!keys || !(*keys)->active_id.empty()) return keys;
+    if (auto may = check_feature_level(); !may) return tl::unexpected{may.error()};
+
+    const std::lock_guard lock{first_mutex_};
+    if (KeySetPtr meanwhile = known(); !meanwhile->active_id.empty()) return meanwhile;
+    if (!first_) {
+        auto made = generate_root_key(with_rsa, key_file_);
+        if (!made) return tl::unexpected{made.error()};
+        first_ = std::move(*made);
+    }
+    schema::Request change;
+    *change.mutable_change_root_key()->mutable_add() = *first_;
+    change.mutable_change_root_key()->set_only_first(true);
+    const auto added = inquiries_.as_server(std::move(change));
+    // In a conflict another server was first.
+    if (!added && added.error().code != Errc::conflict) return tl::unexpected{added.error()};
+    first_.reset();
+    return refresh();
+}
+
+Result<KeySetPtr> Keyring::with_sealing_key() {
+    auto keys = with_active_key();
+    if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
+    return protect();
+}
+
+void Keyring::warn_of_unprotected_keys(const std::string& why) {
+    {
+        const std::lock_guard lock{mutex_};
+        if (std::exchange(last_warning_, why) == why) return;
+    }
+    log(LogLevel::warn, "server.keyring",
+        "keyring.key_file does not protect all root keys yet, so a snapshot is enough to use "
+        "them: " +
+            why);
+}
+
+Result<bool> Keyring::all_have_key_file() {
+    const auto report = survey_.run();
+    if (!report) return tl::unexpected{report.error()};
+    if (report->obstacles.empty()) return true;
+    warn_of_unprotected_keys(report->obstacles +
+                             "; they are replaced as soon as every server runs with the same file");
+    return false;
+}
+
+// Wrapping the active key in place would protect nothing: older log entries and snapshots hold it
+// unwrapped, and it would go on sealing.
+Result<KeySetPtr> Keyring::protect() {
+    const auto is_possible = all_have_key_file();
+    if (!is_possible) return tl::unexpected{is_possible.error()};
+    if (!*is_possible) return refresh();
+
+    const std::lock_guard lock{protect_mutex_};
+    auto keys = refresh();
+    if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
+    warn_of_unprotected_keys("the active key is older than the setting, and is replaced now");
+    auto made = generate_root_key((*keys)->active_algorithm, key_file_);
+    if (!made) return tl::unexpected{made.error()};
+    // Generating takes up to a second, in which another server may have done the same.
+    keys = refresh();
+    if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
+    schema::Request change;
+    *change.mutable_change_root_key()->mutable_add() = std::move(*made);
+    change.mutable_change_root_key()->set_full(true);
+    if (const auto added = inquiries_.as_server(std::move(change)); !added)
+        return tl::unexpected{added.error()};
+    return refresh();
+}
+
+Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw_id) {
+    const auto is_possible = all_have_key_file();
+    if (!is_possible) return tl::unexpected{is_possible.error()};
+    if (!*is_possible) return std::optional<schema::RootKey>{};
+    if (const auto fits = check_key_file(); !fits) return tl::unexpected{fits.error()};
+    schema::Request question;
+    question.mutable_query()->mutable_list_root_keys();
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
+        if (stored.id() != raw_id) continue;
+        auto key = rewrap_root_key(stored, key_file_);
+        if (!key) return tl::unexpected{key.error()};
+        return std::optional{std::move(*key)};
+    }
+    return std::optional<schema::RootKey>{};
+}
+
+// The active key is unwrapped anew: the file may have been replaced since this server read it.
+Result<void> Keyring::check_key_file() {
+    schema::Request question;
+    question.mutable_query()->mutable_list_root_keys();
+    const auto answer = inquiries_.as_server(std::move(question));
+    if (!answer) return tl::unexpected{answer.error()};
+    for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
+        if (stored.state() != "active") continue;
+        if (const auto key = unwrap_root_key(stored, key_file_); !key)
+            return tl::unexpected{key.error()};
+    }
+    return {};
+}
+
+Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_forced) {
+    const auto keys = with_active_key();
+    if (!keys) return tl::unexpected{keys.error()};
+    if (const auto fits = is_forced ? Result<void>{} : check_key_file(); !fits)
+        return tl::unexpected{fits.error()};
+    // A server that is down or older does not prevent it: the operator may know that it has the
+    // file.
+    if (!is_forced && (*keys)->unprotected.contains((*keys)->active_id)) {
+        const auto report = survey_.run();
+        if (!report) return tl::unexpected{report.error()};
+        if (report->is_lacking) {
+            return fail(Errc::conflict,
+                        "not every server could use a key that keyring.key_file "
+                        "wraps: " +
+                            report->obstacles + "; give every server the same file first");
+        }
+    }
+    return generate_root_key(algorithm.empty() ? (*keys)->active_algorithm : algorithm, key_file_);
+}
+
+}  // namespace drover::agent::secrets

@@ -1,0 +1,175 @@
+// See logins.hpp: the threads and the queue that logins run on.
+#include "agent/server/login/logins.hpp"
+
+#include <array>
+#include <atomic>
+#include <future>
+#include <utility>
+
+#include "agent/log/log.hpp"
+#include "agent/rpc/identity_calls.hpp"
+#include "agent/rpc/login_calls.hpp"
+#include "agent/server/keyring/front_end.hpp"
+#include "agent/server/keyring/method_secrets.hpp"
+#include "agent/server/login/attempt.hpp"
+#include "engine/state/sealed_secrets.hpp"
+#include "io/runtime/clock.hpp"
+#include "io/runtime/worker_pool.hpp"
+
+namespace drover::agent {
+namespace login {
+namespace {
+
+constexpr std::array call_names{jwt_call, auth_url_call, complete_auth_call};
+
+constexpr unsigned worker_count = 4;
+// Each call is charged the same on top of its size, which bounds their number at 256.
+constexpr std::size_t queue_bytes = 4U << 20U, bytes_per_call = 16U << 10U;
+constexpr Duration queue_time_max = std::chrono::seconds{15};
+
+// Answers its call exactly once, even if the work is dropped from the queue.
+class OwedAnswer {
+public:
+    using Send = std::function<void(Result<std::string>)>;
+    explicit OwedAnswer(Send send) : send_{std::move(send)} {}
+    ~OwedAnswer() {
+        give(fail(Errc::overloaded, "the server cannot take more logins now; try again later"));
+    }
+    OwedAnswer(const OwedAnswer&) = delete;
+    OwedAnswer& operator=(const OwedAnswer&) = delete;
+
+    void give(Result<std::string> outcome) {
+        if (send_) std::exchange(send_, nullptr)(std::move(outcome));
+    }
+
+private:
+    Send send_;
+};
+
+class Workers {
+public:
+    Workers(Reception& reception, std::string key_file)
+        : reception_{reception}, key_file_{std::move(key_file)} {}
+
+    void take(const server::RequestPtr& call, OwedAnswer::Send send) {
+        const auto answer = std::make_shared<OwedAnswer>(std::move(send));
+        const auto work = [this, call, answer, came = io::now()] {
+            if (io::now() - came > queue_time_max) return;
+            const auto ask_engine = [&](schema::Request request) {
+                request.set_region(call->region());
+                return ask(std::move(request)).map([](const server::ResponsePtr& response) {
+                    return response->acl();
+                });
+            };
+            answer->give(attempt(
+                call->host_call(), providers_, ask_engine, [this] { return active_root_key(); },
+                [this](schema::AclAuthMethod method) { return opened(std::move(method)); }));
+        };
+        (void)pool_.offer(work, call->ByteSizeLong() + bytes_per_call);
+    }
+
+    void stop() {
+        stopping_ = true;
+        pool_.stop();
+    }
+
+private:
+    Result<secrets::UsableKeyPtr> active_root_key() {
+        // This call makes the first key where the cluster has none.
+        schema::Request request;
+        request.mutable_host_call()->set_name(secrets::public_keys_call);
+        if (const auto made = ask(request); !made) return tl::unexpected{made.error()};
+        request.mutable_query()->mutable_list_root_keys();
+        const auto listed = ask(std::move(request));
+        if (!listed) return tl::unexpected{listed.error()};
+        for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
+            if (stored.state() != "active") continue;
+            if (auto key = secrets::unwrap_root_key(stored, key_file_)) return key;
+        }
+        // The cause names a file, and callers without a token read this.
+        return fail(Errc::internal, "this server cannot use the active root key; its log says why");
+    }
+
+    Result<schema::AclAuthMethod> opened(schema::AclAuthMethod method) {
+        if (state::sealed_secrets_of(method).empty()) return method;
+        schema::Request request;
+        request.mutable_query()->mutable_list_root_keys();
+        const auto listed = ask(std::move(request));
+        if (!listed) return tl::unexpected{listed.error()};
+        secrets::KeySet keys;
+        for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
+            if (secrets::has_secret_sealed_by(method, stored.id()))
+                keys.unwrapped.emplace(stored.id(), secrets::unwrap_root_key(stored, key_file_));
+        }
+        const auto done = secrets::open_secrets(keys, method);
+        if (done) return method;
+        // The cause may name a file. Callers without a token read the answer, and can cause the
+        // log line, so it is written once.
+        if (!has_logged_sealed_secret_.exchange(true))
+            log(LogLevel::error, "server.login", done.error().message);
+        return fail(Errc::internal,
+                    "this server cannot decrypt the auth method's secret; give it the key file, or "
+                    "write the secret again with `drover acl auth-method update -config`");
+    }
+
+    // The engine answers every request by its own time limit, unless it is stopped.
+    Result<server::ResponsePtr> ask(schema::Request request) {
+        const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
+        auto future = promise->get_future();
+        const auto keep = [promise](server::ResponsePtr response) {
+            promise->set_value(std::move(response));
+        };
+        if (request.has_host_call()) {
+            reception_.ask(std::make_shared<const schema::Request>(std::move(request)), keep);
+        } else {
+            reception_.ask_as_server(std::move(request), keep);
+        }
+        while (future.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
+            if (stopping_) return fail(Errc::internal, "the server is stopping; log in again");
+        }
+        const server::ResponsePtr response = future.get();
+        if (!response->has_failure()) return response;
+        return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
+    }
+
+    Reception& reception_;
+    const std::string key_file_;
+    std::atomic<bool> stopping_{false};
+    std::atomic<bool> has_logged_sealed_secret_{false};
+    Providers providers_{stopping_};
+    io::WorkerPool pool_{{.threads = worker_count, .queue_bytes_max = queue_bytes}};
+};
+
+class Service final : public Logins {
+public:
+    Service(Reception& reception, const Config& config)
+        : reception_{reception},
+          workers_{config.protection.acl.enabled
+                       ? std::make_shared<Workers>(reception, config.protection.keyring.key_file)
+                       : nullptr} {
+        // A handler may still be running after its name was taken away, so it shares the workers.
+        const auto handler = [workers = workers_](const server::RequestPtr& call,
+                                                  OwedAnswer::Send send) {
+            if (!workers) return send(fail(Errc::invalid_argument, "ACL support disabled"));
+            workers->take(call, std::move(send));
+        };
+        for (const char* name : call_names) reception_.on_call(name, handler);
+    }
+    ~Service() override {
+        for (const char* name : call_names) reception_.on_call(name, {});
+        if (workers_) workers_->stop();
+    }
+
+private:
+    Reception& reception_;
+    std::shared_ptr<Workers> workers_;
+};
+
+}  // namespace
+}  // namespace login
+
+std::unique_ptr<Logins> Logins::start(Reception& reception, const Config& config) {
+    return std::make_unique<login::Service>(reception, config);
+}
+
+}  // namespace drover::agent

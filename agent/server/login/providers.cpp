@@ -1,0 +1,174 @@
+// See providers.hpp.
+#include "agent/server/login/providers.hpp"
+
+#include <curl/curl.h>
+
+#include <algorithm>
+
+#include "io/runtime/clock.hpp"
+
+namespace drover::agent::login {
+namespace {
+
+using schema::JsonValue;
+
+constexpr long transfer_seconds_max = 10;
+constexpr std::size_t answer_bytes_max = 1U << 20U;
+constexpr std::size_t documents_max = 128;
+// A provider that is down must not take a worker for each attempt to log in.
+constexpr Duration failure_memory = std::chrono::seconds{2};
+
+struct Transfer {
+    const std::atomic<bool>& stopping;
+    std::string body{};
+    long status{};
+};
+
+std::size_t keep_body(char* data, std::size_t size, std::size_t count, void* transfer) {
+    std::string& body = static_cast<Transfer*>(transfer)->body;
+    if (body.size() + size * count > answer_bytes_max) return 0;
+    body.append(data, size * count);
+    return size * count;
+}
+
+int is_stopping(void* transfer, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+    return static_cast<Transfer*>(transfer)->stopping ? 1 : 0;
+}
+
+std::string trouble_of(CURLcode code) {
+    if (code == CURLE_WRITE_ERROR) return "its answer is larger than 1 MiB";
+    if (code == CURLE_OPERATION_TIMEDOUT) return "it did not answer within 10 s";
+    if (code == CURLE_SSL_CACERT_BADFILE)
+        return "the CA certificates cannot be read; check DiscoveryCaPem and JWKSCACert";
+    if (code == CURLE_PEER_FAILED_VERIFICATION)
+        return "its certificate is not trusted; check DiscoveryCaPem and JWKSCACert";
+    return ::curl_easy_strerror(code);
+}
+
+// Only the codes of RFC 6749: free text from the provider could repeat the client secret.
+std::string oauth_error_in(const JsonValue& answer) {
+    for (const char* code : {"invalid_request", "invalid_client", "invalid_grant", "invalid_scope",
+                             "invalid_token", "unauthorized_client", "unsupported_grant_type"}) {
+        if (string_in(answer, "error") == code) return std::string{" ("} + code + ")";
+    }
+    return {};
+}
+
+CURLcode perform(const Endpoint& endpoint, const std::string& authorization,
+                 const std::string& form, Transfer& transfer) {
+    static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
+    if (prepared != CURLE_OK) return prepared;
+    // User info, the only request with an access token, may come as a JWT.
+    const char* const accept = authorization.starts_with("Bearer ")
+                                   ? "Accept: application/json, application/jwt"
+                                   : "Accept: application/json";
+    const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
+        ::curl_slist_append(nullptr, accept), ::curl_slist_free_all};
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owned{::curl_easy_init(),
+                                                                    ::curl_easy_cleanup};
+    CURL* const curl = owned.get();
+    if (curl == nullptr || !headers) return CURLE_OUT_OF_MEMORY;
+    if (!authorization.empty())
+        ::curl_slist_append(headers.get(), ("Authorization: " + authorization).c_str());
+    const bool is_public = authorization.empty() && form.empty();
+    ::curl_easy_setopt(curl, CURLOPT_URL, endpoint.url.c_str());
+    ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    ::curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, "https");
+    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, is_public ? 1L : 0L);
+    ::curl_easy_setopt(curl, CURLOPT_MAXREDIRS, 3L);
+    ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
+    ::curl_easy_setopt(curl, CURLOPT_TIMEOUT, transfer_seconds_max);
+    ::curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
+    ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_body);
+    ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &transfer);
+    ::curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    ::curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, is_stopping);
+    ::curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &transfer);
+    if (!form.empty()) ::curl_easy_setopt(curl, CURLOPT_POSTFIELDS, form.c_str());
+    std::string pem = endpoint.authorities;
+    if (!pem.empty()) {
+        // They replace the system's authorities.
+        curl_blob blob{pem.data(), pem.size(), CURL_BLOB_COPY};
+        ::curl_easy_setopt(curl, CURLOPT_CAINFO, static_cast<const char*>(nullptr));
+        ::curl_easy_setopt(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+        const CURLcode taken = ::curl_easy_setopt(curl, CURLOPT_CAINFO_BLOB, &blob);
+        if (taken != CURLE_OK) return taken;
+    }
+    const CURLcode code = ::curl_easy_perform(curl);
+    ::curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &transfer.status);
+    return code;
+}
+
+}  // namespace
+
+std::string string_in(const JsonValue& json, std::string_view name) {
+    const JsonValue* member = json.find(name);
+    return member != nullptr && member->text() != nullptr ? *member->text() : std::string{};
+}
+
+bool lists(const JsonValue& json, std::string_view name, std::string_view wanted) {
+    const auto is_wanted = [&](const JsonValue& one) {
+        return one.text() != nullptr && *one.text() == wanted;
+    };
+    const JsonValue* member = json.find(name);
+    if (member == nullptr) return false;
+    return member->array() != nullptr ? std::ranges::any_of(*member->array(), is_wanted)
+                                      : is_wanted(*member);
+}
+
+Result<JsonValue> object_from(const Endpoint& endpoint, const std::string& text) {
+    auto answer = schema::parse_json(text, {.depth = 32, .bytes = answer_bytes_max});
+    if (answer && answer->object() != nullptr) return answer;
+    return fail(Errc::internal, "the provider's " + endpoint.name +
+                                    " cannot be used: its answer is not a JSON object");
+}
+
+Result<JsonValue> Providers::send(const Endpoint& endpoint, const std::string& authorization,
+                                  const std::string& form) const {
+    const auto text = send_for_text(endpoint, authorization, form);
+    if (!text) return tl::unexpected{text.error()};
+    return object_from(endpoint, *text);
+}
+
+Result<std::string> Providers::send_for_text(const Endpoint& endpoint,
+                                             const std::string& authorization,
+                                             const std::string& form) const {
+    const std::string start = "the provider's " + endpoint.name + " cannot be used: ";
+    if (std::ranges::any_of(authorization, [](char c) { return c < ' ' || c > '~'; }))
+        return fail(Errc::internal, start + "the access token is not printable ASCII");
+    Transfer transfer{stopping_};
+    if (const CURLcode code = perform(endpoint, authorization, form, transfer); code != CURLE_OK)
+        return fail(Errc::internal, start + trouble_of(code));
+    if (transfer.status == 200) return std::move(transfer.body);
+    const auto answer = object_from(endpoint, transfer.body);
+    const bool is_refusal = !form.empty() && (transfer.status == 400 || transfer.status == 401 ||
+                                              transfer.status == 403);
+    return fail(is_refusal ? Errc::permission_denied : Errc::internal,
+                "the provider's " + endpoint.name + " answered HTTP " +
+                    std::to_string(transfer.status) + (answer ? oauth_error_in(*answer) : ""));
+}
+
+Result<Document> Providers::document(const Endpoint& endpoint, Duration age_max) {
+    const std::pair key{endpoint.url, endpoint.authorities};
+    // A failure is kept apart: anybody can cause a fetch, and it must not displace good keys.
+    const std::pair failed{endpoint.url + '\n', endpoint.authorities};
+    {
+        const std::lock_guard lock{mutex_};
+        for (const auto& [name, age] :
+             {std::pair{key, age_max}, std::pair{failed, Duration{failure_memory}}}) {
+            const auto known = fetched_.find(name);
+            if (known != fetched_.end() && io::now() - known->second.at < age)
+                return known->second.outcome;
+        }
+    }
+    auto answer = send(endpoint, {}, {});
+    Result<Document> outcome = std::move(answer).map(
+        [](JsonValue json) { return std::make_shared<const JsonValue>(std::move(json)); });
+    const std::lock_guard lock{mutex_};
+    if (fetched_.size() >= documents_max) fetched_.clear();
+    fetched_.insert_or_assign(outcome ? key : failed, Fetched{io::now(), outcome});
+    return outcome;
+}
+
+}  // namespace drover::agent::login

@@ -1,0 +1,178 @@
+#include "agent/streams/archive_unpack.hpp"
+
+#include <archive.h>
+#include <archive_entry.h>
+#include <fcntl.h>
+#include <linux/openat2.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+#include "drivers/shared/os/posix.hpp"
+
+namespace drover::agent::moving {
+namespace {
+
+// Longer ones would have libarchive change the working directory of the whole agent.
+constexpr std::size_t path_bytes_max = 4000;
+
+bool is_inside(std::string_view path) {
+    if (path.empty() || path.front() == '/' || path.size() > path_bytes_max) return false;
+    for (std::size_t at = 0; at <= path.size();) {
+        const std::size_t end = std::min(path.find('/', at), path.size());
+        if (path.substr(at, end - at) == "..") return false;
+        at = end + 1;
+    }
+    return true;
+}
+
+// The folders of an allocation as its tasks see them when they have a root of their own.
+bool is_own_root(std::string_view target) {
+    constexpr std::array roots{"/alloc", "/local", "/secrets"};
+    return target.find("..") == std::string_view::npos &&
+           std::ranges::any_of(roots, [&](std::string_view root) {
+               return target == root || target.starts_with(std::string{root} + "/");
+           });
+}
+
+bool leads_out(int root, const std::string& link) {
+    std::array<char, 4097> target{};
+    if (::readlinkat(root, link.c_str(), target.data(), target.size() - 1) < 0) return true;
+    if (is_own_root(target.data())) return false;
+    const auto opened = drivers::open_within(root, link, O_PATH, RESOLVE_BENEATH);
+    return !opened.valid() && errno != ENOENT && errno != ENOTDIR;
+}
+
+class Unpacking {
+public:
+    Unpacking(std::string folder, const NextBytes& next)
+        : folder_{std::move(folder)}, next_{next} {}
+
+    Result<std::vector<std::string>> run() {
+        if (auto begun = begin(); !begun) return tl::unexpected{begun.error()};
+        archive_entry* entry = nullptr;
+        for (;;) {
+            const int read = ::archive_read_next_header(reader_.get(), &entry);
+            if (read == ARCHIVE_EOF) break;
+            if (read < ARCHIVE_WARN) return why(reader_.get());
+            if (auto put = take(entry); !put) return tl::unexpected{put.error()};
+        }
+        if (::archive_write_close(writer_.get()) < ARCHIVE_WARN) return why(writer_.get());
+        return drop_links_that_lead_out();
+    }
+
+private:
+    Result<void> begin() {
+        const auto more = [](archive* from, void* self, const void** bytes) -> la_ssize_t {
+            return static_cast<Unpacking*>(self)->more(from, bytes);
+        };
+        ::archive_read_support_format_tar(reader_.get());
+        const int owners = ::geteuid() == 0 ? ARCHIVE_EXTRACT_OWNER : 0;
+        ::archive_write_disk_set_options(
+            writer_.get(), owners | ARCHIVE_EXTRACT_TIME | ARCHIVE_EXTRACT_PERM |
+                               ARCHIVE_EXTRACT_SPARSE | ARCHIVE_EXTRACT_SECURE_SYMLINKS |
+                               ARCHIVE_EXTRACT_SECURE_NODOTDOT);
+        if (::archive_read_open(reader_.get(), this, nullptr, more, nullptr) != ARCHIVE_OK)
+            return why(reader_.get());
+        return {};
+    }
+
+    la_ssize_t more(archive* from, const void** bytes) {
+        auto next = next_();
+        if (!next) {
+            trouble_ = next.error();
+            ::archive_set_error(from, EIO, "%s", trouble_->message.c_str());
+            return ARCHIVE_FATAL;
+        }
+        piece_ = std::move(*next);
+        *bytes = piece_.data();
+        return static_cast<la_ssize_t>(piece_.size());
+    }
+
+    tl::unexpected<Error> why(archive* one) const {
+        if (trouble_) return tl::unexpected{*trouble_};
+        const char* const said = ::archive_error_string(one);
+        return fail(Errc::internal, std::string{"the data cannot be unpacked: "} +
+                                        (said == nullptr ? "they are damaged" : said));
+    }
+
+    Result<void> take(archive_entry* entry) {
+        const char* const told = ::archive_entry_pathname(entry);
+        const std::string path = told == nullptr ? "" : told;
+        const char* const link = ::archive_entry_hardlink(entry);
+        const auto type = ::archive_entry_filetype(entry);
+        if (!is_inside(path) || (link != nullptr && !is_inside(link)))
+            return fail(Errc::corrupt, "the data hold a path out of their folder: " + path);
+        if (link == nullptr && type != AE_IFREG && type != AE_IFDIR && type != AE_IFLNK)
+            return fail(Errc::corrupt, "the data hold a device: " + path);
+        ::archive_entry_set_pathname(entry, (folder_ + "/" + path).c_str());
+        if (link != nullptr)
+            ::archive_entry_set_hardlink(entry, (folder_ + "/" + std::string{link}).c_str());
+        if (link == nullptr && type == AE_IFLNK) links_.push_back(path);
+        if (type == AE_IFREG) ::archive_entry_set_perm(entry, ::archive_entry_perm(entry) & 01777U);
+        if (::archive_write_header(writer_.get(), entry) < ARCHIVE_WARN) return why(writer_.get());
+        if (link == nullptr && ::archive_entry_size(entry) > 0) {
+            if (auto copied = copy_data(); !copied) return copied;
+        }
+        if (::archive_write_finish_entry(writer_.get()) < ARCHIVE_WARN) return why(writer_.get());
+        return {};
+    }
+
+    Result<void> copy_data() {
+        const void* bytes = nullptr;
+        std::size_t size = 0;
+        la_int64_t offset = 0;
+        for (;;) {
+            const int read = ::archive_read_data_block(reader_.get(), &bytes, &size, &offset);
+            if (read == ARCHIVE_EOF) return {};
+            if (read < ARCHIVE_WARN) return why(reader_.get());
+            if (::archive_write_data_block(writer_.get(), bytes, size, offset) < ARCHIVE_WARN)
+                return why(writer_.get());
+        }
+    }
+
+    // Only now is it known where chains of them end. One that goes may have been part of another.
+    Result<std::vector<std::string>> drop_links_that_lead_out() {
+        const drivers::UniqueFd root{::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+        if (!root.valid()) return drivers::fail_errno("opening", folder_, errno);
+        std::vector<std::string> out;
+        for (const std::string& link : links_) {
+            if (!leads_out(root.get(), link)) continue;
+            out.push_back(link);
+        }
+        for (const std::string& link : out) {
+            if (::unlinkat(root.get(), link.c_str(), 0) != 0)
+                return drivers::fail_errno("removing", folder_ + "/" + link, errno);
+        }
+        return out;
+    }
+
+    std::string folder_;
+    const NextBytes& next_;
+    std::string piece_;
+    std::optional<Error> trouble_;
+    std::vector<std::string> links_;
+    std::unique_ptr<archive, decltype(&archive_read_free)> reader_{::archive_read_new(),
+                                                                   ::archive_read_free};
+    std::unique_ptr<archive, decltype(&archive_write_free)> writer_{::archive_write_disk_new(),
+                                                                    ::archive_write_free};
+};
+
+}  // namespace
+
+Result<std::vector<std::string>> unpack(const std::string& folder, const NextBytes& next) {
+    // A data_dir may be reached through a link of the operator's.
+    const std::unique_ptr<char, decltype(&std::free)> real{::realpath(folder.c_str(), nullptr),
+                                                           std::free};
+    if (!real) return drivers::fail_errno("opening", folder, errno);
+    return Unpacking{real.get(), next}.run();
+}
+
+}  // namespace drover::agent::moving

@@ -1,0 +1,236 @@
+#include "agent/streams/node_request.hpp"
+
+#include <utility>
+
+#include "agent/streams/migration_token.hpp"
+#include "agent/streams/node_request.pb.h"
+#include "engine/schema/stream.pb.h"
+#include "io/disk/durable_file.hpp"
+
+namespace drover::agent {
+namespace {
+
+// Messages that follow each other are read as one, and earlier releases pass this one over.
+std::string caller_bytes(const Credential& who) {
+    if (who.token.empty() && who.node_id.empty()) return {};
+    wire::NodeRequest opening;
+    opening.mutable_caller()->set_token(who.token);
+    opening.mutable_caller()->set_node_id(who.node_id);
+    opening.mutable_caller()->set_data_proof(who.data_proof);
+    return opening.SerializeAsString();
+}
+
+std::string opening_for_output(const Uuid& node, const FileRequest& request) {
+    schema::LogStreamOpening opening;
+    opening.set_node_id(node.raw());
+    opening.set_allocation_id(request.allocation.raw());
+    opening.set_task(request.task);
+    opening.set_stream(request.stream);
+    opening.set_follow(request.follow);
+    opening.set_from_end(request.from_end);
+    opening.set_offset(request.offset);
+    return opening.SerializeAsString() + caller_bytes({request.token});
+}
+
+FileRequest read(const wire::ReadFile& told) {
+    FileRequest request;
+    request.wanted = static_cast<FileRequest::Wanted>(told.wanted());
+    request.path = told.path();
+    request.follow = told.follow();
+    request.from_end = told.from_end();
+    request.offset = told.offset();
+    if (told.has_limit()) request.limit = told.limit();
+    return request;
+}
+
+// What is wanted of an allocation's hours, if that is what the opening asks.
+std::optional<TaskWish> read_hours(const Uuid& allocation, const wire::NodeRequest& told) {
+    if (told.has_tell_hours())
+        return TaskWish{allocation, TaskWish::Kind::tell_hours, told.tell_hours().task()};
+    if (!told.has_change_hours()) return std::nullopt;
+    TaskWish wish{allocation, TaskWish::Kind::change_hours, told.change_hours().task()};
+    switch (told.change_hours().wish()) {
+        case wire::ChangeHours::PAUSE:
+            wish.hours = TaskWish::Hours::pause;
+            return wish;
+        case wire::ChangeHours::RUN:
+            wish.hours = TaskWish::Hours::run;
+            return wish;
+        case wire::ChangeHours::SCHEDULED:
+            wish.hours = TaskWish::Hours::scheduled;
+            return wish;
+        default:  // of a later release
+            return std::nullopt;
+    }
+}
+
+std::optional<Inspection> read_inspection(const wire::NodeRequest& opening) {
+    const wire::Inspect& told = opening.inspect();
+    if (!opening.has_inspect() || !wire::Inspect::Kind_IsValid(told.kind())) return std::nullopt;
+    return Inspection{static_cast<Inspection::Kind>(told.kind()),
+                      Uuid::from_raw(opening.node_id()),
+                      told.server(),
+                      told.subject(),
+                      told.other_form(),
+                      told.seconds(),
+                      opening.caller().token()};
+}
+
+}  // namespace
+
+Credential node_credential(const Config& config, const Uuid& node) {
+    const auto text = io::read_file(config.client_dir() + "/secret-id", 0, 36);
+    const auto secret = text ? Uuid::from_text(*text) : std::nullopt;
+    if (!secret) return {};
+    return {.node_id = node.raw(), .node_secret = secret->text()};
+}
+
+std::string opening_for_data(const Uuid& node, const Uuid& allocation, const Credential& heir) {
+    wire::NodeRequest opening;
+    opening.set_node_id(node.raw());
+    opening.set_allocation_id(allocation.raw());
+    opening.mutable_send_data();
+    Credential shown = heir;
+    if (!heir.node_secret.empty()) shown.data_proof = data_proof(heir.node_secret, allocation);
+    return opening.SerializeAsString() + caller_bytes(shown);
+}
+
+std::string opening_for(const Uuid& node, const FileRequest& request) {
+    if (request.wanted == FileRequest::Wanted::output) return opening_for_output(node, request);
+    if (request.wanted == FileRequest::Wanted::kept)
+        return opening_for_data(node, request.allocation, {request.token});
+    wire::NodeRequest opening;
+    opening.set_node_id(node.raw());
+    opening.set_allocation_id(request.allocation.raw());
+    wire::ReadFile& file = *opening.mutable_read_file();
+    file.set_wanted(static_cast<wire::ReadFile::Wanted>(request.wanted));
+    file.set_path(request.path);
+    file.set_follow(request.follow);
+    file.set_from_end(request.from_end);
+    file.set_offset(request.offset);
+    if (request.limit) file.set_limit(*request.limit);
+    return opening.SerializeAsString() + caller_bytes({request.token});
+}
+
+std::string opening_for(const Uuid& node, const TaskWish& wish) {
+    wire::NodeRequest opening;
+    opening.set_node_id(node.raw());
+    opening.set_allocation_id(wish.allocation.raw());
+    const bool of_node = wish.kind == TaskWish::Kind::measure_node;
+    if (of_node || wish.kind == TaskWish::Kind::measure_allocation) {
+        opening.mutable_measure_use()->set_of_node(of_node);
+        opening.mutable_measure_use()->set_task(wish.task);
+    } else if (wish.kind == TaskWish::Kind::collect_node ||
+               wish.kind == TaskWish::Kind::collect_allocation) {
+        opening.mutable_collect_garbage()->set_of_node(wish.kind == TaskWish::Kind::collect_node);
+    } else if (wish.kind == TaskWish::Kind::change_hours) {
+        opening.mutable_change_hours()->set_task(wish.task);
+        opening.mutable_change_hours()->set_wish(static_cast<wire::ChangeHours::Wish>(wish.hours));
+    } else if (wish.kind == TaskWish::Kind::tell_checks) {
+        opening.mutable_tell_checks();
+    } else if (wish.kind == TaskWish::Kind::tell_hours) {
+        opening.mutable_tell_hours()->set_task(wish.task);
+    } else if (wish.kind == TaskWish::Kind::tell_identity ||
+               wish.kind == TaskWish::Kind::renew_identity) {
+        opening.mutable_tell_identity()->set_renews(wish.kind == TaskWish::Kind::renew_identity);
+    } else if (wish.kind == TaskWish::Kind::restart) {
+        opening.mutable_restart_tasks()->set_task(wish.task);
+        opening.mutable_restart_tasks()->set_all_tasks(wish.all_tasks);
+    } else {
+        opening.mutable_signal_tasks()->set_task(wish.task);
+        opening.mutable_signal_tasks()->set_signal(wish.signal);
+    }
+    return opening.SerializeAsString() + caller_bytes({wish.token});
+}
+
+std::string opening_for(const Uuid& node, const CommandWish& wish) {
+    wire::NodeRequest opening;
+    opening.set_node_id(node.raw());
+    opening.set_allocation_id(wish.allocation.raw());
+    wire::RunCommand& command = *opening.mutable_run_command();
+    command.set_task(wish.task);
+    for (const auto& argument : wish.arguments) command.add_arguments(argument);
+    command.set_tty(wish.tty);
+    return opening.SerializeAsString() + caller_bytes({wish.token});
+}
+
+std::string opening_for(const Inspection& inspection) {
+    wire::NodeRequest opening;
+    if (inspection.node) opening.set_node_id(inspection.node->raw());
+    wire::Inspect& told = *opening.mutable_inspect();
+    told.set_kind(static_cast<wire::Inspect::Kind>(inspection.kind));
+    told.set_server(inspection.server);
+    told.set_subject(inspection.subject);
+    told.set_other_form(inspection.other_form);
+    told.set_seconds(inspection.seconds);
+    return opening.SerializeAsString() + caller_bytes({inspection.token});
+}
+
+std::optional<NodeRequest> read_opening(const std::string& bytes) {
+    schema::LogStreamOpening output;
+    wire::NodeRequest other;
+    if (!output.ParseFromString(bytes) || !other.ParseFromString(bytes)) return std::nullopt;
+    NodeRequest request{Uuid::from_raw(output.node_id()), {}, {}, {}};
+    request.who = {.token = other.caller().token(),
+                   .node_id = other.caller().node_id(),
+                   .data_proof = other.caller().data_proof()};
+    const auto allocation = Uuid::from_raw(output.allocation_id());
+    request.inspection = read_inspection(other);
+    if (!allocation || request.inspection) return request;
+    if (other.has_restart_tasks()) {
+        const auto& told = other.restart_tasks();
+        request.wish =
+            TaskWish{*allocation, TaskWish::Kind::restart, told.task(), told.all_tasks(), {}};
+        return request;
+    }
+    if (other.has_signal_tasks()) {
+        const auto& told = other.signal_tasks();
+        request.wish =
+            TaskWish{*allocation, TaskWish::Kind::signal, told.task(), false, told.signal()};
+        return request;
+    }
+    if (auto hours = read_hours(*allocation, other)) {
+        request.wish = std::move(hours);
+        return request;
+    }
+    if (other.has_tell_checks()) {
+        request.wish = TaskWish{*allocation, TaskWish::Kind::tell_checks};
+        return request;
+    }
+    if (other.has_measure_use()) {
+        const auto& told = other.measure_use();
+        request.wish = TaskWish{
+            *allocation,
+            told.of_node() ? TaskWish::Kind::measure_node : TaskWish::Kind::measure_allocation,
+            told.task()};
+        return request;
+    }
+    if (other.has_collect_garbage()) {
+        const bool of_node = other.collect_garbage().of_node();
+        request.wish = TaskWish{*allocation, of_node ? TaskWish::Kind::collect_node
+                                                     : TaskWish::Kind::collect_allocation};
+        return request;
+    }
+    if (other.has_tell_identity()) {
+        const bool renews = other.tell_identity().renews();
+        request.wish = TaskWish{
+            *allocation, renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
+        return request;
+    }
+    if (other.has_run_command()) {
+        const auto& told = other.run_command();
+        request.command = CommandWish{*allocation,
+                                      told.task(),
+                                      {told.arguments().begin(), told.arguments().end()},
+                                      told.tty()};
+        return request;
+    }
+    request.file = FileRequest{*allocation,     output.task(),     output.stream(),
+                               output.follow(), output.from_end(), output.offset()};
+    if (other.has_read_file()) request.file = read(other.read_file());
+    if (other.has_send_data()) request.file->wanted = FileRequest::Wanted::kept;
+    request.file->allocation = *allocation;
+    return request;
+}
+
+}  // namespace drover::agent

@@ -1,0 +1,184 @@
+#include "agent/streams/remote_exec.hpp"
+
+#include <mutex>
+#include <utility>
+
+#include "agent/streams/delimited.hpp"
+#include "agent/streams/node_request.pb.h"
+#include "agent/streams/send_queue.hpp"
+#include "engine/schema/json_text.hpp"
+
+namespace drover::agent {
+namespace {
+
+CommandOutput read(wire::CommandOutput& told, std::size_t size) {
+    CommandOutput output{std::move(*told.mutable_bytes()), told.is_error(), {}, {}, size};
+    if (told.has_exit_code()) output.exit_code = told.exit_code();
+    if (!told.failure().empty())
+        output.failure = Error{static_cast<Errc>(told.failure_code()), told.failure()};
+    return output;
+}
+
+std::string bytes_of(const CommandOutput& output) {
+    wire::CommandOutput told;
+    told.set_bytes(output.bytes);
+    told.set_is_error(output.is_error);
+    if (output.exit_code) told.set_exit_code(*output.exit_code);
+    if (output.failure) {
+        told.set_failure(schema::as_utf8(output.failure->message));
+        told.set_failure_code(static_cast<std::uint32_t>(output.failure->code));
+    }
+    return delimited(told);
+}
+
+CommandInput read(wire::CommandInput& told) {
+    CommandInput input{std::move(*told.mutable_bytes()), told.ends(), {}};
+    if (told.rows() > 0) input.size = CommandInput::Size{told.rows(), told.columns()};
+    return input;
+}
+
+std::string bytes_of(const CommandInput& input) {
+    wire::CommandInput told;
+    told.set_bytes(input.bytes);
+    told.set_ends(input.ends);
+    if (input.size) told.set_rows(input.size->rows);
+    if (input.size) told.set_columns(input.size->columns);
+    return delimited(told);
+}
+
+class RemoteCommand : public RunningCommand {
+public:
+    explicit RemoteCommand(io::Stream stream) : stream_{std::move(stream)} {}
+    ~RemoteCommand() override { stream_.reset("nobody wants the command any more"); }
+
+    Result<void> write(const CommandInput& input) override {
+        return stream_.write(bytes_of(input));
+    }
+    void consumed(std::size_t charge) override { stream_.consumed(charge); }
+
+private:
+    io::Stream stream_;
+};
+
+// What arrives from the node; on the transport's thread.
+class Arriving {
+public:
+    explicit Arriving(CommandReceiver receiver) : receiver_{std::move(receiver)} {}
+
+    void add(const std::string& bytes) {
+        pieces_.add(bytes);
+        while (!ended_) {
+            auto next = pieces_.next();
+            if (!next) return end(next.error());
+            if (!*next) return;
+            CommandOutput output = read((*next)->message, (*next)->size);
+            ended_ = output.is_last();
+            receiver_.on_output(std::move(output));
+        }
+    }
+    void end(const std::optional<Error>& error) {
+        if (std::exchange(ended_, true)) return;
+        CommandOutput last;
+        last.failure = error.value_or(
+            Error{Errc::internal, "the task's node has ended the connection to the command"});
+        receiver_.on_output(std::move(last));
+    }
+    void has_room() const { receiver_.on_writable(); }
+
+private:
+    const CommandReceiver receiver_;
+    Pieces<wire::CommandOutput> pieces_;
+    bool ended_ = false;
+};
+
+// A stream and a command of this node, back to back.
+class Answer : public std::enable_shared_from_this<Answer> {
+public:
+    explicit Answer(io::Stream stream) : stream_{std::move(stream)} {}
+
+    void start(const RunHere& run) {
+        const auto self = shared_from_this();  // until the stream ends
+        stream_.start({[self](const std::string& bytes) { self->heard(bytes); },
+                       [self](const std::optional<Error>&) { self->leave(); },
+                       [self] { self->output_.go_on(); }});
+        CommandReceiver receiver;
+        receiver.on_output = [self](CommandOutput output) { self->output_.add(std::move(output)); };
+        receiver.on_writable = [self] { self->input_.go_on(); };
+        auto command = run(std::move(receiver));
+        {
+            const std::lock_guard lock{mutex_};
+            if (!has_left_) command_ = std::move(command);
+            has_begun_ = true;
+        }
+        input_.go_on();
+        output_.go_on();
+    }
+
+private:
+    void heard(const std::string& bytes) {
+        pieces_.add(bytes);
+        while (true) {
+            auto next = pieces_.next();
+            if (!next) return stream_.reset(next.error().message);
+            if (!*next) return;
+            input_.add({read((*next)->message), (*next)->size});
+        }
+    }
+
+    void leave() {
+        std::unique_ptr<RunningCommand> ended;
+        const std::lock_guard lock{mutex_};
+        has_left_ = true;
+        ended = std::move(command_);
+    }
+
+    struct Input {
+        CommandInput input;
+        std::size_t size;
+    };
+    bool give_input(const Input& one) {
+        const std::lock_guard lock{mutex_};
+        if (!has_begun_) return false;
+        if (!command_) return true;  // nobody takes it any more
+        const auto written = command_->write(one.input);
+        if (!written && written.error().code == Errc::overloaded) return false;
+        stream_.consumed(one.size);
+        return true;
+    }
+    bool give_output(const CommandOutput& one) {
+        const std::lock_guard lock{mutex_};
+        if (!has_begun_) return false;
+        const auto written = stream_.write(bytes_of(one));
+        if (!written && written.error().code == Errc::overloaded) return false;
+        if (one.is_last()) stream_.end();
+        if (command_) command_->consumed(one.charge);
+        return true;
+    }
+
+    const io::Stream stream_;
+    Pieces<wire::CommandInput> pieces_;
+    QueueOf<Input> input_{[this](const Input& one) { return give_input(one); }};
+    QueueOf<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
+    std::mutex mutex_;
+    std::unique_ptr<RunningCommand> command_;
+    bool has_begun_ = false;
+    bool has_left_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<RunningCommand> run_remotely(io::Transport& transport, const io::Target& target,
+                                             const std::string& opening, CommandReceiver receiver) {
+    const auto arriving = std::make_shared<Arriving>(std::move(receiver));
+    return std::make_unique<RemoteCommand>(transport.open_stream(
+        target, opening,
+        {[arriving](const std::string& bytes) { arriving->add(bytes); },
+         [arriving](const std::optional<Error>& error) { arriving->end(error); },
+         [arriving] { arriving->has_room(); }}));
+}
+
+void answer_with_command(const io::Stream& stream, const RunHere& run) {
+    std::make_shared<Answer>(stream)->start(run);
+}
+
+}  // namespace drover::agent

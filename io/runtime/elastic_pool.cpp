@@ -1,0 +1,156 @@
+#include "io/runtime/elastic_pool.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace drover::agent {
+
+DriverThreads::DriverThreads(std::size_t regular, Duration moment, Limits limits)
+    : regular_{std::max<std::size_t>(regular, 1)}, moment_{moment}, limits_{limits} {
+    const std::lock_guard lock{mutex_};
+    for (std::size_t i = 0; i < regular_; ++i) add_thread();
+    overseer_ = std::thread{[this] { oversee(); }};
+}
+
+DriverThreads::~DriverThreads() { stop(); }
+
+void DriverThreads::add_thread() {
+    std::thread thread{[this] { run(); }};
+    const auto id = thread.get_id();
+    threads_.emplace(id, std::move(thread));
+}
+
+void DriverThreads::deliver(Lane lane, std::string owner, Work work, std::stop_token given_up) {
+    {
+        const std::lock_guard lock{mutex_};
+        if (stopping_) return;
+        // The first urgent work does not even wait for the overseer.
+        const bool is_first = queues_.empty() || queues_.begin()->first.first != Lane::urgent;
+        const bool all_busy = running_[0] + running_[1] + running_[2] >= threads_.size();
+        if (lane == Lane::urgent && is_first && all_busy) add_thread();
+        queues_[{lane, std::move(owner)}].waiting.push_back(
+            {++delivered_, std::move(work), std::move(given_up)});
+    }
+    work_came_.notify_one();
+    queue_filled_.notify_one();
+}
+
+std::size_t& DriverThreads::running_in(Lane lane) {
+    return running_.at(static_cast<std::size_t>(lane));
+}
+
+// Urgent work first, then that of the owner who has the fewest threads, then the oldest.
+DriverThreads::Queues::iterator DriverThreads::next_queue() {
+    const auto rank = [](Queues::iterator one) {
+        return std::tuple{one->first.first != Lane::urgent, one->second.running,
+                          one->second.waiting.front().number};
+    };
+    auto best = queues_.end();
+    for (auto one = queues_.begin(); one != queues_.end(); ++one) {
+        const Lane lane = one->first.first;
+        const Limit& limit = limits_.at(static_cast<std::size_t>(lane));
+        if (one->second.waiting.empty() || one->second.running >= limit.of_one_owner ||
+            running_in(lane) >= limit.in_all)
+            continue;
+        if (best == queues_.end() || rank(one) < rank(best)) best = one;
+    }
+    return best;
+}
+
+void DriverThreads::hurry_given_up() {
+    std::deque<Waiting> hurried;
+    for (auto& [key, queue] : queues_) {
+        for (Waiting& one : queue.waiting) {
+            if (one.given_up.stop_requested())
+                hurried.push_back({one.number, std::exchange(one.work, nullptr), {}});
+        }
+        std::erase_if(queue.waiting, [](const Waiting& one) { return !one.work; });
+    }
+    if (hurried.empty()) return;
+    std::erase_if(queues_, [](const auto& one) {
+        return one.second.waiting.empty() && one.second.running == 0;
+    });
+    auto& urgent = queues_[{Lane::urgent, {}}].waiting;
+    for (Waiting& one : hurried) urgent.push_back(std::move(one));
+    work_came_.notify_all();
+}
+
+std::size_t DriverThreads::threads() const {
+    const std::lock_guard lock{mutex_};
+    return threads_.size();
+}
+
+void DriverThreads::run() {
+    std::unique_lock lock{mutex_};
+    while (true) {
+        auto queue = queues_.end();
+        const auto called = [&] { return stopping_ || (queue = next_queue()) != queues_.end(); };
+        if (threads_.size() <= regular_) {
+            work_came_.wait(lock, called);
+        } else if (!called()) {
+            const auto self = threads_.find(std::this_thread::get_id());
+            left_.push_back(std::move(self->second));
+            threads_.erase(self);
+            queue_filled_.notify_one();
+            return;
+        }
+        if (stopping_) return;
+        Work work = std::move(queue->second.waiting.front().work);
+        queue->second.waiting.pop_front();
+        ++taken_;
+        ++queue->second.running;
+        ++running_in(queue->first.first);
+        lock.unlock();
+        work();
+        work = nullptr;  // what it holds may be large: let it go before waiting
+        lock.lock();
+        --running_in(queue->first.first);
+        if (--queue->second.running == 0 && queue->second.waiting.empty()) queues_.erase(queue);
+    }
+}
+
+// A thread joins only for work that may begin, so the limits of the lanes bound their number.
+void DriverThreads::oversee() {
+    std::unique_lock lock{mutex_};
+    while (!stopping_) {
+        queue_filled_.wait(lock,
+                           [this] { return stopping_ || taken_ != delivered_ || !left_.empty(); });
+        const std::uint64_t before = taken_;
+        queue_filled_.wait_for(lock, moment_, [this] { return stopping_; });
+        if (stopping_) return;
+        hurry_given_up();
+        const bool all_busy = running_[0] + running_[1] + running_[2] >= threads_.size();
+        if (taken_ == before && all_busy && next_queue() != queues_.end()) add_thread();
+        auto left = std::exchange(left_, {});
+        lock.unlock();
+        join(std::move(left));
+        lock.lock();
+    }
+}
+
+void DriverThreads::join(std::vector<std::thread> threads) const {
+    for (std::thread& thread : threads) {
+        if (thread.joinable()) thread.join();
+    }
+}
+
+void DriverThreads::stop() {
+    {
+        const std::lock_guard lock{mutex_};
+        stopping_ = true;
+    }
+    work_came_.notify_all();
+    queue_filled_.notify_all();
+    if (overseer_.joinable()) overseer_.join();
+    // Nobody joins or leaves any more.
+    std::vector<std::thread> all;
+    {
+        const std::lock_guard lock{mutex_};
+        for (auto& [id, thread] : threads_) all.push_back(std::move(thread));
+        for (auto& thread : left_) all.push_back(std::move(thread));
+    }
+    join(std::move(all));
+}
+
+}  // namespace drover::agent
