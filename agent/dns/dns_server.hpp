@@ -1,4 +1,4 @@
-// Answers DNS queries for services, on a thread of its own. docs/dns.md describes the names.
+// Answers DNS queries for services, on a thread of its own. docs/guides/dns.md describes the names.
 #pragma once
 
 #include <cstdint>

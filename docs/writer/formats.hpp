@@ -8,7 +8,7 @@
 
 namespace drover::manual {
 
-// The reference page, docs/command-line.md.
+// The reference page, docs/reference/command-line.md.
 [[nodiscard]] std::string markdown_page(const std::vector<Program>& programs);
 
 struct Page {

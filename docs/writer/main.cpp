@@ -37,7 +37,7 @@ int main_(const std::vector<std::string>& arguments) {
     if (arguments.size() == 2 && arguments[0] == "installed")
         return write_installed(arguments[1]) ? 0 : 1;
     std::cerr
-        << "Usage: write_manual page <file>         the reference page, docs/command-line.md\n"
+        << "Usage: write_manual page <file>         the reference page, docs/reference/command-line.md\n"
            "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
     return 1;
 }

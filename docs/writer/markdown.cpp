@@ -176,7 +176,7 @@ std::string contents(const std::vector<Program>& programs) {
 
 std::string markdown_page(const std::vector<Program>& programs) {
     std::string out =
-        "<!-- Written by `write_manual page docs/command-line.md` from the tables of the commands: "
+        "<!-- Written by `write_manual page docs/reference/command-line.md` from the tables of the commands: "
         "change those. -->\n# Command line\n";
     out += paragraphs(programs.front().description) + contents(programs);
     for (const Program& program : programs) {

@@ -1,4 +1,4 @@
-"""The list in surface.tsv, and the page docs/compatibility.md that is made from it.
+"""The list in surface.tsv, and the page docs/reference/compatibility.md that is made from it.
 
 Run as a program, it writes the page anew."""
 import collections
@@ -7,7 +7,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-PAGE = ROOT / "docs" / "compatibility.md"
+PAGE = ROOT / "docs/reference/compatibility.md"
 STATES = ("works", "refused", "Enterprise")
 TITLES = {"endpoint": "Endpoints", "command": "Commands", "key": "Configuration keys", "metric": "Metrics"}
 

@@ -1,2 +1,2 @@
 drover_test(manual_test drover_manual)
-target_compile_definitions(manual_test PRIVATE DROVER_COMMAND_PAGE="${PROJECT_SOURCE_DIR}/docs/command-line.md")
+target_compile_definitions(manual_test PRIVATE DROVER_COMMAND_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/command-line.md")

@@ -23,7 +23,7 @@ TEST(Manual, the_page_says_what_the_tables_say) {
                 markdown_page({describe_drover(), describe_sim()}))
         << "A command has changed. Write the page anew:\n"
            "  ninja -C build/dev write_manual && "
-           "build/dev/bin/write_manual page docs/command-line.md";
+           "build/dev/bin/write_manual page docs/reference/command-line.md";
 }
 
 TEST(Manual, every_noun_says_what_its_commands_are_for) {

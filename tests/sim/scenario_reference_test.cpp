@@ -1,4 +1,4 @@
-// docs/scenario-reference.md and the reader of scenarios know the same words, with the same types
+// docs/reference/scenario-reference.md and the reader of scenarios know the same words, with the same types
 // and defaults. The reader itself is asked for its keys: an unknown one is answered with all that
 // it knows there. In the page, a heading such as "### `load.job`" names the place in the file.
 #include <gtest/gtest.h>
@@ -57,7 +57,7 @@ struct Row {
 
 std::vector<Row> read_page() {
     std::vector<Row> rows;
-    std::ifstream in{DROVER_SOURCE_DIR "/docs/scenario-reference.md"};
+    std::ifstream in{DROVER_SOURCE_DIR "/docs/reference/scenario-reference.md"};
     std::string place, kind;
     bool inside = false;
     for (std::string line; std::getline(in, line);) {

@@ -1,4 +1,4 @@
-// docs/agent-configuration.md says of every key what the agent's reader says of it.
+// docs/reference/agent-configuration.md says of every key what the agent's reader says of it.
 // A table there whose first column is "Key in `server`" describes keys of that block (or of each
 // block that is named so); one whose first column is "Key" names them in full. "Block" and "Flag"
 // open the tables of what has no effect and of the command line.
@@ -18,7 +18,7 @@
 namespace drover::agent {
 namespace {
 
-const std::string page_name = "docs/agent-configuration.md";
+const std::string page_name = "docs/reference/agent-configuration.md";
 
 struct Described {
     std::string type, preset;

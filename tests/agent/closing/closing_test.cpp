@@ -1,5 +1,5 @@
 // A cluster with running tasks goes from open to access control and mutual TLS, and back, in the
-// order that docs/security.md gives.
+// order that docs/guides/security.md gives.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// A running cluster goes over to TLS and back, in the order that docs/tls.md gives.
+// A running cluster goes over to TLS and back, in the order that docs/guides/tls.md gives.
 #include <unistd.h>
 
 #include "tests/agent/tls_setup/rig.hpp"

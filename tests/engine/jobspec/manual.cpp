@@ -36,7 +36,7 @@ std::string block_of(const Row& row) {
 
 std::vector<Row> rows() {
     std::vector<Row> found;
-    std::ifstream in{DROVER_SOURCE_DIR "/docs/job-specification.md"};
+    std::ifstream in{DROVER_SOURCE_DIR "/docs/reference/job-specification.md"};
     std::string heading;
     std::vector<std::string> head;
     for (std::string line; std::getline(in, line);) {

@@ -1,4 +1,4 @@
-// The tables of docs/job-specification.md, as the tests of that page read them.
+// The tables of docs/reference/job-specification.md, as the tests of that page read them.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// docs/job-specification.md says of every attribute what the code does: whether it has an effect
+// docs/reference/job-specification.md says of every attribute what the code does: whether it has an effect
 // (`effects.hpp`), and which value it has where a job says none (`canonicalise`).
 #include "tests/engine/jobspec/manual.hpp"
 
@@ -72,14 +72,14 @@ TEST(Manual, says_of_every_attribute_whether_it_has_an_effect) {
     Names described = page.working;
     described.insert(page.waiting.begin(), page.waiting.end());
     expect_all_in(code.working, described,
-                  " has an effect: describe it in docs/job-specification.md");
+                  " has an effect: describe it in docs/reference/job-specification.md");
     expect_all_in(described, code.working,
-                  " is described in docs/job-specification.md as if it had an effect, which "
+                  " is described in docs/reference/job-specification.md as if it had an effect, which "
                   "engine/jobspec/effects.cpp denies");
     expect_all_in(code.idle, page.idle,
-                  " has no effect: name it in that table of docs/job-specification.md");
+                  " has no effect: name it in that table of docs/reference/job-specification.md");
     expect_all_in(page.idle, code.idle,
-                  " has no effect by docs/job-specification.md, and engine/jobspec/effects.cpp "
+                  " has no effect by docs/reference/job-specification.md, and engine/jobspec/effects.cpp "
                   "says otherwise");
 }
 
