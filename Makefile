@@ -112,7 +112,7 @@ soak: build deps-engines ## ten minutes of faults against real processes, kills 
 	  DROVER_SOAK_STOPS=$${DROVER_SOAK_STOPS:-50} \
 	  $(BUILD)/bin/agent_cluster_test --gtest_filter='Soak.*'
 	DROVER_AWKWARD_SHARE=1 $(BUILD)/bin/agent_awkward_test
-	$(SUDO) tests/drivers/container/kill_soak $(BUILD)/bin/drover
+	$(SUDO) tests/drivers/shared/container/kill_soak $(BUILD)/bin/drover
 	$(BUILD)/bin/sim run scenarios/swarm.yaml --seeds 1..5000
 
 .PHONY: mutants

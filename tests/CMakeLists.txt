@@ -16,7 +16,7 @@ function(drover_test name)
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
   set_tests_properties(${name} PROPERTIES ENVIRONMENT RC_PARAMS=seed=1)  # a program run by hand draws its own
   if(name IN_LIST slow_tests)
-    set_tests_properties(${name} PROPERTIES COST 100)  # begins first, so that nothing waits for it alone
+    set_tests_properties(${name} PROPERTIES COST 100 TIMEOUT 1200)  # begins first, so that nothing waits for it alone
   else()
     set_tests_properties(${name} PROPERTIES LABELS quick)
   endif()
@@ -28,11 +28,11 @@ function(drover_test name)
   endforeach()
 endfunction()
 # All others together take less than a minute: `ctest -L quick`.
-set(slow_tests docs_test sim_test drivers_test agent_api_test agent_clients_test agent_task_setup_test agent_cluster_test agent_hosts_test agent_releases_test
-               agent_services_test agent_following_test agent_external_test agent_awkward_test agent_survival_test)
+set(slow_tests docs_test sim_test drivers_test agent_api_test agent_awkward_test agent_cluster_test agent_multi_host_test
+               agent_releases_test agent_security_test agent_services_test agent_tasks_test)
 # The in-process tests of `make sanitize` and `make tsan`. Isolated tasks cannot start under ThreadSanitizer.
-set(tsan_tests "io|agent_addresses")
-set(asan-ubsan_tests "${tsan_tests}|drivers|engine_.*|sim|agent_(cli|fetch|go_template|reading)")
+set(tsan_tests "io|agent")
+set(asan-ubsan_tests "${tsan_tests}|drivers|engine_.*|sim|agent_(cli|client|go_template)")
 add_custom_target(asan-ubsan-tests)
 add_custom_target(tsan-tests)
 
@@ -50,10 +50,9 @@ add_custom_target(benchmarks)
 add_subdirectory(engine)
 add_subdirectory(sim)
 add_subdirectory(io)
-add_subdirectory(guest)
 add_subdirectory(drivers)
 add_subdirectory(agent)
-add_subdirectory(manual)
+add_subdirectory(e2e)
 add_subdirectory(compatibility)
 add_subdirectory(tidy)
 add_subdirectory(unity)

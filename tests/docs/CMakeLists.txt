@@ -1,3 +1,5 @@
+add_subdirectory(writer)
+
 # The manual, worked through as a reader would: one test a page, on machines with this build's package.
 drover_test(docs_test agent_hosts)
 target_sources(docs_test PRIVATE answer.cpp machine.cpp page.cpp)

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <string>
 
-#include "tests/agent/hosts/site.hpp"
+#include "tests/e2e/harness/site.hpp"
 
 namespace drover::docs {
 

@@ -11,7 +11,7 @@
 #include <cstddef>
 #include <cstring>
 
-#include "tests/agent/cluster/lone_server.hpp"
+#include "tests/e2e/harness/lone_server.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::cluster {

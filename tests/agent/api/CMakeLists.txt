@@ -1,1 +1,1 @@
-drover_test(agent_api_test drover_agent)
+drover_test(agent_api_test drover_cli)

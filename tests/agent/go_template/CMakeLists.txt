@@ -1,3 +1,2 @@
-drover_test(agent_go_template_test drover_go_template)
-target_link_libraries(agent_go_template_test PRIVATE OpenSSL::Crypto)
-set_source_files_properties(table_test.cpp PROPERTIES COMPILE_DEFINITIONS DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+drover_test(agent_go_template_test drover_go_template OpenSSL::Crypto)
+target_compile_definitions(agent_go_template_test PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

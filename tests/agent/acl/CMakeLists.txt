@@ -1,1 +1,0 @@
-drover_test(agent_acl_test drover_cli)

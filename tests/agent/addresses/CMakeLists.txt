@@ -1,1 +1,0 @@
-drover_test(agent_addresses_test drover_agent)

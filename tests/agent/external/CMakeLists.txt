@@ -1,1 +1,0 @@
-drover_test(agent_external_test drover_agent agent_cluster)

@@ -1,1 +1,0 @@
-drover_test(agent_login_test drover_cli)

@@ -1,2 +1,0 @@
-drover_test(agent_network_test drover_agent)
-target_sources(agent_network_test PRIVATE own_machine.cpp)

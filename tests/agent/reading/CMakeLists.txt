@@ -1,2 +1,0 @@
-drover_test(agent_reading_test drover_job_functions)
-target_link_libraries(agent_reading_test PRIVATE OpenSSL::Crypto crypt)

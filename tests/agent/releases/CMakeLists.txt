@@ -1,7 +1,0 @@
-drover_test(agent_releases_test agent_cluster)
-target_sources(agent_releases_test PRIVATE agents.cpp contents.cpp life.cpp)
-target_compile_definitions(agent_releases_test PRIVATE
-  DROVER_PROGRAM="$<TARGET_FILE:drover>" DROVER_BUILT_RELEASES="${CMAKE_BINARY_DIR}/engines"
-  DROVER_PREVIOUS_RELEASE="${DROVER_PREVIOUS_RELEASE}"
-  DROVER_GOLDEN_FILES="${PROJECT_SOURCE_DIR}/tests/golden")
-set_tests_properties(agent_releases_test PROPERTIES TIMEOUT 1200)

@@ -1,2 +1,0 @@
-drover_test(agent_task_setup_test drover_agent agent_cluster)
-target_compile_definitions(agent_task_setup_test PRIVATE DROVER_S3_STORE="${CMAKE_CURRENT_SOURCE_DIR}/s3_store")

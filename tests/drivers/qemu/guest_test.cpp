@@ -1,0 +1,35 @@
+// Control groups of version 2 where this machine has those of version 1: the same tests run once
+// more in a small virtual machine.
+#include "drivers/shared/os/host_program.hpp"
+#include "tests/drivers/support.hpp"
+#include "tests/e2e/harness/guest.hpp"
+
+namespace drover::drivers {
+namespace {
+
+constexpr const char* script = R"sh(
+tests --gtest_filter='ControlGroup*' 2>&1
+# As in a container: the tests and a bystander are in the group that is to hold those of tasks.
+mkdir /sys/fs/cgroup/pod; echo $$ > /sys/fs/cgroup/pod/cgroup.procs; sleep 1000 &
+tests --gtest_filter='ControlGroupTest.ATask*' 2>&1
+)sh";
+
+TEST(Guest, LimitsHoldInTheSecondVersionOfControlGroups) {
+    if (::access("/sys/fs/cgroup/cgroup.controllers", F_OK) == 0) {
+        GTEST_SKIP() << "this machine has that version itself";
+    }
+    if (const std::string why = guest::why_not(); !why.empty()) GTEST_SKIP() << why;
+    const TemporaryDirectory folder;
+    guest::Guest machine{folder.path()};
+    machine.add(real_path("/proc/self/exe"), "/bin/tests");
+    machine.add(DROVER_EXECUTOR, DROVER_EXECUTOR);
+    const std::string console = machine.run(script);
+    const auto passed = console.find("[  PASSED  ]");
+    ASSERT_NE(passed, std::string::npos) << console;
+    EXPECT_NE(console.find("[  PASSED  ]", passed + 1), std::string::npos) << console;
+    EXPECT_EQ(console.find("[  SKIPPED ]"), std::string::npos) << console;
+    EXPECT_EQ(console.find("[  FAILED  ]"), std::string::npos) << console;
+}
+
+}  // namespace
+}  // namespace drover::drivers

@@ -1,0 +1,234 @@
+// See subject.hpp.
+#include "tests/e2e/awkward/subject.hpp"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "tests/e2e/awkward/values.hpp"
+
+namespace drover::agent::awkward {
+namespace {
+
+using cluster::eventually;
+using cluster::items;
+using cluster::Json;
+using cluster::Machine;
+using cluster::text;
+
+constexpr std::uint64_t job_slots = 6;  // so many versions of awkward jobs live at once
+constexpr rlim_t agent_memory_max = rlim_t{4} << 30;
+
+constexpr const char* agent_settings = R"(
+acl { enabled = true }
+limits { http_max_conns_per_client = 0 }
+client {
+  cpu_total_compute = 200000
+  memory_total_mb   = 200000
+  options           = { "driver.allowlist" = "raw_exec" }
+}
+plugin "raw_exec" {
+  config { enabled = true }
+}
+)";
+
+// The cluster's own checks send no token.
+constexpr const char* anonymous_policy = R"(
+namespace "*" { policy = "read" }
+node { policy = "read" }
+agent { policy = "read" }
+operator { policy = "read" }
+)";
+
+void require(bool holds, const std::string& what) {
+    if (!holds) throw std::runtime_error{what};
+}
+
+std::string replaced(std::string in, const std::string& name, const std::string& by) {
+    for (std::size_t at = 0; (at = in.find(name, at)) != std::string::npos; at += by.size())
+        in.replace(at, name.size(), by);
+    return in;
+}
+
+std::string first_id(const Json& list) {
+    return items(list).empty() ? "" : text(items(list).front(), {"ID"});
+}
+
+}  // namespace
+
+Subject::Subject() : cluster{cluster::AsTheyCome{{}, agent_settings, 3, 1}} {}
+
+void Subject::bootstrap() {
+    for (Machine* machine : cluster.machines()) start(*machine);
+    token_ = text(call("PUT", "/v1/acl/bootstrap"), {"SecretID"});
+    call("PUT", "/v1/acl/policy/anonymous",
+         R"({"Name":"anonymous","Rules":)" + json_string(anonymous_policy) + "}");
+    require(eventually([&] { return cluster.is_ready(); }), "the cluster does not get ready");
+    names_["<job>"] = "web";
+    names_["<unknown>"] = "0191e9b4-3df9-7000-8000-000000000000";
+    names_["<server>"] = cluster.server(0).rpc();
+    names_["<node>"] = first_id(call("GET", "/v1/nodes"));
+    // Each job is parsed before the names in it have values.
+    const std::string service = parsed_job("service.nomad.hcl");
+    const std::string periodic = parsed_job("periodic.nomad.hcl");
+    names_["<a service>"] = replaced(service, "NAME", "service-<slot>");
+    names_["<a periodic job>"] = replaced(periodic, "NAME", "periodic-<slot>");
+    names_["<a version of web>"] = replaced(service, "NAME", "web");
+    names_["<web>"] = replaced(names_["<a version of web>"], "<serial>", "first");
+    names_["<nightly>"] = replaced(periodic, "NAME", "nightly");
+    prepare();
+}
+
+void Subject::start(Machine& machine) {
+    machine.start();
+    // A sanitizer reserves terabytes.
+    if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr) return;
+    const rlimit limit{agent_memory_max, agent_memory_max};
+    ::prlimit(machine.pid(), RLIMIT_DATA, &limit, nullptr);
+}
+
+std::string Subject::parsed_job(const std::string& file) {
+    const std::string source =
+        json_string(cluster::content_of(DROVER_SOURCE_DIR "/tests/e2e/awkward/" + file));
+    names_.emplace("<source>", replaced(source, "SERIAL", "1"));
+    const Json job = call("PUT", "/v1/jobs/parse", R"({"JobHCL":)" + source + "}");
+    return replaced(schema::print_json(job), "SERIAL", "<serial>");
+}
+
+std::string Subject::filled(std::string text) {
+    if (text.find('<') == std::string::npos) return text;
+    for (const auto& [name, value] : names_) text = replaced(std::move(text), name, value);
+    if (text.find("<serial>") != std::string::npos) ++serial_;
+    text = replaced(std::move(text), "<serial>", std::to_string(serial_));
+    return replaced(std::move(text), "<slot>", std::to_string(serial_ % job_slots));
+}
+
+RawAnswer Subject::send(const Machine& to, RawRequest request, std::chrono::milliseconds timeout) {
+    const auto add = [&](const char* name, const std::string& value) {
+        if (std::ranges::count(request.headers, name, &Pairs::value_type::first) == 0)
+            request.headers.emplace_back(name, value);
+    };
+    add("Host", "drover");
+    if (!token_.empty()) add("X-Nomad-Token", token_);
+    return send_raw(cluster.host_of(to).address(), request, timeout);
+}
+
+Json Subject::call(const std::string& method, const std::string& target, const std::string& body) {
+    io::HttpClientOptions options;
+    options.address = cluster.server(0).url();
+    options.silence_timeout = cluster::patience;
+    if (!token_.empty()) options.headers.emplace_back("X-Nomad-Token", token_);
+    const auto client = io::HttpClient::create(options).value();
+    io::HttpResponse last;
+    const bool is_done = eventually([&] {
+        const auto response = client->request(method, filled(target), filled(body));
+        last = response ? *response : io::HttpResponse{0, {}, response.error().message};
+        return last.status == 200 || !lost_agent().empty();
+    });
+    require(lost_agent().empty(), lost_agent() + " has ended");
+    require(is_done, method + " " + target + ": " + std::to_string(last.status) + " " + last.body);
+    return schema::parse_json(last.body).value_or(Json{});
+}
+
+void Subject::prepare() {
+    call("PUT", "/v1/system/gc");  // else thousands of replaced allocations slow every list down
+    call("PUT", "/v1/namespace", R"({"Name":"spare"})");
+    call("PUT", "/v1/node/pools", R"({"Name":"spare"})");
+    call("PUT", "/v1/var/spare", R"({"Items":{"key":"value"}})");
+    call("PUT", "/v1/node/<node>/drain", R"({"DrainSpec":null,"MarkEligible":true})");
+    call("PUT", "/v1/node/<node>/eligibility", R"({"Eligibility":"eligible"})");
+    prepare_access();
+    prepare_jobs();
+}
+
+void Subject::prepare_access() {
+    call("PUT", "/v1/acl/policy/spare", R"({"Name":"spare","Rules":"node { policy = \"read\" }"})");
+    call("PUT", "/v1/acl/auth-method",
+         R"({"Name":"spare","Type":"JWT","TokenLocality":"local","MaxTokenTTL":"1h",
+             "Config":{"JWKSURL":"http://127.0.0.1:1/keys"}})");
+    names_["<token>"] = text(
+        call("PUT", "/v1/acl/token", R"({"Type":"client","Policies":["spare"]})"), {"AccessorID"});
+    names_["<role>"] = text(
+        call("PUT", "/v1/acl/role", R"({"Name":"role-<serial>","Policies":[{"Name":"spare"}]})"),
+        {"ID"});
+    names_["<rule>"] =
+        text(call("PUT", "/v1/acl/binding-rule",
+                  R"({"AuthMethod":"spare","BindType":"policy","BindName":"spare"})"),
+             {"ID"});
+}
+
+void Subject::prepare_jobs() {
+    call("PUT", "/v1/jobs", R"({"Job":<nightly>})");
+    call("PUT", "/v1/jobs",
+         R"({"Job":{"ID":"encode","Type":"batch","ParameterizedJob":{"MetaOptional":["key"]},
+             "TaskGroups":[{"Name":"group","Tasks":[{"Name":"main","Driver":"raw_exec",
+             "DispatchPayload":{"File":"input"},"Resources":{"CPU":1,"MemoryMB":20},
+             "Config":{"command":"/bin/true"}}]}]}})");
+    call("PUT", "/v1/jobs", R"({"Job":<web>})");
+    const bool runs = eventually([&] {
+        const Json allocations = call("GET", "/v1/job/web/allocations");
+        for (const Json& one : items(allocations)) {
+            if (text(one, {"ClientStatus"}) != "running" || text(one, {"DesiredStatus"}) != "run")
+                continue;
+            names_["<alloc>"] = text(one, {"ID"});
+            return true;
+        }
+        return false;
+    });
+    require(runs, "the job web does not run");
+    names_["<eval>"] = first_id(call("GET", "/v1/job/web/evaluations"));
+    names_["<deployment>"] = first_id(call("GET", "/v1/job/web/deployments"));
+    names_["<version>"] = std::to_string(cluster::number(call("GET", "/v1/job/web"), {"Version"}));
+}
+
+// An evaluation may stay pending for a good reason, such as a time that it waits for.
+void Subject::wait_for_evaluation(const std::string& id) {
+    const RawRequest request = RawRequest::of("GET", "/v1/evaluation/" + id);
+    for (int i = 0; i < 100; ++i) {
+        const RawAnswer answer = send(cluster.server(0), request);
+        if (answer.body.find(R"("Status":"pending")") == std::string::npos) return;
+        cluster::pause_for(std::chrono::milliseconds{2});
+    }
+}
+
+std::string Subject::lost_agent() {
+    for (Machine* machine : cluster.machines()) {
+        if (!machine->runs()) return machine->name();
+    }
+    return {};
+}
+
+void Subject::restart_every_agent() {
+    for (Machine* machine : cluster.machines())
+        require(machine->stop() == 0, machine->name() + " does not stop in order");
+    for (Machine* machine : cluster.machines()) {
+        std::string output;
+        const int code =
+            machine->offline({"operator", "fsck", machine->directory() / "data"}, output);
+        require(code == 0, machine->name() + " has damaged data: " + output);
+        start(*machine);
+    }
+    require(eventually([&] { return cluster.is_ready(); }), "the cluster does not come back");
+}
+
+void Subject::save_and_restore_snapshot() {
+    const std::string file = cluster.server(0).directory() / "awkward.snap";
+    for (const char* verb : {"save", "restore"}) {
+        std::string output;
+        const int code = cluster.server(0).command(
+            {"operator", "snapshot", verb, "-token=" + token_, file}, output);
+        require(code == 0, std::string{"snapshot "} + verb + " fails: " + output);
+    }
+}
+
+std::size_t Subject::purge_every_job() {
+    const Json jobs = call("GET", "/v1/jobs?namespace=*");
+    for (const Json& job : items(jobs)) {
+        call("DELETE", "/v1/job/" + io::percent_encode(text(job, {"ID"})) +
+                           "?purge=true&namespace=" + io::percent_encode(text(job, {"Namespace"})));
+    }
+    return items(jobs).size();
+}
+
+}  // namespace drover::agent::awkward

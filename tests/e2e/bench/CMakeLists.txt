@@ -1,0 +1,1 @@
+drover_benchmark(agent_bench agent_cluster)

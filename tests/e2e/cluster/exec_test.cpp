@@ -1,0 +1,310 @@
+// Commands in tasks, asked for at every agent of a cluster: at the node's own, at the server, which
+// passes on, and at another node's, which asks the server.
+#include <gtest/gtest.h>
+#include <poll.h>
+#include <pty.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <deque>
+#include <filesystem>
+#include <fstream>
+
+#include "tests/e2e/harness/machine.hpp"
+
+namespace drover::agent::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+const char* const job_file = R"(
+job "web" {
+  group "web" {
+    task "server" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "echo ready; exec sleep 3600"]
+      }
+      env { COLOUR = "blue" }
+      resources { cpu = 20 }
+      action "greet" {
+        command = "/bin/sh"
+        args    = ["-c", "echo hello $COLOUR; exit 4"]
+      }
+    }
+  }
+})";
+
+std::string client_blocks(const std::string& server) {
+    return "client {\n  enabled = true\n  servers = [\"" + server +
+           "\"]\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = true\n  }\n}\n";
+}
+
+// A command under a terminal of its own, as a person has one.
+class Typist {
+public:
+    explicit Typist(std::vector<std::string> command) {
+        std::vector<char*> arguments;
+        for (auto& one : command) arguments.push_back(one.data());
+        arguments.push_back(nullptr);
+        winsize size{31, 97, 0, 0};
+        pid_ = ::forkpty(&terminal_, nullptr, nullptr, &size);
+        if (pid_ == 0) {
+            ::execv(arguments[0], arguments.data());
+            ::_exit(127);
+        }
+        ::tcgetattr(terminal_, &before_);
+    }
+    ~Typist() {
+        ::kill(pid_, SIGKILL);
+        ::waitpid(pid_, nullptr, WNOHANG);
+        ::close(terminal_);
+    }
+    Typist(const Typist&) = delete;
+    Typist& operator=(const Typist&) = delete;
+
+    void type(const std::string& keys) const {
+        (void)!::write(terminal_, keys.data(), keys.size());
+    }
+    [[nodiscard]] bool sees(const std::string& text) {
+        return eventually([&] {
+            read();
+            return seen_.find(text) != std::string::npos;
+        });
+    }
+    [[nodiscard]] int exit_code() {
+        int status = -1;
+        const bool ended = eventually([&] {
+            read();
+            return ::waitpid(pid_, &status, WNOHANG) == pid_;
+        });
+        return ended && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    }
+    void resize(unsigned short rows, unsigned short columns) const {
+        const winsize size{rows, columns, 0, 0};
+        ::ioctl(terminal_, TIOCSWINSZ, &size);
+    }
+    [[nodiscard]] bool is_as_before() const {
+        termios now{};
+        ::tcgetattr(terminal_, &now);
+        return now.c_lflag == before_.c_lflag && now.c_iflag == before_.c_iflag &&
+               now.c_oflag == before_.c_oflag;
+    }
+    [[nodiscard]] const std::string& seen() const { return seen_; }
+
+private:
+    void read() {
+        pollfd waited{terminal_, POLLIN, 0};
+        std::array<char, 4096> buffer{};
+        while (::poll(&waited, 1, 0) > 0 && (waited.revents & POLLIN) != 0) {
+            const ssize_t count = ::read(terminal_, buffer.data(), buffer.size());
+            if (count <= 0) return;
+            seen_.append(buffer.data(), static_cast<std::size_t>(count));
+        }
+    }
+
+    int terminal_ = -1;
+    pid_t pid_ = -1;
+    termios before_{};
+    std::string seen_;
+};
+
+class CommandsInTasks : public testing::Test {
+protected:
+    static void SetUpTestSuite() {
+        if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
+        site_ = new Site;
+    }
+    static void TearDownTestSuite() { delete site_; }
+
+    struct Site {
+        Site() {
+            const auto port = [this](int i) {
+                return static_cast<std::uint16_t>(ports.first() + i);
+            };
+            machines.emplace_back("server", root, port(0),
+                                  "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
+            for (const int i : {1, 2}) {
+                machines.emplace_back("node-" + std::to_string(i), root, port(3 * i),
+                                      client_blocks(machines.front().rpc()));
+            }
+            for (Machine& one : machines) one.start();
+            std::ofstream{root / "web.nomad.hcl"} << job_file;
+            EXPECT_TRUE(eventually([&] {
+                std::string output;
+                return machines.front().command(
+                           {"job", "run", "-detach", (root / "web.nomad.hcl").string()}, output) ==
+                       0;
+            }));
+            EXPECT_TRUE(eventually([&] {
+                const auto all = machines.front().api().get("/v1/allocations");
+                if (!all || items(*all).empty()) return false;
+                allocation = text(items(*all).front(), {"ID"});
+                return text(items(*all).front(), {"ClientStatus"}) == "running";
+            }));
+        }
+        ~Site() {
+            machines.clear();
+            kill_all_that_mention(root.string());
+            std::error_code ignored;
+            fs::remove_all(root, ignored);
+        }
+
+        static fs::path make_root() {
+            std::string pattern =
+                (fs::temp_directory_path() / ("drover-exec-" + std::string(6, 'X'))).string();
+            return ::mkdtemp(pattern.data());
+        }
+
+        Ports ports{9};
+        fs::path root = make_root();
+        std::deque<Machine> machines;
+        std::string allocation;
+    };
+
+    static std::vector<std::string> exec(const Machine& machine,
+                                         const std::vector<std::string>& rest) {
+        std::vector<std::string> command{DROVER_PROGRAM, "alloc", "exec",
+                                         "-address=" + machine.url(), "-job"};
+        command.insert(command.end(), rest.begin(), rest.end());
+        return command;
+    }
+    static int run_at(const Machine& machine, const std::vector<std::string>& rest,
+                      std::string& output) {
+        return run(exec(machine, rest), site_->root, output);
+    }
+    static std::size_t processes_of(const std::string& text) {
+        std::string output;
+        (void)run({"/usr/bin/pgrep", "-c", "-f", "-x", text}, site_->root, output);
+        return std::stoul(output);
+    }
+
+    static inline Site* site_ = nullptr;
+};
+
+TEST_F(CommandsInTasks, run_from_every_agent_and_end_with_their_own_exit_code) {
+    for (const Machine& machine : site_->machines) {
+        std::string output;
+        EXPECT_EQ(
+            run_at(machine, {"web", "sh", "-c", "echo $COLOUR; echo err >&2; exit 7"}, output), 7)
+            << machine.name() << ": " << output;
+        EXPECT_EQ(output, "blue\nerr\n") << machine.name();
+    }
+}
+
+TEST_F(CommandsInTasks, much_input_and_output_arrives_unchanged) {
+    for (const Machine& machine : site_->machines) {
+        const fs::path input = site_->root / "input", back = site_->root / "back";
+        std::string output;
+        ASSERT_EQ(run({"/bin/sh", "-c", "head -c 20000001 /dev/urandom > " + input.string()},
+                      site_->root, output),
+                  0);
+        std::string command;
+        for (const auto& word : exec(machine, {"web", "cat"})) command += word + " ";
+        EXPECT_EQ(run({"/bin/sh", "-c",
+                       command + "< " + input.string() + " > " + back.string() + " && cmp " +
+                           input.string() + " " + back.string()},
+                      site_->root, output),
+                  0)
+            << machine.name() << ": " << output;
+    }
+}
+
+TEST_F(CommandsInTasks, have_the_terminal_of_the_person_who_asks) {
+    for (const Machine& machine : site_->machines) {
+        Typist person{exec(machine, {"web", "sh"})};
+        person.type("stty size; tty\r");
+        EXPECT_TRUE(person.sees("31 97")) << person.seen();
+        EXPECT_TRUE(person.sees("/dev/pts/")) << person.seen();
+        EXPECT_FALSE(person.is_as_before()) << "every key is for the command";
+        person.resize(40, 120);
+        person.type("sleep 0.2; stty size\r");
+        EXPECT_TRUE(person.sees("40 120")) << person.seen();
+        person.type("exit 9\r");
+        EXPECT_EQ(person.exit_code(), 9) << person.seen();
+        EXPECT_TRUE(person.is_as_before());
+    }
+}
+
+TEST_F(CommandsInTasks, end_when_nobody_wants_them_any_more) {
+    for (const Machine& machine : site_->machines) {
+        {
+            Typist person{exec(machine, {"web", "sleep", "4711"})};
+            ASSERT_TRUE(eventually([] { return processes_of("sleep 4711") == 1; }));
+            person.type("~.");
+            EXPECT_EQ(person.exit_code(), 1) << person.seen();
+            EXPECT_TRUE(person.is_as_before());
+        }
+        EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine.name();
+        {
+            const Process killed{exec(machine, {"web", "sleep", "4711"}), site_->root / "killed"};
+            ASSERT_TRUE(eventually([] { return processes_of("sleep 4711") == 1; }));
+        }
+        EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine.name();
+    }
+}
+
+TEST_F(CommandsInTasks, that_cannot_run_are_refused_in_one_line) {
+    struct Row {
+        std::vector<std::string> arguments;
+        const char* told;
+    };
+    for (const Row& row :
+         {Row{{"web", "no-such-thing"}, "the task has no command \"no-such-thing\""},
+          Row{{"-task=other", "web", "true"}, "unknown task name \"other\""}}) {
+        std::string output;
+        EXPECT_EQ(run_at(site_->machines.back(), row.arguments, output), 1);
+        EXPECT_NE(output.find(row.told), std::string::npos) << output;
+        EXPECT_EQ(std::count(output.begin(), output.end(), '\n'), 1) << output;
+    }
+}
+
+TEST_F(CommandsInTasks, that_a_job_has_ready_are_its_actions) {
+    for (const Machine& machine : site_->machines) {
+        std::string output;
+        EXPECT_EQ(machine.command({"job", "action", "-job=web"}, output), 0);
+        EXPECT_NE(output.find("greet   web         server"), std::string::npos) << output;
+        output.clear();
+        EXPECT_EQ(machine.command({"job", "action", "-job=web", "greet"}, output), 4);
+        EXPECT_EQ(output, "hello blue\n");
+    }
+}
+
+TEST_F(CommandsInTasks, and_what_they_use_is_told_by_every_agent) {
+    const auto allocation =
+        site_->machines.front().api().get("/v1/allocation/" + site_->allocation);
+    ASSERT_TRUE(allocation);
+    const std::string node = text(*allocation, {"NodeID"});
+    for (const Machine& machine : site_->machines) {
+        const auto use = machine.api().get("/v1/client/allocation/" + site_->allocation + "/stats");
+        ASSERT_TRUE(use) << machine.name();
+        EXPECT_GT(number(*use, {"Tasks", "server", "ResourceUsage", "MemoryStats", "RSS"}), 0U);
+        const auto host = machine.api().get("/v1/client/stats?node_id=" + node);
+        ASSERT_TRUE(host) << machine.name();
+        EXPECT_GT(number(*host, {"Memory", "Total"}), 0U);
+    }
+}
+
+// The last one: it takes the task away.
+TEST_F(CommandsInTasks, zz_end_with_their_task_and_say_so) {
+    std::string output;
+    Process follower{{DROVER_PROGRAM, "alloc", "logs", "-f", "-job",
+                      "-address=" + site_->machines[1].url(), "web"},
+                     site_->root / "followed"};
+    Typist person{exec(site_->machines.back(), {"web", "sleep", "4712"})};
+    ASSERT_TRUE(eventually([] { return processes_of("sleep 4712") == 1; }));
+    ASSERT_EQ(site_->machines.front().command({"job", "stop", "-detach", "web"}, output), 0);
+    EXPECT_EQ(person.exit_code(), 1);
+    EXPECT_TRUE(person.sees("the task has ended, and the command with it")) << person.seen();
+    EXPECT_TRUE(person.is_as_before());
+    EXPECT_TRUE(eventually([&] { return !follower.runs(); })) << "its output has an end, too";
+    EXPECT_EQ(follower.exit_code(), 0);
+    EXPECT_EQ(content_of(site_->root / "followed"), "ready\n");
+}
+
+}  // namespace
+}  // namespace drover::agent::cluster

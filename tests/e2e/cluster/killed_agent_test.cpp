@@ -1,0 +1,115 @@
+// An agent is killed when a task runs, and before its state says so: it knows on its next start
+// that it has asked for the task, and not what came of that.
+#include <fstream>
+
+#include "engine/schema/client_state.pb.h"
+#include "io/store/store.hpp"
+#include "tests/e2e/harness/lone_server.hpp"
+
+namespace drover::agent::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* with_a_client =
+    "}\nclient {\n  enabled = true\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = true\n  "
+    "}\n";
+
+constexpr const char* job_file = R"(
+job "once" {
+  type = "batch"
+  group "once" {
+    restart {
+      attempts = 0
+      mode     = "fail"
+    }
+    reschedule {
+      attempts  = 0
+      unlimited = false
+    }
+    task "once" {
+      driver = "raw_exec"
+      template {
+        data        = "as it was"
+        destination = "local/told"
+      }
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "echo $$; while [ ! -e go ]; do sleep 0.05; done; exit 7"]
+      }
+      resources {
+        cpu    = 20
+        memory = 16
+      }
+    }
+  }
+}
+)";
+
+// Takes back what was stored of the task's start.
+void forget_the_start(const std::string& data) {
+    auto store = io::RocksStore::open(data + "/client/state");
+    ASSERT_TRUE(store.has_value()) << store.error().message;
+    io::KvBatch batch;
+    ASSERT_TRUE((*store)
+                    ->for_each("", "",
+                               [&](std::string_view key, std::string_view value) {
+                                   schema::ClientTaskRecord record;
+                                   if (!key.ends_with("/task/once")) return true;
+                                   EXPECT_TRUE(record.ParseFromString(std::string{value}));
+                                   EXPECT_EQ(record.stage(), schema::ClientTaskRecord::STARTED);
+                                   record.set_stage(schema::ClientTaskRecord::ANNOUNCED);
+                                   record.clear_driver();
+                                   record.clear_handle();
+                                   record.clear_handle_attempt();
+                                   batch.put(std::string{key}, record.SerializeAsString());
+                                   return true;
+                               })
+                    .has_value());
+    ASSERT_TRUE((*store)->write(std::move(batch)).has_value());
+}
+
+std::string content_of(const fs::path& path) {
+    std::ifstream file{path};
+    return {std::istreambuf_iterator<char>{file}, {}};
+}
+
+TEST(KilledAgent, FindsATaskWhoseStartItHadNotStored) {
+    LoneServer agent{with_a_client};
+    Machine& machine = agent.machine();
+    std::ofstream{machine.directory() / "once.nomad"} << job_file;
+    std::string said;
+    ASSERT_TRUE(eventually([&] {
+        return machine.command(
+                   {"job", "run", "-detach", (machine.directory() / "once.nomad").string()},
+                   said) == 0;
+    })) << said;
+    const auto allocation = [&] {
+        const auto all = machine.api().get("/v1/job/once/allocations");
+        return all && items(*all).size() == 1 ? items(*all).front() : Json{};
+    };
+    ASSERT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "running"; }));
+    const fs::path folder = fs::path{agent.data()} / "alloc" / text(allocation(), {"ID"});
+    const fs::path log = folder / "alloc" / "logs" / "once.stdout.0";
+    ASSERT_TRUE(eventually([&] { return content_of(log).ends_with("\n"); }));
+    const std::string process = content_of(log);
+    machine.kill();
+    forget_the_start(agent.data());
+    // What the task was given cannot be prepared a second time.
+    const fs::path told = folder / "once" / "local" / "told";
+    fs::remove(told);
+    fs::create_directories(told / "in the way");
+
+    machine.start();
+    EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "running"; }));
+    std::ofstream{folder / "once" / "go"};
+    EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "failed"; }));
+    const auto whole = machine.api().get("/v1/allocation/" + text(allocation(), {"ID"}));
+    ASSERT_TRUE(whole.has_value());
+    EXPECT_NE(schema::print_json(*whole).find("\"ExitCode\":7"), std::string::npos)
+        << schema::print_json(*whole);
+    EXPECT_EQ(content_of(log), process) << "it has run once";
+}
+
+}  // namespace
+}  // namespace drover::agent::cluster

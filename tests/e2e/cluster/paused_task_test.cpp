@@ -1,0 +1,122 @@
+// Tasks that are paused, and commands that their node refuses, from every agent of a cluster: its
+// own, the server, which passes on, and another node's, which asks the server.
+#include <gtest/gtest.h>
+#include <stdlib.h>
+
+#include <deque>
+#include <filesystem>
+#include <fstream>
+
+#include "tests/e2e/harness/machine.hpp"
+
+namespace drover::agent::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+const char* const job_file = R"(
+job "web" {
+  group "web" {
+    task "server" {
+      driver = "mock_driver"
+      config {
+        run_for = "1h"
+      }
+    }
+    task "slow" {
+      driver = "mock_driver"
+      config {
+        start_block_for = "1h"
+      }
+    }
+  }
+})";
+
+class ToldTasks : public testing::Test {
+protected:
+    ToldTasks() {
+        const auto port = [this](int i) { return static_cast<std::uint16_t>(ports_.first() + i); };
+        machines_.emplace_back("server", root_, port(0),
+                               "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
+        for (const int i : {1, 2}) {
+            machines_.emplace_back(
+                "node-" + std::to_string(i), root_, port(3 * i),
+                "client {\n  enabled = true\n  disable_remote_exec = true\n  servers = [\"" +
+                    machines_.front().rpc() + "\"]\n}\n");
+        }
+        for (Machine& one : machines_) one.start();
+        const fs::path file = root_ / "web.nomad.hcl";
+        std::ofstream{file} << job_file;
+        EXPECT_TRUE(eventually([&] {
+            std::string output;
+            return machines_.front().command({"job", "run", "-detach", file.string()}, output) == 0;
+        }));
+        EXPECT_TRUE(stands_at("running"));
+    }
+    ~ToldTasks() override {
+        machines_.clear();
+        std::error_code ignored;
+        fs::remove_all(root_, ignored);
+    }
+
+    static fs::path make_root() {
+        std::string pattern =
+            (fs::temp_directory_path() / ("drover-told-" + std::string(6, 'X'))).string();
+        return ::mkdtemp(pattern.data());
+    }
+    Json allocation() {
+        const auto all = machines_.front().api().get("/v1/allocations");
+        return all && !items(*all).empty() ? items(*all).front() : Json{};
+    }
+    bool stands_at(const std::string& state) {
+        return eventually(
+            [&] { return text(allocation(), {"TaskStates", "server", "State"}) == state; });
+    }
+    std::string command(const Machine& machine, const std::vector<std::string>& rest, int code) {
+        std::string output;
+        std::vector<std::string> arguments{"alloc"};
+        arguments.insert(arguments.end(), rest.begin(), rest.end());
+        EXPECT_EQ(machine.command(arguments, output), code) << machine.name() << ": " << output;
+        return output;
+    }
+
+    Ports ports_{9};
+    fs::path root_ = make_root();
+    std::deque<Machine> machines_;
+};
+
+TEST_F(ToldTasks, are_paused_and_go_on_as_any_agent_is_asked) {
+    for (const Machine& machine : machines_) {
+        command(machine, {"pause", "-job", "web", "server"}, 0);
+        EXPECT_EQ(command(machine, {"pause", "-status", "-job", "web", "server"}, 0),
+                  "Pause state: \"force_pause\"\n");
+        EXPECT_TRUE(stands_at("pending"));
+        command(machine, {"pause", "-state=scheduled", "-task=server", "-job", "web"}, 0);
+        EXPECT_EQ(command(machine, {"pause", "-status", "-job", "web", "server"}, 0),
+                  "Pause state: \"\"\n");
+        EXPECT_TRUE(stands_at("running"));
+    }
+    const Machine& any = machines_.back();
+    EXPECT_NE(command(any, {"pause", "-state=stop", "-job", "web"}, 1)
+                  .find("-state must be pause, run or scheduled, not \"stop\""),
+              std::string::npos);
+    EXPECT_NE(command(any, {"pause", "-status", "-job", "web"}, 1).find("specify the task"),
+              std::string::npos);
+
+    for (const Machine& machine : machines_) {
+        const std::string refusal = command(
+            machine, {"exec", "-address=" + machine.url(), "-task=server", "-job", "web", "true"},
+            1);
+        EXPECT_NE(refusal.find("disable_remote_exec"), std::string::npos) << refusal;
+    }
+
+    // One task is paused, the other is still being started: neither holds up the end.
+    command(any, {"pause", "-job", "web", "server"}, 0);
+    EXPECT_TRUE(stands_at("pending"));
+    std::string output;
+    EXPECT_EQ(any.command({"job", "stop", "-detach", "web"}, output), 0) << output;
+    EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "complete"; }));
+}
+
+}  // namespace
+}  // namespace drover::agent::cluster

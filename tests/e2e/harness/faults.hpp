@@ -1,0 +1,42 @@
+// What goes wrong in a soak, with calm in between: servers and node agents are killed, paused and
+// started again; where they are on hosts, the network between them is cut, loses packets or gets
+// slow, often at the same time.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "engine/base/prng.hpp"
+#include "tests/e2e/harness/cluster.hpp"
+
+namespace drover::agent::cluster {
+
+class Faults {
+public:
+    Faults(std::uint64_t seed, Cluster& cluster)
+        : prng_{Prng{seed}.stream("faults")}, cluster_{cluster} {}
+
+    // Returns when it is over and every agent runs.
+    void cause_one();
+    void let_calm_return() { wait_between(200, 1500); }
+    [[nodiscard]] const std::map<std::string, int>& caused() const { return caused_; }
+
+private:
+    void disturb_processes();
+    void disturb_network();
+    void mend_network();
+    void note(const std::string& what) { ++caused_[what]; }
+    void wait_between(std::uint64_t low, std::uint64_t high);
+    void kill(const std::vector<Machine*>& machines);
+    void pause(const std::vector<Machine*>& machines);
+    [[nodiscard]] std::size_t some_server();
+
+    Prng prng_;
+    Cluster& cluster_;
+    hosts::Host* distant_{};
+    std::map<std::string, int> caused_;
+};
+
+}  // namespace drover::agent::cluster

@@ -1,0 +1,127 @@
+#include "tests/e2e/harness/first_process.hpp"
+
+#include <fcntl.h>
+#include <linux/close_range.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <stdexcept>
+
+namespace drover::agent::hosts {
+namespace {
+
+constexpr int namespaces = CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWUTS;
+
+[[noreturn]] void give_up(const std::string& what, int error) {
+    throw std::runtime_error{what + ": " + std::strerror(error)};
+}
+
+bool write_file(const char* path, const char* text) noexcept {
+    const int file = ::open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+    const auto size = static_cast<ssize_t>(std::strlen(text));
+    const bool written = file >= 0 && ::write(file, text, static_cast<std::size_t>(size)) == size;
+    ::close(file);
+    return written;
+}
+
+// /sys shows the network of whoever mounted it; the control groups below it are kept.
+bool mount_sys() noexcept {
+    constexpr const char* groups = "/sys/fs/cgroup";
+    const int kept =
+        ::open_tree(AT_FDCWD, groups, OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
+    if (::mount("sysfs", "/sys", "sysfs", 0, nullptr) != 0) return false;
+    if (kept >= 0) (void)::move_mount(kept, "", AT_FDCWD, groups, MOVE_MOUNT_F_EMPTY_PATH);
+    ::close(kept);
+    return true;
+}
+
+bool mount_all() noexcept {
+    return ::mount("", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 && mount_sys() &&
+           ::mount("proc", "/proc", "proc", 0, nullptr) == 0 &&
+           ::mount("tmpfs", "/run", "tmpfs", 0, "mode=0755") == 0 &&
+           write_file("/run/hosts", "127.0.0.1 localhost\n") &&
+           ::mount("/run/hosts", "/etc/hosts", nullptr, MS_BIND, nullptr) == 0;
+}
+
+// Addresses are usable at once instead of after a search for others that have them, and neighbours
+// are told when one is new.
+bool set_up_network() noexcept {
+    return write_file("/proc/sys/net/ipv6/conf/default/accept_dad", "0") &&
+           write_file("/proc/sys/net/ipv6/conf/default/ndisc_notify", "1") &&
+           write_file("/proc/sys/net/ipv4/conf/default/arp_notify", "1");
+}
+
+// Another thread may have held the heap's lock at the fork, so this only calls the kernel.
+[[noreturn]] void live(const char* name, int ready) noexcept {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    ::signal(SIGCHLD, SIG_IGN);  // orphans are its children, and leave no zombies
+    const bool done =
+        ::sethostname(name, std::strlen(name)) == 0 && mount_all() && set_up_network();
+    const int error = done ? 0 : errno;
+    if (::write(ready, &error, sizeof error) != sizeof error || !done) ::_exit(1);
+    ::close_range(0, ~0U, 0);
+    while (true) ::pause();
+}
+
+pid_t start(const std::string& name) {
+    int ends[2];
+    if (::pipe2(ends, O_CLOEXEC) != 0) give_up("pipe", errno);
+    const Descriptor reading{ends[0]};
+    pid_t pid = -1;
+    {
+        const Descriptor writing{ends[1]};
+        pid = static_cast<pid_t>(
+            ::syscall(SYS_clone, namespaces | SIGCHLD, nullptr, nullptr, nullptr, nullptr));
+        if (pid == 0) live(name.c_str(), writing.get());
+        if (pid < 0) give_up("no namespaces for the host " + name, errno);
+    }
+    int error = 0;
+    if (::read(reading.get(), &error, sizeof error) == sizeof error && error == 0) return pid;
+    ::waitpid(pid, nullptr, 0);
+    give_up("the host " + name + " cannot be furnished", error);
+}
+
+int handle_of(pid_t pid) {
+    const auto handle = static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
+    if (handle < 0) give_up("pidfd_open", errno);
+    return handle;
+}
+
+}  // namespace
+
+Descriptor::~Descriptor() {
+    if (number_ >= 0) ::close(number_);
+}
+
+FirstProcess::FirstProcess(const std::string& host_name)
+    : pid_{start(host_name)}, handle_{handle_of(pid_)} {}
+
+FirstProcess::~FirstProcess() {
+    ::kill(pid_, SIGKILL);
+    ::waitpid(pid_, nullptr, 0);
+}
+
+std::filesystem::path FirstProcess::see(const std::filesystem::path& file) const {
+    return "/proc/" + std::to_string(pid_) + "/root" + file.string();
+}
+
+bool FirstProcess::enter(int parts) const noexcept { return ::setns(handle_.get(), parts) == 0; }
+
+Births::Births(const FirstProcess* host)
+    : own_{host == nullptr ? -1 : ::open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC)} {
+    if (host != nullptr && ::setns(host->handle_.get(), CLONE_NEWPID) != 0)
+        give_up("the host has ended", errno);
+}
+
+Births::~Births() {
+    if (own_.get() >= 0) ::setns(own_.get(), CLONE_NEWPID);
+}
+
+}  // namespace drover::agent::hosts

@@ -1,0 +1,1 @@
+drover_test(agent_multi_host_test agent_cluster)

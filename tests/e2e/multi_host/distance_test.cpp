@@ -1,0 +1,84 @@
+// Servers that are far from each other.
+#include <arpa/inet.h>
+#include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <iostream>
+
+#include "tests/e2e/harness/cluster.hpp"
+#include "tests/e2e/harness/tools.hpp"
+
+namespace drover::agent::hosts {
+namespace {
+
+using namespace cluster;
+using Milliseconds = std::chrono::duration<double, std::milli>;
+
+constexpr int reads = 5;
+
+// A connection is there after one round trip.
+Milliseconds round_trip(const Host& from, const Host& to) {
+    const Visit visit{from.first_process()};
+    const Descriptor socket{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_port = htons(4647);
+    EXPECT_EQ(::inet_pton(AF_INET, to.address().c_str(), &address.sin_addr), 1);
+    const auto began = Clock::now();
+    EXPECT_EQ(::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address),
+              0);
+    return Clock::now() - began;
+}
+
+// Asked on the machine itself, where the way to the server costs nothing.
+Milliseconds consistent_read(const Host& host) {
+    const Visit visit{host.first_process()};
+    Api api{"http://127.0.0.1:4646"};
+    EXPECT_TRUE(api.get("/v1/jobs?stale"));  // connected
+    std::vector<Milliseconds> times;
+    for (int i = 0; i < reads; ++i) {
+        const auto asked = Clock::now();
+        EXPECT_TRUE(api.get("/v1/jobs?consistent")) << host.name();
+        times.emplace_back(Clock::now() - asked);
+    }
+    std::sort(times.begin(), times.end());
+    return times[reads / 2];
+}
+
+std::uint64_t term(const Machine& server) {
+    const auto state = server.api().get("/v1/operator/raft/state");
+    return state ? number(*state, {"Term"}) : 0;
+}
+
+TEST(Distance, of_300_ms_lets_every_server_read_within_three_round_trips_and_no_leader_fall) {
+    if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
+    Cluster cluster{AsTheyCome{{}, "", 3, 0}};
+    for (Machine* machine : cluster.machines())
+        cluster.host_of(*machine).delay(std::chrono::milliseconds{75});
+    cluster.start();
+    ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));
+    const std::size_t leader = *cluster.leader();
+    const std::uint64_t first_term = term(cluster.server(leader));
+    for (int round = 0; round < 3; ++round) {
+        for (std::size_t i = 0; i < cluster.server_count(); ++i) {
+            const Host& here = cluster.host_of(cluster.server(i));
+            const Host& there = cluster.host_of(cluster.server(i == leader ? (i + 1) % 3 : leader));
+            const Milliseconds before = round_trip(here, there);
+            const Milliseconds read = consistent_read(here);
+            // A busy machine makes the way longer.
+            const Milliseconds trip = std::max(before, round_trip(here, there));
+            std::cout << here.name() << (i == leader ? ", the leader" : "") << ": a read takes "
+                      << read.count() << " ms, a round trip " << trip.count() << " ms" << std::endl;
+            EXPECT_GE(trip.count(), 300);
+            EXPECT_LE(read.count(), 3 * trip.count()) << here.name();
+        }
+    }
+    EXPECT_EQ(cluster.leader(), leader);
+    for (std::size_t i = 0; i < cluster.server_count(); ++i)
+        EXPECT_EQ(term(cluster.server(i)), first_term) << cluster.server(i).name();
+}
+
+}  // namespace
+}  // namespace drover::agent::hosts

@@ -1,0 +1,64 @@
+// `server join`: servers that were told nothing become a cluster at an operator's word.
+#include <gtest/gtest.h>
+
+#include "tests/e2e/harness/cluster.hpp"
+
+namespace drover::agent::hosts {
+namespace {
+
+using namespace cluster;
+
+class Joining : public testing::Test {
+protected:
+    void SetUp() override {
+        if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
+    }
+
+    static int join(const Machine& on, const std::vector<std::string>& addresses,
+                    std::string& output) {
+        std::vector<std::string> arguments{"server", "join"};
+        arguments.insert(arguments.end(), addresses.begin(), addresses.end());
+        return on.command(std::move(arguments), output);
+    }
+    static bool answers(const Machine& machine) {
+        return machine.api().get("/v1/agent/members").has_value();
+    }
+};
+
+TEST_F(Joining, servers_that_wait_for_each_other_form_a_cluster) {
+    Cluster cluster{AsTheyCome{{}, "", 3, 0, 3}};
+    cluster.start();
+    for (std::size_t i = 0; i < 3; ++i)
+        ASSERT_TRUE(eventually([&] { return answers(cluster.server(i)); }));
+    EXPECT_FALSE(cluster.leader());
+    const auto address = [&](std::size_t i) {
+        return cluster.host_of(cluster.server(i)).address();
+    };
+    std::string output;
+    EXPECT_EQ(join(cluster.server(2), {address(0), address(1) + ":4648"}, output), 0) << output;
+    EXPECT_EQ(output, "Joined 2 servers successfully\n");
+    EXPECT_TRUE(eventually([&] { return cluster.agrees() && cluster.know_each_other(); }));
+}
+
+TEST_F(Joining, what_cannot_be_joined_is_said) {
+    Cluster cluster{AsTheyCome{{}, "", 2, 0, 1}};  // each is a cluster of its own
+    cluster.start();
+    for (std::size_t i = 0; i < 2; ++i)
+        ASSERT_TRUE(eventually([&] { return answers(cluster.server(i)); }));
+    const std::string other = cluster.host_of(cluster.server(1)).address();
+    std::string output;
+    EXPECT_EQ(join(cluster.server(0), {other + ":1"}, output), 1);
+    EXPECT_NE(output.find(other + ":1: Connection refused"), std::string::npos) << output;
+    EXPECT_EQ(join(cluster.server(0), {other}, output), 0) << output;
+    EXPECT_NE(output.find("belongs to another cluster"), std::string::npos) << output;
+    // Both go on greeting each other, and say so where nobody types a command.
+    for (std::size_t i = 0; i < 2; ++i) {
+        EXPECT_TRUE(eventually([&] {
+            return content_of(cluster.server(i).log()).find("belongs to another cluster") !=
+                   std::string::npos;
+        }));
+    }
+}
+
+}  // namespace
+}  // namespace drover::agent::hosts

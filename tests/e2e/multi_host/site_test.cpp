@@ -1,0 +1,198 @@
+#include "tests/e2e/harness/site.hpp"
+
+#include <arpa/inet.h>
+#include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+
+#include "tests/e2e/harness/tools.hpp"
+
+namespace drover::agent::hosts {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::uint16_t port = 4000;
+constexpr int patience_ms = 30000;
+constexpr int silence_ms = 300;  // nothing comes, however long one waits
+
+// A datagram socket that lives on a host, or on this program's own machine.
+class Post {
+public:
+    explicit Post(const Host* host = nullptr) : socket_{open_on(host)} {
+        const int off = 0;
+        ::setsockopt(socket_.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
+        const sockaddr_in6 any = at("::");
+        EXPECT_EQ(::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&any), sizeof any), 0)
+            << std::strerror(errno);
+    }
+    void send(const std::string& address) const {
+        const bool is_ipv4 = address.find(':') == std::string::npos;
+        const sockaddr_in6 to = at(is_ipv4 ? "::ffff:" + address : address);
+        (void)::sendto(socket_.get(), "letter", 6, 0, reinterpret_cast<const sockaddr*>(&to),
+                       sizeof to);
+    }
+    [[nodiscard]] bool receives(int timeout_ms) const {
+        pollfd waiting{socket_.get(), POLLIN, 0};
+        char letter[16];
+        return ::poll(&waiting, 1, timeout_ms) == 1 &&
+               ::recv(socket_.get(), letter, sizeof letter, 0) == 6;
+    }
+
+private:
+    static int open_on(const Host* host) {
+        if (host == nullptr) return ::socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        const Visit visit{host->first_process()};
+        return ::socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    }
+    static sockaddr_in6 at(const std::string& address) {
+        sockaddr_in6 result{};
+        result.sin6_family = AF_INET6;
+        result.sin6_port = htons(port);
+        EXPECT_EQ(::inet_pton(AF_INET6, address.c_str(), &result.sin6_addr), 1) << address;
+        return result;
+    }
+
+    Descriptor socket_;
+};
+
+class Hosts : public testing::Test {
+protected:
+    void SetUp() override {
+        if (const std::string why = Site::refusal(); !why.empty()) GTEST_SKIP() << why;
+        site_ = std::make_unique<Site>();
+    }
+    static std::string content_of(const std::filesystem::path& file) {
+        std::ostringstream text;
+        text << std::ifstream{file}.rdbuf();
+        return text.str();
+    }
+    std::unique_ptr<Site> site_;
+};
+
+TEST_F(Hosts, reach_each_other_and_are_reached_from_here_by_both_families) {
+    const Host& one = site_->add("one", {Family::both, true});
+    const Host& other = site_->add("other", {Family::both, false});
+    const Post on_one{&one}, on_other{&other}, here;
+    ASSERT_EQ(one.addresses().size(), 2U);
+    for (const std::size_t family : {0U, 1U}) {
+        on_one.send(other.addresses()[family]);
+        EXPECT_TRUE(on_other.receives(patience_ms)) << other.addresses()[family];
+        here.send(one.addresses()[family]);
+        EXPECT_TRUE(on_one.receives(patience_ms)) << one.addresses()[family];
+    }
+}
+
+TEST_F(Hosts, have_only_the_families_and_routes_that_were_asked_for) {
+    const Host& old = site_->add("old", {Family::ipv4, true});
+    const Host& young = site_->add("young", {Family::ipv6, false});
+    EXPECT_EQ(old.endpoint(80), old.address() + ":80");
+    EXPECT_EQ(young.endpoint(80), "[" + young.address() + "]:80");
+    const auto routes = [](const Host& host) {
+        return content_of(host.first_process().see("/proc/1/net/route"));
+    };
+    EXPECT_NE(routes(old).find("eth0\t00000000\t"), std::string::npos) << routes(old);
+    EXPECT_EQ(routes(young).find("eth0"), std::string::npos) << routes(young);
+    EXPECT_TRUE(std::filesystem::exists(old.first_process().see("/sys/class/net/eth0")));
+}
+
+TEST_F(Hosts, hear_nothing_of_each_other_behind_a_cut_and_everything_when_it_is_healed) {
+    const Host& one = site_->add("one");
+    const Host& other = site_->add("other");
+    const Post on_one{&one}, on_other{&other}, here;
+    site_->cut(one, other);
+    on_one.send(other.address());
+    on_other.send(one.address());
+    here.send(one.address());
+    EXPECT_TRUE(on_one.receives(patience_ms)) << "this program was cut off too";
+    EXPECT_FALSE(on_one.receives(silence_ms));
+    EXPECT_FALSE(on_other.receives(silence_ms));
+    site_->heal();
+    on_one.send(other.address());
+    EXPECT_TRUE(on_other.receives(patience_ms));
+}
+
+TEST_F(Hosts, lose_packets_in_one_direction_only) {
+    const Host& one = site_->add("one");
+    const Host& other = site_->add("other");
+    const Post on_one{&one}, on_other{&other};
+    site_->lose(one, other, 100);
+    on_other.send(one.address());
+    EXPECT_TRUE(on_one.receives(patience_ms));
+    on_one.send(other.address());
+    EXPECT_FALSE(on_other.receives(silence_ms));
+}
+
+TEST_F(Hosts, are_as_far_away_as_they_are_told) {
+    Host& one = site_->add("one");
+    Host& other = site_->add("other");
+    const Post on_one{&one}, on_other{&other};
+    const auto travel = [&] {
+        const auto sent = std::chrono::steady_clock::now();
+        on_one.send(other.address());
+        EXPECT_TRUE(on_other.receives(patience_ms));
+        return std::chrono::steady_clock::now() - sent;
+    };
+    one.delay(milliseconds{60});
+    other.delay(milliseconds{40});
+    EXPECT_GE(travel(), milliseconds{100});
+    EXPECT_GE(travel(), milliseconds{100});
+    one.delay(milliseconds{0});
+    other.delay(milliseconds{0});
+    (void)travel();
+}
+
+TEST_F(Hosts, get_new_addresses_that_the_others_know_by_name) {
+    Host& one = site_->add("one", {Family::both, true});
+    const Host& other = site_->add("other", {Family::both, true});
+    const Post on_one{&one}, on_other{&other};
+    const auto before = one.addresses();
+    on_other.send(one.address());
+    EXPECT_TRUE(on_one.receives(patience_ms));
+    one.move();
+    for (const std::size_t family : {0U, 1U}) {
+        EXPECT_NE(one.addresses()[family], before[family]);
+        on_other.send(before[family]);
+        EXPECT_FALSE(on_one.receives(silence_ms));
+        on_other.send(one.addresses()[family]);
+        EXPECT_TRUE(on_one.receives(patience_ms)) << one.addresses()[family];
+        const std::string names = content_of(other.first_process().see("/etc/hosts"));
+        EXPECT_NE(names.find(one.addresses()[family] + " one\n"), std::string::npos) << names;
+        EXPECT_EQ(names.find(before[family] + " "), std::string::npos) << names;
+    }
+}
+
+TEST_F(Hosts, end_with_the_program_that_made_them_however_it_ends) {
+    int ends[2];
+    ASSERT_EQ(::pipe(ends), 0);
+    const pid_t program = ::fork();
+    if (program == 0) {
+        // Whatever runs on the host holds the pipe's end.
+        const Host& host = site_->add("doomed");
+        const Births births{&host.first_process()};
+        if (::fork() == 0) {
+            (void)!::write(ends[1], "runs", 4);
+            while (true) ::pause();
+        }
+        while (true) ::pause();
+    }
+    ::close(ends[1]);
+    char word[8];
+    ASSERT_EQ(::read(ends[0], word, sizeof word), 4);
+    ::kill(program, SIGKILL);
+    ::waitpid(program, nullptr, 0);
+    EXPECT_EQ(::read(ends[0], word, sizeof word), 0);
+    ::close(ends[0]);
+}
+
+}  // namespace
+}  // namespace drover::agent::hosts

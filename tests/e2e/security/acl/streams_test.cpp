@@ -1,0 +1,391 @@
+// Logs, commands and data between agents: who may begin them, and when they end.
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <future>
+#include <mutex>
+
+#include "agent/client/migration.hpp"
+#include "agent/rpc/identity_calls.hpp"
+#include "agent/streams/delimited.hpp"
+#include "agent/streams/migration_token.hpp"
+#include "agent/streams/node_request.hpp"
+#include "engine/schema/json_text.hpp"
+#include "engine/schema/stream.pb.h"
+#include "io/http/web_socket_client.hpp"
+#include "tests/e2e/security/acl/closed_cluster.hpp"
+#include "tests/io/temporary_directory.hpp"
+#include "tests/io/waiting.hpp"
+
+namespace drover::agent::cluster {
+namespace {
+
+constexpr const char* both_exec_rights = R"("alloc-exec", "alloc-node-exec")";
+
+bool holds(const std::string& whole, const std::string& part) {
+    return whole.find(part) != std::string::npos;
+}
+
+// What has come over a stream or a web socket.
+class Heard {
+public:
+    void add(const std::string& bytes) {
+        const std::lock_guard lock{mutex_};
+        text_ += bytes;
+    }
+    void end(const std::string& reason) {
+        add(reason);
+        has_ended_ = true;
+    }
+    std::string so_far() {
+        const std::lock_guard lock{mutex_};
+        return text_;
+    }
+    std::string at_the_end() {
+        EXPECT_TRUE(eventually([this] { return has_ended_.load(); })) << so_far();
+        return so_far();
+    }
+
+private:
+    std::mutex mutex_;
+    std::string text_;
+    std::atomic<bool> has_ended_{false};
+};
+
+struct Session {
+    Session(const Machine& agent, const std::string& token, const std::string& target) {
+        io::HttpClientOptions options;
+        options.address = agent.url();
+        if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
+        const std::lock_guard lock{opening};
+        answer =
+            std::move(io::WebSocketClient::open(
+                          options, target,
+                          {[this](const std::string& message) {
+                               heard.add(message);
+                               const std::lock_guard inside{opening};
+                               socket->next();
+                           },
+                           [] {}, [this](const io::WebSocketEnd& end) { heard.end(end.reason); }})
+                          .value());
+        if (!answer.client) return;
+        socket.emplace(answer.client->socket());
+        socket->next();
+    }
+
+    Heard heard;
+    std::mutex opening;
+    std::optional<io::WebSocket> socket;
+    io::WebSocketClient::Answer answer;
+};
+
+std::string exec_target(const std::string& allocation, const std::string& command) {
+    return "/v1/client/allocation/" + allocation + "/exec?command=" + io::percent_encode(command);
+}
+
+struct RawStream {
+    RawStream(ClosedCluster& cluster, const std::string& opening)
+        : stream{cluster.transport().open_stream(
+              io::Address{cluster.server().rpc()}, opening,
+              {[to = heard](const std::string& bytes) { to->add(bytes); },
+               [to = heard](const std::optional<Error>& error) {
+                   to->end(error ? error->message : "");
+               },
+               [] {}})} {}
+
+    std::shared_ptr<Heard> heard = std::make_shared<Heard>();
+    io::Stream stream;
+};
+
+// Each token with its refusal.
+std::vector<std::pair<std::string, std::string>> bad_tokens(ClosedCluster& cluster,
+                                                            const Uuid& allocation) {
+    const Token revoked = cluster.token_that_may(both_exec_rights);
+    cluster.revoke(revoked);
+    return {{"", "Permission denied"},
+            {allocation.text(), "ACL token not found"},
+            {revoked.secret, "ACL token not found"},
+            {cluster.expired_token().secret, "ACL token expired"},
+            {cluster.token_with(R"(namespace "other" { policy = "write" })").secret,
+             "Permission denied"},
+            {foreign_identity(allocation.text()), "Permission denied"}};
+}
+
+std::vector<std::string> every_opening(const Uuid& node, const Uuid& allocation,
+                                       const std::string& token) {
+    std::vector<std::string> all{
+        opening_for(node, CommandWish{allocation, "main", {"/bin/true"}, false, token})};
+    using Wanted = FileRequest::Wanted;
+    for (const auto wanted :
+         {Wanted::output, Wanted::listing, Wanted::info, Wanted::content, Wanted::kept}) {
+        all.push_back(opening_for(node, FileRequest{.allocation = allocation,
+                                                    .task = "main",
+                                                    .stream = "stdout",
+                                                    .wanted = wanted,
+                                                    .token = token}));
+    }
+    using Kind = TaskWish::Kind;
+    for (const auto kind : {Kind::restart, Kind::signal, Kind::change_hours, Kind::tell_hours,
+                            Kind::measure_allocation, Kind::collect_allocation, Kind::measure_node,
+                            Kind::collect_node, Kind::tell_identity, Kind::renew_identity})
+        all.push_back(
+            opening_for(node, TaskWish{.allocation = allocation, .kind = kind, .token = token}));
+    return all;
+}
+
+void expect_guarded_streams(ClosedCluster& cluster, const Uuid& node, const Uuid& allocation) {
+    const auto outcome = [&](const std::string& opening) {
+        return RawStream{cluster, opening}.heard->at_the_end();
+    };
+    FileRequest log{.allocation = allocation, .task = "main", .stream = "stdout"};
+    for (const auto& [token, refusal] : bad_tokens(cluster, allocation)) {
+        for (const std::string& opening : every_opening(node, allocation, token))
+            EXPECT_PRED2(holds, outcome(opening), refusal);
+    }
+    EXPECT_PRED2(holds, outcome(opening_for_data(node, allocation, {"", node.raw(), "a guess"})),
+                 "Permission denied");
+    const CommandWish command{
+        allocation, "main", {"/bin/true"}, false, cluster.token_that_may(R"("alloc-exec")").secret};
+    EXPECT_PRED2(holds, outcome(opening_for(node, command)), "alloc-node-exec");
+
+    const Token reader = cluster.token_that_may(R"("read-logs")");
+    log.token = reader.secret;
+    log.task = "../main";
+    EXPECT_PRED2(holds, outcome(opening_for(node, log)), "no such task");
+    log.task = "main";
+    log.follow = true;
+    const RawStream following{cluster, opening_for(node, log)};
+    ASSERT_TRUE(eventually([&] { return holds(following.heard->so_far(), "hello"); }));
+    cluster.revoke(reader);
+    EXPECT_PRED2(holds, following.heard->at_the_end(), "ACL token not found");
+}
+
+TEST(Streams, a_server_passes_on_only_what_the_caller_may_have) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    expect_guarded_streams(cluster, Uuid::from_text(cluster.node_id).value(),
+                           Uuid::from_text(cluster.allocation).value());
+}
+
+// No agent stands before this node, so its own check is what is tested.
+TEST(Streams, a_node_serves_only_what_the_caller_may_have) {
+    ClosedCluster cluster{{.nodes = 0, .server_runs_tasks = true}};
+    const Json running = cluster.run_script("web", "echo hello; exec sleep 3600");
+    expect_guarded_streams(cluster, Uuid::from_text(text(running, {"NodeID"})).value(),
+                           Uuid::from_text(text(running, {"ID"})).value());
+}
+
+// The engine's tests walk its own requests. These are answered or changed before it.
+TEST(Requests, a_servers_host_refuses_bad_tokens_and_believes_nothing_that_a_sender_vouches) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    const Uuid allocation = Uuid::from_text(cluster.allocation).value();
+    std::vector<schema::Request> requests(7);
+    requests[0].mutable_query()->mutable_list_jobs();
+    requests[1].mutable_query()->mutable_members();
+    requests[2].mutable_query()->mutable_snapshot();
+    requests[3].mutable_query()->set_variable("nomad/jobs/web");
+    requests[4].mutable_query()->mutable_list_root_keys();
+    requests[5].mutable_change_root_key()->mutable_add();
+    requests[6].mutable_register_server()->mutable_server()->set_raft_id(7);
+    for (const char* name : {secrets::workload_identity_call, secrets::node_identity_call,
+                             secrets::introduction_call}) {
+        schema::HostCall& call = *requests.emplace_back().mutable_host_call();
+        call.set_name(name);
+        call.set_payload(R"({"Task":"main","Identity":"default","Allocation":")" +
+                         cluster.allocation + "\"}");
+    }
+    for (const auto& bad : bad_tokens(cluster, allocation)) {
+        for (schema::Request request : requests) {
+            request.mutable_authentication()->set_token(bad.first);
+            for (int claim = 0; claim < 4; ++claim) {
+                EXPECT_EQ(cluster.call(request).failure().code(),
+                          static_cast<std::uint32_t>(Errc::permission_denied))
+                    << request.ShortDebugString();
+                request.set_forwarded(true);
+                schema::Vouched& vouched = *request.mutable_authentication()->mutable_vouched();
+                vouched.Clear();
+                if (claim == 0) vouched.set_server(true);
+                if (claim == 1) vouched.mutable_workload()->set_allocation_id(allocation.raw());
+                if (claim == 2) vouched.set_node_id(Uuid::from_text(cluster.node_id)->raw());
+            }
+        }
+    }
+}
+
+TEST(Requests, the_members_are_named_to_a_reader_of_nodes_and_to_no_unregistered_node) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    schema::Request request;
+    request.mutable_query()->mutable_members();
+    request.mutable_authentication()->set_token(
+        cluster.token_with(R"(node { policy = "read" })").secret);
+    EXPECT_EQ(cluster.call(request).members().members_size(), 1);
+    request.mutable_authentication()->set_node_id("0123456789abcdef");
+    request.mutable_authentication()->set_node_secret("any");
+    request.mutable_authentication()->clear_token();
+    EXPECT_EQ(cluster.call(request).members().members_size(), 0);
+}
+
+TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_message) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    const Token allowed = cluster.token_that_may(both_exec_rights);
+    auto callers = bad_tokens(cluster, Uuid::from_text(cluster.allocation).value());
+    callers.emplace_back(cluster.token_that_may(R"("alloc-exec")").secret, "Permission denied");
+    callers.emplace_back(allowed.secret, R"("exit_code":0)");
+    for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
+        for (const std::string& target :
+             {exec_target(cluster.allocation, R"(["/bin/true"])"),
+              "/v1/job/web/action?action=greet&allocID=" + cluster.allocation}) {
+            for (const auto& [token, outcome] : callers) {
+                SCOPED_TRACE(agent->name() + target);
+                Session direct{*agent, token, target};
+                if (token == allowed.secret) {
+                    ASSERT_TRUE(direct.socket) << direct.answer.refusal.body;
+                    EXPECT_PRED2(holds, direct.heard.at_the_end(), outcome);
+                } else {
+                    EXPECT_EQ(direct.answer.refusal.status, 403U);
+                    EXPECT_EQ(direct.answer.refusal.body, outcome);
+                }
+                Session browser{*agent, "", target + "&ws_handshake=true"};
+                ASSERT_TRUE(browser.socket);
+                EXPECT_TRUE(
+                    browser.socket->write(R"({"version":1,"auth_token":")" + token + "\"}"));
+                EXPECT_PRED2(holds, browser.heard.at_the_end(), outcome);
+            }
+        }
+    }
+}
+
+TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
+    ClosedCluster& cluster = ClosedCluster::shared();
+    for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
+        const Token token =
+            cluster.token_that_may(both_exec_rights + std::string{R"(,"read-logs")"});
+        Session session{*agent, token.secret, exec_target(cluster.allocation, R"(["/bin/cat"])")};
+        ASSERT_TRUE(session.socket) << session.answer.refusal.body;
+        std::atomic<bool> follows{false};
+        auto log = std::async(std::launch::async, [&] {
+            io::HttpClientOptions options;
+            options.address = agent->url();
+            options.silence_timeout = patience;
+            return io::HttpClient::create(options).value()->stream(
+                "GET",
+                "/v1/client/fs/logs/" + cluster.allocation + "?task=main&type=stdout&follow=true",
+                "", [&](std::string_view) { return follows = true; },
+                {{"X-Nomad-Token", token.secret}});
+        });
+        EXPECT_TRUE(eventually([&] { return follows.load(); }));
+        // A change of another token wakes the watches, and must not end them.
+        cluster.revoke(cluster.token_that_may(both_exec_rights));
+        const std::string typed = schema::base64("still here\n");
+        EXPECT_TRUE(session.socket->write(R"({"stdin":{"data":")" + typed + "\"}}"));
+        EXPECT_TRUE(eventually([&] { return holds(session.heard.so_far(), typed); }));
+        cluster.revoke(token);
+        EXPECT_PRED2(holds, session.heard.at_the_end(), "ACL token not found");
+        const auto ended = log.get();
+        ASSERT_FALSE(ended) << "a log that was cut off must not look whole";
+        EXPECT_NE(ended.error().code, Errc::timed_out);
+    }
+}
+
+TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
+    ClosedCluster cluster{{.nodes_have_acl = false}};
+    const std::string id = text(cluster.run_script("web", "exec sleep 3600"), {"ID"});
+    const Machine& node = cluster.node();
+    const Token reader = cluster.token_that_may(R"("read-job")");
+    EXPECT_EQ(send(node, "", "PUT", "/v1/client/gc").status, 403U);
+    EXPECT_EQ(send(node, "", "GET", "/v1/agent/self").status, 403U);
+    EXPECT_EQ(send(node, reader.secret, "GET", "/v1/client/fs/ls/" + id).status, 403U);
+    EXPECT_EQ(send(node, cluster.management.secret, "GET", "/v1/client/fs/ls/" + id).status, 200U);
+    const Session session{node, reader.secret, exec_target(id, R"(["/bin/true"])")};
+    EXPECT_EQ(session.answer.refusal.status, 403U);
+    EXPECT_PRED2(holds, content_of(node.log()), "Set acl.enabled = true here");
+}
+
+// What the node that has the data is shown opens these data, and nothing else.
+void expect_narrow_proof(ClosedCluster& cluster, const Machine& holder, const Json& heir,
+                         const Json& first) {
+    const auto id_in = [](const Json& json, const char* name) {
+        return Uuid::from_text(text(json, {name})).value();
+    };
+    const Uuid earlier = id_in(first, "ID"), later = id_in(heir, "ID");
+    const Credential own{
+        .node_id = id_in(heir, "NodeID").raw(),
+        .node_secret = content_of(holder.directory() / "data/client/secret-id").substr(0, 36)};
+    const std::string opening = opening_for_data(id_in(first, "NodeID"), earlier, own);
+    EXPECT_FALSE(holds(opening, own.node_secret));
+    const std::string proof = read_opening(opening).value().who.data_proof;
+    const auto verdict = [&](const std::string& node, const Uuid& allocation,
+                             const std::string& shown) {
+        return cluster.call(*data_proof_check(node, allocation, shown)).failure().message();
+    };
+    EXPECT_EQ(verdict(own.node_id, earlier, proof), "");
+    const std::string denied = "Permission denied";
+    EXPECT_EQ(verdict(own.node_id, earlier, data_proof(own.node_secret, later)), denied);
+    EXPECT_EQ(verdict(own.node_id, earlier, data_proof("", earlier)), denied);
+    EXPECT_EQ(verdict(own.node_id, earlier, ""), denied);
+    EXPECT_EQ(verdict(id_in(first, "NodeID").raw(), earlier, proof), denied);
+    EXPECT_EQ(verdict(later.raw(), earlier, proof), denied) << "no such node";
+    EXPECT_EQ(verdict(own.node_id, later, data_proof(own.node_secret, later)), denied) << "no heir";
+}
+
+TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
+    for (const Errc code : {Errc::no_leader, Errc::not_found}) {
+        io::TransportOptions options;
+        options.self = {io::Lane::general, "", "global", "heir", "", "test", 1, 1};
+        const auto heir = std::move(io::Transport::start(options, {}).value());
+        options.self.node = "holder";
+        options.listen = "127.0.0.1:0";
+        io::TransportHandlers handlers;
+        handlers.on_stream = [code](const io::Peer&, const std::string&, const io::Stream& stream) {
+            schema::LogStreamPiece piece;
+            piece.set_failure("refused");
+            piece.set_failure_code(static_cast<std::uint32_t>(code));
+            stream.start({[](const std::string&) {}, [](const std::optional<Error>&) {}, [] {}});
+            EXPECT_TRUE(stream.write(delimited(piece)));
+            stream.end();
+        };
+        const auto holder = std::move(io::Transport::start(options, handlers).value());
+        const io::TemporaryDirectory folder;
+        io::Collected<bool> is_for_good;
+        DataArrivals arrivals{folder.path(),
+                              [&](const Uuid&, const Uuid&, io::StreamHandlers told) {
+                                  return heir->open_stream(io::Address{holder->address()}, "data",
+                                                           std::move(told));
+                              },
+                              [&](const client::Input& news) {
+                                  is_for_good.add(std::get<client::DataFetchFailed>(news).for_good);
+                              }};
+        arrivals.begin({});
+        ASSERT_TRUE(is_for_good.wait_for_count(1));
+        EXPECT_EQ(is_for_good.values(), std::vector{code == Errc::not_found});
+    }
+}
+
+TEST(Streams, nodes_drain_themselves_and_fetch_data_without_showing_their_secrets) {
+    ClosedCluster cluster{{.nodes = 2,
+                           .for_all = "leave_on_terminate = true\n",
+                           .for_client = "drain_on_shutdown { force = true }\n"}};
+    const Json first = cluster.run_script(
+        "store", "echo $NOMAD_ALLOC_ID >> $NOMAD_ALLOC_DIR/data/starts; exec sleep 3600");
+    const std::string id = text(first, {"ID"});
+    const auto starts_in = [&](const std::string& allocation) {
+        return send(cluster.server(), cluster.management.secret, "GET",
+                    "/v1/client/fs/cat/" + allocation + "?path=alloc/data/starts")
+            .body;
+    };
+    ASSERT_TRUE(eventually([&] { return starts_in(id) == id + "\n"; }));
+    ASSERT_EQ(
+        send(cluster.server(), cluster.management.secret, "PUT",
+             "/v1/node/" + text(first, {"NodeID"}) + "/drain", R"({"DrainSpec":{"Deadline":-1}})")
+            .status,
+        200U);
+    const Json heir = cluster.running_allocation("store", id);
+    EXPECT_PRED2(holds, starts_in(text(heir, {"ID"})), id + "\n");
+
+    Machine& holder = cluster.node(text(heir, {"NodeName"}) == "node-1" ? 0 : 1);
+    expect_narrow_proof(cluster, holder, heir, first);
+    EXPECT_EQ(holder.stop(), 0);
+    EXPECT_PRED2(holds, content_of(holder.log()), "the drain has ended");
+}
+
+}  // namespace
+}  // namespace drover::agent::cluster

@@ -1,0 +1,156 @@
+// Gossip keys: what they keep out of the serf port, and how they are replaced on all servers.
+#include <future>
+
+#include "agent/server/membership/gossip_keyring.hpp"
+#include "agent/server/membership/gossip_rotation.hpp"
+#include "tests/e2e/security/tls/rig.hpp"
+
+namespace drover::agent::tls_setup {
+namespace {
+
+std::string encrypting(const std::string& key) {
+    return "server {\nencrypt = \"" + key + "\"\n}\n";
+}
+
+std::shared_ptr<GossipKeyring> keyring_in(const io::TemporaryDirectory& folder,
+                                          const std::string& name, const std::string& key) {
+    return GossipKeyring::open(folder.path() / name, key).value();
+}
+
+TEST(GossipKeys, a_message_opens_only_unchanged_and_for_its_purpose_and_with_its_key) {
+    const io::TemporaryDirectory folder;
+    const auto other = keyring_in(folder, "other", generate_gossip_key());
+    for (const std::string& key :
+         {std::string(22, 'A') + "==", std::string(32, 'B'), generate_gossip_key()}) {
+        const auto keyring = keyring_in(folder, std::to_string(key.size()), key);
+        const std::string sealed = keyring->seal("a plain text", "join");
+        EXPECT_EQ(keyring->unseal(sealed, "join"), "a plain text");
+        EXPECT_FALSE(says(sealed, "plain"));
+        EXPECT_NE(keyring->seal("a plain text", "join"), sealed);
+        EXPECT_FALSE(keyring->unseal(sealed, "handshake"));
+        EXPECT_FALSE(other->unseal(sealed, "join"));
+        for (std::size_t i = 0; i < sealed.size(); ++i) {
+            std::string changed = sealed;
+            changed[i] ^= 1;
+            EXPECT_FALSE(keyring->unseal(changed, "join")) << i;
+            EXPECT_FALSE(keyring->unseal(sealed.substr(0, i), "join")) << i;
+        }
+    }
+}
+
+TEST(GossipKeys, a_recorded_order_cannot_be_played_again) {
+    const io::TemporaryDirectory folder;
+    const std::string first = generate_gossip_key(), second = generate_gossip_key();
+    const auto here = keyring_in(folder, "here", first), there = keyring_in(folder, "there", first);
+    std::vector<std::string> recorded;
+    const AskKeyring ask = [&](const std::string&, const std::string& bytes,
+                               const io::RequestCallback& callback) {
+        recorded.push_back(bytes);
+        callback(answer_keyring_request(*there, bytes).value());
+    };
+    const std::vector<KeyringHolder> servers{{"here", ""}, {"there", "somewhere"}};
+    ASSERT_TRUE(order_keyrings(*here, {KeyringOrder::Verb::install, second}, servers, ask));
+    const std::string installing = recorded.back();
+    EXPECT_EQ(there->contents().keys, (std::vector{first, second}));
+    ASSERT_TRUE(order_keyrings(*here, {KeyringOrder::Verb::remove, second}, servers, ask));
+    EXPECT_TRUE(answer_keyring_request(*there, installing));
+    EXPECT_EQ(there->contents().keys, std::vector{first});
+}
+
+TEST(GossipKeys, servers_replace_their_key_and_keep_it_and_refuse_those_without_it) {
+    Rig rig;
+    const std::string first = generate_gossip_key();
+    std::string second = rig.type({"operator", "gossip", "keyring", "generate"}).output;
+    second.pop_back();
+    Machine& one = rig.add_server(encrypting(first), 2);
+    Machine& two = rig.add_server(encrypting(first), 2);
+    const auto keyring = [&](const Machine& asked, const std::string& verb,
+                             const std::string& more) {
+        return rig.type({"operator", "gossip", "keyring", verb, more, "-address=" + asked.url()});
+    };
+    const auto lists = [&](const std::string& part) {
+        return eventually(
+            [&]() -> bool { return says(keyring(one, "list", "-verbose").output, part); });
+    };
+    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    ASSERT_TRUE(eventually([&] { return one.api().get("/v1/jobs") && two.api().get("/v1/jobs"); }));
+    ASSERT_TRUE(lists(first + "  2/2        2/2"));
+
+    EXPECT_TRUE(says(keyring(one, "install", "short").output, "400 (the key is not base64"));
+    EXPECT_TRUE(says(keyring(one, "use", second).output, "does not have the key"));
+    EXPECT_EQ(keyring(one, "install", second).code, 0);
+    EXPECT_TRUE(says(keyring(one, "remove", first).output, "encrypts with this key"));
+    EXPECT_EQ(keyring(two, "use", second).code, 0);
+    EXPECT_EQ(keyring(two, "remove", first).code, 0);
+
+    ASSERT_EQ(two.stop(), 0);
+    EXPECT_TRUE(says(keyring(one, "install", first).output, "no keyring was changed"));
+    ASSERT_TRUE(Rig::start(two));
+    EXPECT_TRUE(has_logged(two, "server.encrypt has no effect"));
+    ASSERT_TRUE(lists(second + "  2/2        2/2"));
+    EXPECT_FALSE(says(keyring(one, "list", "-json").output, first));
+
+    Machine& plain = rig.add_server("", 2);
+    Machine& outdated = rig.add_server(encrypting(first), 2);
+    ASSERT_TRUE(Rig::start(plain) && Rig::start(outdated));
+    EXPECT_TRUE(logs(one, "set server.encrypt to the same key on every server"));
+    EXPECT_TRUE(logs(one, "different gossip keys"));
+    EXPECT_TRUE(says(rig.type({"server", "join", serf_of(one), "-address=" + plain.url()}).output,
+                     "only one side encrypts"));
+    EXPECT_TRUE(says(keyring(plain, "list", "-json").output, "has no gossip keyring"));
+    for (const Machine* const machine : {&one, &two, &outdated})
+        EXPECT_FALSE(has_logged(*machine, first) || has_logged(*machine, second));
+}
+
+TEST(GossipKeys, an_order_that_waits_for_a_silent_server_holds_up_no_statistics) {
+    Rig rig;
+    const std::string key = encrypting(generate_gossip_key());
+    Machine& one = rig.add_server(key + "client {\nenabled = true\n" + without_engines + "}\n", 2);
+    Machine& two = rig.add_server(key, 2);
+    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    const auto list = [&] { return one.api(cluster::patience).get("/v1/agent/keyring/list"); };
+    ASSERT_TRUE(eventually(
+        [&] { return cluster::number(list().value_or(cluster::Json{}), {"NumNodes"}) == 2; }));
+    two.pause();
+    // A busy machine can lose one round. Statistics that queue behind the orders lose every round.
+    EXPECT_TRUE(eventually([&] {
+        std::vector<std::future<std::optional<cluster::Json>>> orders(4);
+        for (auto& order : orders) order = std::async(std::launch::async, list);
+        cluster::pause_for(std::chrono::milliseconds{200});  // so that they come first
+        return one.api(cluster::patience).get("/v1/client/stats").has_value() &&
+               std::ranges::any_of(orders, [](const auto& order) {
+                   return order.wait_for(Duration{}) != std::future_status::ready;
+               });
+    }));
+    two.resume();
+}
+
+TEST(GossipKeys, a_copied_handshake_gets_no_message_and_no_order_through) {
+    Rig rig;
+    const std::string key = generate_gossip_key();
+    Machine& server = rig.add_server(encrypting(key));
+    ASSERT_TRUE(Rig::start(server));
+    const io::TemporaryDirectory folder;
+    const std::string copied = keyring_in(folder, "keyring", key)->seal("", "handshake");
+    const TestPeer peer{std::nullopt, "",
+                        [&](io::TransportOptions& options) { options.self.proof = copied; }};
+    peer.transport->send(io::Address{serf_of(server)}, io::Lane::general, "in plain text");
+    EXPECT_TRUE(logs(server, "no gossip key of this server decrypts it"));
+    EXPECT_TRUE(says(peer.ask(serf_of(server)), "dropped the request without an answer"));
+}
+
+TEST(GossipKeys, the_keyring_needs_a_token_where_access_control_is_on) {
+    Rig rig;
+    const std::string key = generate_gossip_key();
+    Machine& server = rig.add_server(encrypting(key) + "acl {\nenabled = true\n}\n");
+    ASSERT_TRUE(Rig::start(server));
+    EXPECT_TRUE(eventually([&]() -> bool {
+        const auto typed =
+            rig.type({"operator", "gossip", "keyring", "list", "-address=" + server.url()});
+        EXPECT_FALSE(says(typed.output, key));
+        return says(typed.output, "403 (Permission denied)");
+    }));
+}
+
+}  // namespace
+}  // namespace drover::agent::tls_setup

@@ -1,0 +1,166 @@
+// Agents as real processes whose protection can change between two starts, the CA of their
+// certificates, and a peer in this process that shows whatever certificate a test gives it.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <deque>
+#include <fstream>
+#include <iostream>
+
+#include "engine/schema/request.pb.h"
+#include "io/transport/transport.hpp"
+#include "tests/e2e/harness/machine.hpp"
+#include "tests/io/certificates.hpp"
+#include "tests/io/waiting.hpp"
+
+namespace drover::agent::tls_setup {
+
+using cluster::eventually;
+using cluster::Machine;
+
+inline const std::string server_name = "server.global.nomad", node_name = "client.global.nomad";
+inline const std::string strict_rpc = "rpc = true\nverify_server_hostname = true\n";
+// In a client block: the node looks for no container engine.
+inline const std::string without_engines =
+    "options = { \"driver.allowlist\" = \"raw_exec,mock_driver\" }\n";
+
+inline testing::AssertionResult says(const std::string& text, const std::string& part) {
+    if (text.find(part) != std::string::npos) return testing::AssertionSuccess();
+    return testing::AssertionFailure() << "\"" << part << "\" is not in: " << text;
+}
+inline bool has_logged(const Machine& machine, const std::string& part) {
+    return says(cluster::content_of(machine.log()), part);
+}
+inline bool logs(const Machine& machine, const std::string& part) {
+    return eventually([&] { return has_logged(machine, part); });
+}
+inline std::string serf_of(const Machine& machine) {
+    return "127.0.0.1:" + std::to_string(machine.http() + 2);
+}
+
+inline std::string tls_block(const io::CredentialFiles& files, const std::string& settings) {
+    return "tls {\nca_file = \"" + files.ca_file + "\"\ncert_file = \"" + files.certificate +
+           "\"\nkey_file = \"" + files.key + "\"\n" + settings + "}\n";
+}
+
+class Rig {
+public:
+    Rig() = default;
+    ~Rig() {
+        for (Machine& machine : machines_) {
+            machine.kill();
+            if (testing::Test::HasFailure())
+                std::cerr << "---- " << machine.name() << "\n"
+                          << cluster::content_of(machine.log());
+        }
+        cluster::kill_all_that_mention(root());  // tasks outlive their agent
+    }
+    Rig(const Rig&) = delete;
+    Rig& operator=(const Rig&) = delete;
+
+    [[nodiscard]] std::string root() const { return root_.path().string(); }
+
+    // Neither is started. All servers join the first one.
+    Machine& add_server(const std::string& protection, int expected = 1) {
+        const std::string first = "\"127.0.0.1:" + std::to_string(ports_.first() + 2) + "\"";
+        return add("server {\nenabled = true\nbootstrap_expect = " + std::to_string(expected) +
+                       (expected == 1 ? "" : "\nretry_join = [" + first + "]") + "\n}\n",
+                   protection);
+    }
+    Machine& add_node(const std::string& protection, const std::string& server) {
+        return add("client {\nenabled = true\n" + without_engines + "servers = [\"" + server +
+                       "\"]\n}\nplugin \"raw_exec\" {\nconfig {\nenabled = true\n}\n}\n",
+                   protection);
+    }
+    // It counts from the next start or SIGHUP on.
+    static void protect(const Machine& machine, const std::string& protection) {
+        std::ofstream{machine.directory() / "protection.hcl"} << protection;
+    }
+    // The log begins anew.
+    [[nodiscard]] static bool start(Machine& machine) {
+        if (machine.runs() && machine.stop() != 0) return false;
+        std::filesystem::remove(machine.log());
+        machine.start();
+        return eventually(
+                   [&] { return !machine.runs() || has_logged(machine, "agent started"); }) &&
+               machine.runs();
+    }
+
+    struct Typed {
+        int code{};
+        std::string output;
+    };
+    // The command line, in root(), with these NAME=value in its environment.
+    [[nodiscard]] Typed type(const std::vector<std::string>& arguments,
+                             const std::vector<std::string>& variables = {}) const {
+        std::vector<std::string> command{"/usr/bin/env", "-C", root()};
+        command.insert(command.end(), variables.begin(), variables.end());
+        command.emplace_back(DROVER_PROGRAM);
+        command.insert(command.end(), arguments.begin(), arguments.end());
+        Typed typed;
+        typed.code = cluster::run(command, root_.path(), typed.output);
+        return typed;
+    }
+
+    const io::TestAuthority authority;
+
+private:
+    Machine& add(const std::string& role, const std::string& protection) {
+        const std::string name = "agent-" + std::to_string(machines_.size() + 1);
+        const auto port = static_cast<std::uint16_t>(ports_.first() + 3 * machines_.size());
+        const std::vector<std::string> flags{"-config", root() + "/" + name + "/protection.hcl"};
+        protect(machines_.emplace_back(name, root_.path(), port, role, flags), protection);
+        return machines_.back();
+    }
+
+    io::TemporaryDirectory root_;
+    cluster::Ports ports_{15};
+    std::deque<Machine> machines_;
+};
+
+// It speaks as an agent does.
+class TestPeer {
+public:
+    // `address` is where it says that it listens; a node names none.
+    explicit TestPeer(const std::optional<io::CredentialFiles>& files,
+                      const std::string& address = "",
+                      const std::function<void(io::TransportOptions&)>& adjust = {}) {
+        io::TransportOptions options;
+        options.self = {io::Lane::general, "", "global", id, address, "0.3.0", 1, 1};
+        if (files) options.tls = io::TransportTls{*io::Credentials::load(*files), false, {}};
+        if (adjust) adjust(options);
+        io::TransportHandlers handlers;
+        handlers.on_peer = [this](const io::PeerEvent& event) {
+            if (const auto* failed = std::get_if<io::DialFailed>(&event))
+                failures.add(failed->reason);
+            if (const auto* come = std::get_if<io::PeerConnected>(&event))
+                proofs.add(come->peer.proof);
+        };
+        handlers.on_request = [this](const io::Peer&, std::string bytes, const io::Responder&) {
+            requests.add(std::move(bytes));
+        };
+        handlers.on_stream = [this](const io::Peer&, std::string opening, const io::Stream&) {
+            openings.add(std::move(opening));
+        };
+        transport = *io::Transport::start(std::move(options), std::move(handlers));
+    }
+
+    // "answered", or why there was no answer.
+    std::string ask(const std::string& address) const {
+        schema::Request request;
+        request.mutable_query()->mutable_members();
+        const auto heard = std::make_shared<io::Collected<std::string>>();
+        transport->request(io::Address{address}, request.SerializeAsString(),
+                           std::chrono::seconds{15}, [heard](const io::RequestOutcome& outcome) {
+                               heard->add(outcome ? "answered" : outcome.error().reason);
+                           });
+        return heard->wait_for_count(1) ? heard->values().front() : "no outcome";
+    }
+
+    static constexpr const char* id = "0190a5c1-7d2e-7abc-8def-0123456789ab";
+    io::Collected<std::string> failures, requests, openings, proofs;
+    std::unique_ptr<io::Transport> transport;
+};
+
+}  // namespace drover::agent::tls_setup

@@ -1,0 +1,185 @@
+// Who may do what on the RPC port and the serf port, by the certificate that it shows.
+#include "agent/rpc/peer_rights.hpp"
+#include "tests/e2e/security/tls/rig.hpp"
+
+namespace drover::agent::tls_setup {
+namespace {
+
+class TlsRoles : public testing::Test {
+protected:
+    void SetUp() override { ASSERT_TRUE(Rig::start(server)); }
+    [[nodiscard]] std::string answer_to(const std::optional<io::CredentialFiles>& files) const {
+        return TestPeer{files}.ask(server.rpc());
+    }
+
+    Rig rig;
+    const io::CredentialFiles of_server = rig.authority.issue(server_name);
+    const io::CredentialFiles of_node = rig.authority.issue(node_name);
+    Machine& server = rig.add_server(tls_block(of_server, strict_rpc));
+};
+
+TEST_F(TlsRoles, only_a_valid_certificate_of_an_agent_of_this_region_gets_an_answer) {
+    EXPECT_EQ(answer_to(of_node), "answered");
+    EXPECT_EQ(answer_to(of_server), "answered");
+    EXPECT_TRUE(says(answer_to(std::nullopt), "takes encrypted connections only"));
+    EXPECT_NE(answer_to(io::CredentialFiles{.ca_file = rig.authority.ca_file()}), "answered");
+    for (const std::string name : {"cli.global.nomad", "client.east.nomad", "server.east.nomad",
+                                   "*.global.nomad", "server.global.nomad.example"}) {
+        EXPECT_TRUE(says(answer_to(rig.authority.issue(name)), "may not connect to the RPC port"));
+    }
+    const io::TestAuthority foreign;
+    io::CredentialFiles strange = foreign.issue(server_name);
+    strange.ca_file = rig.authority.ca_file();
+    EXPECT_NE(answer_to(strange), "answered");
+    EXPECT_TRUE(logs(server, "signed by a CA that this side does not believe"));
+    const auto expired =
+        rig.authority.issue("old", {.dns_names = {node_name}, .valid = std::chrono::days{1}},
+                            io::wall_now() + -Duration{std::chrono::days{2}});
+    EXPECT_NE(answer_to(expired), "answered");
+    EXPECT_TRUE(logs(server, "the certificate of the other side has expired"));
+}
+
+TEST_F(TlsRoles, a_node_does_not_count_as_a_server) {
+    const std::string own_address = rig.add_server("").rpc();  // nobody listens there
+    EXPECT_TRUE(
+        says(TestPeer(of_node, own_address).ask(server.rpc()), "may not connect as a server"));
+    EXPECT_EQ(TestPeer(of_server, own_address).ask(server.rpc()), "answered");
+    EXPECT_TRUE(says(TestPeer{of_node}.ask(serf_of(server)), "may not use the serf port"));
+    EXPECT_TRUE(says(TestPeer{std::nullopt}.ask(serf_of(server)), "encrypted connections only"));
+    EXPECT_TRUE(says(TestPeer{of_server}.ask(serf_of(server)), "takes no requests")) << "admitted";
+}
+
+TEST_F(TlsRoles, a_node_sends_no_raft_message_on_either_lane) {
+    const std::string reached_raft = "a peer's message was dropped";
+    TestPeer node{of_node};
+    node.transport->send(io::Address{server.rpc()}, io::Lane::raft, "\xff");
+    ASSERT_TRUE(node.failures.wait_for_count(1));
+    EXPECT_TRUE(says(node.failures.values().front(), "may not connect as a server"));
+    node.transport->send(io::Address{server.rpc()}, io::Lane::general, "\xff");
+    EXPECT_EQ(node.ask(server.rpc()), "answered");
+    EXPECT_TRUE(logs(server, "may not send Raft messages"));
+    EXPECT_FALSE(has_logged(server, reached_raft));
+    const TestPeer other{of_server};
+    other.transport->send(io::Address{server.rpc()}, io::Lane::raft, "\xff");
+    EXPECT_TRUE(logs(server, reached_raft));
+}
+
+TEST(TlsDialling, a_node_takes_only_a_server_for_a_server) {
+    Rig rig;
+    const io::CredentialFiles of_node = rig.authority.issue(node_name);
+    const auto listens = [](io::TransportOptions& options) { options.listen = "127.0.0.1:0"; };
+    TestPeer posing{of_node, "", listens}, real{rig.authority.issue(server_name), "", listens};
+    Machine& misled = rig.add_node(tls_block(of_node, strict_rpc), posing.transport->address());
+    Machine& led = rig.add_node(tls_block(of_node, strict_rpc), real.transport->address());
+    ASSERT_TRUE(Rig::start(misled) && Rig::start(led));
+    EXPECT_TRUE(logs(misled, "may not answer as a server"));
+    EXPECT_TRUE(real.requests.wait_for_count(1));
+    EXPECT_TRUE(posing.requests.values().empty() && posing.proofs.values().empty())
+        << "a handshake and a registration hold the node's secret";
+}
+
+// Such a request carries the token of whoever has asked.
+TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
+    Rig rig;
+    const std::string acl = "acl {\nenabled = true\n}\n";
+    const io::CredentialFiles of_node = rig.authority.issue(node_name);
+    Machine& server = rig.add_server(acl + tls_block(rig.authority.issue(server_name), strict_rpc));
+    Machine& node = rig.add_node(acl + tls_block(of_node, strict_rpc), server.rpc());
+    ASSERT_TRUE(Rig::start(server));
+    io::HttpClientOptions options;
+    options.address = server.url();
+    const auto http = std::move(*io::HttpClient::create(options));
+    std::string token;
+    ASSERT_TRUE(eventually([&] {
+        const auto made =
+            schema::parse_json(http->request("POST", "/v1/acl/bootstrap").value().body);
+        return made && !(token = cluster::text(*made, {"SecretID"})).empty();
+    }));
+    ASSERT_TRUE(Rig::start(node));
+    const std::string id =
+        cluster::content_of(node.directory() / "data/client/client-id").substr(0, 36);
+    const auto reaches_node = [&] {
+        return http->request("GET", "/v1/client/stats?node_id=" + id, {},
+                             {{"X-Nomad-Token", token}})
+                   .value()
+                   .status == 200;
+    };
+    ASSERT_TRUE(eventually(reaches_node));
+
+    TestPeer posing{of_node, "", [&](io::TransportOptions& own) {
+                        own.self.node = id;
+                        own.self.proof = TestPeer::id;
+                    }};
+    ASSERT_EQ(posing.ask(server.rpc()), "answered");
+    EXPECT_TRUE(logs(server, "claims to be node " + id + " without its secret"));
+    EXPECT_TRUE(reaches_node());
+    ASSERT_EQ(node.stop(), 0);
+    EXPECT_FALSE(reaches_node());
+    EXPECT_TRUE(posing.openings.values().empty());
+}
+
+TEST(TlsNodes, a_node_that_is_a_server_too_is_reached_through_every_other_server) {
+    Rig rig;
+    const std::string both = "acl {\nenabled = true\n}\nclient {\nenabled = true\n" +
+                             without_engines + "}\n" +
+                             tls_block(rig.authority.issue(server_name), strict_rpc);
+    Machine& one = rig.add_server(both, 2);
+    Machine& two = rig.add_server(both, 2);
+    ASSERT_TRUE(Rig::start(one) && Rig::start(two));
+    const auto send = [](const Machine& to, const char* method, const std::string& target,
+                         const std::string& token) {
+        io::HttpClientOptions options;
+        options.address = to.url();
+        return io::HttpClient::create(options)
+            .value()
+            ->request(method, target, {}, {{"X-Nomad-Token", token}})
+            .value();
+    };
+    std::string token;
+    ASSERT_TRUE(eventually([&] {
+        const auto made = schema::parse_json(send(one, "POST", "/v1/acl/bootstrap", "").body);
+        return made && !(token = cluster::text(*made, {"SecretID"})).empty();
+    }));
+    const auto reaches = [&](const Machine& from, const Machine& to) {
+        const std::string id =
+            cluster::content_of(to.directory() / "data/client/client-id").substr(0, 36);
+        return eventually([&] {
+            return send(from, "GET", "/v1/client/stats?node_id=" + id, token).status == 200;
+        });
+    };
+    EXPECT_TRUE(reaches(one, two) && reaches(two, one));
+    ASSERT_TRUE(Rig::start(two));
+    EXPECT_TRUE(reaches(one, two) && reaches(two, one));
+}
+
+TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_or_region) {
+    Rig rig;
+    Machine& server = rig.add_server("");
+    for (const std::string& name : {node_name, std::string{"server.east.nomad"}}) {
+        Rig::protect(server, tls_block(rig.authority.issue(name), strict_rpc));
+        EXPECT_FALSE(Rig::start(server));
+        EXPECT_TRUE(has_logged(server, "`drover tls cert create -server -region global`"));
+    }
+}
+
+// The handshake keeps a node from most of these, so no test above reaches their own check.
+TEST(PeerRights, every_act_names_who_may_do_it) {
+    const auto may = [](const std::string& name, PeerAct act, bool checks_names = true) {
+        io::Peer peer;
+        peer.certificate = io::Certificate{.name = "somebody", .dns_names = {"localhost", name}};
+        return PeerRights{"global", checks_names}.check(peer, act).has_value();
+    };
+    for (int number = 0; number <= static_cast<int>(PeerAct::join); ++number) {
+        const auto act = static_cast<PeerAct>(number);
+        const bool is_for_nodes =
+            act == PeerAct::connect || act == PeerAct::send_request || act == PeerAct::open_stream;
+        EXPECT_TRUE(may("Server.Global.nomad", act)) << number;
+        EXPECT_EQ(may(node_name, act), is_for_nodes) << number;
+        EXPECT_FALSE(may("cli.global.nomad", act)) << number;
+        EXPECT_FALSE(may("server.east.nomad", act)) << number;
+        EXPECT_TRUE(may("anybody", act, false)) << number;
+    }
+}
+
+}  // namespace
+}  // namespace drover::agent::tls_setup

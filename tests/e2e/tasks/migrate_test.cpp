@@ -1,0 +1,165 @@
+// What tasks keep on a node goes with them to another one: a server and two nodes, each a process.
+#include <gtest/gtest.h>
+#include <stdlib.h>
+
+#include <deque>
+#include <fstream>
+#include <string>
+
+#include "tests/e2e/harness/machine.hpp"
+
+namespace drover::agent::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* job_file = R"(
+job "store" {
+  group "store" {
+    ephemeral_disk {
+      sticky  = true
+      migrate = true
+    }
+    task "db" {
+      driver = "raw_exec"
+      config {
+        command = "/bin/sh"
+        args    = ["-c", <<EOT
+cd $NOMAD_ALLOC_DIR/data
+if [ ! -e sum ]; then
+  head -c 200000000 /dev/urandom > rows
+  mkdir deep && ln rows deep/same && ln -s ../rows deep/link && chmod 640 rows
+  sha256sum rows > sum
+fi
+echo started >> $NOMAD_TASK_DIR/starts
+exec sleep 3600
+EOT
+        ]
+      }
+      resources { cpu = 20 }
+    }
+  }
+})";
+
+class Migration : public testing::Test {
+protected:
+    Migration() {
+        std::string pattern = fs::temp_directory_path() / ("drover-migrate-" + std::string(6, 'X'));
+        root_ = ::mkdtemp(pattern.data());
+        const auto port = [this](int i) { return static_cast<std::uint16_t>(ports_.first() + i); };
+        machines_.emplace_back("server", root_, port(0),
+                               "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
+        for (const int i : {1, 2}) {
+            machines_.emplace_back("node-" + std::to_string(i), root_, port(3 * i),
+                                   "client {\n  enabled = true\n  servers = [\"" +
+                                       machines_.front().rpc() +
+                                       "\"]\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = "
+                                       "true\n  }\n}\n");
+        }
+        for (Machine& one : machines_) one.start();
+    }
+    ~Migration() override {
+        machines_.clear();
+        kill_all_that_mention(root_.string());
+        std::error_code ignored;
+        fs::remove_all(root_, ignored);
+    }
+
+    [[nodiscard]] int command(const std::vector<std::string>& arguments) {
+        output_.clear();
+        return machines_.front().command(arguments, output_);
+    }
+    struct Place {
+        std::string node, machine;
+        fs::path folder;
+    };
+    // Where the one allocation runs that is neither stopped nor at `before`.
+    Place await_start(const std::string& before = "") {
+        Place place;
+        EXPECT_TRUE(eventually([&] {
+            const auto all = machines_.front().api().get("/v1/allocations");
+            if (!all) return false;
+            for (const Json& one : items(*all)) {
+                if (text(one, {"ClientStatus"}) != "running" || text(one, {"NodeID"}) == before ||
+                    text(one, {"DesiredStatus"}) != "run") {
+                    continue;
+                }
+                const std::string machine = text(one, {"NodeName"});
+                place = {text(one, {"NodeID"}), machine,
+                         root_ / machine / "data/alloc" / text(one, {"ID"})};
+                return fs::exists(place.folder / "alloc/data/sum") &&
+                       fs::exists(place.folder / "db/local/starts");
+            }
+            return false;
+        }));
+        return place;
+    }
+    void expect_data(const Place& place, const std::string& starts) {
+        const fs::path data = place.folder / "alloc/data";
+        EXPECT_EQ(
+            run({"/bin/sh", "-c", "cd " + data.string() + " && sha256sum -c sum"}, root_, output_),
+            0)
+            << output_;
+        EXPECT_EQ(fs::file_size(data / "rows"), 200'000'000U);
+        EXPECT_EQ(fs::hard_link_count(data / "rows"), 2U);
+        EXPECT_EQ(fs::read_symlink(data / "deep/link"), "../rows");
+        EXPECT_EQ(fs::status(data / "rows").permissions(), fs::perms{0640});
+        EXPECT_EQ(content_of(place.folder / "db/local/starts"), starts);
+        EXPECT_FALSE(fs::exists(place.folder / "alloc/arrived"));
+    }
+    Machine& machine(const std::string& name) { return machines_.at(name == "node-1" ? 1 : 2); }
+    // The most that the machine's agent has ever held, in MiB.
+    [[nodiscard]] std::uint64_t peak_of(const std::string& name) {
+        std::string kib;
+        (void)run(
+            {"/bin/sh", "-c",
+             "grep -h VmHWM /proc/$(pgrep -o -f '^[^ ]*drover agent -config " +
+                 (machine(name).directory() / "agent.hcl").string() + "')/status | tr -dc 0-9"},
+            root_, kib);
+        return kib.empty() ? 0 : std::stoull(kib) / 1024;
+    }
+
+    std::string output_;
+    fs::path root_;
+    Ports ports_{9};
+    std::deque<Machine> machines_;
+};
+
+TEST_F(Migration, data_go_where_the_tasks_go_and_an_agent_that_dies_meanwhile_begins_anew) {
+    std::ofstream{root_ / "store.nomad.hcl"} << job_file;
+    ASSERT_TRUE(eventually([&] {
+        return command({"job", "run", "-detach", (root_ / "store.nomad.hcl").string()}) == 0;
+    })) << output_;
+    const Place first = await_start();
+    ASSERT_TRUE(eventually([&] {
+        const auto nodes = machines_.front().api().get("/v1/nodes");
+        return nodes && items(*nodes).size() == 2;
+    }));
+    const std::string other = first.machine == "node-1" ? "node-2" : "node-1";
+    const std::uint64_t sender = peak_of(first.machine), receiver = peak_of(other);
+    ASSERT_GT(receiver, 0U);
+    ASSERT_EQ(command({"node", "drain", "-enable", "-yes", "-detach", first.node}), 0) << output_;
+    const Place second = await_start(first.node);
+    ASSERT_EQ(second.machine, other);
+    expect_data(second, "started\nstarted\n");
+    EXPECT_LT(peak_of(first.machine), sender + 40);
+    EXPECT_LT(peak_of(other), receiver + 40);
+    EXPECT_EQ(command({"alloc", "status", second.folder.filename().string()}), 0);
+    EXPECT_NE(output_.find("Has taken over the data of allocation"), std::string::npos) << output_;
+
+    ASSERT_EQ(command({"node", "drain", "-disable", "-yes", first.node}), 0) << output_;
+    ASSERT_EQ(command({"node", "drain", "-enable", "-yes", "-detach", second.node}), 0) << output_;
+    const fs::path allocations = root_ / first.machine / "data/alloc";
+    EXPECT_TRUE(eventually([&] {
+        for (const auto& one : fs::directory_iterator{allocations}) {
+            if (fs::exists(one.path() / "alloc/arriving")) return true;
+        }
+        return false;
+    }));
+    machine(first.machine).kill();
+    machine(first.machine).start();
+    expect_data(await_start(second.node), "started\nstarted\nstarted\n");
+}
+
+}  // namespace
+}  // namespace drover::agent::cluster

@@ -1,0 +1,198 @@
+// What an agent leaves on the disk is for its own user alone: jobs, and with them their secrets,
+// lie in its log and its records.
+#include <gtest/gtest.h>
+
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <map>
+
+#include "tests/e2e/harness/machine.hpp"
+
+namespace drover::agent::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* settings = R"(
+server {
+  enabled                 = true
+  bootstrap_expect        = 1
+  raft_snapshot_threshold = 20
+}
+client { enabled = true }
+plugin "raw_exec" {
+  config { enabled = true }
+}
+)";
+
+constexpr const char* service = R"(
+job "NAME" {
+  group "g" {
+    task "t" {
+      driver = "raw_exec"
+      USER
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "umask 0; echo told; echo data > local/written; exec sleep 1000"]
+      }
+    }
+  }
+}
+)";
+
+constexpr const char* called = R"(
+job "called" {
+  type = "batch"
+  parameterized { payload = "required" }
+  group "g" {
+    task "t" {
+      driver = "raw_exec"
+      dispatch_payload { file = "in/payload" }
+      config {
+        command = "/bin/sh"
+        args    = ["-c", "cat local/in/payload; exec sleep 1000"]
+      }
+    }
+  }
+}
+)";
+
+std::string replaced(std::string text, const std::string& what, const std::string& by) {
+    return text.replace(text.find(what), what.size(), by);
+}
+
+class PrivateFiles : public testing::Test {
+protected:
+    PrivateFiles() {
+        std::string pattern = fs::temp_directory_path() / ("drover-private-" + std::string(6, 'X'));
+        root_ = ::mkdtemp(pattern.data());
+        ::chmod(root_.c_str(), 0755);  // a task of another user has to come through
+    }
+    ~PrivateFiles() override {
+        if (machine_) (void)machine_->stop();
+        kill_all_that_mention(root_.string());
+        std::error_code ignored;
+        fs::remove_all(root_, ignored);
+    }
+
+    void start(mode_t umask) {
+        const mode_t before = ::umask(umask);
+        if (!machine_) machine_.emplace("one", root_, ports_.first(), settings);
+        machine_->start();
+        ::umask(before);
+        ASSERT_TRUE(eventually([&] {
+            Api api = machine_->api();
+            const auto nodes = api.get("/v1/nodes");
+            return nodes && !items(*nodes).empty() &&
+                   text(items(*nodes).front(), {"Status"}) == "ready";
+        }));
+    }
+    void run_job(const std::string& name, const std::string& text) {
+        std::ofstream{root_ / name} << text;
+        std::string output;
+        ASSERT_EQ(machine_->command({"job", "run", "-detach", root_ / name}, output), 0) << output;
+    }
+    void await_tasks(std::size_t count) {
+        EXPECT_TRUE(eventually([&] {
+            Api api = machine_->api();
+            const auto rows = api.get("/v1/allocations");
+            return rows &&
+                   static_cast<std::size_t>(std::ranges::count_if(items(*rows), [](auto& row) {
+                       return text(row, {"ClientStatus"}) == "running";
+                   })) == count;
+        }));
+    }
+    // Everything that somebody else could read, enter or list, and its mode.
+    [[nodiscard]] std::map<std::string, unsigned> open_to_others() const {
+        std::map<std::string, unsigned> found;
+        const fs::path data = machine_->directory() / "data";
+        const auto look_at = [&](const fs::path& path) {
+            struct stat info{};
+            if (::lstat(path.c_str(), &info) != 0 || S_ISLNK(info.st_mode)) return;
+            if ((info.st_mode & 0077U) != 0) {
+                found[path.lexically_relative(data).string()] = info.st_mode & 07777U;
+            }
+        };
+        look_at(data);
+        for (const auto& entry : fs::recursive_directory_iterator{data}) look_at(entry.path());
+        return found;
+    }
+
+    fs::path root_;
+    Ports ports_{3};
+    std::optional<Machine> machine_;
+};
+
+TEST_F(PrivateFiles, whatever_the_umask_nothing_of_an_agent_is_readable_for_others) {
+    for (const mode_t umask : {0, 0077}) {
+        start(umask);
+        run_job("web", replaced(replaced(service, "NAME", "web"), "USER", ""));
+        run_job("called", called);
+        std::ofstream{root_ / "payload"} << "secret";
+        std::string output;
+        ASSERT_EQ(
+            machine_->command({"job", "dispatch", "-detach", "called", root_ / "payload"}, output),
+            0)
+            << output;
+        await_tasks(umask == 0 ? 2 : 3);
+        for (std::uint64_t i = 0; i < 40; ++i) {
+            (void)machine_->api().register_job(
+                register_job("job-" + std::to_string(umask) + "-" + std::to_string(i), 1, 0));
+        }
+        const fs::path snapshots = machine_->directory() / "data/server/raft/snapshots";
+        EXPECT_TRUE(eventually([&] { return !fs::is_empty(snapshots); }));
+        auto open = open_to_others();
+        // What a task writes is its own affair, as is its umask.
+        std::erase_if(open, [](const auto& one) { return one.first.ends_with("/written"); });
+        EXPECT_EQ(open, (std::map<std::string, unsigned>{})) << "umask " << umask;
+        ASSERT_EQ(machine_->stop(), 0);
+    }
+}
+
+TEST_F(PrivateFiles, what_an_earlier_release_left_open_is_closed_at_the_start) {
+    start(0022);
+    run_job("web", replaced(replaced(service, "NAME", "web"), "USER", ""));
+    await_tasks(1);
+    ASSERT_EQ(machine_->stop(), 0);
+    const fs::path data = machine_->directory() / "data";
+    const auto open_up = [](const fs::path& path) {
+        fs::permissions(path, fs::is_directory(path) ? fs::perms{0755} : fs::perms{0644});
+    };
+    open_up(data);
+    for (auto at = fs::recursive_directory_iterator{data}; at != fs::end(at); ++at) {
+        const auto name = at->path().filename();
+        if (name == "executor" || name == "secrets") {  // every release has closed these
+            at.disable_recursion_pending();
+        } else if (!at->is_symlink() && !at->is_socket()) {
+            open_up(at->path());
+        }
+    }
+    start(0022);
+    auto open = open_to_others();
+    std::erase_if(open, [](const auto& one) { return one.first.ends_with("/written"); });
+    EXPECT_EQ(open, (std::map<std::string, unsigned>{}));
+}
+
+TEST_F(PrivateFiles, a_task_of_another_user_comes_through_and_its_allocation_is_closed_to_others) {
+    if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
+    start(0022);
+    run_job("web", replaced(replaced(service, "NAME", "web"), "USER", "user = \"nobody\""));
+    await_tasks(1);
+    const auto open = open_to_others();
+    EXPECT_EQ(open.at("."), 0711U) << "passage, and no listing";
+    EXPECT_EQ(open.at("alloc"), 0711U);
+    for (const auto& [path, mode] : open) {
+        const auto depth = std::ranges::count(path, '/');
+        EXPECT_TRUE(path == "." || path.starts_with("alloc")) << path;
+        // The access list of the allocation names its user: to the group it looks like passage.
+        if (depth == 1) {
+            EXPECT_EQ(mode, 0710U) << path;
+        }
+    }
+}
+
+}  // namespace
+}  // namespace drover::agent::cluster

@@ -1,0 +1,79 @@
+// See life.hpp.
+#include "tests/e2e/upgrade/life.hpp"
+
+#include <algorithm>
+#include <fstream>
+
+namespace drover::agent::releases {
+namespace {
+
+using cluster::eventually;
+
+std::string group(const std::string& command, int count) {
+    return "  group \"group\" {\n    count = " + std::to_string(count) +
+           "\n    task \"main\" {\n      driver = \"raw_exec\"\n      config {\n"
+           "        command = \"/bin/sh\"\n        args    = [\"-c\", \"" +
+           command +
+           "\"]\n      }\n      resources {\n        cpu    = 20\n        memory = 16\n      }\n"
+           "    }\n  }\n}\n";
+}
+
+// The one of "web" is what tasks_of() looks for.
+std::string job_file(const std::string& id) {
+    if (id == "web") {
+        return "job \"web\" {\n  update {\n    min_healthy_time = \"0s\"\n  }\n" +
+               group("echo started $$; exec sleep 3600", 2);
+    }
+    const std::string kind =
+        id == "nightly" ? "periodic {\n    crons = [\"@daily\"]\n  }\n" : "parameterized {}\n";
+    return "job \"" + id + "\" {\n  type = \"batch\"\n  " + kind + group("true", 1);
+}
+
+}  // namespace
+
+std::string done(Agents& agents, const Program& program, std::vector<std::string> words) {
+    std::string said = program.release;
+    for (const std::string& word : words) said += " " + word;
+    std::string output;
+    EXPECT_EQ(agents.servers().front().command(program, std::move(words), output), 0)
+        << said << "\n"
+        << output;
+    return output;
+}
+
+void live(Agents& agents, const Program& program) {
+    const auto file = [&](const std::string& name, const std::string& content) {
+        const auto path = agents.servers().front().data().parent_path() / name;
+        std::ofstream{path} << content;
+        return path.string();
+    };
+    done(agents, program, {"namespace", "apply", "-description", "a team of ours", "team"});
+    done(agents, program,
+         {"node", "pool", "apply",
+          file("pool.hcl", "node_pool \"edge\" {\n  description = \"near the users\"\n}\n")});
+    done(agents, program,
+         {"operator", "scheduler", "set-config", "-preempt-service-scheduler=true"});
+    for (const std::string id : {"web", "nightly", "encode"}) {
+        done(agents, program, {"job", "run", "-detach", file(id + ".hcl", job_file(id))});
+    }
+    done(agents, program, {"var", "put", "nomad/jobs/web", "password=of the shop"});
+    done(agents, program, {"job", "tag", "apply", "-name", "first", "web"});
+    done(agents, program, {"job", "dispatch", "-detach", "encode"});
+    const auto settled = [&] {
+        const auto deployments = agents.get("/v1/job/web/deployments");
+        return deployments && !cluster::items(*deployments).empty() &&
+               std::ranges::all_of(cluster::items(*deployments), [](const Json& one) {
+                   return cluster::text(one, {"Status"}) == "successful";
+               });
+    };
+    ASSERT_TRUE(eventually(settled));
+    done(agents, program, {"job", "scale", "-detach", "web", "3"});
+    ASSERT_TRUE(eventually([&] { return agents.job_runs("web", 3) && settled(); }));
+    ASSERT_TRUE(eventually([&] {
+        const auto jobs = agents.get("/v1/jobs?prefix=encode/");
+        return jobs && cluster::items(*jobs).size() == 1 &&
+               cluster::text(cluster::items(*jobs).front(), {"Status"}) == "dead";
+    }));
+}
+
+}  // namespace drover::agent::releases

@@ -1,0 +1,80 @@
+// The directories that an earlier release left behind, kept in tests/golden: they are opened on
+// every machine, also where no earlier program was made.
+#include <signal.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <fstream>
+
+#include "tests/e2e/upgrade/contents.hpp"
+#include "tests/e2e/upgrade/life.hpp"
+
+namespace drover::agent::releases {
+namespace {
+
+namespace fs = std::filesystem;
+using cluster::eventually;
+
+std::vector<fs::path> recorded() {
+    std::vector<fs::path> found;
+    for (const auto& release : fs::directory_iterator{DROVER_GOLDEN_FILES}) {
+        const fs::path file = release.path() / "data.tar.gz";
+        if (fs::exists(file)) found.push_back(file);
+    }
+    std::ranges::sort(found);
+    return found;
+}
+
+void tar(std::vector<std::string> words, const fs::path& scratch) {
+    words.insert(words.begin(), "/usr/bin/tar");
+    std::string output;
+    ASSERT_EQ(cluster::run(words, scratch, output), 0) << output;
+}
+
+// Of two machines, "server-1" and "client", and what their API told.
+TEST(RecordedData, is_recorded_of_the_previous_release_where_somebody_says_so) {
+    const char* const file = std::getenv("DROVER_GOLDEN_DATA");
+    if (file == nullptr) GTEST_SKIP() << "DROVER_GOLDEN_DATA names no file";
+    ASSERT_EQ(why_not_previous(), "");
+    ASSERT_FALSE(fs::exists(file)) << "what a release wrote is never written again";
+    Agents agents{1};
+    agents.run(previous());
+    ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
+    live(agents, previous());
+    agents.client().stop();
+    const fs::path server = agents.servers().front().data();
+    const fs::path root = server.parent_path().parent_path();
+    std::ofstream{root / "contents.json"} << schema::print_json(contents(agents), true);
+    agents.servers().front().stop();
+    tar({"-C", root, "--exclude=LOG*", "--owner=0", "--group=0", "-czf", fs::absolute(file),
+         "contents.json", "server-1/data", "client/data"},
+        root);
+}
+
+class RecordedRelease : public testing::TestWithParam<fs::path> {};
+
+TEST_P(RecordedRelease, is_opened_whole_and_its_jobs_run_again) {
+    Agents agents{1};
+    Agent& server = agents.servers().front();
+    const fs::path root = server.data().parent_path().parent_path();
+    ASSERT_NO_FATAL_FAILURE(tar({"-C", root, "-xzf", GetParam()}, root));
+    const auto then = schema::parse_json(cluster::content_of(root / "contents.json"));
+    ASSERT_TRUE(then);
+    server.run(todays());
+    ASSERT_TRUE(eventually([&] { return server.api().get("/v1/jobs").has_value(); }));
+    EXPECT_EQ(difference(*then, contents(agents)), "");
+    if (::geteuid() != 0) return;  // raw_exec tasks need root
+    agents.client().run(todays());
+    ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.job_runs("web", 3); }));
+}
+
+GTEST_ALLOW_UNINSTANTIATED_PARAMETERIZED_TEST(RecordedRelease);  // before the first is recorded
+INSTANTIATE_TEST_SUITE_P(Releases, RecordedRelease, testing::ValuesIn(recorded()),
+                         [](const testing::TestParamInfo<fs::path>& file) {
+                             std::string name = file.param.parent_path().filename();
+                             std::ranges::replace(name, '.', '_');
+                             return name;
+                         });
+
+}  // namespace
+}  // namespace drover::agent::releases

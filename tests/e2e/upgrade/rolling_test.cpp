@@ -1,0 +1,70 @@
+// Three servers go from the previous release to today's, one after the other, and back, while a
+// task runs and jobs are written. Once the upgrade is finalized, there is no way back.
+#include <unistd.h>
+
+#include "engine/state/features.hpp"
+#include "tests/e2e/upgrade/life.hpp"
+
+namespace drover::agent::releases {
+namespace {
+
+using cluster::eventually;
+using cluster::number;
+
+class RollingUpgrade : public testing::Test {
+protected:
+    void SetUp() override {
+        if (const auto why = why_not_previous(); !why.empty()) GTEST_SKIP() << why;
+        if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
+    }
+};
+
+TEST_F(RollingUpgrade, goes_forth_and_back_server_by_server_until_it_is_finalized) {
+    Agents agents{3};
+    auto& servers = agents.servers();
+    agents.run(previous());
+    ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
+    agents.write(cluster::job("web", 2));
+    ASSERT_TRUE(eventually([&] { return agents.job_runs("web", 2); }));
+    const auto tasks = tasks_of(agents, "web");
+
+    std::size_t written = 0;
+    const auto replace_all = [&](const Program& program) {
+        for (Agent& server : servers) {
+            SCOPED_TRACE(server.name() + " goes to " + program.release);
+            server.run(program);
+            agents.write(cluster::register_job("job-" + std::to_string(++written), 1, 0));
+            ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.agree(); }));
+        }
+        agents.client().run(program);
+        ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
+        EXPECT_EQ(tasks_of(agents, "web"), tasks);
+        for (std::size_t i = 1; i <= written; ++i) {
+            EXPECT_TRUE(agents.get("/v1/job/job-" + std::to_string(i))) << i;
+        }
+    };
+    for (const Program* next : {&todays(), &previous(), &todays()}) {
+        ASSERT_NO_FATAL_FAILURE(replace_all(*next));
+    }
+
+    const std::string status = done(agents, todays(), {"operator", "upgrade", "status"});
+    EXPECT_NE(status.find("possible, to release " + previous().release), std::string::npos)
+        << status;
+    done(agents, todays(), {"operator", "upgrade", "finalize"});
+    const auto level = agents.get("/v1/operator/upgrade/status");
+    ASSERT_TRUE(level);
+    EXPECT_EQ(number(*level, {"Level"}), state::newest_level);
+
+    Agent& late = servers.back();
+    late.run(previous());
+    ASSERT_TRUE(eventually([&] { return !late.runs(); })) << "it must not serve anything";
+    const std::string needed = "needs feature level " + std::to_string(state::newest_level);
+    EXPECT_NE(late.logged().find(needed), std::string::npos);
+    EXPECT_NE(late.logged().find("start the release that it was upgraded to"), std::string::npos);
+    late.run(todays());
+    EXPECT_TRUE(eventually([&] { return agents.is_ready() && agents.agree(); }));
+    EXPECT_EQ(tasks_of(agents, "web"), tasks);
+}
+
+}  // namespace
+}  // namespace drover::agent::releases
