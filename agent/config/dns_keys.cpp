@@ -1,7 +1,7 @@
 // See dns_keys.hpp.
 #include "agent/config/dns_keys.hpp"
 
-#include "agent/dns/message.hpp"
+#include "io/net/host_name.hpp"
 
 namespace drover::agent {
 
@@ -23,7 +23,7 @@ void read_dns(ConfigBlock& root, DnsBlock& dns) {
     block->read("enabled", dns.enabled);
     block->read("domain", dns.domain);
     constexpr std::size_t domain_bytes_max = 128;  // names below it must fit into 255
-    if (!dns::parse_host_name(dns.domain) || dns.domain.size() > domain_bytes_max) {
+    if (!io::parse_host_name(dns.domain) || dns.domain.size() > domain_bytes_max) {
         block->refuse("domain", "\"" + dns.domain +
                                     "\" is no domain of at most 128 characters; write one such as "
                                     "drover or cluster.internal");

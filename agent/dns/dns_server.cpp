@@ -73,7 +73,7 @@ struct DnsServer::Parts {
 Result<std::unique_ptr<DnsServer>> DnsServer::start(const DnsBlock& settings,
                                                     const std::vector<io::Ip>& addresses,
                                                     Servers servers) {
-    const auto domain = parse_host_name(settings.domain);
+    const auto domain = io::parse_host_name(settings.domain);
     if (!domain) return fail(Errc::invalid_argument, "dns.domain is no domain name");
     auto parts = std::make_unique<Parts>(settings);
     for (const io::Ip& address : addresses) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/dns/message.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "engine/base/result.hpp"
 #include "io/net/socket_loop.hpp"
 

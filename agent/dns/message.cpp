@@ -15,7 +15,6 @@ using Packet = std::unique_ptr<ldns_pkt, decltype(&::ldns_pkt_free)>;
 
 constexpr std::size_t plain_udp_bytes = 512, tcp_bytes = 65'535;
 constexpr std::size_t smallest_record_bytes = 16;
-constexpr std::size_t label_bytes_max = 63, host_name_bytes_max = 253;
 
 Name labels_of(const ldns_rdf* name) {
     const std::string_view wire{reinterpret_cast<const char*>(::ldns_rdf_data(name)),
@@ -153,31 +152,6 @@ std::string write_reply(const Question& question, const Reply& reply, std::uint3
         (fits ? fitting : too_many) = middle;
     }
     return reply_bytes(question, reply, ttl_seconds, fitting);
-}
-
-std::optional<Name> parse_host_name(std::string_view text) {
-    if (text.ends_with('.')) text.remove_suffix(1);
-    if (text.size() > host_name_bytes_max) return std::nullopt;
-    Name labels(1);
-    for (const char c : lower_case(std::string{text})) {
-        if (c == '.') {
-            labels.emplace_back();
-        } else if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_') {
-            labels.back() += c;
-        } else {
-            return std::nullopt;
-        }
-    }
-    const auto is_bad = [](const auto& one) { return one.empty() || one.size() > label_bytes_max; };
-    if (std::ranges::any_of(labels, is_bad)) return std::nullopt;
-    return labels;
-}
-
-std::string lower_case(std::string text) {
-    for (char& c : text) {
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
-    return text;
 }
 
 }  // namespace drover::agent::dns

@@ -8,11 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "io/net/host_name.hpp"
 #include "io/net/ip.hpp"
 
 namespace drover::agent::dns {
 
-using Name = std::vector<std::string>;  // its labels, without the root
+using Name = io::HostName;
 
 enum class Type : std::uint16_t {
     a = 1,
@@ -68,9 +69,5 @@ enum class Carrier : std::uint8_t { udp, tcp };
 // Where it does not fit, additional records go first; then answers go, and the reply says so.
 [[nodiscard]] std::string write_reply(const Question& question, const Reply& reply,
                                       std::uint32_t ttl_seconds, Carrier carrier);
-
-// None unless it is labels of letters, digits, hyphens and underscores. A final dot is allowed.
-[[nodiscard]] std::optional<Name> parse_host_name(std::string_view text);
-[[nodiscard]] std::string lower_case(std::string text);
 
 }  // namespace drover::agent::dns

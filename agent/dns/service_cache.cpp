@@ -39,7 +39,7 @@ void ServiceCache::take_names() {
     for (const auto& space : names_.latest()->service_names().namespaces()) {
         for (const auto& service : space.services()) {
             const Key key{space.namespace_(), service.service_name()};
-            spellings_.emplace(Key{lower_case(key.first), lower_case(key.second)}, key);
+            spellings_.emplace(Key{io::fold_case(key.first), io::fold_case(key.second)}, key);
             if (entries_.contains(key)) existing.insert(key);
         }
     }

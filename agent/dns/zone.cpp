@@ -54,7 +54,7 @@ Reply addresses_of(const Directory::Instances& instances, Type type) {
             if (seen.insert(*ip).second && is_wanted(*ip, type))
                 reply.answers.push_back(address_record({}, *ip));
         } else if (!host) {
-            host = parse_host_name(instance->address());
+            host = io::parse_host_name(instance->address());
         }
     }
     const bool wants_address =
@@ -74,7 +74,7 @@ std::optional<Reply> exists_if(std::optional<bool> is_there) {
 std::optional<Reply> Zone::answer(const Question& question) {
     if (question.refusal != Code::no_error) return Reply{question.refusal};
     Name name = *question.name;
-    for (std::string& label : name) label = lower_case(std::move(label));
+    for (std::string& label : name) label = io::fold_case(std::move(label));
     const bool is_inside = name.size() >= domain_.size() &&
                            std::equal(domain_.rbegin(), domain_.rend(), name.rbegin());
     if (!is_inside || question.type == Type::transfer ||
@@ -124,7 +124,7 @@ std::optional<Reply> Zone::answer_service(const std::string& space, Name name, T
     if (!instances) return std::nullopt;
     std::erase_if(*instances, [&](const auto* one) {
         return !tag.empty() && std::ranges::none_of(one->tags(), [&](const std::string& own) {
-            return own.size() == tag.size() && lower_case(own) == tag;
+            return own.size() == tag.size() && io::fold_case(own) == tag;
         });
     });
     if (instances->empty()) return Reply{Code::no_such_name};
@@ -139,7 +139,8 @@ Reply Zone::locations_of(const Directory::Instances& instances) const {
     std::set<io::Ip> explained;
     for (const auto* const instance : instances) {
         const auto ip = io::Ip::parse(instance->address());
-        auto target = ip ? Name{address_label(*ip), "addr"} : parse_host_name(instance->address());
+        auto target =
+            ip ? Name{address_label(*ip), "addr"} : io::parse_host_name(instance->address());
         if (!target) continue;
         if (ip) target->insert(target->end(), domain_.begin(), domain_.end());
         if (!seen.emplace(*target, instance->port()).second) continue;

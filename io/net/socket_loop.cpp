@@ -3,6 +3,7 @@
 
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -17,6 +18,10 @@ constexpr std::uint64_t bell_mark = UINT64_MAX;
 constexpr int events_per_turn = 256;
 
 }  // namespace
+
+SocketLoop::Descriptor::~Descriptor() {
+    if (number_ >= 0) ::close(number_);
+}
 
 SocketLoop::SocketLoop(Duration rest)
     : rest_{rest},

@@ -13,7 +13,6 @@
 #include <utility>
 #include <vector>
 
-#include "drivers/shared/os/posix.hpp"
 #include "engine/base/time.hpp"
 
 namespace drover::agent {
@@ -47,6 +46,18 @@ public:
     void cancel(const Timer& timer) { timers_.erase(timer); }
 
 private:
+    // Closes its file descriptor when it is destroyed.
+    class Descriptor {
+    public:
+        explicit Descriptor(int number) : number_{number} {}
+        ~Descriptor();
+        Descriptor(const Descriptor&) = delete;
+        Descriptor& operator=(const Descriptor&) = delete;
+        [[nodiscard]] int get() const { return number_; }
+
+    private:
+        int number_;
+    };
     struct Watched {
         std::uint32_t serial;  // tells it from an earlier descriptor of the same number
         std::shared_ptr<OnReady> on_ready;
@@ -58,7 +69,7 @@ private:
     void run_timers();
 
     const Duration rest_;
-    drivers::UniqueFd poll_, bell_;
+    const Descriptor poll_, bell_;
     std::unordered_map<int, Watched> watched_;
     std::map<Timer, Task> timers_;
     std::uint64_t serial_{};

@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "agent/client/checks/probe.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "io/net/socket_address.hpp"
 
 namespace drover::agent {
