@@ -7,6 +7,7 @@
 
 #include "drivers/shared/executor/task_order.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/user.hpp"
 
 namespace drover::drivers {
 
@@ -20,14 +21,6 @@ struct TaskProcess {
 
 // Looks beside the task first (<task dir>/local, <task dir>), then in the task's own PATH.
 [[nodiscard]] Result<std::string> find_command(const TaskOrder& order);
-
-struct UserIds {
-    uid_t user = 0;
-    gid_t group = 0;
-    std::vector<gid_t> groups;
-};
-// Of a user name or number in the host's user database.
-[[nodiscard]] Result<UserIds> resolve_user(const std::string& user);
 
 // Only for a process of one thread: the child allocates memory.
 [[nodiscard]] Result<TaskProcess> fork_task(const TaskOrder& order);

@@ -5,7 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "drivers/shared/executor/task_process.hpp"
+#include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/user.hpp"
 
 namespace drover::drivers {
 

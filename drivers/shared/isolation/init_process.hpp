@@ -5,9 +5,9 @@
 
 #include <sys/types.h>
 
-#include "drivers/shared/executor/task_process.hpp"
 #include "drivers/shared/isolation/isolation.hpp"
 #include "drivers/shared/os/posix.hpp"
+#include "drivers/shared/os/user.hpp"
 
 namespace drover::drivers {
 
