@@ -358,9 +358,9 @@ void ClientHost::send_request(const client::SendRequest& effect) {
          });
 }
 
-ClientHost::AskServer ClientHost::ask_own_cluster() {
+AskServer ClientHost::ask_own_cluster() {
     return [this](const client::RequestPtr& request, Duration timeout,
-                  Reply reply) -> std::function<void()> {
+                  OnReply reply) -> std::function<void()> {
         if (!conditions().cluster_problem.empty()) {
             reply(nullptr, "the servers do not accept this node");
             return [] {};

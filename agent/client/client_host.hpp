@@ -25,6 +25,7 @@
 #include "agent/client/task_ends.hpp"
 #include "agent/client/task_schedule.hpp"
 #include "agent/config/config.hpp"
+#include "agent/rpc/ask_server.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "drivers/registry.hpp"
 #include "drivers/shared/fingerprint/usage.hpp"
@@ -50,12 +51,6 @@ struct TemplateWish;
 
 class ClientHost {
 public:
-    using Reply = std::function<void(client::ResponsePtr response, std::string reason)>;
-    // Asks some server; the reply is called once, with a response or with a reason for none. What
-    // it returns abandons the request, and then there may be no reply.
-    using AskServer = std::function<std::function<void()>(client::RequestPtr request,
-                                                          Duration timeout, Reply reply)>;
-
     // Fingerprints the machine, opens the state, restores the agent, and begins.
     [[nodiscard]] static Result<std::unique_ptr<ClientHost>> start(const Config& config,
                                                                    const std::string& http_address,

@@ -44,8 +44,8 @@ std::shared_ptr<const lookups::ClusterAccess> cluster_access(const SetupRules& r
 
 }  // namespace
 
-TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region,
-                       TemplateWatch::Act act, CallServer call)
+TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region, OnChange act,
+                       CallServer call)
     : rules_{std::move(rules)},
       node_{std::move(node)},
       region_{std::move(region)},

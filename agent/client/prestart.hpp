@@ -57,7 +57,7 @@ public:
     using CurrentNode = std::function<std::shared_ptr<const schema::Node>()>;
 
     // `act` carries out what a changed template wants; from a thread of its own.
-    TaskSetups(SetupRules rules, CurrentNode node, std::string region, TemplateWatch::Act act,
+    TaskSetups(SetupRules rules, CurrentNode node, std::string region, OnChange act,
                CallServer call);
 
     using Outcome = tl::expected<PreparedTask, SetupFailure>;

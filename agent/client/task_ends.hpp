@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/streams/file_stream.hpp"
 #include "engine/base/uuid.hpp"
 
 namespace drover::client {
@@ -15,9 +16,6 @@ class Client;
 }
 
 namespace drover::agent {
-
-// May be asked again and again, from any thread.
-using HasEnded = std::function<bool()>;
 
 class TaskEnds {
 public:

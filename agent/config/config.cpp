@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <utility>
 
-#include "agent/client/fingerprint/networks.hpp"
 #include "agent/config/config_block.hpp"
 #include "agent/config/consul_vault.hpp"
 #include "agent/config/diff.hpp"
@@ -182,7 +181,7 @@ Result<void> check(const Config& config) {
         return refuse("region \"" + config.region + "\": must be a name without *");
     }
     if (auto kept = check_protection(config.protection); !kept) return kept;
-    if (auto fine = check_log(config); !fine) return fine;
+    if (auto fine = check_log(config.log_level, config.log_outputs); !fine) return fine;
     const ServerBlock& server = config.server;
     if (auto fine = check_server(server); !fine) return fine;
     if (config.client.enabled && !server.enabled && config.client.servers.empty() &&
@@ -200,7 +199,7 @@ Result<void> check(const Config& config) {
     for (const auto& [name, options] : config.client.drivers) {
         if (auto fine = drivers::find_driver_kind(name)->check(options); !fine) return fine;
     }
-    if (auto fine = check_networks(config.client.network); !fine) return fine;
+    if (auto fine = network::check_networks(config.client.network); !fine) return fine;
     if (config.client.enabled) {
         if (auto fine = external::usable_clusters(config); !fine)
             return tl::unexpected{fine.error()};

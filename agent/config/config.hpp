@@ -15,6 +15,7 @@
 #include "agent/config/networks.hpp"
 #include "agent/config/security.hpp"
 #include "agent/config/task_files.hpp"
+#include "agent/log/log.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
@@ -166,16 +167,6 @@ struct DnsBlock {
 // The `consul` and `vault` blocks; agent/config/consul_vault.hpp.
 struct ExternalClusters;
 
-// Where the log goes beside the standard output.
-struct LogOutputs {
-    std::string file;
-    Duration rotate_duration{std::chrono::hours{24}};
-    std::int64_t rotate_bytes{}, rotate_max_files{};  // 0: no limit
-    bool syslog{};
-    std::string syslog_facility{"LOCAL0"};
-    bool include_location{};
-};
-
 // What the files say of a key, without the value, which may be a secret.
 struct WrittenKey {
     std::size_t digest{};
@@ -232,5 +223,10 @@ struct Config {
                                       std::string_view text);
 // What cannot work is refused here: field, value, remedy.
 [[nodiscard]] Result<void> check(const Config& config);
+
+// Applies the log settings of a configuration.
+[[nodiscard]] inline Result<void> configure_log(const Config& config) {
+    return configure_log(config.log_level, config.log_json, config.log_outputs);
+}
 
 }  // namespace drover::agent

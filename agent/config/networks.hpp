@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "engine/base/result.hpp"
 #include "engine/schema/json_value.hpp"
 
 namespace drover::network {
@@ -34,5 +35,8 @@ struct NetworkOptions {
 
 // Its plugins: bridge with host-local, firewall, portmap.
 [[nodiscard]] schema::JsonValue bridge_list(const BridgeOptions& options);
+
+// Rejects names and subnets that cannot work on any machine.
+[[nodiscard]] Result<void> check_networks(const NetworkOptions& options);
 
 }  // namespace drover::network

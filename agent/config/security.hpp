@@ -80,6 +80,8 @@ void read_protection(ConfigBlock& root, Protection& protection, std::vector<std:
 void read_server_protection(ConfigBlock& server, Protection& protection);
 void read_client_protection(ConfigBlock& client, Protection& protection);
 
+// The 16, 24 or 32 bytes that a base64 text stands for. An error never shows the text.
+[[nodiscard]] Result<std::string> parse_gossip_key(std::string_view text);
 [[nodiscard]] Result<void> check_protection(const Protection& promised);
 // What to say once at the start of an agent that others can reach; empty where they cannot.
 [[nodiscard]] std::string warn_of_open_door(const std::vector<std::string>& listening);

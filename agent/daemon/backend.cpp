@@ -71,10 +71,9 @@ Result<void> Agent::Impl::start_client() {
         log(LogLevel::warn, "agent",
             "client.drain_on_shutdown has no effect; set leave_on_terminate or leave_on_interrupt");
     }
-    ClientHost::AskServer ask_server;
+    AskServer ask_server;
     if (server) {
-        ask_server = [this](const client::RequestPtr& request, Duration,
-                            const ClientHost::Reply& reply) {
+        ask_server = [this](const client::RequestPtr& request, Duration, const OnReply& reply) {
             const Asked asked = server->ask(
                 request, [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
             return [this, asked] { abandon(asked); };
@@ -89,7 +88,7 @@ Result<void> Agent::Impl::start_client() {
             if (is_named) log(LogLevel::warn, "client", follows_servers_text);
         };
         ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
-                                            const ClientHost::Reply& reply) {
+                                            const OnReply& reply) {
             const Asked asked = link->ask(
                 request, timeout,
                 [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
@@ -111,7 +110,7 @@ Result<void> Agent::Impl::start_client() {
     return {};
 }
 
-Backend::Asked Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
+Asked Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
     if (server) return server->ask(std::move(request), std::move(on_response));
     return link->ask(std::move(request), ask_timeout,
                      [on_response = std::move(on_response)](

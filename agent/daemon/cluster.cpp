@@ -6,7 +6,7 @@
 #include "agent/daemon/agent_impl.hpp"
 #include "agent/log/log.hpp"
 #include "agent/rpc/known_servers.hpp"
-#include "agent/streams/migration_token.hpp"
+#include "agent/server/migration_token.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/state/features.hpp"

@@ -7,7 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "agent/api/http/backend.hpp"
+#include "agent/config/config.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "io/runtime/poller.hpp"
 
 namespace drover::agent {

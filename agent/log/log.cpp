@@ -12,7 +12,6 @@
 #include <mutex>
 #include <utility>
 
-#include "agent/config/config.hpp"
 #include "agent/log/line.hpp"
 #include "agent/log/rotating_file.hpp"
 #include "agent/log/subscription.hpp"
@@ -83,14 +82,13 @@ Result<std::unique_ptr<AuditFile>> open_log_file(const LogOutputs& wanted) {
     std::error_code error;
     std::filesystem::path path = std::filesystem::absolute(wanted.file, error);
     if (!path.has_filename() || std::filesystem::is_directory(path, error)) path /= "nomad.log";
-    AuditBlock rotation;
-    rotation.rotate_duration = wanted.rotate_duration;
-    rotation.rotate_bytes = static_cast<std::uint64_t>(wanted.rotate_bytes);
-    rotation.rotate_max_files = static_cast<std::uint32_t>(wanted.rotate_max_files);
     const auto found = std::filesystem::status(path, error);
     if (std::filesystem::is_other(found)) return nullptr;
     // An operator may have closed the file further.
     const mode_t mode = error ? log_file_mode : static_cast<mode_t>(found.permissions()) & 0777U;
+    const AuditFile::Limits rotation{wanted.rotate_duration,
+                                     static_cast<std::uint64_t>(wanted.rotate_bytes),
+                                     static_cast<std::uint32_t>(wanted.rotate_max_files)};
     auto file = std::make_unique<AuditFile>(path, mode, rotation);
     if (const auto opened = file->open(); !opened)
         return fail(Errc::invalid_argument, "log_file: " + opened.error().message);
@@ -152,17 +150,17 @@ void configure_log(LogLevel level, bool json) {
     as_json = json;
 }
 
-Result<void> check_log(const Config& config) {
-    if (const auto level = parse_log_level(config.log_level); !level)
-        return tl::unexpected{level.error()};
-    if (const auto facility = parse_facility(config.log_outputs.syslog_facility); !facility)
+Result<void> check_log(std::string_view level, const LogOutputs& wanted) {
+    if (const auto parsed = parse_log_level(level); !parsed)
+        return tl::unexpected{parsed.error()};
+    if (const auto facility = parse_facility(wanted.syslog_facility); !facility)
         return tl::unexpected{facility.error()};
     return {};
 }
 
-Result<void> configure_log(const Config& config) {
-    if (auto checked = check_log(config); !checked) return checked;
-    const LogOutputs& wanted = config.log_outputs;
+Result<void> configure_log(std::string_view level, bool json,
+                                         const LogOutputs& wanted) {
+    if (auto checked = check_log(level, wanted); !checked) return checked;
     Outputs next;
     if (!wanted.file.empty()) {
         auto file = open_log_file(wanted);
@@ -179,7 +177,7 @@ Result<void> configure_log(const Config& config) {
         outputs = std::move(next);
     }
     with_location = wanted.include_location;
-    configure_log(*parse_log_level(config.log_level), config.log_json);
+    configure_log(*parse_log_level(level), json);
     if (lacks_file) {
         log(LogLevel::warn, "agent",
             "log_file \"" + wanted.file + "\" has no effect: it is not a regular file");

@@ -10,10 +10,19 @@
 
 #include "engine/base/report.hpp"
 #include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
 
 namespace drover::agent {
 
-struct Config;
+// Where the log goes beside the standard output.
+struct LogOutputs {
+    std::string file;
+    Duration rotate_duration{std::chrono::hours{24}};
+    std::int64_t rotate_bytes{}, rotate_max_files{};  // 0: no limit
+    bool syslog{};
+    std::string syslog_facility{"LOCAL0"};
+    bool include_location{};
+};
 
 enum class LogLevel : std::uint8_t { trace, debug, info, warn, error, off };
 
@@ -22,9 +31,10 @@ enum class LogLevel : std::uint8_t { trace, debug, info, warn, error, off };
 // Lines before the first call go out at level info.
 void configure_log(LogLevel level, bool json);
 // Whether the keys of the log have valid values. It opens nothing.
-[[nodiscard]] Result<void> check_log(const Config& config);
+[[nodiscard]] Result<void> check_log(std::string_view level, const LogOutputs& wanted);
 // Level, form, file and syslog; at any time. After an error everything stays as it was.
-[[nodiscard]] Result<void> configure_log(const Config& config);
+[[nodiscard]] Result<void> configure_log(std::string_view level, bool json,
+                                         const LogOutputs& wanted);
 
 // For a caller whose line is costly to make.
 [[nodiscard]] bool is_logged(LogLevel level);

@@ -37,12 +37,12 @@ WallTime birth_of(int descriptor) {
 
 }  // namespace
 
-AuditFile::AuditFile(std::filesystem::path path, mode_t mode, const AuditBlock& settings)
+AuditFile::AuditFile(std::filesystem::path path, mode_t mode, const Limits& limits)
     : path_{std::move(path)},
       mode_{mode},
-      age_max_{settings.rotate_duration},
-      bytes_max_{settings.rotate_bytes},
-      files_max_{settings.rotate_max_files} {}
+      age_max_{limits.age},
+      bytes_max_{limits.bytes},
+      files_max_{limits.files} {}
 
 AuditFile::~AuditFile() { close(); }
 

@@ -7,15 +7,21 @@
 #include <filesystem>
 #include <string>
 
-#include "agent/config/security.hpp"
 #include "engine/base/result.hpp"
+#include "engine/base/time.hpp"
 
 namespace drover::agent {
 
 // For one thread at a time.
 class AuditFile {
 public:
-    AuditFile(std::filesystem::path path, mode_t mode, const AuditBlock& settings);
+    struct Limits {
+        Duration age{};
+        std::uint64_t bytes{};  // 0 means no limit
+        std::uint32_t files{};  // 0 keeps all rotated files
+    };
+
+    AuditFile(std::filesystem::path path, mode_t mode, const Limits& limits);
     ~AuditFile();
     AuditFile(const AuditFile&) = delete;
     AuditFile& operator=(const AuditFile&) = delete;

@@ -72,7 +72,7 @@ void ServerLink::turn_to(const std::vector<std::string>& servers) {
     tidy();
 }
 
-ServerLink::Asked ServerLink::ask(server::RequestPtr request, Duration timeout, Reply reply) {
+Asked ServerLink::ask(server::RequestPtr request, Duration timeout, Reply reply) {
     Asked asked = 0;
     {
         const std::lock_guard lock{mutex_};

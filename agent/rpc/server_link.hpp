@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/rpc/ask_server.hpp"
 #include "agent/rpc/server_choice.hpp"
 #include "engine/server/boundary.hpp"
 #include "io/transport/transport.hpp"
@@ -21,7 +22,6 @@ public:
     // A response, or the reason why there is none and whether the request was never handled.
     using Reply =
         std::function<void(server::ResponsePtr response, std::string reason, bool never_sent)>;
-    using Asked = std::uint64_t;
 
     // Told, with a lock held, whenever the cluster names other addresses than before.
     using OnNamed = std::function<void(std::vector<std::string> servers)>;

@@ -17,7 +17,7 @@ constexpr Duration stuck_after = std::chrono::seconds{10};
 struct RunningQuery {
     server::AnswerQuery effect;
     std::function<bool()> is_cancelled;
-    ServerHost::OnResponse respond;
+    OnResponse respond;
 };
 using RunningQueryPtr = std::shared_ptr<const RunningQuery>;
 

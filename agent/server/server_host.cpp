@@ -129,6 +129,7 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
 }
 
 void ServerHost::stop() {
+    logins_.reset();
     reception_.stop();
     running_ = false;
     if (engine_) engine_->stop();
@@ -242,6 +243,7 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     engine_->start();
     engine_->deliver(server::TimePassed{});
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
+    logins_ = Logins::start(reception_, config_);
     reception_.start();
     return {};
 }

@@ -15,7 +15,9 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
+#include "agent/rpc/ask_server.hpp"
 #include "agent/server/keyring/front_end.hpp"
+#include "agent/server/login/logins.hpp"
 #include "agent/server/meter.hpp"
 #include "agent/server/plan_markers.hpp"
 #include "engine/base/uuid.hpp"
@@ -46,7 +48,6 @@ struct ServerIdentity {
 
 class ServerHost {
 public:
-    using OnResponse = std::function<void(server::ResponsePtr)>;
     // The server has stopped for good; the agent should end.
     using OnHalt = std::function<void(std::string reason)>;
 
@@ -210,6 +211,7 @@ private:
          [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response) {
              ask_server(raft_id, std::move(request), std::move(on_response));
          }}};
+    std::unique_ptr<Logins> logins_;
 };
 
 }  // namespace drover::agent

@@ -136,7 +136,7 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
     // All questions of watches are asked and abandoned here, so close() can end that.
     Duration look() {
         std::vector<std::pair<std::uint64_t, std::shared_ptr<schema::Request>>> due;
-        std::vector<Backend::Asked> unwanted;
+        std::vector<Asked> unwanted;
         bool is_idle = false;
         {
             const std::lock_guard lock{mutex};
@@ -154,7 +154,7 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
             });
             is_idle = watched.empty();
         }
-        for (const Backend::Asked asked : unwanted) servers.abandon(asked);
+        for (const Asked asked : unwanted) servers.abandon(asked);
         for (auto& [id, request] : due) {
             questions[id] = servers.ask(
                 std::move(request),
@@ -192,8 +192,8 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
     const Servers servers;
     std::recursive_mutex door;  // is held while a verdict is passed on, and guards the next
     bool is_closed{};
-    std::map<std::uint64_t, Backend::Asked> questions;  // the last of each watch; of look()
-    std::mutex mutex;                                   // guards what follows
+    std::map<std::uint64_t, Asked> questions;  // the last of each watch; of look()
+    std::mutex mutex;                          // guards what follows
     std::map<std::uint64_t, Watched> watched;
     std::uint64_t next_id{};
     const Rounds::Turn* turn{};

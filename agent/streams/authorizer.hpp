@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "agent/api/http/backend.hpp"
+#include "agent/rpc/ask_server.hpp"
 #include "agent/streams/exec_stream.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "agent/streams/node_request.hpp"
 #include "io/runtime/poller.hpp"
 
@@ -29,8 +30,8 @@ struct Grant {
 class AccessChecks {
 public:
     struct Servers {
-        std::function<Backend::Asked(server::RequestPtr, Backend::OnResponse)> ask;
-        std::function<void(Backend::Asked)> abandon;
+        std::function<Asked(server::RequestPtr, OnResponse)> ask;
+        std::function<void(Asked)> abandon;
     };
     AccessChecks(Rounds& rounds, Servers servers, bool is_enabled);
     ~AccessChecks();

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/api/http/backend.hpp"
+#include "agent/streams/file_stream.hpp"
 
 namespace drover::agent {
 

@@ -6,8 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/api/http/backend.hpp"
-#include "agent/client/task_ends.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "io/runtime/poller.hpp"
 #include "io/transport/transport.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "agent/api/http/backend.hpp"
 #include "agent/streams/debug_request.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/transport/transport.hpp"
 

@@ -6,10 +6,12 @@
 #include <memory>
 #include <string>
 
-#include "agent/server/keyring/front_end.hpp"
+#include "agent/rpc/ask_server.hpp"
 #include "engine/base/uuid.hpp"
 
 namespace drover::agent {
+
+constexpr const char* data_proof_call = "data-proof";  // the name of the host call
 
 [[nodiscard]] std::string data_proof(const std::string& node_secret, const Uuid& allocation);
 
@@ -18,6 +20,5 @@ namespace drover::agent {
 [[nodiscard]] std::shared_ptr<schema::Request> data_proof_check(const std::string& node_id,
                                                                 const Uuid& allocation,
                                                                 const std::string& proof);
-void answer_data_proof_checks(Reception& reception);
 
 }  // namespace drover::agent

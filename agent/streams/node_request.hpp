@@ -4,9 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "agent/api/http/backend.hpp"
+#include "agent/config/config.hpp"
 #include "agent/streams/debug_request.hpp"
 #include "agent/streams/exec_stream.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "agent/streams/task_requests.hpp"
 
 namespace drover::agent {

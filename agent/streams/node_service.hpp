@@ -7,7 +7,8 @@
 #include <memory>
 #include <string>
 
-#include "agent/api/http/backend.hpp"
+#include "agent/rpc/ask_server.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "agent/streams/file_streams.hpp"
 #include "agent/streams/task_requests.hpp"
 #include "io/runtime/poller.hpp"
@@ -28,8 +29,8 @@ public:
         std::function<std::unique_ptr<RunningCommand>(CommandWish wish, CommandReceiver receiver)>
             run;
         // As Backend's: the servers say who may use a stream.
-        std::function<Backend::Asked(server::RequestPtr, Backend::OnResponse)> ask;
-        std::function<void(Backend::Asked)> abandon;
+        std::function<Asked(server::RequestPtr, OnResponse)> ask;
+        std::function<void(Asked)> abandon;
         bool checks_access{};
         const std::atomic<Inspector*>* inspector{};  // it holds null while the agent starts
     };

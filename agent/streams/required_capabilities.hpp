@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "agent/api/http/backend.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "agent/streams/task_requests.hpp"
 
 namespace drover::schema {

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "agent/api/http/backend.hpp"
 #include "agent/streams/exec_stream.hpp"
+#include "agent/streams/file_stream.hpp"
 
 namespace drover::agent {
 

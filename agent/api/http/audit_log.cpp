@@ -82,7 +82,9 @@ std::string_view stage_name(AuditStage stage) {
 
 struct AuditLog::Impl {
     Impl(std::filesystem::path path, mode_t mode, const AuditBlock& settings, Warn on_trouble)
-        : file{std::move(path), mode, settings},
+        : file{std::move(path),
+               mode,
+               {settings.rotate_duration, settings.rotate_bytes, settings.rotate_max_files}},
           is_enforced{settings.delivery_guarantee == "enforced"},
           warn{std::move(on_trouble)} {}
 

@@ -11,7 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "agent/api/json/member.hpp"
 #include "agent/config/config.hpp"
+#include "agent/rpc/ask_server.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/server/boundary.hpp"
@@ -19,23 +22,6 @@
 namespace drover::agent {
 
 class AuditLog;
-
-// A server as `server members` shows it.
-struct Member {
-    std::string name;     // host.region
-    std::string address;  // without port
-    std::uint16_t serf_port{};
-    std::uint16_t rpc_port{};
-    std::string status;   // alive, failed, leaving, left
-    std::string trouble;  // what an operator should look at, with its remedy; empty: nothing
-    std::string region;
-    std::string datacenter;
-    std::string release;
-    std::string id;  // UUID text
-    std::uint32_t raft_protocol{};
-    bool leader{};
-    std::uint32_t bootstrap_expect{};
-};
 
 // What `agent/self` and `agent/health` tell beside the configuration.
 struct AgentFacts {
@@ -48,42 +34,6 @@ struct AgentFacts {
     std::vector<Member> members;
     // Why the server or the client cannot serve although it runs; empty where it can.
     std::string server_problem{}, client_problem{};
-};
-
-// A file of an allocation being read; closing the last copy ends the reading.
-struct FileChunk {
-    std::string file;  // path inside the allocation's directory
-    std::int64_t offset{};
-    std::string bytes;
-    std::string event;  // "file deleted", the last one; "file truncated"; empty for data
-};
-struct FileRequest {
-    // Numbers as in node_request.proto, where what tasks have kept, a tar archive of alloc/data and
-    // each task's local, has a message of its own.
-    enum class Wanted : std::uint8_t { output = 0, listing = 1, info = 2, content = 3, kept = 4 };
-
-    Uuid allocation;
-    std::string task{};    // whose output is wanted
-    std::string stream{};  // stdout, stderr
-    bool follow{};
-    bool from_end{};
-    std::int64_t offset{};
-    Wanted wanted = Wanted::output;
-    std::string path{};  // of anything else than output
-    std::optional<std::int64_t> limit{};
-    std::string token{};  // of the caller
-};
-// later: the receiver has no room now and wants the same chunk again; never: it has gone.
-enum class Taken : std::uint8_t { yes, later, never };
-// Called in order, from any thread: chunks, then once with the end (no chunk; an error or none).
-// Neither blocks, and neither destroys the reading.
-struct FileReceiver {
-    std::function<Taken(const FileChunk&)> on_chunk;
-    std::function<void(std::optional<Error>)> on_end;
-};
-class Reading {
-public:
-    virtual ~Reading() = default;  // ends it
 };
 
 // The result of join_servers().
@@ -100,8 +50,6 @@ public:
     Backend& operator=(const Backend&) = delete;
     virtual ~Backend() = default;
 
-    using OnResponse = std::function<void(server::ResponsePtr)>;
-    using Asked = std::uint64_t;
     // Asks this agent's server, or, on an agent without one, a server that it knows. The callback
     // is called exactly once, from any thread, also when nobody could be reached (the response then
     // carries the failure).

@@ -123,7 +123,7 @@ void Exchange::send_question(std::shared_ptr<schema::Request> request, Then then
     // A write may take effect after its caller has gone, and only its response says who that was.
     const bool awaits_outcome = gate_.record_ && !request->has_query() && !request->has_plan_job();
     const auto waiting = std::make_shared<Waiting>(Waiting::Kept{self, std::move(then)});
-    const Backend::Asked asked =
+    const Asked asked =
         backend_.ask(std::move(request), [waiting](const server::ResponsePtr& response) {
             const auto [exchange, go_on] = waiting->take();
             if (!exchange) return;

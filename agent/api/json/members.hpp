@@ -1,7 +1,8 @@
 // Servers as members of the cluster: out of what is replicated of them, and as JSON.
 #pragma once
 
-#include "agent/api/http/backend.hpp"
+#include "agent/api/json/member.hpp"
+#include "agent/config/config.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"

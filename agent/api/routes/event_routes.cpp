@@ -134,7 +134,7 @@ private:
 
     // The reader has gone, or the agent stops. Only whole lines have been written.
     void end() {
-        std::optional<Backend::Asked> asked;
+        std::optional<Asked> asked;
         {
             const std::lock_guard lock{mutex_};
             kept_alive_.reset();
@@ -151,7 +151,7 @@ private:
             const std::lock_guard lock{mutex_};
             if (!body_) return;
         }
-        const Backend::Asked asked = exchange_->backend().ask(
+        const Asked asked = exchange_->backend().ask(
             question(after_, std::max(heartbeat_at_ - io::now(), shortest_event_wait)),
             [weak = weak_from_this()](const server::ResponsePtr& response) {
                 if (const auto self = weak.lock()) self->go_on(*response);
@@ -170,7 +170,7 @@ private:
     std::mutex mutex_;  // guards what follows
     std::optional<io::HttpBody> body_;
     std::shared_ptr<EventStream> kept_alive_;
-    std::optional<Backend::Asked> asked_;
+    std::optional<Asked> asked_;
     std::string waiting_;
 };
 

@@ -6,16 +6,12 @@
 #include <string>
 
 #include "agent/client/artifacts/cache.hpp"
+#include "agent/client/task_dir/hook.hpp"
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "engine/schema/task.pb.h"
 #include "tl/expected.hpp"
 
 namespace drover::agent {
-
-struct SetupFailure {
-    std::string reason;
-    bool recoverable{};  // worth another attempt under the restart policy
-};
 
 // How far a start has come with the artifacts of its task.
 struct ArtifactProgress {

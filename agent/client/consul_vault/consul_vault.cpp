@@ -17,7 +17,7 @@ constexpr Duration signing_timeout = std::chrono::seconds{15};
 constexpr Duration external_patience = std::chrono::seconds{2};
 
 external::SignIdentity signing_as(const schema::Node& node, const std::string& region,
-                                  External::AskServer ask) {
+                                  AskServer ask) {
     schema::Request envelope;
     envelope.set_region(region);
     envelope.set_timeout_ns(signing_timeout.count());

@@ -10,8 +10,9 @@
 #include <stop_token>
 #include <string>
 
-#include "agent/client/task_ends.hpp"
 #include "agent/config/config.hpp"
+#include "agent/rpc/ask_server.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "engine/client/boundary.hpp"
 
 namespace drover::agent {
@@ -24,9 +25,6 @@ class External {
 public:
     using Variables = std::map<std::string, std::string>;
     using OnResult = std::function<void(client::ProbeResult)>;
-    using AskServer =
-        std::function<void(client::RequestPtr, Duration timeout,
-                           std::function<void(client::ResponsePtr, std::string reason)>)>;
     // They are called from a thread of External's own, until stop().
     struct Hooks {
         std::function<void(const Variables& attributes)> on_attributes;

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "agent/client/consul_vault/logins.hpp"
-#include "agent/client/task_ends.hpp"
+#include "agent/streams/file_stream.hpp"
 #include "engine/client/boundary.hpp"
 #include "engine/schema/task.pb.h"
 

@@ -1,7 +1,5 @@
 #include "agent/client/fingerprint/networks.hpp"
 
-#include <net/if.h>
-
 #include <vector>
 
 #include "agent/log/log.hpp"
@@ -81,11 +79,6 @@ void add_named(schema::Node& node, const std::string& name, const network::HostN
     }
 }
 
-bool is_network(const std::string& text, bool v6) {
-    const auto network = io::IpNetwork::parse(text);
-    return network && network->base.v6 == v6;
-}
-
 }  // namespace
 
 void fill_host_networks(schema::Node& node, const network::NetworkOptions& options,
@@ -117,32 +110,6 @@ void fill_offered_networks(schema::Node& node, const network::NetworkOptions& op
         detailed.set_mode(mode);
         if (mode == "bridge") detailed.set_device(options.bridge.name);
     }
-}
-
-Result<void> check_networks(const network::NetworkOptions& options) {
-    const auto refuse = [](const std::string& key, const std::string& value,
-                           const std::string& remedy) {
-        return fail(Errc::invalid_argument, "client." + key + " \"" + value + "\": " + remedy);
-    };
-    const network::BridgeOptions& bridge = options.bridge;
-    if (bridge.name.empty() || bridge.name.size() >= IFNAMSIZ ||
-        bridge.name.find_first_of("/ ") != std::string::npos) {
-        return refuse("bridge_network_name", bridge.name,
-                      "must be the name of an interface, of at most 15 characters");
-    }
-    if (!is_network(bridge.subnet, false))
-        return refuse("bridge_network_subnet", bridge.subnet, "write it as \"172.26.64.0/20\"");
-    if (!bridge.subnet_ipv6.empty() && !is_network(bridge.subnet_ipv6, true))
-        return refuse("bridge_network_subnet_ipv6", bridge.subnet_ipv6,
-                      "write it as \"fd00::/64\"");
-    for (const auto& [name, network] : options.host_networks) {
-        const std::string key = "host_network \"" + name + "\"";
-        if (network.cidr.empty() && network.interface.empty())
-            return refuse(key, "", "name its cidr, its interface or both");
-        if (!network.cidr.empty() && !io::IpNetwork::parse(network.cidr))
-            return refuse(key + ".cidr", network.cidr, "write it as \"10.0.0.0/8\"");
-    }
-    return {};
 }
 
 }  // namespace drover::agent

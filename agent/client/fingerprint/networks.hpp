@@ -22,7 +22,4 @@ void fill_host_networks(schema::Node& node, const network::NetworkOptions& optio
 void fill_offered_networks(schema::Node& node, const network::NetworkOptions& options,
                            network::Offers offers, std::map<std::string, std::string>& attributes);
 
-// Refuses what can never work.
-[[nodiscard]] Result<void> check_networks(const network::NetworkOptions& options);
-
 }  // namespace drover::agent

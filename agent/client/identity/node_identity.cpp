@@ -56,7 +56,7 @@ Duration pause_between_looks(const Result<HeldIdentity>& held) {
 
 }  // namespace
 
-CallServer calls_as_node(ClientHost::AskServer ask, const schema::Node& node, std::string region) {
+CallServer calls_as_node(AskServer ask, const schema::Node& node, std::string region) {
     schema::Request envelope;
     envelope.set_region(std::move(region));
     envelope.set_timeout_ns(host_call_timeout.count());

@@ -1,14 +1,15 @@
 // How a node's agent proves itself to servers, and asks them for signatures.
 #pragma once
 
-#include "agent/client/client_host.hpp"
 #include "agent/client/identity/task_identities.hpp"
+#include "agent/config/config.hpp"
+#include "agent/rpc/ask_server.hpp"
+#include "engine/client/boundary.hpp"
 
 namespace drover::agent {
 
 // The node's id and secret never change.
-[[nodiscard]] CallServer calls_as_node(ClientHost::AskServer ask, const schema::Node& node,
-                                       std::string region);
+[[nodiscard]] CallServer calls_as_node(AskServer ask, const schema::Node& node, std::string region);
 
 // A registration gets the node's introduction token, where there is one; any other request stays.
 // The file is read each time, so that a node that was refused needs no restart for a new token.

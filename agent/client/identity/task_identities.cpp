@@ -47,7 +47,7 @@ bool cluster_cannot_sign(const Error& error) {
 }  // namespace
 
 TaskIdentities::TaskIdentities(std::string alloc_dir, std::filesystem::path client_dir,
-                               CallServer call, TemplateWatch::Act act)
+                               CallServer call, OnChange act)
     : alloc_dir_{std::move(alloc_dir)},
       client_dir_{std::move(client_dir)},
       call_{std::move(call)},

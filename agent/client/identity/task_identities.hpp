@@ -12,9 +12,10 @@
 #include <thread>
 #include <vector>
 
-#include "agent/client/artifacts/artifacts.hpp"
 #include "agent/client/identity/stored_jwt.hpp"
-#include "agent/client/templates/template_watch.hpp"
+#include "agent/client/task_dir/hook.hpp"
+#include "engine/base/result.hpp"
+#include "engine/schema/task.pb.h"
 
 namespace drover::agent {
 
@@ -33,7 +34,7 @@ public:
 
     // The agent keeps its own copies below `client_dir`, since a task can change its files.
     TaskIdentities(std::string alloc_dir, std::filesystem::path client_dir, CallServer call,
-                   TemplateWatch::Act act);
+                   OnChange act);
     ~TaskIdentities() { stop(); }
 
     // Writes the files, and returns the variables. While no server answers it takes the last
@@ -70,7 +71,7 @@ private:
     const std::string alloc_dir_;
     const std::filesystem::path client_dir_;
     const CallServer call_;
-    const TemplateWatch::Act act_;
+    const OnChange act_;
     std::stop_source stopping_;
     std::mutex mutex_;  // guards what follows
     std::condition_variable_any woken_;

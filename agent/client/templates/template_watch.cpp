@@ -44,7 +44,7 @@ struct TemplateWatch::Entry {
     bool is_busy{}, is_wanted_again{};
 };
 
-TemplateWatch::TemplateWatch(Act act)
+TemplateWatch::TemplateWatch(OnChange act)
     : act_{std::move(act)},
       hub_{[this](const std::set<lookups::Holder>& holders) { note_news(holders); }} {}
 

@@ -15,7 +15,7 @@
 #include <thread>
 #include <vector>
 
-#include "agent/client/artifacts/artifacts.hpp"
+#include "agent/client/task_dir/hook.hpp"
 #include "agent/client/templates/lookup_hub.hpp"
 #include "agent/client/templates/task_secrets.hpp"
 #include "agent/client/templates/template_file.hpp"
@@ -25,18 +25,6 @@
 namespace drover::agent {
 
 struct LastFilling;
-
-struct TemplateWish {
-    bool restart{};
-    std::set<std::string> signals{};
-    std::vector<client::ScriptPtr> scripts{};
-    Duration splay{};  // the longest
-    bool is_of_identity{};
-    bool rolling{};        // a template that asks for the restart says so
-    std::string reason{};  // of a restart that is neither a template's nor an identity's
-
-    [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
-};
 
 struct TemplateTask {
     client::TaskKey key;
@@ -57,7 +45,6 @@ using FilledOrNot = tl::expected<FilledTask, SetupFailure>;
 
 class TemplateWatch {
 public:
-    using Act = std::function<void(const client::TaskKey& key, const TemplateWish& wish)>;
     struct Start {
         std::function<void(std::string)> on_missing;  // what the task waits for
         std::stop_token given_up;
@@ -65,7 +52,7 @@ public:
     };
 
     // All callbacks come from threads of the watch.
-    explicit TemplateWatch(Act act);
+    explicit TemplateWatch(OnChange act);
     ~TemplateWatch();
     TemplateWatch(const TemplateWatch&) = delete;
     TemplateWatch& operator=(const TemplateWatch&) = delete;
@@ -92,7 +79,7 @@ private:
     void run();
     void look(std::uint64_t number);
 
-    Act act_;
+    OnChange act_;
     lookups::LookupHub hub_;
     std::mutex mutex_;  // guards what follows; an entry is never destroyed while it is held
     std::condition_variable woken_;

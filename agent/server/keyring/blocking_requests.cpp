@@ -58,7 +58,7 @@ Inquiries::Answer Inquiries::await(schema::Request question) {
     return await_filled(answer);
 }
 
-Reception::OnResponse Inquiries::filling(const Slot& slot) const {
+OnResponse Inquiries::filling(const Slot& slot) const {
     return [shared = shared_, slot](server::ResponsePtr response) {
         const std::lock_guard lock{shared->mutex};
         *slot = std::move(response);

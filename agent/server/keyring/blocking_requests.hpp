@@ -34,7 +34,7 @@ public:
 private:
     using Slot = std::shared_ptr<server::ResponsePtr>;
     [[nodiscard]] Answer await(schema::Request question);
-    [[nodiscard]] Reception::OnResponse filling(const Slot& slot) const;
+    [[nodiscard]] OnResponse filling(const Slot& slot) const;
     [[nodiscard]] Answer await_filled(const Slot& answer);
 
     struct Shared {

@@ -12,7 +12,6 @@
 #include "agent/server/keyring/admission.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
 #include "agent/server/keyring/rotator.hpp"
-#include "agent/server/login/logins.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/worker_pool.hpp"
 
@@ -22,7 +21,7 @@ namespace {
 using Patience = secrets::Admission::Patience;
 
 // Marks the tickets of requests that wait for keys; the engine's tickets never get so high.
-constexpr Reception::Asked held_ticket_bit = Reception::Asked{1} << 63U;
+constexpr Asked held_ticket_bit = Asked{1} << 63U;
 constexpr unsigned key_work_threads = 4;
 // What a waiting request holds beside its own bytes. It limits their number to some thousands.
 constexpr std::size_t key_work_overhead = 8192;
@@ -67,7 +66,6 @@ struct Reception::Impl {
     secrets::Admission admission{config, inquiries, keyring};
     secrets::IdentityCalls identities{config, inquiries, keyring};
     std::unique_ptr<secrets::KeyKeeper> keeper{};
-    std::unique_ptr<Logins> logins{};
 
     std::mutex mutex{};  // guards what follows
     std::map<std::string, CallHandler> calls{};
@@ -224,7 +222,6 @@ Reception::Reception(const Config& config, Engine engine)
 Reception::~Reception() { stop(); }
 
 void Reception::start() {
-    impl_->logins = Logins::start(*this, impl_->config);
     const Protection& protection = impl_->config.protection;
     KeyringBlock rules = protection.keyring;
     // A retired key outlives the introduction tokens that it has signed.
@@ -235,7 +232,6 @@ void Reception::start() {
 }
 
 void Reception::stop() {
-    impl_->logins.reset();
     impl_->inquiries.stop();
     impl_->keeper.reset();
     std::unique_ptr<io::WorkerPool> key_work;
@@ -250,7 +246,7 @@ void Reception::stop() {
     if (key_work) key_work->stop();
 }
 
-Reception::Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
     if (request->has_register_server()) {
         on_response(response_to(*request, fail(Errc::permission_denied, "Permission denied")));
         return 0;
@@ -277,7 +273,7 @@ Reception::Asked Reception::ask(server::RequestPtr request, OnResponse on_respon
     return impl_->hold(received, std::move(on_response));
 }
 
-Reception::Asked Reception::ask_as_server(schema::Request request, OnResponse on_response) {
+Asked Reception::ask_as_server(schema::Request request, OnResponse on_response) {
     schema::Vouched& vouched = *request.mutable_authentication()->mutable_vouched();
     vouched.set_server(true);
     if (needs_fresh_secret(request)) vouched.set_fresh_secret(secrets::random_id().text());
@@ -285,8 +281,8 @@ Reception::Asked Reception::ask_as_server(schema::Request request, OnResponse on
                              std::move(on_response), io::Wake::now);
 }
 
-Reception::Asked Reception::ask_on_behalf(const schema::Request& call, schema::Request question,
-                                          OnResponse on_response) {
+Asked Reception::ask_on_behalf(const schema::Request& call, schema::Request question,
+                               OnResponse on_response) {
     *question.mutable_authentication() = call.authentication();
     return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(question)),
                              std::move(on_response), io::Wake::now);

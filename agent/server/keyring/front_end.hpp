@@ -8,6 +8,7 @@
 #include <string>
 
 #include "agent/config/config.hpp"
+#include "agent/rpc/ask_server.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "io/runtime/engine_thread.hpp"
@@ -16,9 +17,8 @@ namespace drover::agent {
 
 class Reception {
 public:
-    // Called exactly once, on any thread. It may be the engine's, so it must not block.
-    using OnResponse = std::function<void(server::ResponsePtr)>;
-    using Asked = std::uint64_t;
+    // Every OnResponse here is called exactly once, on any thread. That may be the engine's thread,
+    // so the callback must not block.
     struct Engine {
         std::function<Asked(server::RequestPtr, OnResponse, io::Wake)> ask;
         std::function<void(Asked)> abandon;

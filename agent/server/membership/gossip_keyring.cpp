@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/config/security.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/jobspec/hcl/encoding.hpp"
 #include "engine/schema/json_text.hpp"
@@ -107,17 +108,6 @@ Result<void> apply(KeyringOrder::Verb verb, const std::string& key,
 
 }  // namespace
 }  // namespace gossip
-
-Result<std::string> parse_gossip_key(std::string_view text) {
-    const std::string remedy = "; `drover operator gossip keyring generate` makes one";
-    auto key = schema::from_base64(text);
-    if (!key) return fail(Errc::invalid_argument, "the key is not base64" + remedy);
-    if (key->size() != 16 && key->size() != 24 && key->size() != 32) {
-        return fail(Errc::invalid_argument, "the key has " + std::to_string(key->size()) +
-                                                " bytes and needs 16, 24 or 32" + remedy);
-    }
-    return std::move(*key);
-}
 
 std::string generate_gossip_key() { return schema::base64(gossip::random_bytes(32)); }
 

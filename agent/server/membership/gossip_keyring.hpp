@@ -16,8 +16,6 @@
 
 namespace drover::agent {
 
-// The 16, 24 or 32 bytes that a base64 text stands for. An error never shows the text.
-[[nodiscard]] Result<std::string> parse_gossip_key(std::string_view text);
 // A new key of 32 bytes, in base64.
 [[nodiscard]] std::string generate_gossip_key();
 

@@ -4,6 +4,7 @@
 #include <future>
 #include <utility>
 
+#include "agent/config/security.hpp"
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/json_value.hpp"
 
