@@ -8,7 +8,8 @@
 #include "agent/dns/dns_server.hpp"
 #include "engine/schema/request.pb.h"
 #include "tests/agent/dns/dns_client.hpp"
-#include "tests/e2e/harness/machine.hpp"
+#include "tests/agent/ports.hpp"
+#include "tests/agent/support.hpp"
 
 namespace drover::agent {
 namespace {

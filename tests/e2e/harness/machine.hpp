@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/agent/ports.hpp"
 #include "tests/e2e/harness/api.hpp"
 #include "tests/e2e/harness/process.hpp"
 
@@ -68,23 +69,6 @@ private:
     std::uint16_t first_port_;
     std::vector<std::string> arguments_;
     std::unique_ptr<Process> process_;
-};
-
-// A range of ports that nothing listens on and that no other test of this kind takes while this one
-// lives. They lie below the range that the kernel gives to outgoing connections, so that a killed
-// agent finds its own ones free when it comes back.
-class Ports {
-public:
-    explicit Ports(std::uint16_t count);
-    ~Ports();
-    Ports(const Ports&) = delete;
-    Ports& operator=(const Ports&) = delete;
-
-    [[nodiscard]] std::uint16_t first() const { return first_; }
-
-private:
-    std::uint16_t first_{};
-    int name_{-1};
 };
 
 }  // namespace drover::agent::cluster

@@ -97,8 +97,4 @@ std::string content_of(const fs::path& file) {
     return text.str();
 }
 
-void pause_for(std::chrono::milliseconds time) {
-    ::poll(nullptr, 0, static_cast<int>(time.count()));
-}
-
 }  // namespace drover::agent::cluster

@@ -10,20 +10,13 @@
 #include <string>
 #include <vector>
 
+#include "tests/agent/support.hpp"
+
 namespace drover::agent::hosts {
 class Host;
 }
 
 namespace drover::agent::cluster {
-
-using Clock = std::chrono::steady_clock;
-
-// Generous: only a failing test ever waits this long.
-constexpr auto patience = std::chrono::seconds{60};
-
-// Asks every few milliseconds until the answer is yes or patience has run out.
-template <class Condition>
-bool eventually(Condition condition);
 
 class Process {
 public:
@@ -57,17 +50,5 @@ private:
 void kill_all_that_mention(const std::string& text);
 
 [[nodiscard]] std::string content_of(const std::filesystem::path& file);
-
-void pause_for(std::chrono::milliseconds time);
-
-template <class Condition>
-bool eventually(Condition condition) {
-    const auto deadline = Clock::now() + patience;
-    while (!condition()) {
-        if (Clock::now() > deadline) return false;
-        pause_for(std::chrono::milliseconds{10});
-    }
-    return true;
-}
 
 }  // namespace drover::agent::cluster

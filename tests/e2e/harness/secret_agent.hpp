@@ -14,10 +14,6 @@
 
 namespace drover::agent::cluster {
 
-inline bool mentions(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
-}
-
 class ScratchFolder {
 public:
     ScratchFolder() {

@@ -3,6 +3,7 @@
 #include <nghttp2/nghttp2.h>
 
 #include <atomic>
+#include <fstream>
 #include <future>
 #include <thread>
 
@@ -11,7 +12,8 @@
 #include "io/net/socket_address.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/tls/certificate_authority.hpp"
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/agent/support.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent {
 namespace {
@@ -261,14 +263,18 @@ TEST_F(Probes, are_refused_only_where_no_byte_of_an_answer_came) {
 }
 
 TEST_F(Probes, of_https_verify_the_certificate_unless_told_not_to) {
-    const cluster::ScratchFolder folder;
+    const io::TemporaryDirectory folder;
+    const auto save = [&](const char* name, const std::string& content) {
+        std::ofstream{folder.path() / name} << content;
+        return (folder.path() / name).string();
+    };
     const auto authority = io::make_authority({{"ca"}}, io::wall_now()).value();
     const auto own = io::sign_certificate(authority, {"web", {"web.test"}}, io::wall_now()).value();
     io::HttpServerOptions options;
-    options.tls = io::Credentials::load({folder.write("ca.pem", authority.certificate), "",
-                                         folder.write("web.pem", own.certificate),
-                                         folder.write("key.pem", own.key)})
-                      .value();
+    options.tls =
+        io::Credentials::load({save("ca.pem", authority.certificate), "",
+                               save("web.pem", own.certificate), save("key.pem", own.key)})
+            .value();
     const auto server = io::HttpServer::start(options, [](const auto& request, const auto& asker) {
                             asker.respond({201, {}, *io::find_header(request.headers, "Host")});
                         }).value();

@@ -8,7 +8,7 @@
 #include "agent/client/templates/lookup_hub.hpp"
 #include "agent/client/templates/template_wait.hpp"
 #include "engine/schema/task.pb.h"
-#include "tests/e2e/harness/process.hpp"
+#include "tests/agent/support.hpp"
 
 namespace drover::agent::lookups {
 namespace {

@@ -119,11 +119,11 @@ protected:
     bool rotates_before_each_write{};
     Reception reception{
         config,
-        {[this](const server::RequestPtr& request, const Reception::OnResponse& reply, io::Wake) {
+        {[this](const server::RequestPtr& request, const OnResponse& reply, io::Wake) {
              reply(lead(*request));
-             return Reception::Asked{1};
+             return Asked{1};
          },
-         [](Reception::Asked) {}, [] { return false; }}};
+         [](Asked) {}, [] { return false; }}};
 };
 
 TEST_F(LaggingServer, SealsARefusedWriteAgainWithTheActiveKey) {

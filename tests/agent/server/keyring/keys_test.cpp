@@ -9,7 +9,7 @@
 #include "agent/server/keyring/rotation_policy.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
 #include "io/runtime/clock.hpp"
-#include "tests/e2e/harness/process.hpp"
+#include "tests/agent/support.hpp"
 
 namespace drover::agent::secrets {
 namespace {
@@ -142,7 +142,7 @@ TEST(KeyChores, KeepAKeyThatHasServedLongUntilAfterItsRetirement) {
 // about the members waiting.
 class HeldRequests : public testing::Test {
 protected:
-    static constexpr Reception::Asked waiting_ticket = 77;
+    static constexpr Asked waiting_ticket = 77;
 
     static Config closed() {
         Config config{};
@@ -157,7 +157,7 @@ protected:
         is_listing = true;
         may_list.set_value();
     }
-    Reception::Asked answer(const schema::Request& request, const Reception::OnResponse& reply) {
+    Asked answer(const schema::Request& request, const OnResponse& reply) {
         if (request.query().has_members()) return waiting_ticket;
         if (request.query().has_list_root_keys()) listing.wait();
         if (request.query().has_node()) seen = request.authentication();
@@ -182,18 +182,16 @@ protected:
     const std::shared_future<void> listing = may_list.get_future();
     bool is_listing = false;
     schema::Authentication seen;
-    std::atomic<Reception::Asked> abandoned{0};
+    std::atomic<Asked> abandoned{0};
     std::atomic<int> answered{0}, refused{0};
-    const Reception::OnResponse count = [this](const server::ResponsePtr& response) {
+    const OnResponse count = [this](const server::ResponsePtr& response) {
         ++(response->failure().code() == static_cast<std::uint32_t>(Errc::overloaded) ? refused
                                                                                       : answered);
     };
-    Reception reception{
-        config,
-        {[this](const server::RequestPtr& request, const Reception::OnResponse& reply, io::Wake) {
-             return answer(*request, reply);
-         },
-         [this](Reception::Asked asked) { abandoned = asked; }, [] { return false; }}};
+    Reception reception{config,
+                        {[this](const server::RequestPtr& request, const OnResponse& reply,
+                                io::Wake) { return answer(*request, reply); },
+                         [this](Asked asked) { abandoned = asked; }, [] { return false; }}};
 };
 
 TEST_F(HeldRequests, AreBoundedAndDoNotHoldUpTheCallsAboutIdentities) {

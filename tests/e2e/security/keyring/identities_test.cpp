@@ -279,7 +279,7 @@ TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocati
 // The engine is a stand-in that knows one node, and one allocation on another.
 TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
     const Reception::Engine engine{
-        [](const server::RequestPtr& request, const Reception::OnResponse& reply, io::Wake) {
+        [](const server::RequestPtr& request, const OnResponse& reply, io::Wake) {
             auto response = std::make_shared<schema::Response>();
             if (request->query().has_node()) {
                 response->mutable_node()->set_id(request->query().node());
@@ -288,7 +288,7 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
                 response->mutable_allocation()->set_node_id(std::string(16, 'a'));
             }
             reply(response);
-            return Reception::Asked{};
+            return Asked{};
         },
         {},
         {}};

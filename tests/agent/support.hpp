@@ -1,0 +1,35 @@
+// Small helpers that the in-process tests and the end-to-end tests share.
+#pragma once
+
+#include <poll.h>
+
+#include <chrono>
+#include <string>
+
+namespace drover::agent::cluster {
+
+using Clock = std::chrono::steady_clock;
+
+// Only a failing test waits this long.
+constexpr auto patience = std::chrono::seconds{60};
+
+inline void pause_for(std::chrono::milliseconds time) {
+    ::poll(nullptr, 0, static_cast<int>(time.count()));
+}
+
+// Polls the condition until it holds. Returns false after the timeout.
+template <class Condition>
+bool eventually(Condition condition) {
+    const auto deadline = Clock::now() + patience;
+    while (!condition()) {
+        if (Clock::now() > deadline) return false;
+        pause_for(std::chrono::milliseconds{10});
+    }
+    return true;
+}
+
+inline bool mentions(const std::string& text, const std::string& part) {
+    return text.find(part) != std::string::npos;
+}
+
+}  // namespace drover::agent::cluster
