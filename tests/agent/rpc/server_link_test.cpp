@@ -95,7 +95,7 @@ protected:
 
     std::unique_ptr<ServerLink> link_;
     std::unique_ptr<io::Transport> transport_;
-    ServerLink::Asked asked_{};
+    Asked asked_{};
 };
 
 TEST_F(ServerLinkTest, turns_to_the_next_server_where_one_refuses) {
