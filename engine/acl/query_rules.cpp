@@ -13,14 +13,6 @@ namespace {
 
 using Query = schema::Query;
 
-template <class Capability>
-std::optional<Capability> capability_called(std::string_view text) {
-    for (const auto& word : vocabulary<Capability>().capabilities) {
-        if (word.text == text && word.meaning != Capability::deny) return word.meaning;
-    }
-    return std::nullopt;
-}
-
 Lack for_check(const Case& asked, const schema::AccessCheck& check) {
     const std::string& need = check.need();
     if (need == "known") return asked.known_caller();
@@ -90,116 +82,6 @@ Lack for_search(const Case& asked, const schema::FuzzySearch& search) {
     return asked.known_caller();
 }
 
-std::optional<Lack> for_reading_jobs(const Case& asked) {
-    using enum NamespaceCapability;
-    const Query& query = asked.request.query();
-    switch (query.kind_case()) {
-        case Query::kListJobs:
-            return asked.for_list(list_jobs);
-        case Query::kJob:
-        case Query::kJobAllocations:
-        case Query::kJobEvaluations:
-        case Query::kJobDeployments:
-        case Query::kJobLatestDeployment:
-        case Query::kJobVersions:
-        case Query::kJobSummary:
-        case Query::kJobSubmission:
-            return asked.here(read_job);
-        case Query::kListAllocations:
-        case Query::kListEvaluations:
-        case Query::kListDeployments:
-        case Query::kJobStatuses:
-            return asked.for_list(read_job);
-        case Query::kFuzzySearch:
-            return for_search(asked, query.fuzzy_search());
-        case Query::kAllocation:
-            return asked.of_allocation(query.allocation(), read_job);
-        case Query::kEvaluation:
-            return asked.of_evaluation(query.evaluation(), read_job);
-        case Query::kEvaluationAllocations:
-            return asked.of_evaluation(query.evaluation_allocations(), read_job);
-        case Query::kDeployment:
-            return asked.of_deployment(query.deployment(), read_job);
-        case Query::kDeploymentAllocations:
-            return asked.of_deployment(query.deployment_allocations(), read_job);
-        case Query::kJobScale:
-            return asked.here(read_job_scaling);
-        case Query::kListScalingPolicies:
-            return asked.for_list(list_scaling_policies);
-        case Query::kScalingPolicy:
-            return asked.of_scaling_policy(query.scaling_policy());
-        default:
-            return std::nullopt;
-    }
-}
-
-// Every task may look for services, in every namespace that its policies do not deny.
-std::optional<Lack> for_reading_services(const Case& asked) {
-    constexpr auto capability = NamespaceCapability::read_job;
-    // A list of all namespaces leaves out the denied ones row by row.
-    const std::string_view space = asked.own_namespace();
-    const bool is_task = asked.caller.kind == Caller::Kind::workload &&
-                         (space == "*" || !asked.caller.permissions->denies(space));
-    const Query& query = asked.request.query();
-    switch (query.kind_case()) {
-        case Query::kListServices:
-            return is_task ? Lack{} : asked.for_list(capability);
-        case Query::kService:
-            return is_task ? Lack{} : asked.here(capability);
-        case Query::kJobServices:
-            return asked.here(capability);
-        case Query::kAllocationServices:
-            return asked.of_allocation(query.allocation_services(), capability);
-        default:
-            return std::nullopt;
-    }
-}
-
-std::optional<Lack> for_reading_named(const Case& asked) {
-    const Query& query = asked.request.query();
-    switch (query.kind_case()) {
-        case Query::kListNodes:
-        case Query::kNode:
-        case Query::kNodeAllocations:
-        case Query::kListServers:
-        case Query::kMembers:
-            return asked.reading(Scope::node);
-        case Query::kNodePool:
-            return asked.of_pool(query.node_pool(), NodePoolCapability::read);
-        case Query::kNodePoolJobs:
-            return asked.of_pool(query.node_pool_jobs(), NodePoolCapability::read);
-        case Query::kNodePoolNodes:
-            return for_pool_nodes(asked, query.node_pool_nodes());
-        case Query::kNamespace:
-            return for_namespace(asked, query.namespace_());
-        case Query::kVariable:
-            return asked.of_variable(asked.own_namespace(), query.variable(),
-                                     VariableCapability::read);
-        case Query::kListNodePools:
-        case Query::kListNamespaces:
-        case Query::kListVariables:
-        case Query::kListAclPolicies:
-        case Query::kOwnAclPolicies:
-        case Query::kListAclRoles:
-        case Query::kOwnAclToken:
-            return asked.known_caller();
-        case Query::kAclPolicy:
-            return for_policy(asked, query.acl_policy());
-        case Query::kAclRole:
-            return for_role(asked,
-                            asked.view.find<state::AclRoles>(state::to_uuid(query.acl_role())));
-        case Query::kAclRoleByName:
-            return for_role(asked, state::role_by_name(asked.view, query.acl_role_by_name()));
-        case Query::kAclToken:
-            return for_token(asked, query.acl_token());
-        case Query::kCheckAccess:
-            if (Lack lack = for_check(asked, query.check_access()); !lack.empty()) return lack;
-            return for_one_of(asked, query.check_access());
-        default:
-            return std::nullopt;
-    }
-}
-
 // Each event is then shown to those who may see its object.
 Lack for_topic(const Case& asked, const std::string& topic) {
     constexpr std::array of_jobs{"Job",        "Evaluation", "Allocation",
@@ -221,38 +103,54 @@ Lack for_events(const Case& asked, const schema::EventSubscription& subscription
     return subscription.topics().empty() ? Case::management() : Lack{};
 }
 
-std::optional<Lack> for_reading_cluster(const Case& asked) {
-    const Query& query = asked.request.query();
-    switch (query.kind_case()) {
-        case Query::kLeader:
-        case Query::kListAuthMethods:
-            return Lack{};
-        case Query::kUpgradeStatus:
-            return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
-        case Query::kEvents:
-            return for_events(asked, query.events());
-        case Query::kAutopilotConfiguration:
-        case Query::kGauges:
-        case Query::kRaftState:
-        case Query::kSchedulerConfiguration:
-            return asked.reading(Scope::operator_);
-        case Query::kListRootKeys:
-            return asked.as_operator(OperatorCapability::keyring_read);
-        case Query::kSnapshot:
-            return asked.as_operator(OperatorCapability::snapshot_save);
-        default:
-            return std::nullopt;
-    }
+// A task may look up services in every namespace that its policies do not deny. A list of all
+// namespaces leaves out the denied ones row by row.
+bool is_task_reading_services(const Case& asked) {
+    const std::string_view space = asked.own_namespace();
+    return asked.caller.kind == Caller::Kind::workload &&
+           (space == "*" || !asked.caller.permissions->denies(space));
 }
 
 }  // namespace
 
 Lack lack_for_query(const Case& asked) {
-    for (const auto rules :
-         {for_reading_jobs, for_reading_services, for_reading_named, for_reading_cluster}) {
-        if (auto lack = rules(asked)) return std::move(*lack);
+    constexpr auto read_job = NamespaceCapability::read_job;
+    const Query& query = asked.request.query();
+    switch (query.kind_case()) {
+        case Query::kFuzzySearch:
+            return for_search(asked, query.fuzzy_search());
+        case Query::kScalingPolicy:
+            return asked.of_scaling_policy(query.scaling_policy());
+        case Query::kListServices:
+            return is_task_reading_services(asked) ? Lack{} : asked.for_list(read_job);
+        case Query::kService:
+            return is_task_reading_services(asked) ? Lack{} : asked.here(read_job);
+        case Query::kNodePoolNodes:
+            return for_pool_nodes(asked, query.node_pool_nodes());
+        case Query::kNamespace:
+            return for_namespace(asked, query.namespace_());
+        case Query::kVariable:
+            return asked.of_variable(asked.own_namespace(), query.variable(),
+                                     VariableCapability::read);
+        case Query::kAclPolicy:
+            return for_policy(asked, query.acl_policy());
+        case Query::kAclRole:
+            return for_role(asked,
+                            asked.view.find<state::AclRoles>(state::to_uuid(query.acl_role())));
+        case Query::kAclRoleByName:
+            return for_role(asked, state::role_by_name(asked.view, query.acl_role_by_name()));
+        case Query::kAclToken:
+            return for_token(asked, query.acl_token());
+        case Query::kCheckAccess:
+            if (Lack lack = for_check(asked, query.check_access()); !lack.empty()) return lack;
+            return for_one_of(asked, query.check_access());
+        case Query::kUpgradeStatus:
+            return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
+        case Query::kEvents:
+            return for_events(asked, query.events());
+        default:
+            return Case::management();
     }
-    return Case::management();
 }
 
 }  // namespace drover::acl

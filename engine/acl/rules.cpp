@@ -13,9 +13,6 @@
 namespace drover::acl {
 namespace {
 
-constexpr std::array<std::string_view, scope_count> scope_words{"agent", "node", "operator",
-                                                                "quota", "plugin"};
-
 template <class Capability>
 std::string capability_text(Capability capability) {
     const auto words = vocabulary<Capability>().capabilities;
@@ -121,20 +118,7 @@ bool Case::precedes_tokens() const {
 
 Lack first_lack(const Case& asked) {
     if (asked.caller.kind == Caller::Kind::server) return {};
-    // Not even a management token speaks as a server or as a node.
-    if (asked.caller.kind == Caller::Kind::node) return lack_of_node(asked);
-    switch (asked.request.body_case()) {
-        case schema::Request::kRegisterServer:
-            return "a server";
-        case schema::Request::kRegisterNode:
-        case schema::Request::kUpdateNodeStatus:
-        case schema::Request::kUpdateAllocations:
-            return "the node's own secret";
-        default:
-            break;
-    }
-    if (asked.caller.may_do_everything()) return {};
-    return asked.request.has_query() ? lack_for_query(asked) : lack_for_write(asked);
+    return asked.caller.kind == Caller::Kind::node ? lack_of_node(asked) : lack_as_declared(asked);
 }
 
 }  // namespace drover::acl

@@ -1,17 +1,32 @@
-// What each kind of request needs of its caller. A kind without a rule needs a management token,
-// and access_test.cpp lists every kind that is open to less.
+// Decides which permission the caller of a request is missing. Each kind of request declares what
+// it needs in request.proto; a kind without a declaration needs a management token.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "engine/acl/config.hpp"
 #include "engine/acl/policy/caller.hpp"
+#include "engine/acl/policy/vocabulary.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/view.hpp"
 
 namespace drover::acl {
+
+// The names of scopes in policies, in the order of Scope.
+inline constexpr std::array<std::string_view, scope_count> scope_words{"agent", "node", "operator",
+                                                                       "quota", "plugin"};
+
+// Returns nothing if policies have no capability of that name.
+template <class Capability>
+[[nodiscard]] std::optional<Capability> capability_called(std::string_view text) {
+    for (const auto& word : vocabulary<Capability>().capabilities) {
+        if (word.text == text && word.meaning != Capability::deny) return word.meaning;
+    }
+    return std::nullopt;
+}
 
 // What the caller would need, in the words of policies. Empty: nothing, the request is allowed.
 using Lack = std::string;
@@ -50,10 +65,12 @@ struct Case {
 
 [[nodiscard]] Lack first_lack(const Case& asked);
 
-// ---- its parts
-
+// Applies the request's declaration.
+[[nodiscard]] Lack lack_as_declared(const Case& asked);
+// These two decide for the kinds that are declared `by_content`.
 [[nodiscard]] Lack lack_for_write(const Case& asked);
 [[nodiscard]] Lack lack_for_query(const Case& asked);
+// Decides for a caller that is a node.
 [[nodiscard]] Lack lack_of_node(const Case& asked);
 
 }  // namespace drover::acl

@@ -98,60 +98,30 @@ Lack for_root_key(const Case& asked, const schema::RootKeyChange& change) {
     return Case::management();
 }
 
-std::optional<Lack> for_changing_jobs(const Case& asked) {
+}  // namespace
+
+Lack lack_for_write(const Case& asked) {
     using enum NamespaceCapability;
     const Request& request = asked.request;
     switch (request.body_case()) {
         case Request::kRegisterJob:
             return for_job(asked, request.register_job().job(), register_job);
         case Request::kPlanJob:
-            // A plan mounts nothing, so it needs no right for the job's volumes.
+            // A plan mounts nothing, so it needs no permission for the job's volumes.
             return asked.in(namespace_for_job(asked, request.plan_job().job()), plan_job);
         case Request::kRevertJob:
             return for_revert(asked, request.revert_job());
         case Request::kDeregisterJob:
             return asked.here(request.deregister_job().purge() ? purge_job : deregister_job);
-        case Request::kEvaluateJob:
-            return asked.here(evaluate_job);
-        case Request::kSetJobStability:
-            return asked.here(stable_job);
-        case Request::kTagJobVersion:
-            return asked.here(tag_job_version);
         case Request::kScaleJob:
             return for_scale(asked, request.scale_job());
-        case Request::kDispatchJob:
-            return asked.here(dispatch_job);
-        case Request::kForcePeriodicJob:
-            return asked.here(force_periodic_job);
         case Request::kStopAllocation:
             return asked.of_allocation(request.stop_allocation().allocation_id(), alloc_lifecycle);
-        case Request::kRemoveService:
-            return asked.here(delete_service_registration);
         case Request::kUpdateDeployment:
             return asked.of_deployment(request.update_deployment().deployment_id(),
                                        capability_for(request.update_deployment().action()));
-        default:
-            return std::nullopt;
-    }
-}
-
-std::optional<Lack> for_changing_cluster(const Case& asked) {
-    const Request& request = asked.request;
-    switch (request.body_case()) {
-        case Request::kUpdateNodeEligibility:
-        case Request::kUpdateNodeDrain:
-        case Request::kPurgeNode:
-        case Request::kEvaluateNode:
-            return asked.writing(Scope::node);
         case Request::kUpsertNodePool:
             return asked.of_pool(request.upsert_node_pool().name(), NodePoolCapability::write);
-        case Request::kDeleteNodePool:
-            return asked.of_pool(request.delete_node_pool(), NodePoolCapability::remove);
-        case Request::kAutopilotHealth:
-            return asked.reading(Scope::operator_);
-        case Request::kChangeAutopilot:
-        case Request::kSetSchedulerConfiguration:
-            return asked.writing(Scope::operator_);
         case Request::kFinalizeUpgrade:
             return asked.precedes_tokens() ? Lack{} : asked.writing(Scope::operator_);
         case Request::kRemovePeer:
@@ -165,17 +135,8 @@ std::optional<Lack> for_changing_cluster(const Case& asked) {
         case Request::kChangeRootKey:
             return for_root_key(asked, request.change_root_key());
         default:
-            return std::nullopt;
+            return Case::management();
     }
-}
-
-}  // namespace
-
-Lack lack_for_write(const Case& asked) {
-    for (const auto rules : {for_changing_jobs, for_changing_cluster}) {
-        if (auto lack = rules(asked)) return std::move(*lack);
-    }
-    return Case::management();
 }
 
 }  // namespace drover::acl

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/schema/needs.pb.h"
 #include "engine/state/features.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "tests/engine/server/cluster.hpp"
@@ -36,6 +37,19 @@ std::vector<std::pair<std::string, Request>> every_kind() {
     add_each(*Request::descriptor()->FindOneofByName("body"), false);
     add_each(*schema::Query::descriptor()->FindOneofByName("kind"), true);
     return all;
+}
+
+TEST(Needs, every_kind_of_request_declares_its_permission) {
+    for (const auto* kinds : {Request::descriptor()->FindOneofByName("body"),
+                              schema::Query::descriptor()->FindOneofByName("kind")}) {
+        for (int i = 0; i < kinds->field_count(); ++i) {
+            const auto* const field = kinds->field(i);
+            if (field->name() == "query") continue;
+            EXPECT_NE(field->options().GetExtension(schema::needs).rule_case(),
+                      schema::Needs::RULE_NOT_SET)
+                << field->full_name() << " needs an option of engine/schema/needs.proto";
+        }
+    }
 }
 
 class Access : public testing::Test {

@@ -1,0 +1,90 @@
+// Enforces the `needs` options of request.proto.
+#include <algorithm>
+
+#include "engine/acl/rules.hpp"
+#include "engine/base/ensure.hpp"
+#include "engine/schema/needs.pb.h"
+
+namespace drover::acl {
+namespace {
+
+using Needs = schema::Needs;
+
+// The field of a request's `body`, or of a query's `kind`, that is set.
+struct Kind {
+    const google::protobuf::Message& message;
+    const google::protobuf::FieldDescriptor* field;  // null for an empty request
+
+    [[nodiscard]] std::string value() const {
+        return message.GetReflection()->GetString(message, field);
+    }
+};
+
+Kind kind_of(const schema::Request& request) {
+    if (!request.has_query())
+        return {request, schema::Request::descriptor()->FindFieldByNumber(request.body_case())};
+    const schema::Query& query = request.query();
+    return {query, schema::Query::descriptor()->FindFieldByNumber(query.kind_case())};
+}
+
+// A test makes every kind of request, so a misspelled declaration never reaches a release.
+template <class Capability>
+Capability declared_capability(const std::string& name) {
+    const auto capability = capability_called<Capability>(name);
+    ENSURE(capability.has_value());
+    return *capability;
+}
+
+Scope declared_scope(const std::string& name) {
+    const auto* const found = std::ranges::find(scope_words, name);
+    ENSURE(found != scope_words.end());
+    return static_cast<Scope>(found - scope_words.begin());
+}
+
+Lack for_rule(const Case& asked, const Kind& kind, const Needs& needs) {
+    const auto capability = declared_capability<NamespaceCapability>;
+    switch (needs.rule_case()) {
+        case Needs::kInNamespace:
+            return asked.here(capability(needs.in_namespace()));
+        case Needs::kToList:
+            return asked.for_list(capability(needs.to_list()));
+        case Needs::kOnAllocation:
+            return asked.of_allocation(kind.value(), capability(needs.on_allocation()));
+        case Needs::kOnEvaluation:
+            return asked.of_evaluation(kind.value(), capability(needs.on_evaluation()));
+        case Needs::kOnDeployment:
+            return asked.of_deployment(kind.value(), capability(needs.on_deployment()));
+        case Needs::kOnNodePool:
+            return asked.of_pool(kind.value(),
+                                 declared_capability<NodePoolCapability>(needs.on_node_pool()));
+        case Needs::kAsOperator:
+            return asked.as_operator(declared_capability<OperatorCapability>(needs.as_operator()));
+        case Needs::kRead:
+            return asked.reading(declared_scope(needs.read()));
+        case Needs::kWrite:
+            return asked.writing(declared_scope(needs.write()));
+        case Needs::kByContent:
+            return asked.request.has_query() ? lack_for_query(asked) : lack_for_write(asked);
+        case Needs::kCaller:
+            if (needs.caller() == Needs::ANYONE) return {};
+            if (needs.caller() == Needs::ANY_TOKEN) return asked.known_caller();
+            break;
+        case Needs::RULE_NOT_SET:
+            break;
+    }
+    return Case::management();
+}
+
+}  // namespace
+
+Lack lack_as_declared(const Case& asked) {
+    const Kind kind = kind_of(asked.request);
+    const Needs& needs = kind.field != nullptr ? kind.field->options().GetExtension(schema::needs)
+                                               : Needs::default_instance();
+    // Not even a management token may act as a server or as a node.
+    if (needs.caller() == Needs::SERVER) return "a server";
+    if (needs.caller() == Needs::OWN_NODE) return "the node's own secret";
+    return asked.caller.may_do_everything() ? Lack{} : for_rule(asked, kind, needs);
+}
+
+}  // namespace drover::acl
