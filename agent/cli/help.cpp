@@ -104,8 +104,9 @@ void print_help(std::ostream& out, const Command& command) {
     out << "Usage: drover " << command.names.front() << (command.usage.empty() ? "" : " ")
         << command.usage << "\n\n"
         << command.summary << ".";
+    const char* const label = command.names.size() == 2 ? " Alias: " : " Aliases: ";
     for (std::size_t i = 1; i < command.names.size(); ++i)
-        out << (i == 1 ? " The same as `drover " : ", `drover ") << command.names[i] << "`";
+        out << (i == 1 ? label : ", ") << "`drover " << command.names[i] << "`";
     out << (command.names.size() > 1 ? ".\n" : "\n");
     print_paragraphs(out, command.help);
     if (!command.exits.empty())

@@ -9,8 +9,8 @@ namespace {
 
 constexpr std::string_view of_enterprise = "it belongs to Nomad Enterprise";
 constexpr std::string_view no_volumes =
-    "Drover has neither CSI nor dynamic host volumes. Declare a host_volume in the client's "
-    "configuration";
+    "The list is always empty, because Drover supports neither CSI volumes nor dynamic host "
+    "volumes. The list does not include the host volumes in a client's configuration.";
 constexpr std::string_view completion_is_installed = "the package installs the completion for bash";
 
 constexpr std::pair<std::string_view, std::string_view> refused_commands[]{

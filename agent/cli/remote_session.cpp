@@ -216,11 +216,11 @@ private:
 
 const std::vector<FlagSpec>& session_flags() {
     static const std::vector<FlagSpec> flags{
-        {"i", false, "pass standard input on (the default; -i=false: the command gets none)"},
-        {"t", false, "give the command a terminal (the default where this is one)"},
+        {"i", false, "forward standard input to the command (default true)"},
+        {"t", false, "allocate a pseudo-terminal (default: true when run from a terminal)"},
         {"e", true,
-         "the escape character: followed by a dot at the beginning of a line, it ends the session "
-         "(default: ~; none: there is none)"}};
+         "escape character (default ~), or \"none\" to disable it; type it and a dot at the start "
+         "of a line to end the session"}};
     return flags;
 }
 

@@ -1,4 +1,4 @@
-// `acl auth-method`: the identity providers that people and programs may log in with.
+// `acl auth-method`: manages the identity providers that users and programs can log in with.
 #include <algorithm>
 #include <iostream>
 
@@ -19,12 +19,13 @@ constexpr const char* auth_method_path = "/v1/acl/auth-method/";
 
 const std::vector<FlagSpec>& auth_method_flags() {
     static const std::vector<FlagSpec> flags{
-        {"type", true, "OIDC or JWT"},
-        {"token-locality", true, "local or global"},
-        {"token-name-format", true, "default: ${auth_method_type}-${auth_method_name}"},
-        {"max-token-ttl", true, "how long its tokens last, such as 8h"},
-        {"default", false, "`drover login` uses it unless another is named"},
-        {"config", true, "its Config: JSON, @FILE, or - for standard input"}};
+        {"type", true, "type of the auth method: OIDC or JWT"},
+        {"token-locality", true, "locality of the issued tokens: local or global"},
+        {"token-name-format", true,
+         "name format of the issued tokens (default ${auth_method_type}-${auth_method_name})"},
+        {"max-token-ttl", true, "lifetime of the issued tokens, such as 8h"},
+        {"default", false, "make this auth method the default for `drover login`"},
+        {"config", true, "configuration of the auth method: JSON, @FILE, or - for standard input"}};
     return flags;
 }
 
@@ -34,7 +35,7 @@ std::vector<FlagSpec> with_auth_method_flags(std::vector<FlagSpec> flags) {
     return flags;
 }
 
-// ---- showing
+// ---- output
 
 std::string setting_text(const JsonValue& value) {
     if (value.text() != nullptr) return *value.text();
@@ -48,7 +49,7 @@ std::string setting_text(const JsonValue& value) {
     return all;
 }
 
-// Each pair is a label and the name of a member.
+// Each pair in `lines` holds a label and the name of the JSON field to print beside it.
 std::string settings_text(const JsonValue& json, MethodLines lines) {
     for (auto& [label, value] : lines) {
         const bool is_duration = value.ends_with("Leeway");
@@ -56,7 +57,7 @@ std::string settings_text(const JsonValue& json, MethodLines lines) {
         value =
             member.integer() != nullptr ? std::to_string(*member.integer()) : setting_text(member);
         if (is_duration && value.empty()) value = "0s";
-        if (value.ends_with('\n')) value.pop_back();  // of a key in PEM form
+        if (value.ends_with('\n')) value.pop_back();  // a PEM key ends with a newline
     }
     return key_values(lines);
 }
@@ -120,7 +121,7 @@ void warn_about_auth_method(const JsonValue& json) {
     }
 }
 
-// ---- writing
+// ---- create and update
 
 Result<JsonValue> read_method_config(const std::string& told) {
     const bool is_file = told.starts_with('@');
@@ -134,7 +135,7 @@ Result<JsonValue> read_method_config(const std::string& told) {
                     (is_file || told == "-" ? "" : "; write @FILE to read a file"));
 }
 
-// Replaces what the flags name in `method`, and writes it.
+// Overwrites the fields of `method` that the flags set, and sends the method to the servers.
 int write_method_by_flags(const Invocation& invocation, JsonValue method,
                           const std::string& doing) {
     const Flags& flags = invocation.flags;
@@ -159,7 +160,7 @@ int write_method_by_flags(const Invocation& invocation, JsonValue method,
     return print_auth_method(invocation, reply->json);
 }
 
-// ---- the commands
+// ---- commands
 
 int auth_method_create(const Invocation& invocation) {
     for (const char* flag : {"name", "type", "token-locality", "max-token-ttl", "config"}) {
@@ -183,7 +184,7 @@ int auth_method_update(const Invocation& invocation) {
     }
     const auto stored = invocation.api->get(auth_method_path + segment(invocation.arguments()[0]));
     if (!stored) return report_acl_error("reading ACL auth method", stored.error());
-    // The servers keep what is left out.
+    // The servers keep the stored value of every field that the request omits.
     return write_method_by_flags(invocation,
                                  JsonValue::Object{{"Name", text(stored->json, "Name")},
                                                    {"Default", truth(stored->json, "Default")}},
@@ -221,16 +222,17 @@ std::vector<Command> acl_auth_method_commands() {
     return {
         {.names = {"acl auth-method create"},
          .usage = "[options]",
-         .summary = "Let people or programs log in with an identity provider",
-         .help = "It needs -name, -type, -token-locality, -max-token-ttl and -config. A login gets "
-                 "its rights from\nthe method's binding rules. A method of the same name is "
-                 "replaced.",
-         .flags = with_auth_method_flags({{"name", true, "its name: letters, digits and -"}}),
+         .summary = "Create an auth method for logging in with an identity provider",
+         .help = "The options -name, -type, -token-locality, -max-token-ttl and -config are "
+                 "required. The auth method's binding rules determine the permissions of a login. "
+                 "An existing auth method with the same name is replaced.",
+         .flags = with_auth_method_flags(
+             {{"name", true, "name of the auth method: letters, digits and dashes"}}),
          .run = auth_method_create},
         {.names = {"acl auth-method delete"},
          .usage = "[options] <name>",
          .summary = "Delete an auth method and its binding rules",
-         .help = "The tokens that it has given out stay valid until they expire.",
+         .help = "Tokens that the deleted auth method has issued stay valid until they expire.",
          .arguments = {1, 1},
          .run = auth_method_delete},
         {.names = {"acl auth-method info"},
@@ -242,14 +244,15 @@ std::vector<Command> acl_auth_method_commands() {
         {.names = {"acl auth-method list"},
          .usage = "[options]",
          .summary = "List auth methods",
-         .help = "It needs no token.",
+         .help = "Listing auth methods needs no ACL token.",
          .flags = {json_flag, template_flag},
          .run = auth_method_list},
         {.names = {"acl auth-method update"},
          .usage = "[options] <name>",
          .summary = "Change an auth method",
-         .help = "Only what the options name is changed. -config replaces the whole Config; a "
-                 "secret that is written\nas \"redacted\" stays as it is.",
+         .help =
+             "Only the fields that you set with options change. -config replaces the whole "
+             "configuration, but a secret that you give as \"redacted\" keeps its stored value.",
          .flags = with_auth_method_flags({}),
          .arguments = {1, 1},
          .run = auth_method_update},

@@ -1,4 +1,4 @@
-// `acl binding-rule`: which rights a login gets.
+// `acl binding-rule`: manages the rules that grant roles and policies to a login.
 #include <iostream>
 
 #include "agent/cli/commands/acl_token.hpp"
@@ -18,17 +18,20 @@ std::string path_of_named_rule(const Invocation& invocation) {
 }
 
 std::vector<FlagSpec> with_binding_rule_flags(std::vector<FlagSpec> flags) {
-    flags.insert(flags.begin(),
-                 {{"auth-method", true, "the auth method that it belongs to"},
-                  {"description", true, "what the rule is for"},
-                  {"selector", true, "whom it applies to, as in '\"ops\" in list.groups'"},
-                  {"bind-type", true, "role, policy or management"},
-                  {"bind-name", true, "the role's or policy's name; it may use ${value.NAME}"}});
+    flags.insert(
+        flags.begin(),
+        {{"auth-method", true, "auth method that the rule belongs to"},
+         {"description", true, "description of the rule"},
+         {"selector", true,
+          "expression that selects the logins to which the rule applies, such as '\"ops\" in "
+          "list.groups'"},
+         {"bind-type", true, "what the rule grants: role, policy or management"},
+         {"bind-name", true, "name of the role or policy to grant; may contain ${value.NAME}"}});
     flags.insert(flags.end(), {json_flag, template_flag});
     return flags;
 }
 
-// Replaces what the flags name. False: they name nothing.
+// Overwrites the fields of `rule` that the flags set. Returns false if no such flag was given.
 bool take_binding_rule_flags(const Flags& flags, JsonValue& rule) {
     bool has_taken = false;
     for (const auto& [flag, member] :
@@ -84,7 +87,7 @@ int binding_rule_update(const Invocation& invocation) {
     const std::string path = path_of_named_rule(invocation);
     const auto stored = invocation.api->get(path);
     if (!stored) return report_acl_error("reading ACL binding rule", stored.error());
-    // The servers keep the bind name, unless the new type has none.
+    // The servers keep the stored bind name, unless the new bind type takes no name.
     JsonValue rule = JsonValue::Object{{"ID", text(stored->json, "ID")},
                                        {"BindType", text(stored->json, "BindType")}};
     if (!invocation.flags.on("no-merge")) {
@@ -128,16 +131,17 @@ std::vector<Command> acl_binding_rule_commands() {
     return {
         {.names = {"acl binding-rule create"},
          .usage = "[options]",
-         .summary = "Give a role or a policy to those who log in",
-         .help =
-             "It needs -auth-method, -bind-type and, except for management, -bind-name. Without "
-             "-selector it\napplies to everybody who can log in with the method.",
+         .summary = "Create a rule that grants a role or a policy at login",
+         .help = "The options -auth-method and -bind-type are required, and so is -bind-name "
+                 "unless the bind type is management. Without -selector, the rule applies to every "
+                 "login with the auth method.",
          .flags = with_binding_rule_flags({}),
          .run = binding_rule_create},
         {.names = {"acl binding-rule delete"},
          .usage = "[options] <rule-id>",
          .summary = "Delete a binding rule",
-         .help = "Tokens that exist keep their rights until they expire.",
+         .help = "Tokens that were issued under the deleted rule keep their permissions until they "
+                 "expire.",
          .arguments = {1, 1},
          .run = binding_rule_delete},
         {.names = {"acl binding-rule info"},
@@ -154,8 +158,8 @@ std::vector<Command> acl_binding_rule_commands() {
         {.names = {"acl binding-rule update"},
          .usage = "[options] <rule-id>",
          .summary = "Change a binding rule",
-         .help =
-             "Only what the options name is changed. A rule cannot move to another auth method.",
+         .help = "Only the fields that you set with options change. A binding rule cannot be moved "
+                 "to another auth method.",
          .flags = with_binding_rule_flags(
              {{"no-merge", false, "clear the description and the selector unless they are given"}}),
          .arguments = {1, 1},

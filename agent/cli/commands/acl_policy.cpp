@@ -1,4 +1,4 @@
-// `acl policy`: the rules that say what a token or a workload may do.
+// `acl policy`: manages the rules that define what a token or a workload may do.
 #include <iostream>
 #include <utility>
 
@@ -15,7 +15,7 @@ namespace {
 
 using schema::JsonValue;
 
-// None: the mistake is reported.
+// Returns the API path of the policy. Prints an error and returns nullopt if the name is invalid.
 std::optional<std::string> path_of_named_policy(const Invocation& invocation) {
     const std::string& name = invocation.arguments()[0];
     if (name == "self") {
@@ -29,8 +29,8 @@ std::optional<std::string> path_of_named_policy(const Invocation& invocation) {
     return "/v1/acl/policy/" + name;
 }
 
-// It is null for a policy that only tokens have. NOMAD_NAMESPACE does not count here: it would give
-// the policy to every task of that namespace.
+// Returns the workload to attach the policy to, or null if there is none. NOMAD_NAMESPACE is
+// ignored here, because it would give the policy to every task of that namespace.
 Result<JsonValue> workload_of_flags(const Flags& flags) {
     JsonValue::Object workload;
     std::string missing;
@@ -50,7 +50,7 @@ Result<JsonValue> workload_of_flags(const Flags& flags) {
     return workload.empty() ? JsonValue{} : JsonValue{std::move(workload)};
 }
 
-// The stored rules are then the same, whichever editor saved the file.
+// Converts CRLF to LF, so that the stored rules do not depend on the editor that saved the file.
 std::string with_plain_line_ends(std::string_view rules) {
     std::string plain;
     for (std::size_t i = 0; i < rules.size(); ++i) {
@@ -66,7 +66,8 @@ int acl_policy_apply(const Invocation& invocation) {
     if (!workload) return report_error(workload.error().message);
     const auto rules = read_source(invocation.arguments()[1]);
     if (!rules) return report_error("Error reading the policy: " + rules.error().message);
-    // The servers would name only the place. A policy may repeat a key, so only the syntax counts.
+    // Report JSON syntax errors here, because the servers would report only the position. Only the
+    // syntax is checked, since a policy may repeat a key.
     if (is_json_file(*rules) && !schema::parse_json(*rules)) {
         const auto json = parse_json_file(invocation.arguments()[1], *rules);
         if (!json) return report_error("Error reading the policy: " + json.error().message);
@@ -90,7 +91,8 @@ int acl_policy_apply(const Invocation& invocation) {
     return 0;
 }
 
-// The servers delete a policy that does not exist without a word, which would hide a misspelt name.
+// The servers report success when a policy to delete does not exist. The command therefore reads
+// the policy first and warns, so that a misspelt name is noticed.
 int acl_policy_delete(const Invocation& invocation) {
     const auto path = path_of_named_policy(invocation);
     if (!path) return 1;
@@ -151,7 +153,7 @@ int acl_policy_self(const Invocation& invocation) {
     const auto reply = invocation.api->get("/v1/acl/policy/self");
     if (!reply) return report_acl_error("fetching own policies", reply.error());
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    // The servers list every policy for a management token, which has none of them.
+    // For a management token the servers list all policies, although the token has no policies.
     const auto token = invocation.api->get("/v1/acl/token/self");
     if (token && text(token->json, "Type") == "management") {
         std::cout << "This is a management token. It may do everything, and has no policies.\n";
@@ -173,19 +175,21 @@ std::vector<Command> acl_policy_commands() {
         {.names = {"acl policy apply"},
          .usage = "[options] <name> <path>",
          .summary = "Create or replace a policy",
-         .help = "The file holds the rules, in HCL or JSON. The path may be - for standard input. "
-                 "With -namespace\nthe tasks of that namespace have the policy without any token; "
-                 "-job, -group and -task narrow that.",
-         .flags = {{"description", true, "what the policy is for"},
+         .help = "The file contains the policy's rules in HCL or JSON. Use - as the path to read "
+                 "from standard input. With -namespace, the policy applies to the workload "
+                 "identity of every task in that namespace, without a token. Use -job, -group and "
+                 "-task to limit the policy to fewer tasks.",
+         .flags = {{"description", true, "description of the policy"},
                    {"job", true, "with -namespace: attach the policy to this job"},
-                   {"group", true, "with -job: attach it to this group only"},
-                   {"task", true, "with -group: attach it to this task only"}},
+                   {"group", true, "with -job: attach the policy to this group only"},
+                   {"task", true, "with -group: attach the policy to this task only"}},
          .arguments = {2, 2},
          .run = acl_policy_apply},
         {.names = {"acl policy delete"},
          .usage = "[options] <name>",
          .summary = "Delete a policy",
-         .help = "Tokens and roles keep its name, and have a later policy of that name.",
+         .help = "Tokens and roles keep referring to a deleted policy by name. If you later create "
+                 "a policy with the same name, that policy applies to them.",
          .arguments = {1, 1},
          .run = acl_policy_delete},
         {.names = {"acl policy info"},
@@ -197,7 +201,8 @@ std::vector<Command> acl_policy_commands() {
         {.names = {"acl policy list"},
          .usage = "[options]",
          .summary = "List policies",
-         .help = "A management token sees all policies. Any other token sees its own.",
+         .help =
+             "A management token lists all policies. Any other token lists only its own policies.",
          .flags = acl_list_flags(),
          .run = acl_policy_list},
         {.names = {"acl policy self"},

@@ -1,4 +1,4 @@
-// `acl role`: named sets of policies.
+// `acl role`: manages roles, which are named sets of policies.
 #include <algorithm>
 #include <iostream>
 
@@ -34,7 +34,7 @@ int print_acl_role(const Invocation& invocation, const JsonValue& role) {
     return 0;
 }
 
-// The role as the flags change it. Their policies come on top of those that it has.
+// Returns the role with the flags applied. Policies from -policy are added to the existing ones.
 JsonValue role_with_flags(const Flags& flags, const JsonValue& role) {
     const auto told_or_kept = [&](std::string_view flag, std::string_view member) {
         const std::string* const told = flags.value(flag);
@@ -52,7 +52,7 @@ bool describes_whole_role(const Flags& flags) {
     return flags.value("name") != nullptr && flags.value("policy") != nullptr;
 }
 
-// None: the mistake is reported.
+// Returns the API path of the role. Prints an error and returns nullopt if the ID is invalid.
 std::optional<std::string> path_of_named_role(const Invocation& invocation) {
     const std::string& id = invocation.arguments()[0];
     if (Uuid::from_text(id)) return "/v1/acl/role/" + id;
@@ -125,9 +125,9 @@ int acl_role_list(const Invocation& invocation) {
 }
 
 std::vector<FlagSpec> with_role_flags(std::vector<FlagSpec> flags) {
-    flags.insert(flags.begin(), {{"name", true, "the role's name: letters, digits and -"},
-                                 {"description", true, "what the role is for"},
-                                 {"policy", true, "the name of a policy that it has; repeatable"}});
+    flags.insert(flags.begin(), {{"name", true, "name of the role: letters, digits and dashes"},
+                                 {"description", true, "description of the role"},
+                                 {"policy", true, "name of a policy to attach; repeatable"}});
     return flags;
 }
 
@@ -138,35 +138,39 @@ std::vector<Command> acl_role_commands() {
         {.names = {"acl role create"},
          .usage = "[options]",
          .summary = "Create a role",
-         .help = "A role needs a name and at least one policy. Its policies must exist.",
+         .help = "A role needs a name and at least one policy. The policies must already exist.",
          .flags = with_role_flags({json_flag, template_flag}),
          .run = acl_role_create},
         {.names = {"acl role delete"},
          .usage = "[options] <role-id>",
          .summary = "Delete a role",
-         .help = "Tokens that have the role lose its policies at once.",
+         .help = "Tokens that have the deleted role immediately lose the role's policies.",
          .arguments = {1, 1},
          .run = acl_role_delete},
         {.names = {"acl role info"},
          .usage = "[options] <role-id>",
          .summary = "Show a role",
-         .flags = {{"by-name", false, "the argument is the role's name"}, json_flag, template_flag},
+         .flags = {{"by-name", false, "look up the role by name instead of by ID"},
+                   json_flag,
+                   template_flag},
          .arguments = {1, 1},
          .run = acl_role_info},
         {.names = {"acl role list"},
          .usage = "[options]",
          .summary = "List roles",
-         .help = "A management token sees all roles. Any other token sees its own.",
+         .help = "A management token lists all roles. Any other token lists only its own roles.",
          .flags = acl_list_flags(),
          .run = acl_role_list},
         {.names = {"acl role update"},
          .usage = "[options] <role-id>",
          .summary = "Change a role",
-         .help = "The policies that are named are added to the role's. To take one away, describe "
-                 "the whole role\nwith -no-merge.",
-         .flags = with_role_flags({{"no-merge", false, "keep nothing of the role but its ID"},
-                                   json_flag,
-                                   template_flag}),
+         .help = "The policies that you pass are added to the role's policies. To remove a policy, "
+                 "pass -no-merge and specify the whole role.",
+         .flags =
+             with_role_flags({{"no-merge", false,
+                               "replace the whole role instead of merging, and keep only its ID"},
+                              json_flag,
+                              template_flag}),
          .arguments = {1, 1},
          .run = acl_role_update},
     };

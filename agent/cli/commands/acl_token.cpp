@@ -1,4 +1,4 @@
-// `acl bootstrap` and `acl token`.
+// The commands `acl bootstrap` and `acl token`.
 #include "agent/cli/commands/acl_token.hpp"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 
 using schema::JsonValue;
 
-// ---- showing
+// ---- output
 
 std::string acl_token_text(const JsonValue& token) {
     std::vector<std::pair<std::string, std::string>> pairs{
@@ -55,9 +55,9 @@ bool token_has_expired(const JsonValue& token) {
            Duration{*end} <= std::chrono::system_clock::now().time_since_epoch();
 }
 
-// ---- reading flags
+// ---- flags
 
-// Replaces what the flags name, and leaves the rest of the token as it is.
+// Overwrites the fields of `token` that the flags set, and leaves the other fields unchanged.
 void take_token_flags(const Flags& flags, JsonValue& token) {
     if (const auto* name = flags.value("name")) token.set("Name", *name);
     if (const auto* type = flags.value("type")) token.set("Type", *type);
@@ -73,7 +73,8 @@ void take_token_flags(const Flags& flags, JsonValue& token) {
     if (!roles.empty() || has_no_links) token.set("Roles", std::move(roles));
 }
 
-// The token is kept, but a misspelt policy would give it nothing, and nobody would know why.
+// The servers accept a token with an unknown policy, which then grants nothing. This warning helps
+// the user to notice a misspelt policy name.
 void warn_of_unknown_policies(const Invocation& invocation) {
     for (const std::string& name : invocation.flags.values("policy")) {
         const auto policy = invocation.api->get("/v1/acl/policy/" + segment(name));
@@ -83,7 +84,7 @@ void warn_of_unknown_policies(const Invocation& invocation) {
     }
 }
 
-// The error never shows what the file holds.
+// Reads the bootstrap secret from a file. Errors never quote the file's content.
 Result<std::string> read_bootstrap_secret(const std::string& path) {
     auto contents = read_source(path);
     if (!contents) return contents;
@@ -96,7 +97,8 @@ Result<std::string> read_bootstrap_secret(const std::string& path) {
                                             "prints one");
 }
 
-// None: the mistake is reported. The word "self" must not come to name the caller's own token.
+// Returns the API path of the token. Prints an error and returns nullopt unless the argument is a
+// UUID, so that the argument "self" cannot address the caller's own token.
 std::optional<std::string> path_of_named_token(const Invocation& invocation) {
     const std::string& accessor = invocation.arguments()[0];
     if (Uuid::from_text(accessor)) return "/v1/acl/token/" + accessor;
@@ -105,7 +107,7 @@ std::optional<std::string> path_of_named_token(const Invocation& invocation) {
     return std::nullopt;
 }
 
-// ---- the commands
+// ---- commands
 
 int acl_bootstrap(const Invocation& invocation) {
     JsonValue body = JsonValue::Object{};
@@ -202,10 +204,10 @@ int acl_token_list(const Invocation& invocation) {
 }
 
 std::vector<FlagSpec> with_token_flags(std::vector<FlagSpec> flags) {
-    flags.insert(flags.end(), {{"name", true, "a name for people to read"},
-                               {"policy", true, "the name of a policy that it has; repeatable"},
-                               {"role-name", true, "the name of a role that it has; repeatable"},
-                               {"role-id", true, "the ID of a role that it has; repeatable"},
+    flags.insert(flags.end(), {{"name", true, "human-readable name of the token"},
+                               {"policy", true, "name of a policy to attach; repeatable"},
+                               {"role-name", true, "name of a role to attach; repeatable"},
+                               {"role-id", true, "ID of a role to attach; repeatable"},
                                json_flag,
                                template_flag});
     return flags;
@@ -238,7 +240,8 @@ int report_acl_error(const std::string& doing, const Error& error) {
     for (const auto& [cause, step] : next_steps) {
         if (error.message.find(cause) != std::string::npos) message.append("\n").append(step);
     }
-    // A caller with a token is told what it lacks, after these words.
+    // This bare message means that no token was sent. With a token, the servers append the missing
+    // capability.
     if (error.message.ends_with("(Permission denied)"))
         message += "\nGive the secret of a token in NOMAD_TOKEN or with -token.";
     return report_error(message);
@@ -247,9 +250,9 @@ int report_acl_error(const std::string& doing, const Error& error) {
 std::vector<FlagSpec> acl_list_flags() {
     return {json_flag,
             template_flag,
-            {"filter", true, "only what this expression is true of"},
-            {"per-page", true, "how many at most"},
-            {"page-token", true, "where the last page ended"}};
+            {"filter", true, "list only the results that match this filter expression"},
+            {"per-page", true, "maximum number of results per page"},
+            {"page-token", true, "pagination token that the previous page printed"}};
 }
 
 std::vector<Command> acl_token_commands() {
@@ -257,21 +260,21 @@ std::vector<Command> acl_token_commands() {
         {.names = {"acl bootstrap"},
          .usage = "[options] [<path>]",
          .summary = "Create the first management token",
-         .help = "A cluster allows this once, and needs no token for it. The servers choose the "
-                 "secret, unless\nthe file holds a UUID for it. The path may be - for standard "
-                 "input.",
+         .help = "A cluster can be bootstrapped only once, and the command needs no token. The "
+                 "servers generate the token's secret ID, unless you pass a file that contains a "
+                 "UUID to use. Use - as the path to read the UUID from standard input.",
          .flags = {json_flag, template_flag},
          .arguments = {0, 1},
          .run = acl_bootstrap},
         {.names = {"acl token create"},
          .usage = "[options]",
          .summary = "Create a token",
-         .help = "A client token needs a policy or a role. A management token has neither, and "
-                 "may do everything.",
-         .flags =
-             with_token_flags({{"type", true, "client (the default) or management"},
-                               {"ttl", true, "how long it lasts, such as 8h (default: for ever)"},
-                               {"global", false, "mark it as global; a cluster has one region"}}),
+         .help = "A client token needs at least one policy or role. A management token has no "
+                 "policies or roles, and has every permission.",
+         .flags = with_token_flags(
+             {{"type", true, "type of the token: client (default) or management"},
+              {"ttl", true, "lifetime of the token, such as 8h (default: no expiry)"},
+              {"global", false, "mark the token as global; a cluster has only one region"}}),
          .run = acl_token_create},
         {.names = {"acl token delete"},
          .usage = "[options] <accessor-id>",
@@ -297,11 +300,12 @@ std::vector<Command> acl_token_commands() {
         {.names = {"acl token update"},
          .usage = "[options] <accessor-id>",
          .summary = "Change a token's name, type, policies or roles",
-         .help = "The policies that are named replace the token's policies, and the roles its "
-                 "roles. Its secret\nand its expiry time never change.",
+         .help =
+             "The policies that you pass replace the token's policies, and the roles that you pass "
+             "replace the token's roles. A token's secret ID and expiry time cannot be changed.",
          .flags = with_token_flags(
-             {{"type", true, "client or management"},
-              {"global", false, "it must fit the token, since that mark never changes"}}),
+             {{"type", true, "type of the token: client or management"},
+              {"global", false, "must match the token's global setting, which cannot be changed"}}),
          .arguments = {1, 1},
          .run = acl_token_update},
     };

@@ -1,4 +1,4 @@
-// `drover agent`: configuration from files and flags, then one agent until a signal ends it.
+// `drover agent`: loads the configuration from files and flags, and runs the agent until a signal.
 #include <pthread.h>
 #include <signal.h>
 #include <unistd.h>
@@ -29,7 +29,7 @@
 namespace drover::agent::cli {
 namespace {
 
-// A leader hands over first, and the group takes an election at most to agree.
+// A leaving leader first transfers leadership. The removal then takes at most one election.
 constexpr Duration leave_patience = std::chrono::seconds{10};
 
 Result<void> take_duration(const Flags& flags, std::string_view flag, Duration& target) {
@@ -66,7 +66,7 @@ void take_list(const Flags& flags, std::string_view flag, std::vector<std::strin
     for (auto& value : flags.values(flag)) target.push_back(std::move(value));
 }
 
-// A node agent without a server joins by the same flags.
+// The join flags configure the server if it is enabled, and otherwise the client.
 Result<void> apply_join_flags(Config& config, const Flags& flags) {
     JoinBlock& join = config.server.enabled ? config.server.join : config.client.join;
     take_list(flags, "join", join.start);
@@ -177,7 +177,7 @@ void print_banner(const Agent& agent) {
     std::cout << "==> Drover agent started! Log data will stream in below:\n" << std::endl;
 }
 
-// Blocks the signals that end an agent in every thread that is started from now on.
+// Blocks the signals that the agent handles, in this thread and in all threads started later.
 sigset_t block_signals() {
     sigset_t signals;
     sigemptyset(&signals);
@@ -188,7 +188,7 @@ sigset_t block_signals() {
     return signals;
 }
 
-// A second signal ends the waiting, and the agent as it is.
+// Leaves the cluster gracefully. A second SIGINT or SIGTERM exits immediately.
 void leave(Agent& agent, const sigset_t& signals, pthread_t waiting) {
     std::cout << "==> Gracefully shutting down agent..." << std::endl;
     std::atomic<bool> left{false};
@@ -255,44 +255,51 @@ std::vector<Command> agent_commands() {
         {.names = {"agent"},
          .usage = "[options]",
          .summary = "Run an agent: a server, a client, or both",
-         .help =
-             "The agent runs until it gets SIGINT or SIGTERM. Tasks go on without it, except in "
-             "dev mode. SIGHUP makes it read its TLS certificates and the settings of its log "
-             "again.",
+         .help = "The agent runs until it receives SIGINT or SIGTERM. Tasks keep running after the "
+                 "agent exits, except in dev mode. On SIGHUP the agent reloads its TLS "
+                 "certificates and its log settings.",
          .flags =
-             {{"dev", false, "a server and a client in one, which keep nothing: to try things"},
-              {"config", true, "configuration file or folder (HCL or JSON); repeatable"},
-              {"data-dir", true, "folder for the agent's state; needed unless -dev is given"},
-              {"bind", true, "address to listen on (default: all)"},
-              {"dns-port", true, "answer DNS queries for services at this port"},
+             {{"dev", false, "run a server and a client for development, without persistent state"},
+              {"config", true, "configuration file or directory (HCL or JSON); repeatable"},
+              {"data-dir", true, "directory for the agent's state; required without -dev"},
+              {"bind", true, "address to listen on (default: all interfaces)"},
+              {"dns-port", true, "serve DNS for service discovery on this port"},
               {"region", true, "region of the agent (default global)"},
               {"dc", true, "datacenter of the agent (default dc1)"},
-              {"node", true, "name of the agent (default: the machine's)"},
-              {"log-level", true, "TRACE, DEBUG, INFO, WARN, ERROR or OFF (default INFO)"},
+              {"node", true, "name of the agent (default: the host name)"},
+              {"log-level", true,
+               "log level: TRACE, DEBUG, INFO, WARN, ERROR or OFF (default INFO)"},
               {"log-json", false, "write log lines as JSON"},
-              {"log-include-location", false, "name the source file and line in log lines"},
+              {"log-include-location", false, "include the source file and line in log lines"},
               {"server", false, "run a server"},
               {"client", false, "run a client"},
-              {"bootstrap-expect", true, "servers to wait for before the first election"},
-              {"raft-protocol", true, "2 or 3 (default 3)"},
-              {"join", true, "serf address of a server, which must answer; repeatable"},
-              {"retry-join", true, "serf address to try until it answers; repeatable"},
-              {"retry-interval", true, "time between two tries (default 1s, of a client 15s)"},
-              {"retry-max", true, "tries before the agent gives up (default 0: no limit)"},
+              {"bootstrap-expect", true,
+               "number of servers to wait for before the first leader election"},
+              {"raft-protocol", true, "Raft protocol version: 2 or 3 (default 3)"},
+              {"join", true,
+               "Serf address of a server to join at startup, which must be reachable; repeatable"},
+              {"retry-join", true,
+               "Serf address of a server to join, with retries until it responds; repeatable"},
+              {"retry-interval", true,
+               "time between join attempts (default 1s on a server, 15s on a client)"},
+              {"retry-max", true, "maximum number of join attempts (default 0: no limit)"},
               {"encrypt", true,
-               "gossip key, in base64; it encrypts what servers send to the serf port"},
-              {"acl-enabled", false, "turn access control on"},
-              {"client-intro-token", true, "token with which a new node introduces itself"},
-              {"servers", true, "RPC addresses of servers, with commas between them; repeatable"},
+               "base64 gossip key that encrypts traffic on the servers' Serf port"},
+              {"acl-enabled", false, "enable ACLs"},
+              {"client-intro-token", true,
+               "introduction token that a new node presents when it registers"},
+              {"servers", true, "comma-separated RPC addresses of the servers; repeatable"},
               {"node-class", true, "class of the node"},
-              {"node-pool", true, "pool of the node (default \"default\")"},
-              {"meta", true, "key=value of the node; repeatable"},
+              {"node-pool", true, "node pool of the node (default \"default\")"},
+              {"meta", true, "node metadata, as key=value; repeatable"},
               {"network-interface", true,
-               "interface whose address the node uses (default: of the default route)"},
+               "network interface whose address the node uses (default: the interface of the "
+               "default route)"},
               {"preferred-address-family", true,
-               "ipv4 or ipv6, for the node's address (default: IPv4 where there is one)"},
-              {"alloc-dir", true, "folder for allocations (default: alloc in -data-dir)"},
-              {"state-dir", true, "folder for the client's state (default: client in -data-dir)"}},
+               "family of the node's address: ipv4 or ipv6 (default: IPv4 if available)"},
+              {"alloc-dir", true, "directory for allocations (default: alloc under -data-dir)"},
+              {"state-dir", true,
+               "directory for the client's state (default: client under -data-dir)"}},
          .run = agent_command,
          .uses_api = false},
     };

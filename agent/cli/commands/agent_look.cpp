@@ -1,4 +1,4 @@
-// What a running agent says of itself: its numbers, its health, its log and the cluster's events.
+// Commands that inspect a running agent: `agent-info`, `check`, `monitor`, `event` and `ui`.
 #include <algorithm>
 #include <iostream>
 
@@ -24,7 +24,7 @@ JsonValue::Object by_name(JsonValue::Object members) {
 int agent_info(const Invocation& invocation) {
     const auto self = invocation.api->get("/v1/agent/self");
     if (!self) return report_error("Error querying agent info: " + self.error().message);
-    // Templates written for Nomad use the names of its Go client.
+    // Templates written for Nomad use the field names of Nomad's Go client.
     const JsonValue for_templates = JsonValue::Object{{"Config", at(self->json, "config")},
                                                       {"Member", at(self->json, "member")},
                                                       {"Stats", at(self->json, "stats")}};
@@ -80,7 +80,8 @@ int check_agent(const Invocation& invocation) {
                         critical);
 }
 
-// Each flag that is given becomes the parameter of the same name, with underscores.
+// Streams a log to standard output. Each flag in `passed_on` that is set becomes a query parameter
+// of the same name, with underscores for dashes.
 int print_log(const Invocation& invocation, const std::string& path, Parameters parameters,
               std::initializer_list<const char*> passed_on) {
     const Flags& flags = invocation.flags;
@@ -156,63 +157,67 @@ int show_address(const Invocation& invocation) {
     return 0;
 }
 
-constexpr FlagSpec log_of_node_flag{"node-id", true, "the log of this node"};
-constexpr FlagSpec log_of_server_flag{"server-id", true,
-                                      "the log of this server, or of the leader"};
+constexpr FlagSpec log_of_node_flag{"node-id", true, "read the log of this node"};
+constexpr FlagSpec log_of_server_flag{
+    "server-id", true, "read the log of this server, or \"leader\" for the current leader"};
 
 }  // namespace
 
 std::vector<Command> agent_look_commands() {
-    return {{.names = {"agent-info"},
-             .usage = "[options]",
-             .summary = "Show the state of the agent that is asked",
-             .flags = {json_flag, template_flag},
-             .run = agent_info},
-            {.names = {"check"},
-             .usage = "[options]",
-             .summary = "Check an agent's health, for Nagios and the like",
-             .exits = "0 healthy, 1 wrong options, 2 critical",
-             .flags = {{"min-peers", true, "other servers that a server must know (default 0)"},
-                       {"min-servers", true, "servers that a client must know (default 1)"}},
-             .run = check_agent},
-            {.names = {"monitor"},
-             .usage = "[options]",
-             .summary = "Follow the log of an agent",
-             .help = "The level may be finer than the one that the agent logs at. `monitor export` "
-                     "prints what it has logged before.",
-             .flags = {{"log-level", true, "trace, debug, info (default), warn or error"},
-                       {"log-include-location", false, ""},
-                       log_of_node_flag,
-                       log_of_server_flag,
-                       {"json", false, "print the lines as JSON"}},
-             .run = monitor_log},
-            {.names = {"monitor export"},
-             .usage = "[options]",
-             .summary = "Print what an agent has logged",
-             .flags = {{"on-disk", false, "read the agent's log_file"},
-                       {"service-name", true, "refused: use journalctl on the agent's machine"},
-                       {"logs-since", true, ""},
-                       {"follow", false, "refused: use `monitor`"},
-                       log_of_node_flag,
-                       log_of_server_flag},
-             .run = export_log},
-            {.names = {"event", "event stream"},
-             .usage = "[options]",
-             .summary = "Follow the events of the cluster",
-             .help = "Each line has the index, the topic, the type and the key of one event.",
-             .flags = {{"topic", true, "only this topic, as Job or Job:web; repeatable"},
-                       {"index", true, "begin at this index, if the server still has it"},
-                       {"n", true, "end after this many events"},
-                       {"json", false, "print each event whole, as one line of JSON"},
-                       {"t", true, "print each event through a Go template"}},
-             .run = follow_events},
-            {.names = {"ui"},
-             .usage = "[options] [id]",
-             .summary = "Print the agent's address; there is no web interface",
-             .flags = {{"show-url", false, "print the address; this is always done"},
-                       {"authenticate", false, ""}},
-             .arguments = {0, 1},
-             .run = show_address}};
+    return {
+        {.names = {"agent-info"},
+         .usage = "[options]",
+         .summary = "Show the state of an agent",
+         .flags = {json_flag, template_flag},
+         .run = agent_info},
+        {.names = {"check"},
+         .usage = "[options]",
+         .summary = "Check an agent's health, with Nagios-compatible exit codes",
+         .exits = "0 healthy, 1 invalid options, 2 critical",
+         .flags = {{"min-peers", true,
+                    "minimum number of peers that a server must have (default 0)"},
+                   {"min-servers", true,
+                    "minimum number of servers that a client must know (default 1)"}},
+         .run = check_agent},
+        {.names = {"monitor"},
+         .usage = "[options]",
+         .summary = "Stream the log of an agent",
+         .help = "The -log-level may be more verbose than the agent's own log level. Use `monitor "
+                 "export` to print earlier log lines.",
+         .flags = {{"log-level", true,
+                    "log level to stream: trace, debug, info (default), warn or error"},
+                   {"log-include-location", false, ""},
+                   log_of_node_flag,
+                   log_of_server_flag,
+                   {"json", false, "print the lines as JSON"}},
+         .run = monitor_log},
+        {.names = {"monitor export"},
+         .usage = "[options]",
+         .summary = "Print the earlier log lines of an agent",
+         .flags = {{"on-disk", false, "read the agent's log_file"},
+                   {"service-name", true, "not supported: use journalctl on the agent's machine"},
+                   {"logs-since", true, ""},
+                   {"follow", false, "not supported: use `monitor`"},
+                   log_of_node_flag,
+                   log_of_server_flag},
+         .run = export_log},
+        {.names = {"event", "event stream"},
+         .usage = "[options]",
+         .summary = "Stream the events of the cluster",
+         .help = "Each output line shows the index, topic, type and key of one event.",
+         .flags = {{"topic", true, "stream only this topic, such as Job or Job:web; repeatable"},
+                   {"index", true, "start at this index, if the server still has its events"},
+                   {"n", true, "exit after this many events"},
+                   {"json", false, "print each full event as one line of JSON"},
+                   {"t", true, "format each event with this Go template"}},
+         .run = follow_events},
+        {.names = {"ui"},
+         .usage = "[options] [id]",
+         .summary = "Print the agent's address (Drover has no web UI)",
+         .flags = {{"show-url", false, "print the address (always on)"},
+                   {"authenticate", false, ""}},
+         .arguments = {0, 1},
+         .run = show_address}};
 }
 
 }  // namespace drover::agent::cli

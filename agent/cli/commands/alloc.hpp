@@ -1,4 +1,4 @@
-// Parts of the table of `drover alloc`, each in a file of its own.
+// Declares the `drover alloc` subcommands that have their own source files.
 #pragma once
 
 #include <vector>
@@ -12,7 +12,8 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> alloc_exec_commands();
 [[nodiscard]] std::vector<Command> alloc_check_commands();
 
-// For `alloc status`. It prints nothing where there are no checks, or the node does not answer.
+// Prints the health checks for `alloc status`. Prints nothing if the allocation has no checks or
+// its node does not respond.
 void print_check_table(const Invocation& invocation, const schema::JsonValue& allocation);
 
 }  // namespace drover::agent::cli

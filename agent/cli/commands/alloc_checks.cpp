@@ -1,4 +1,4 @@
-// Results of the health checks of an allocation.
+// `alloc checks`: shows the health check results of an allocation.
 #include <algorithm>
 #include <iostream>
 
@@ -67,13 +67,14 @@ void print_check_table(const Invocation& invocation, const JsonValue& allocation
 }
 
 std::vector<Command> alloc_check_commands() {
-    return {{.names = {"alloc checks"},
-             .usage = "[options] <allocation>",
-             .summary = "Show the results of an allocation's health checks",
-             .help = "The allocation's node answers, with the latest result of each check.",
-             .flags = {json_flag, template_flag, verbose_flag},
-             .arguments = {1, 1},
-             .run = alloc_checks}};
+    return {
+        {.names = {"alloc checks"},
+         .usage = "[options] <allocation>",
+         .summary = "Show the results of an allocation's health checks",
+         .help = "The command fetches the latest result of each check from the allocation's node.",
+         .flags = {json_flag, template_flag, verbose_flag},
+         .arguments = {1, 1},
+         .run = alloc_checks}};
 }
 
 }  // namespace drover::agent::cli

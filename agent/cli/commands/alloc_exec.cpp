@@ -1,4 +1,4 @@
-// Commands inside tasks.
+// `alloc exec`: runs a command inside a task.
 #include "agent/cli/allocation.hpp"
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/alloc.hpp"
@@ -31,7 +31,7 @@ int alloc_exec(const Invocation& invocation) {
 
 std::vector<FlagSpec> exec_flags() {
     std::vector<FlagSpec> flags{
-        {"task", true, "run it in this task, if the allocation has several"},
+        {"task", true, "task to run the command in, if the allocation has several tasks"},
         for_job_flag,
         of_group_flag};
     flags.insert(flags.end(), session_flags().begin(), session_flags().end());
@@ -44,9 +44,10 @@ std::vector<Command> alloc_exec_commands() {
     return {{.names = {"alloc exec", "exec"},
              .usage = "[options] <allocation> <command> [argument ...]",
              .summary = "Run a command in a task",
-             .help = "The command gets what the task has: its files, environment, user and limits. "
-                     "It ends with the task, and with this command.",
-             .exits = "the exit code of the command; 1 where it could not run",
+             .help =
+                 "The command runs with the task's files, environment, user and resource limits. "
+                 "The command is terminated when the task stops or when `alloc exec` exits.",
+             .exits = "the command's exit code, or 1 if the command could not be started",
              .flags = exec_flags(),
              .arguments = {2, SIZE_MAX},
              .run = alloc_exec,

@@ -1,4 +1,4 @@
-// What lies in the directory of an allocation.
+// `alloc fs`: lists and prints the files in an allocation directory.
 #include <algorithm>
 #include <charconv>
 #include <iostream>
@@ -18,9 +18,10 @@ namespace {
 using schema::JsonValue;
 
 constexpr std::int64_t tail_lines = 10;
-constexpr std::int64_t tail_bytes_max = std::int64_t{64} << 20;  // that are searched for lines
+// The search for the last lines of a file stops after this many bytes.
+constexpr std::int64_t tail_bytes_max = std::int64_t{64} << 20;
 
-// Tasks name their files as they like; a terminal must not obey the names.
+// Replaces control characters. Tasks choose their file names, which could hold terminal escapes.
 std::string printable(std::string name) {
     std::ranges::replace_if(
         name, [](char one) { return static_cast<unsigned char>(one) < 0x20 || one == 0x7f; }, '?');
@@ -45,7 +46,7 @@ int print_files(const Invocation& invocation, const JsonValue::Array& files) {
     return 0;
 }
 
-// A count that a flag gives; none, with the reason told, where it is no number.
+// Parses a flag's value as a count. Prints an error and returns nullopt if the value is invalid.
 std::optional<std::int64_t> count_of(const Invocation& invocation, const char* flag,
                                      std::int64_t absent) {
     const std::string* const told = invocation.flags.value(flag);
@@ -58,7 +59,7 @@ std::optional<std::int64_t> count_of(const Invocation& invocation, const char* f
     return std::nullopt;
 }
 
-// Where the last lines of a file begin.
+// Returns the offset at which the last `lines` lines of the file begin.
 Result<std::int64_t> start_of_lines(ApiClient& api, const std::string& allocation,
                                     const std::string& path, std::int64_t size,
                                     std::int64_t lines) {
@@ -136,14 +137,15 @@ std::vector<Command> alloc_fs_commands() {
     return {{.names = {"alloc fs", "fs"},
              .usage = "[options] <allocation> [path]",
              .summary = "List the files of an allocation, or print one",
-             .help = "The path is one within the allocation's directory: \"alloc/data\", or "
-                     "\"TASK/local/app.conf\". What a task keeps secret cannot be read.",
-             .flags = {{"stat", false, "show what kind of file it is, not its content"},
-                       {"f", false, "go on with what is appended from now on"},
+             .help = "The path is relative to the allocation directory, for example \"alloc/data\" "
+                     "or \"TASK/local/app.conf\". A task's secrets cannot be read.",
+             .flags = {{"stat", false, "show the file's metadata instead of its content"},
+                       {"f", false, "keep streaming data that is appended to the file"},
                        {"tail", false, "print only the last 10 lines"},
-                       {"n", true, "print only so many lines from the end"},
-                       {"c", true, "print only so many bytes from the end"},
-                       {"H", false, "print sizes in bytes and whole times, for programs"},
+                       {"n", true, "print only this many lines from the end of the file"},
+                       {"c", true, "print only this many bytes from the end of the file"},
+                       {"H", false,
+                        "print machine-readable output: sizes in bytes and full timestamps"},
                        for_job_flag,
                        of_group_flag,
                        verbose_flag},

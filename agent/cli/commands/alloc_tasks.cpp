@@ -1,4 +1,4 @@
-// What the tasks of an allocation are told while they run.
+// Commands that control the tasks of an allocation: `alloc restart`, `signal`, `pause` and `gc`.
 #include <iostream>
 
 #include "agent/cli/allocation.hpp"
@@ -76,12 +76,13 @@ std::vector<Command> alloc_task_commands() {
     return {
         {.names = {"alloc restart"},
          .usage = "[options] <allocation> [task]",
-         .summary = "Restart the running tasks of an allocation, or one of them",
-         .help = "They stop as the job says (kill_signal, kill_timeout) and start again at once, "
-                 "on the same node and with their files. This counts against no restart policy.",
+         .summary = "Restart one or all running tasks of an allocation",
+         .help = "The tasks are stopped with their kill_signal and kill_timeout. They then start "
+                 "again immediately on the same node, and keep their files. This restart does not "
+                 "count against the restart policy.",
          .flags = {{"task", true, "restart only this task"},
                    {"all-tasks", false,
-                    "also those that have ended, in the order of a first start"},
+                    "also restart tasks that have finished, in lifecycle order"},
                    for_job_flag,
                    of_group_flag,
                    verbose_flag},
@@ -89,19 +90,19 @@ std::vector<Command> alloc_task_commands() {
          .run = alloc_restart},
         {.names = {"alloc gc"},
          .usage = "[options] <allocation>",
-         .summary = "Remove the files of an allocation that has ended",
+         .summary = "Garbage-collect the files of a terminal allocation",
          .flags = {verbose_flag},
          .arguments = {1, 1},
          .run = alloc_gc},
         {.names = {"alloc pause"},
          .usage = "[options] <allocation> [task]",
-         .summary = "Pause the tasks of an allocation, or one of them, and let them run again",
-         .help = "A paused task is stopped as the job says (kill_signal, kill_timeout) and keeps "
-                 "its files and its place on the node. It stays paused until a user asks for "
-                 "another state, even if the agent restarts meanwhile.",
+         .summary = "Pause or resume the tasks of an allocation",
+         .help = "A paused task is stopped with its kill_signal and kill_timeout. The task keeps "
+                 "its files and its reserved resources on the node. The task stays paused until "
+                 "you set another state, even if the agent restarts.",
          .flags = {{"state", true,
-                    "pause (default); run, whatever the task's schedule says; or scheduled: as its "
-                    "schedule says, and always where it has none"},
+                    "\"pause\" (default), \"run\" to run regardless of the task's schedule, or "
+                    "\"scheduled\" to follow the schedule (a task without a schedule then runs)"},
                    {"status", false, "only show whether the task is paused, and by whom"},
                    {"task", true, "pause only this task"},
                    for_job_flag,
@@ -111,8 +112,8 @@ std::vector<Command> alloc_task_commands() {
          .run = alloc_pause},
         {.names = {"alloc signal"},
          .usage = "[options] <allocation> [task]",
-         .summary = "Send a signal to the running tasks of an allocation, or to one of them",
-         .flags = {{"s", true, "the signal, as SIGHUP (default: SIGKILL)"},
+         .summary = "Send a signal to one or all running tasks of an allocation",
+         .flags = {{"s", true, "signal to send, such as SIGHUP (default SIGKILL)"},
                    {"task", true, "signal only this task"},
                    for_job_flag,
                    of_group_flag,

@@ -7,8 +7,10 @@ namespace drover::agent::cli {
 namespace {
 
 std::vector<Command> in_table_order() {
-    std::vector<Command> all{
-        {.names = {"version"}, .summary = "Show the release", .run = version, .uses_api = false}};
+    std::vector<Command> all{{.names = {"version"},
+                              .summary = "Print Drover's version",
+                              .run = version,
+                              .uses_api = false}};
     for (auto* const of_noun : {agent_commands,
                                 alloc_commands,
                                 config_commands,
@@ -82,32 +84,32 @@ std::vector<Command> make_commands() {
 const std::vector<Noun>& nouns() {
     static const std::vector<Noun> all{
         {"agent", "Run an agent: a server, a client, or both"},
-        {"job", "Run, watch and change jobs", {"Write and run", "Look at", "Change", "Launch"}},
-        {"alloc", "Look at the allocations of jobs, read their output, replace them"},
-        {"status", "List jobs, or show whatever has an id"},
-        {"node", "Look at nodes, drain them, put them into pools"},
-        {"deployment", "Watch, promote and stop the rollouts of jobs"},
-        {"service", "Look at the services that jobs offer"},
-        {"eval", "Look at the evaluations, in which the scheduler decides"},
-        {"server", "List servers, join them and remove them"},
-        {"namespace", "Keep the jobs of several teams apart"},
-        {"var", "Keep secrets and settings, and take locks"},
-        {"acl", "Say who may do what: tokens, policies, roles, ways to log in"},
-        {"login", "Get a token from an identity provider"},
-        {"tls", "Make certificates for a cluster"},
-        {"scaling", "Look at the scaling policies of jobs", {}, true},
+        {"job", "Run, watch and change jobs", {"Write and run", "Inspect", "Change", "Launch"}},
+        {"alloc", "Inspect, restart and stop allocations, and read their logs"},
+        {"status", "List jobs, or show any object by its ID"},
+        {"node", "Inspect and drain nodes, and manage node pools"},
+        {"deployment", "Inspect, promote, pause and fail deployments"},
+        {"service", "Inspect registered services"},
+        {"eval", "Inspect and delete the scheduler's evaluations"},
+        {"server", "List, join and remove servers"},
+        {"namespace", "Manage namespaces"},
+        {"var", "Manage encrypted variables and locks"},
+        {"acl", "Manage ACL tokens, policies, roles and auth methods"},
+        {"login", "Log in with an identity provider to get an ACL token"},
+        {"tls", "Create and inspect TLS certificates"},
+        {"scaling", "Inspect the scaling policies of jobs", {}, true},
         {"operator", "Back up, upgrade and repair the servers"},
-        {"monitor", "Follow the log of an agent", {}, true},
-        {"event", "Follow the events of the cluster", {}, true},
+        {"monitor", "Stream the log of an agent", {}, true},
+        {"event", "Stream the events of the cluster", {}, true},
         {"config", "Check the configuration of an agent", {}, true},
-        {"fmt", "Format job files and configuration", {}, true},
+        {"fmt", "Format job files and configuration files", {}, true},
         {"agent-info", "Show the state of an agent", {}, true},
         {"check", "Check the health of an agent", {}, true},
         {"volume", "List volumes", {}, true},
         {"plugin", "List storage plugins", {}, true},
         {"ui", "Print the address of an agent", {}, true},
-        {"system", "Clean up", {}, true},
-        {"version", "Show the release", {}, true}};
+        {"system", "Run garbage collection and other maintenance", {}, true},
+        {"version", "Print Drover's version", {}, true}};
     return all;
 }
 

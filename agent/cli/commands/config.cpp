@@ -1,4 +1,4 @@
-// `drover config validate`: an agent's configuration is read and checked, and nothing is started.
+// `config validate`: reads and checks an agent's configuration without starting the agent.
 #include <iostream>
 #include <limits>
 
@@ -28,9 +28,9 @@ std::vector<Command> config_commands() {
     return {{.names = {"config validate"},
              .usage = "<path> [<path>...]",
              .summary = "Check the configuration of an agent",
-             .help = "The files and folders are merged as the agent merges them, and together "
-                     "they must be a whole configuration. Addresses, ports and certificates are "
-                     "checked only when the agent starts.",
+             .help = "The command merges the files and directories in the same way as the agent, "
+                     "and the result must be a complete configuration. Addresses, ports and "
+                     "certificates are checked only when the agent starts.",
              .arguments = {1, std::numeric_limits<std::size_t>::max()},
              .run = config_validate,
              .uses_api = false}};

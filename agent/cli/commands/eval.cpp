@@ -159,24 +159,25 @@ std::vector<Command> eval_commands() {
         {.names = {"eval delete"},
          .usage = "[options] [evaluation]",
          .summary = "Delete evaluations while the scheduler is paused",
-         .help = "This is for a cluster with more evaluations than it can work off. Pause the "
-                 "scheduler first, with\n`operator scheduler set-config -pause-eval-broker=true`, "
-                 "and try the filter with `eval list -filter`.\nEvaluations that allocations of a "
-                 "running job still need are kept.",
+         .help = "Use this command when evaluations pile up faster than the scheduler can process "
+                 "them. First pause the scheduler with `operator scheduler set-config "
+                 "-pause-eval-broker=true`, and test the filter with `eval list -filter`. The "
+                 "command keeps evaluations that allocations of a running job still need.",
          .flags = {{"filter", true,
-                    "an expression, such as 'JobID == \"web\" and Status == "
-                    "\"pending\"'"},
+                    "filter expression, such as 'JobID == \"web\" and Status == \"pending\"'"},
                    yes_flag},
          .arguments = {0, 1},
          .run = eval_delete},
         {.names = {"eval list"},
          .usage = "[options]",
          .summary = "List evaluations",
-         .flags = {{"filter", true, "an expression, such as 'TriggeredBy == \"node-update\"'"},
-                   {"job", true, "list only those of this job"},
-                   {"status", true, "blocked, pending, complete, failed or canceled"},
-                   {"per-page", true, "length of a page"},
-                   {"page-token", true, "where the page begins, as the page before it says"},
+         .flags = {{"filter", true, "filter expression, such as 'TriggeredBy == \"node-update\"'"},
+                   {"job", true, "list only the evaluations of this job"},
+                   {"status", true,
+                    "list only evaluations with this status: blocked, pending, complete, failed or "
+                    "canceled"},
+                   {"per-page", true, "maximum number of results per page"},
+                   {"page-token", true, "pagination token that the previous page printed"},
                    json_flag,
                    template_flag,
                    verbose_flag,

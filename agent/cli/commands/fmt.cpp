@@ -1,4 +1,4 @@
-// `fmt`: job files and configuration in the usual layout.
+// `fmt`: rewrites job files and configuration files in the canonical HCL format.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -24,7 +24,8 @@ bool has_hcl_ending(const fs::path& path) {
     return path.extension() == ".hcl" || path.extension() == ".nomad";
 }
 
-// A full disk leaves the old content. Links, mode and owner stay.
+// Replaces the file atomically, so a full disk leaves the old content intact. Symbolic links, the
+// mode and the owner are preserved.
 Result<void> replace_content(const std::string& path, const std::string& content) {
     const auto failed = [&] {
         return fail(Errc::internal, path + ": cannot be written: " + std::strerror(errno));
@@ -38,7 +39,7 @@ Result<void> replace_content(const std::string& path, const std::string& content
     if (file < 0) return failed();
     std::ofstream out{part, std::ios::binary};
     out << content << std::flush;
-    // Only root may give a file away; for other users the group is what can be kept.
+    // Only root may change a file's owner. Other users can preserve only the group.
     const uid_t owner = ::geteuid() == 0 ? before.st_uid : ::geteuid();
     [[maybe_unused]] const int is_given = ::fchown(file, owner, before.st_gid);
     Result<void> done;
@@ -112,18 +113,18 @@ int format_paths(const Invocation& invocation) {
 std::vector<Command> fmt_commands() {
     return {{.names = {"fmt"},
              .usage = "[options] [path]...",
-             .summary = "Format job files and configuration",
-             .help = "A path is a file, a folder (by default this one), or - for standard input. "
-                     "In a folder, the files that end in .hcl or .nomad are formatted. Only "
-                     "indentation and spacing change: strings, heredocs, comments and line ends "
-                     "stay as they are.",
-             .exits = "0 done, 1 error or, with -check, a file that is not formatted",
+             .summary = "Format job files and configuration files",
+             .help = "Each path is a file, a directory, or - for standard input. The default is "
+                     "the current directory. In a directory, the command formats the files that "
+                     "end in .hcl or .nomad. Only indentation and spacing change; strings, "
+                     "heredocs, comments and line endings are preserved.",
+             .exits = "0 success, 1 an error occurred or -check found an unformatted file",
              .flags = {{"check", false, "change nothing, and fail if a file is not formatted"},
-                       {"list", false, "print the names of files that differ (default true)"},
+                       {"list", false, "print the names of unformatted files (default true)"},
                        {"write", false,
-                        "overwrite the files (default true); with -list=false -write=false the "
-                        "result is printed"},
-                       {"recursive", false, "format the folders inside a folder too"}},
+                        "overwrite the files (default true); -list=false -write=false prints the "
+                        "result instead"},
+                       {"recursive", false, "also format the files in subdirectories"}},
              .arguments = {0, 100'000},
              .run = format_paths,
              .uses_api = false}};

@@ -1,4 +1,4 @@
-// Commands that a job has ready for its tasks.
+// `job action`: runs a command that a task defines in an `action` block.
 #include <algorithm>
 #include <iostream>
 
@@ -27,7 +27,8 @@ int print_actions(const JsonValue::Array& actions) {
     return 0;
 }
 
-// The newest allocation of the group that runs; empty, with the reason told, where there is none.
+// Returns the ID of the group's newest running allocation. Prints an error and returns an empty
+// string if no allocation is running.
 std::string running_allocation(const Invocation& invocation, const std::string& path,
                                const std::string& group) {
     const auto reply = invocation.api->get(path + "/allocations");
@@ -89,10 +90,11 @@ int job_action(const Invocation& invocation) {
 
 std::vector<FlagSpec> action_flags() {
     std::vector<FlagSpec> flags{
-        {"job", true, "the job that has the action"},
-        {"group", true, "in this group, if several have such an action"},
-        {"task", true, "in this task, if several have such an action"},
-        {"alloc", true, "in this allocation (default: the newest one that runs)"}};
+        {"job", true, "job that defines the action"},
+        {"group", true, "group to run the action in, if several groups define the action"},
+        {"task", true, "task to run the action in, if several tasks define the action"},
+        {"alloc", true,
+         "allocation to run the action in (default: the newest running allocation)"}};
     flags.insert(flags.end(), session_flags().begin(), session_flags().end());
     return flags;
 }
@@ -102,10 +104,10 @@ std::vector<FlagSpec> action_flags() {
 std::vector<Command> job_action_commands() {
     return {{.names = {"job action", "action"},
              .usage = "[options] [action]",
-             .summary = "Run an action of a job in one of its tasks, or list its actions",
+             .summary = "Run a job's action in a task, or list the job's actions",
              .topic = "Launch",
-             .help = "Actions are commands that a task has ready, in its action blocks.",
-             .exits = "the exit code of the action; 1 where it could not run",
+             .help = "An action is a command that a task defines in an action block.",
+             .exits = "the action's exit code, or 1 if the action could not be started",
              .flags = action_flags(),
              .arguments = {0, 1},
              .run = job_action}};

@@ -1,4 +1,4 @@
-// Jobs that are registered already: evaluated anew, promoted, gone back with, scaled and stopped.
+// Commands that change a registered job: `job eval`, `promote`, `revert`, `scale`, `start`, `stop`.
 #include <charconv>
 #include <iostream>
 
@@ -24,7 +24,7 @@ std::optional<std::int64_t> whole_number(const std::string& word) {
 
 std::string path_of(const std::string& id) { return "/v1/job/" + segment(id); }
 
-// By its number or by its tag.
+// Resolves a version number or a version tag to the version number.
 std::optional<std::int64_t> version_named(const Invocation& invocation, const std::string& id,
                                           const std::string& told) {
     if (const auto number = whole_number(told)) return number;
@@ -37,7 +37,7 @@ std::optional<std::int64_t> version_named(const Invocation& invocation, const st
     return std::nullopt;
 }
 
-// Follows the evaluation that a change brought along, or tells its id.
+// Monitors the evaluation that a change created. With -detach, only prints the evaluation's ID.
 int follow(const Invocation& invocation, const JsonValue& written) {
     const std::string warnings = text(written, "Warnings");
     if (!warnings.empty()) std::cout << "Job Warnings:\n" << warnings << "\n\n";
@@ -50,13 +50,15 @@ int follow(const Invocation& invocation, const JsonValue& written) {
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
-// The group that is named, or the only one; empty, with the reason told, when that is not clear.
+// Returns the group from the arguments, or else the job's only group. Prints an error and returns
+// an empty string if the group is ambiguous.
 std::string group_to_scale(const Invocation& invocation, const JsonValue& job) {
     if (invocation.arguments().size() == 3) return invocation.arguments()[1];
     std::vector<std::string> groups;
     for (const auto& group : list(job, "TaskGroups")) groups.push_back(text(group, "Name"));
     if (groups.empty()) {
-        // The token may not read the job, and read-job-scaling shows its groups too.
+        // The token may not read the job. The scale status, which needs only read-job-scaling, also
+        // lists the groups.
         const auto status = invocation.api->get(path_of(text(job, "ID")) + "/scale");
         if (!status) {
             report_error("Error querying job: " + status.error().message);
@@ -155,7 +157,7 @@ int job_promote(const Invocation& invocation) {
     return promote_deployment(invocation, text(latest->json, "ID"));
 }
 
-// A user who gives only a part of a job's id is asked whether the job that was found is meant.
+// Asks for confirmation if the user gave only a prefix of the job's ID.
 bool means_it(const Invocation& invocation, const std::string& told, const std::string& id) {
     if (told == id) return true;
     if (confirms(invocation, "Are you sure you want to stop job \"" + id + "\"?")) return true;
@@ -193,7 +195,7 @@ int job_start(const Invocation& invocation) {
     job->set("Stop", false);
     JsonValue body = JsonValue::Object{
         {"Job", *job}, {"EnforceIndex", true}, {"JobModifyIndex", integer(*job, "JobModifyIndex")}};
-    // The stop made a version too; the source belongs to the version before it.
+    // Stopping the job created a new version, so the job's source may belong to the version before.
     const std::int64_t newest = integer(*job, "Version");
     for (const std::int64_t version : {newest, std::max<std::int64_t>(newest - 1, 0)}) {
         auto source = invocation.api->get(path_of(id) + "/submission",
@@ -221,10 +223,10 @@ std::vector<Command> job_change_commands() {
     return {
         {.names = {"job eval"},
          .usage = "[options] <job>",
-         .summary = "Evaluate a job again",
+         .summary = "Create a new evaluation for a job",
          .topic = "Change",
          .flags = {{"force-reschedule", false,
-                    "replace failed allocations even where the reschedule block forbids it"},
+                    "reschedule failed allocations even if the reschedule block does not allow it"},
                    detach_flag,
                    verbose_flag},
          .arguments = {1, 1},
@@ -240,11 +242,11 @@ std::vector<Command> job_change_commands() {
          .run = job_promote},
         {.names = {"job revert"},
          .usage = "[options] <job> <version or tag>",
-         .summary = "Go back to an earlier version of a job",
+         .summary = "Revert a job to an earlier version",
          .topic = "Change",
-         .help = "The earlier version is registered again as the newest. `job history` lists the "
-                 "versions. The command\nchanges nothing if another user has changed the job in "
-                 "between.",
+         .help =
+             "The earlier version is registered as a new version of the job. `job history` lists "
+             "the versions. The revert fails if another user changes the job at the same time.",
          .flags = {detach_flag, verbose_flag},
          .arguments = {2, 2},
          .run = job_revert},
@@ -252,10 +254,10 @@ std::vector<Command> job_change_commands() {
          .usage = "[options] <job> [group] <count>",
          .summary = "Change the count of a group",
          .topic = "Change",
-         .help = "The group may be left out if the job has only one. The count must be within the "
-                 "limits of the\ngroup's scaling block, and no deployment of the job may be under "
-                 "way.",
-         .flags = {{"check-index", true, "scale only if the job's modify index is this one"},
+         .help = "You can omit the group if the job has only one group. The count must be within "
+                 "the limits of the group's scaling block. A job cannot be scaled while it has an "
+                 "active deployment.",
+         .flags = {{"check-index", true, "scale only if the job's modify index equals this value"},
                    detach_flag,
                    verbose_flag},
          .arguments = {2, 3},
@@ -273,11 +275,13 @@ std::vector<Command> job_change_commands() {
          .summary = "Stop jobs",
          .topic = "Write and run",
          .flags = {detach_flag,
-                   {"purge", false, "remove the job and its history as well"},
-                   {"yes", false, "do not ask when the name is a prefix"},
+                   {"purge", false, "also delete the job and its history"},
+                   {"yes", false,
+                    "do not ask for confirmation if the argument is a prefix of the job ID"},
                    {"global", false, ""},
                    no_shutdown_delay_flag,
-                   {"eval-priority", true, "priority of the evaluation (default: the job's)"},
+                   {"eval-priority", true,
+                    "priority of the evaluation (default: the job's priority)"},
                    verbose_flag},
          .arguments = {1, 100},
          .run = job_stop},

@@ -1,4 +1,4 @@
-// What is known of a job: its description, its allocations, its deployments.
+// Commands that read a job: `job inspect`, `job allocs` and `job deployments`.
 #include <iostream>
 
 #include "agent/cli/command.hpp"
@@ -88,28 +88,28 @@ std::vector<Command> job_look_commands() {
     return {
         {.names = {"job inspect", "inspect"},
          .usage = "[options] <job>",
-         .summary = "Print a job as JSON, or as it was written",
-         .topic = "Look at",
-         .flags = {{"hcl", false, "print the file that the job was run from"},
+         .summary = "Print a job as JSON, or print its original job file",
+         .topic = "Inspect",
+         .flags = {{"hcl", false, "print the job file that was submitted"},
                    {"version", true, "print this version instead of the newest"},
                    json_flag,
                    template_flag,
                    {"with-vars", false,
-                    "with -hcl: print the values of its variables to standard error"}},
+                    "with -hcl: print the values of the job's variables to standard error"}},
          .arguments = {1, 1},
          .run = job_inspect},
         {.names = {"job allocs"},
          .usage = "[options] <job>",
          .summary = "List the allocations of a job",
-         .topic = "Look at",
+         .topic = "Inspect",
          .flags = {earlier_jobs_flag, json_flag, template_flag, verbose_flag},
          .arguments = {1, 1},
          .run = job_allocs},
         {.names = {"job deployments"},
          .usage = "[options] <job>",
          .summary = "List the deployments of a job",
-         .topic = "Look at",
-         .flags = {{"latest", false, "show only the newest, with its groups"},
+         .topic = "Inspect",
+         .flags = {{"latest", false, "show only the latest deployment, with its groups"},
                    earlier_jobs_flag,
                    json_flag,
                    template_flag,

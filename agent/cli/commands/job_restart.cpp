@@ -1,4 +1,4 @@
-// `job restart`: the allocations of a job, batch by batch, in place or by replacing them.
+// `job restart`: restarts or replaces the allocations of a job in batches.
 #include <unistd.h>
 
 #include <algorithm>
@@ -68,7 +68,7 @@ Result<RestartWishes> read_restart_wishes(const Flags& flags) {
     return wishes;
 }
 
-// The groups to restart, each with those of the named tasks that it has.
+// Maps each group to restart to its tasks that -task selects. The lists are empty without -task.
 using TasksByGroup = std::map<std::string, std::vector<std::string>>;
 
 Result<TasksByGroup> chosen_groups(const Flags& flags, const JsonValue& job) {
@@ -95,7 +95,7 @@ Result<TasksByGroup> chosen_groups(const Flags& flags, const JsonValue& job) {
                                      (groups.empty() ? "" : "these groups of ") + in_job);
 }
 
-// An allocation whose tasks are between two starts is pending.
+// Pending counts as alive, because an allocation is pending while its tasks restart.
 bool is_alive(const JsonValue& allocation) {
     const std::string status = text(allocation, "ClientStatus");
     return (status == "running" || status == "pending") &&
@@ -113,7 +113,7 @@ const JsonValue* stub_with_id(const JsonValue::Array& stubs, const std::string& 
     return found == stubs.end() ? nullptr : &*found;
 }
 
-// The newest allocation that has taken the place of `old`; null while there is none.
+// Returns the newest replacement of the allocation `old`, or null if it has no replacement yet.
 const JsonValue* successor_of(const JsonValue& old, const JsonValue::Array& stubs, bool by_node) {
     const JsonValue* newest = nullptr;
     if (by_node) {
@@ -179,7 +179,7 @@ public:
     }
 
 private:
-    // On a terminal the last line counts the allocations, and other lines appear above it.
+    // Prints a line. On a terminal, a progress counter stays on the last line, below the output.
     void say(const std::string& words) const {
         raw_output() << (is_on_terminal_ ? "\r\033[K" : "") << words << "\n";
         if (is_on_terminal_) std::cout << "    " << done_ << " of " << total_ << " done";
@@ -204,10 +204,11 @@ private:
     }
 
     void restart(JsonValue::Array batch) {
-        // An earlier batch may have taken long.
+        // Read each allocation again, because it may have ended while earlier batches ran.
         std::erase_if(batch, [&](const JsonValue& one) {
             const auto now = api_.get("/v1/allocation/" + text(one, "ID"), in_namespace_);
-            if (!now && now.error().code != Errc::not_found) return false;  // the restart tells
+            // the restart will report the error
+            if (!now && now.error().code != Errc::not_found) return false;
             const bool has_ended = !now || !is_alive(now->json);
             if (!has_ended &&
                 (flags_.on("reschedule") || text(now->json, "ClientStatus") == "running"))
@@ -233,7 +234,7 @@ private:
         return {};
     }
 
-    // A request may last as long as its tasks take to stop, so several are under way at once.
+    // Sends the restart requests in parallel, because each one blocks until its tasks have stopped.
     void restart_in_place(const JsonValue::Array& batch) {
         constexpr std::size_t connections_max = 32;
         for (const JsonValue& one : batch) {
@@ -279,10 +280,12 @@ private:
         }
     }
 
-    // Waits for a change, and takes those out of the batch whose fate is known.
+    // Waits for a change with a blocking query. Then removes from `batch` the allocations whose
+    // replacement has started or failed.
     Result<void> look_for_successors(JsonValue::Array& batch, std::int64_t since,
                                      std::uint64_t& index) {
-        // Evaluations are read first: what they have placed is then among the allocations.
+        // Read the evaluations first, so that the allocation list includes all that they have
+        // placed.
         const auto evaluations = api_.get(path_ + "/evaluations", in_namespace_);
         if (!evaluations) return tl::unexpected{evaluations.error()};
         Parameters waiting = in_namespace_;
@@ -307,7 +310,8 @@ private:
         return {};
     }
 
-    // A system job may get its replacement only from an evaluation after the old one has ended.
+    // A system job may need a new evaluation after the old allocation has ended. Requests that
+    // evaluation once, and returns true if the caller should keep waiting for the replacement.
     bool asks_again(const JsonValue& old, const JsonValue::Array& stubs) {
         const JsonValue* const now = stub_with_id(stubs, text(old, "ID"));
         if (now != nullptr && text(*now, "ClientStatus") == "running") return true;
@@ -424,21 +428,24 @@ std::vector<Command> job_restart_commands() {
              .summary = "Restart or replace the allocations of a job, in batches",
              .topic = "Change",
              .help =
-                 "Tasks restart in place, with their files. With -reschedule each allocation is "
-                 "stopped instead, and the next batch begins when the replacements run. The job's "
-                 "update block does not apply. The command itself paces the batches: if it is "
-                 "interrupted, no further batch begins.\n\nWithout a terminal, give -yes or "
-                 "-on-error=fail.",
+                 "By default, tasks restart in place and keep their files. With -reschedule, each "
+                 "allocation is stopped instead, and the next batch starts when the replacements "
+                 "are running. The job's update block does not apply. The batches are driven by "
+                 "this command, so no further batch starts if you interrupt the command.\n\nIf "
+                 "standard input is not a terminal, you must pass -yes or -on-error=fail.",
              .flags = {{"batch-size", true,
-                        "allocations at once: a number or a percentage (default 1)"},
-                       {"batch-wait", true, "time between batches, or ask (default 0s)"},
-                       {"on-error", true, "after a batch with errors: ask (default) or fail"},
+                        "allocations per batch, as a number or a percentage (default 1)"},
+                       {"batch-wait", true,
+                        "time to wait between batches, or \"ask\" to prompt (default 0s)"},
+                       {"on-error", true,
+                        "what to do after a batch with errors: ask (default) or fail"},
                        {"group", true, "restart only this group; repeatable"},
                        {"task", true, "restart only this task; repeatable"},
-                       {"all-tasks", false, "restart the tasks that have ended too"},
-                       {"reschedule", false, "replace the allocations"},
+                       {"all-tasks", false, "also restart tasks that have already finished"},
+                       {"reschedule", false,
+                        "replace the allocations instead of restarting them in place"},
                        no_shutdown_delay_flag,
-                       {"yes", false, "go on wherever the command would ask"},
+                       {"yes", false, "answer yes to all prompts"},
                        verbose_flag},
              .arguments = {1, 1},
              .run = job_restart}};

@@ -1,4 +1,4 @@
-// Job files: written, validated, planned and run.
+// Commands that work on job files: `job init`, `validate`, `plan` and `run`.
 #include <algorithm>
 #include <fstream>
 #include <iostream>
@@ -25,7 +25,7 @@ namespace {
 
 using schema::JsonValue;
 
-// The job as it goes into a request. What the file leaves open, the flags and the servers fill in.
+// Returns the job as JSON for a request. Flags and the servers fill in the fields that are unset.
 JsonValue job_json(const schema::Job& job) { return schema::to_json_value(job, {.redact = false}); }
 
 Result<jobspec::Parsed> read_job(const Invocation& invocation) {
@@ -51,7 +51,7 @@ std::string joined(const std::vector<std::string>& lines) {
     return text;
 }
 
-// What was noticed in the file, then what the servers say of the job.
+// Returns the parser's warnings, followed by the servers' warnings.
 std::string all_warnings(const jobspec::Parsed& parsed, const JsonValue& answer) {
     std::string lines = joined(parsed.warnings);
     const std::string told = text(answer, "Warnings");
@@ -81,7 +81,7 @@ int job_validate(const Invocation& invocation) {
         }
         print_warnings(text(reply->json, "Warnings"));
     } else {
-        // Without an agent the same rules are checked here.
+        // If the request fails, validate the job locally with the same rules.
         jobspec::canonicalise(parsed->job);
         validation = jobspec::review(parsed->job, host_rules());
         print_warnings(jobspec::warning_text(validation.warnings));
@@ -93,7 +93,7 @@ int job_validate(const Invocation& invocation) {
     return 0;
 }
 
-// The text that the job was written as, and the values that its variables got.
+// Returns the job's submission: its source text and the values of its variables.
 Result<JsonValue> submission_of(const Invocation& invocation) {
     auto source = read_source(invocation.arguments()[0]);
     if (!source) return tl::unexpected{source.error()};
@@ -157,7 +157,7 @@ int job_run(const Invocation& invocation) {
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
-// Whether the plan neither places, changes nor keeps anything.
+// Returns true if the plan places, changes and keeps no allocation.
 bool leaves_nothing(const JsonValue& plan) {
     for (const auto& [group, updates] : object(at(plan, "Annotations"), "DesiredTGUpdates")) {
         for (const auto& [what, count] : *updates.object()) {
@@ -235,10 +235,11 @@ int job_plan(const Invocation& invocation) {
     return exit_code_of(plan);
 }
 
-// Teams keep their own examples as variables below this path, in the item "template".
+// Job templates are variables under this path. The item "template" holds the job file.
 constexpr std::string_view templates_path = "nomad/job-templates/";
 
-// Only templates need an agent, so other uses of `job init` work whatever the environment says.
+// Only job templates need an API client. It is created here, so that plain `job init` works even
+// with invalid NOMAD_* environment variables.
 int list_templates(const Flags& flags) {
     auto api = ApiClient::create(flags);
     if (!api) return report_error("Error initializing client: " + api.error().message);
@@ -291,25 +292,28 @@ int job_init(const Invocation& invocation) {
 
 std::vector<FlagSpec> init_flags() {
     std::vector<FlagSpec> flags{
-        {"short", false, "leave the comments out"},
-        {"template", true, "write the variable nomad/job-templates/<value> instead"},
-        {"list-templates", false, "list those variables"},
-        {"connect", false, "refused: Drover has no Consul service mesh"}};
+        {"short", false, "omit the comments"},
+        {"template", true,
+         "write the job template stored in the variable nomad/job-templates/<value>"},
+        {"list-templates", false, "list the job templates stored under nomad/job-templates/"},
+        {"connect", false, "not supported: Drover has no Consul service mesh"}};
     flags.insert(flags.end(), client_flags().begin(), client_flags().end());
     return flags;
 }
 
 std::vector<FlagSpec> with_variables(std::vector<FlagSpec> flags) {
-    flags.insert(flags.end(),
-                 {json_file_flag,
-                  {"var", true, "name=value of an input variable; repeatable", "NOMAD_VAR_<name>"},
-                  {"var-file", true, "file with values of variables; repeatable"},
-                  {"hcl2-strict", false, "reject unknown variables in files (default true)"},
-                  {"hcl1", false, ""},
-                  {"vault-namespace", true, "Vault namespace to store in the job"},
-                  {"vault-token", true, ""},
-                  {"consul-namespace", true, "Consul namespace to store in the job"},
-                  {"consul-token", true, ""}});
+    flags.insert(
+        flags.end(),
+        {json_file_flag,
+         {"var", true, "set an input variable of the job, as name=value; repeatable",
+          "NOMAD_VAR_<name>"},
+         {"var-file", true, "file with values for the job's input variables; repeatable"},
+         {"hcl2-strict", false, "reject undeclared variables in variable files (default true)"},
+         {"hcl1", false, ""},
+         {"vault-namespace", true, "Vault namespace to store in the job"},
+         {"vault-token", true, ""},
+         {"consul-namespace", true, "Consul namespace to store in the job"},
+         {"consul-token", true, ""}});
     return flags;
 }
 
@@ -331,8 +335,8 @@ std::vector<Command> job_run_commands() {
          .usage = "[options] <path>",
          .summary = "Check whether a job file is valid",
          .topic = "Write and run",
-         .help = "The path may be - for standard input.",
-         .exits = "0 valid, 1 not valid",
+         .help = "Use - as the path to read from standard input.",
+         .exits = "0 the job is valid, 1 the job is invalid",
          .flags = with_variables({}),
          .arguments = {1, 1},
          .run = job_validate},
@@ -342,12 +346,12 @@ std::vector<Command> job_run_commands() {
          .topic = "Write and run",
          .exits = "0 no allocations created or destroyed, 1 allocations created or destroyed, "
                   "255 error",
-         .flags = with_variables(
-             {{"diff", false, "show the difference to the running job (default true)"},
-              {"json-output", false, "print the plan as JSON"},
-              template_flag,
-              {"policy-override", false, ""},
-              verbose_flag}),
+         .flags =
+             with_variables({{"diff", false, "show a diff against the running job (default true)"},
+                             {"json-output", false, "print the plan as JSON"},
+                             template_flag,
+                             {"policy-override", false, ""},
+                             verbose_flag}),
          .arguments = {1, 1},
          .run = job_plan,
          .error_code = 255},
@@ -355,19 +359,21 @@ std::vector<Command> job_run_commands() {
          .usage = "[options] <path>",
          .summary = "Run a new job or update an existing one",
          .topic = "Write and run",
-         .help = "The command follows the evaluation and the deployment until they end. The path "
-                 "may be - for\nstandard input.",
+         .help = "The command monitors the evaluation and the deployment until they finish. Use - "
+                 "as the path to read the job from standard input.",
          .exits = rollout_exits,
          .flags = with_variables(
              {detach_flag,
               verbose_flag,
-              {"check-index", true, "register only if the job's modify index is this one (0: new)"},
+              {"check-index", true,
+               "register the job only if its modify index equals this value; with 0, only if the "
+               "job is new"},
               {"output", false, "print the job as JSON instead of running it"},
-              {"preserve-counts", false, "keep the counts of the running job"},
+              {"preserve-counts", false, "keep the group counts of the running job"},
               {"preserve-resources", false, "keep the resources of the running job's tasks"},
               ui_flag,
               {"policy-override", false, ""},
-              {"eval-priority", true, "priority of the evaluation (default: the job's)"}}),
+              {"eval-priority", true, "priority of the evaluation (default: the job's priority)"}}),
          .arguments = {1, 1},
          .run = job_run},
     };

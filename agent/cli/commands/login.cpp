@@ -1,4 +1,4 @@
-// `login`: exchanges a JWT, or a visit to an OIDC provider in the browser, for an ACL token.
+// `login`: exchanges a JWT, or an OIDC login in the browser, for an ACL token.
 #include <fcntl.h>
 #include <spawn.h>
 #include <strings.h>
@@ -29,7 +29,7 @@ namespace {
 using schema::JsonValue;
 
 constexpr const char* oidc_callback_path = "/oidc/callback";
-constexpr auto browser_patience = std::chrono::minutes{10};  // then the state has expired
+constexpr auto browser_patience = std::chrono::minutes{10};  // lifetime of the OIDC state
 
 tl::unexpected<Error> login_mistake(std::string message) {
     return fail(Errc::invalid_argument, std::move(message));
@@ -76,8 +76,8 @@ std::string parameter_text(const io::HttpFields& query, std::string_view name) {
     return found != nullptr ? *found : std::string{};
 }
 
-// Takes the browser's return from the provider. Any page can send a browser here, so only the
-// request with this login's state counts.
+// Receives the provider's redirect from the browser. Any web page can send a browser to this
+// address, so only a request with this login's `state` parameter is accepted.
 class BrowserReturn {
 public:
     void expect(std::string state) {
@@ -113,8 +113,8 @@ private:
     std::optional<io::HttpFields> query_;
 };
 
-// It may fail silently, since the URL is printed too. Without a display, xdg-open would start a
-// text browser on this terminal.
+// Opens the URL in a browser. Failures are ignored, because the URL is also printed. Does nothing
+// without BROWSER or a display, since xdg-open would start a text browser on this terminal.
 void open_in_browser(std::string url) {
     const char* const chosen = std::getenv("BROWSER");
     if (chosen == nullptr && std::getenv("DISPLAY") == nullptr &&
@@ -134,7 +134,8 @@ void open_in_browser(std::string url) {
     ::posix_spawn_file_actions_destroy(&actions);
 }
 
-// The URL goes to a terminal and to another program, so it must be a plain web address.
+// Returns the URL's `state` parameter. The URL must be printable HTTP or HTTPS, because it is
+// written to the terminal and passed to another program.
 Result<std::string> state_of_auth_url(const std::string& url) {
     const bool is_plain = (url.starts_with("https://") || url.starts_with("http://")) &&
                           std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
@@ -159,7 +160,7 @@ Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& 
     options.body_bytes_max = 4096;
     const auto wanted = io::split_address(options.listen);
     if (!wanted) return login_mistake("-oidc-callback-addr: " + wanted.error().message);
-    // Browsers try both addresses of localhost, and every machine has this one.
+    // Listen on 127.0.0.1, which every machine has. Browsers try both IPv4 and IPv6 for localhost.
     if (wanted->host == "localhost") options.listen = "127.0.0.1:" + wanted->port;
     BrowserReturn browser;
     const auto server = io::HttpServer::start(
@@ -185,7 +186,7 @@ Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& 
 
     const auto query = browser.wait();
     if (!query) return login_mistake("the browser did not come back within 10 minutes");
-    // The browser gets time to receive its page before the listener closes.
+    // Give the browser time to receive the response before the listener closes.
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
     if (const std::string error = parameter_text(*query, "error"); !error.empty()) {
         return login_mistake("the provider refused with " + drover::quoted(error) + ": " +
@@ -194,7 +195,7 @@ Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& 
     request.set("State", *state);
     request.set("Code", parameter_text(*query, "code"));
     request.set("Iss", parameter_text(*query, "iss"));
-    // The agent may have closed the idle connection meanwhile, and a PUT is not sent twice.
+    // Use a new connection: the agent may have closed the idle one, and a PUT is never retried.
     auto api = ApiClient::create(invocation.flags);
     if (!api) return tl::unexpected{api.error()};
     return api->put("/v1/acl/oidc/complete-auth", request);
@@ -223,15 +224,18 @@ std::vector<Command> login_commands() {
     return {
         {.names = {"login"},
          .usage = "[options]",
-         .summary = "Get a token from an identity provider",
-         .help = "With an OIDC method it opens a browser, or the program that BROWSER names. The "
-                 "token is printed\nand not stored: put its Secret ID into NOMAD_TOKEN.",
-         .flags = {{"method", true, "the auth method (default: the one marked as default)"},
-                   {"type", true, "OIDC or JWT: fail unless the method has this type"},
+         .summary = "Log in with an identity provider to get an ACL token",
+         .help = "With an OIDC auth method, the command opens a browser, or the program in the "
+                 "BROWSER environment variable. The command prints the token and does not store "
+                 "it. Set NOMAD_TOKEN to the token's secret ID.",
+         .flags = {{"method", true,
+                    "auth method to use (default: the cluster's default auth method)"},
+                   {"type", true, "fail unless the auth method has this type: OIDC or JWT"},
                    {"login-token", true,
-                    "for a JWT method: the JWT, @FILE, or - for standard input"},
+                    "JWT to log in with, for a JWT auth method: the token, @FILE, or - for "
+                    "standard input"},
                    {"oidc-callback-addr", true,
-                    "where the browser comes back to (default localhost:4649)"},
+                    "local address for the OIDC callback (default localhost:4649)"},
                    json_flag,
                    template_flag},
          .run = log_in},

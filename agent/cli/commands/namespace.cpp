@@ -122,17 +122,17 @@ std::vector<Command> namespace_commands() {
         {.names = {"namespace apply"},
          .usage = "[options] <input>",
          .summary = "Create or change a namespace",
-         .help =
-             "The input is a file (- for standard input) that describes the whole namespace, or "
-             "a name: then\nonly what the options name is changed.",
+         .help = "The input is either a file that describes the whole namespace (- for standard "
+                 "input), or the name of a namespace. With a name, only the fields that you set "
+                 "with options change.",
          .flags = {json_file_flag,
-                   {"description", true, "description of the namespace, if a name is given"},
+                   {"description", true, "description of the namespace, if the input is a name"},
                    {"quota", true, ""}},
          .arguments = {1, 1},
          .run = namespace_apply},
         {.names = {"namespace delete"},
          .usage = "[options] <namespace>",
-         .summary = "Delete a namespace in which nothing runs",
+         .summary = "Delete a namespace that has no running jobs",
          .arguments = {1, 1},
          .run = namespace_delete},
         {.names = {"namespace inspect"},
@@ -148,7 +148,7 @@ std::vector<Command> namespace_commands() {
          .run = namespace_list},
         {.names = {"namespace status"},
          .usage = "[options] <namespace>",
-         .summary = "Show a namespace and what its jobs may use",
+         .summary = "Show a namespace and the restrictions on its jobs",
          .flags = {json_flag, template_flag},
          .arguments = {1, 1},
          .run = namespace_status},

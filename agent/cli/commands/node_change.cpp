@@ -261,20 +261,21 @@ std::vector<Command> node_change_commands() {
     return {
         {.names = {"node drain", "node-drain"},
          .usage = "[options] [node]",
-         .summary = "Move the allocations of a node elsewhere",
-         .help = "A draining node takes no new allocations. Services move as their migrate blocks "
-                 "allow, batch jobs\nmay finish, and system jobs leave last. What still runs at "
-                 "the deadline is stopped.\nWithout -detach, the command reports progress until "
-                 "the node is empty.",
-         .flags = {{"enable", false, "begin a drain, or change the one under way"},
-                   {"disable", false, "cancel the drain; the node takes allocations again"},
-                   {"deadline", true, "longest time for the drain (default 1h)"},
-                   {"force", false, "stop all allocations at once"},
+         .summary = "Drain a node: migrate its allocations to other nodes",
+         .help =
+             "A draining node receives no new allocations. Service allocations migrate according "
+             "to their migrate blocks, batch allocations may run to completion, and system "
+             "allocations are stopped last. Allocations that still run at the deadline are "
+             "stopped. Without -detach, the command reports progress until the node is empty.",
+         .flags = {{"enable", false, "start a drain, or update the current drain"},
+                   {"disable", false, "cancel the drain and make the node eligible again"},
+                   {"deadline", true, "maximum duration of the drain (default 1h)"},
+                   {"force", false, "stop all allocations immediately"},
                    {"no-deadline", false, "drain without a time limit"},
                    {"ignore-system", false, "leave system jobs running"},
-                   {"keep-ineligible", false, "with -disable: the node stays ineligible"},
-                   {"m", true, "message to keep with the drain"},
-                   {"meta", true, "key=value to keep with the drain; repeatable"},
+                   {"keep-ineligible", false, "with -disable: keep the node ineligible"},
+                   {"m", true, "message to record with the drain"},
+                   {"meta", true, "metadata to record with the drain, as key=value; repeatable"},
                    {"monitor", false, "only report the progress of a drain"},
                    {"detach", false, "return as soon as the drain has begun"},
                    this_node_flag,
@@ -283,23 +284,24 @@ std::vector<Command> node_change_commands() {
          .run = node_drain},
         {.names = {"node eligibility", "node-eligibility"},
          .usage = "[options] [node]",
-         .summary = "Set whether a node takes new allocations",
-         .flags = {{"enable", false, "the node takes new allocations"},
-                   {"disable", false, "the node takes none; what runs there stays"},
+         .summary = "Set whether a node is eligible for new allocations",
+         .flags = {{"enable", false, "make the node eligible for new allocations"},
+                   {"disable", false,
+                    "make the node ineligible; its existing allocations keep running"},
                    this_node_flag},
          .arguments = {0, 1},
          .run = node_eligibility},
         {.names = {"node abandon-cluster"},
          .usage = "[options]",
-         .summary = "Let a node give up its lost cluster and join other servers",
-         .help = "A node with allocations waits while its servers do not know its cluster. This "
-                 "command ends the wait:\nthe node joins them and stops its tasks. Run it against "
-                 "the node's own agent.",
+         .summary = "Let a node whose cluster is lost join a new cluster",
+         .help = "A node that has allocations does not register with servers that belong to a "
+                 "different cluster. After this command, the node joins those servers and stops "
+                 "its tasks. Point -address at the node's own agent.",
          .arguments = {0, 0},
          .run = node_abandon_cluster},
         {.names = {"node gc"},
          .usage = "[options] [node]",
-         .summary = "Remove the files of all allocations on a node that have ended",
+         .summary = "Garbage-collect the files of a node's terminal allocations",
          .flags = {this_node_flag},
          .arguments = {0, 1},
          .run = node_gc},

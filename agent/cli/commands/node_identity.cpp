@@ -1,4 +1,4 @@
-// `node intro` and `node identity`: the tokens that let a node in, and that say who it is.
+// `node intro` and `node identity`: introduction tokens and the signed identities of nodes.
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,14 +23,15 @@ int node_intro_create(const Invocation& invocation) {
     if (!reply)
         return report_error("Error generating introduction token: " + reply.error().message);
     if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    // Away from a terminal it is the token alone, so that the output can go into intro_token.jwt.
+    // Without a terminal, print only the token, so that it can be redirected to intro_token.jwt.
     if (::isatty(STDOUT_FILENO) != 0)
         std::cout << "Successfully generated client introduction token:\n\n";
     std::cout << text(reply->json, "JWT") << "\n";
     return 0;
 }
 
-// None after an error, which is reported.
+// Returns the query parameters that select the node. Prints an error and returns nullopt on
+// failure.
 std::optional<Parameters> identity_node_of(const Invocation& invocation) {
     if (invocation.arguments().empty()) return Parameters{};
     const auto node =
@@ -69,7 +70,7 @@ int node_identity_renew(const Invocation& invocation) {
 }
 
 constexpr std::string_view own_agent_help =
-    "Without a node, it is that of the agent that is asked.";
+    "If you omit the node, the command uses the node of the agent at -address.";
 
 }  // namespace
 
@@ -77,11 +78,13 @@ std::vector<Command> node_identity_commands() {
     return {
         {.names = {"node intro create"},
          .usage = "[options]",
-         .summary = "Make a token that lets a new node register",
-         .help = "The node's agent reads it from client/intro_token.jwt below its data_dir.",
-         .flags = {{"node-name", true, "only for a node of this name"},
-                   {"node-pool", true, "the pool that the node must be in (default \"default\")"},
-                   {"ttl", true, "how long it is valid, up to the servers' max_identity_ttl"},
+         .summary = "Create an introduction token that lets a new node register",
+         .help =
+             "The new node's agent reads the token from client/intro_token.jwt under its data_dir.",
+         .flags = {{"node-name", true, "restrict the token to the node with this name"},
+                   {"node-pool", true,
+                    "node pool that the node must belong to (default \"default\")"},
+                   {"ttl", true, "lifetime of the token, at most the servers' max_identity_ttl"},
                    json_flag,
                    template_flag},
          .run = node_intro_create},
@@ -94,7 +97,7 @@ std::vector<Command> node_identity_commands() {
          .run = node_identity_get},
         {.names = {"node identity renew"},
          .usage = "[options] [node]",
-         .summary = "Have a node's identity signed anew",
+         .summary = "Renew a node's identity",
          .help = own_agent_help,
          .arguments = {0, 1},
          .run = node_identity_renew},

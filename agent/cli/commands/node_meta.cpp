@@ -1,4 +1,4 @@
-// What a running client is told without a restart: its metadata and its servers.
+// `node meta` and `node config`: change the metadata and the server list of a running client.
 #include <algorithm>
 #include <iostream>
 
@@ -76,31 +76,33 @@ int node_config(const Invocation& invocation) {
     return 0;
 }
 
-constexpr FlagSpec meta_of_node_flag{"node-id", true, "the node (default: the agent's own)"};
+constexpr FlagSpec meta_of_node_flag{"node-id", true,
+                                     "ID of the node (default: the node of the agent at -address)"};
 
 }  // namespace
 
 std::vector<Command> node_meta_commands() {
-    return {
-        {.names = {"node meta apply"},
-         .usage = "[options] <key=value>...",
-         .summary = "Change the metadata of a node while it runs",
-         .help = "These keys override those of the client's configuration, and outlast a restart.",
-         .flags = {meta_of_node_flag, {"unset", true, "keys to remove, separated by commas"}},
-         .arguments = {0, 10'000},
-         .run = node_meta_apply},
-        {.names = {"node meta read"},
-         .usage = "[options]",
-         .summary = "Show the metadata of a node, and where it comes from",
-         .flags = {meta_of_node_flag, json_flag, template_flag},
-         .run = node_meta_read},
-        {.names = {"node config", "client-config"},
-         .usage = "[options] [address]...",
-         .summary = "List or replace the servers that a client knows",
-         .flags = {{"servers", false, "list the servers"},
-                   {"update-servers", false, "replace them by the addresses that follow"}},
-         .arguments = {0, 1000},
-         .run = node_config}};
+    return {{.names = {"node meta apply"},
+             .usage = "[options] <key=value>...",
+             .summary = "Change the metadata of a running node",
+             .help = "The keys that you set override the metadata in the client's configuration, "
+                     "and persist across agent restarts.",
+             .flags = {meta_of_node_flag, {"unset", true, "keys to remove, separated by commas"}},
+             .arguments = {0, 10'000},
+             .run = node_meta_apply},
+            {.names = {"node meta read"},
+             .usage = "[options]",
+             .summary = "Show a node's static and dynamic metadata",
+             .flags = {meta_of_node_flag, json_flag, template_flag},
+             .run = node_meta_read},
+            {.names = {"node config", "client-config"},
+             .usage = "[options] [address]...",
+             .summary = "List or replace a client's server addresses",
+             .flags = {{"servers", false, "list the servers"},
+                       {"update-servers", false,
+                        "replace the server list with the addresses given as arguments"}},
+             .arguments = {0, 1000},
+             .run = node_config}};
 }
 
 }  // namespace drover::agent::cli

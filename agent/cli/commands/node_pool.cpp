@@ -172,11 +172,12 @@ int node_pool_jobs(const Invocation& invocation) {
 }
 
 std::vector<FlagSpec> listing(std::vector<FlagSpec> flags = {}) {
-    flags.insert(flags.end(), {json_flag,
-                               template_flag,
-                               {"filter", true, "only what this expression is true of"},
-                               {"per-page", true, "how many at most"},
-                               {"page-token", true, "where the last page ended"}});
+    flags.insert(flags.end(),
+                 {json_flag,
+                  template_flag,
+                  {"filter", true, "list only the results that match this filter expression"},
+                  {"per-page", true, "maximum number of results per page"},
+                  {"page-token", true, "pagination token that the previous page printed"}});
     return flags;
 }
 
@@ -187,15 +188,15 @@ std::vector<Command> node_pool_commands() {
         {.names = {"node pool apply"},
          .usage = "[options] <path>",
          .summary = "Create or change a node pool",
-         .help = "The file describes the whole pool; `node pool init` writes an example. The path "
-                 "may be - for\nstandard input.",
+         .help = "The file must describe the whole node pool; `node pool init` writes an example. "
+                 "Use - as the path to read from standard input.",
          .flags = {json_file_flag},
          .arguments = {1, 1},
          .run = node_pool_apply},
         {.names = {"node pool delete"},
          .usage = "[options] <node-pool>",
          .summary = "Delete an unused node pool",
-         .help = "A pool with nodes, or with jobs that are not over, is not deleted.",
+         .help = "A node pool cannot be deleted while it has nodes or non-terminal jobs.",
          .arguments = {1, 1},
          .run = node_pool_delete},
         {.names = {"node pool info"},
@@ -209,8 +210,8 @@ std::vector<Command> node_pool_commands() {
          .summary = "Write an example node pool file",
          .help = "The file is pool.nomad.hcl unless another name is given. An existing file is "
                  "never overwritten.",
-         .flags = {{"out", true, "hcl (the default) or json"},
-                   {"quiet", false, "leave the comments out"}},
+         .flags = {{"out", true, "format of the file: hcl (default) or json"},
+                   {"quiet", false, "omit the comments"}},
          .arguments = {0, 1},
          .run = node_pool_init,
          .uses_api = false},

@@ -1,4 +1,4 @@
-// The HTTP API as it is, with the address, token and certificates that the other commands use.
+// `operator api` and `operator metrics`: raw HTTP requests with the CLI's address, token and TLS.
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,7 +40,7 @@ Result<std::string> piped_body() {
     return body;
 }
 
-// The argument is a path, or a URL with an address of its own.
+// Sets the request's address and target from the argument, which is a path or a full URL.
 void read_target(const Invocation& invocation, RawRequest& request) {
     std::string told = invocation.arguments()[0];
     request.address = invocation.api->address();
@@ -94,7 +94,7 @@ std::string for_shell(const std::string& word) {
     return out + "'";
 }
 
-// Secrets appear as the names of their variables.
+// Prints the request as a curl command. Secrets are replaced by their environment variables.
 int print_curl(const Invocation& invocation, const RawRequest& request) {
     const io::HttpClientOptions& options = invocation.api->options();
     const auto option = [](const std::string& words) { raw_output() << " \\\n  " << words; };
@@ -172,21 +172,22 @@ int operator_metrics(const Invocation& invocation) {
 std::vector<Command> operator_api_commands() {
     return {{.names = {"operator api"},
              .usage = "[options] <path>",
-             .summary = "Send one request to the HTTP API, and print the answer",
-             .help = "The path may have a query, or be a whole URL. What is piped into the "
-                     "command becomes the body.",
-             .exits = "0 the agent answered, with any status, 1 it did not",
-             .flags = {{"X", true, "the method (default: GET, or POST with a body)"},
-                       {"H", true, "a header, as \"Name: value\"; repeatable"},
-                       {"filter", true, "an expression that filters a list"},
-                       {"dryrun", false, "print the same request as a curl command instead"},
+             .summary = "Send one request to the HTTP API and print the response",
+             .help = "The path may include a query string, or be a full URL. Data piped to "
+                     "standard input becomes the request body.",
+             .exits = "0 the agent responded (with any HTTP status), 1 the request failed",
+             .flags = {{"X", true, "HTTP method (default: GET, or POST if there is a body)"},
+                       {"H", true, "request header, as \"Name: value\"; repeatable"},
+                       {"filter", true, "filter expression for a list endpoint"},
+                       {"dryrun", false,
+                        "print the equivalent curl command instead of sending the request"},
                        {"verbose", false, "print the status and the headers to standard error"}},
              .arguments = {1, 1},
              .run = operator_api},
             {.names = {"operator metrics"},
              .usage = "[options]",
              .summary = "Print the metrics of an agent",
-             .flags = {{"format", true, "json (default) or prometheus"},
+             .flags = {{"format", true, "output format: json (default) or prometheus"},
                        {"pretty", false, "indent the JSON"},
                        json_flag,
                        template_flag},

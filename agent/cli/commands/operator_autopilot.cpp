@@ -1,4 +1,4 @@
-// `operator autopilot`: how the leader looks after the servers, and how they fare.
+// `operator autopilot`: reads and changes the autopilot configuration, and shows server health.
 #include <iostream>
 
 #include "agent/cli/command.hpp"
@@ -20,17 +20,19 @@ struct AutopilotSetting {
     SettingKind kind;
     std::string_view help;
 };
-constexpr std::string_view only_false = "false; true belongs to Nomad Enterprise";
+constexpr std::string_view only_false =
+    "must be false; this Nomad Enterprise feature is not supported";
 constexpr AutopilotSetting autopilot_settings[]{
     {"cleanup-dead-servers", "CleanupDeadServers", SettingKind::truth,
-     "true or false: remove failed servers from the group"},
+     "whether to remove failed servers from the Raft configuration: true or false"},
     {"last-contact-threshold", "LastContactThreshold", SettingKind::duration,
-     "how long a healthy server may be out of touch with the leader"},
+     "maximum time without contact to the leader before a server counts as unhealthy"},
     {"max-trailing-logs", "MaxTrailingLogs", SettingKind::count,
-     "how many entries a healthy server may lag"},
-    {"min-quorum", "MinQuorum", SettingKind::count, "remove no server below this many"},
+     "maximum number of log entries that a healthy server may be behind the leader"},
+    {"min-quorum", "MinQuorum", SettingKind::count,
+     "minimum number of servers that autopilot keeps when it removes failed servers"},
     {"server-stabilization-time", "ServerStabilizationTime", SettingKind::duration,
-     "how long a new server must be healthy before it votes"},
+     "how long a new server must be healthy before it becomes a voter"},
     {"enable-redundancy-zones", "EnableRedundancyZones", SettingKind::truth, only_false},
     {"disable-upgrade-migration", "DisableUpgradeMigration", SettingKind::truth, only_false},
     {"enable-custom-upgrades", "EnableCustomUpgrades", SettingKind::truth, only_false}};
@@ -85,7 +87,7 @@ int autopilot_set_config(const Invocation& invocation) {
 }
 
 int autopilot_health(const Invocation& invocation) {
-    // The answer about an unhealthy cluster has status 429.
+    // The API returns status 429, with the usual body, if the cluster is unhealthy.
     const auto reply = invocation.api->get_despite(429, "/v1/operator/autopilot/health");
     if (!reply) return report_error("Error querying Autopilot health: " + reply.error().message);
     const JsonValue& health = reply->json;
@@ -119,13 +121,13 @@ std::vector<FlagSpec> autopilot_flags() {
 std::vector<Command> operator_autopilot_commands() {
     return {{.names = {"operator autopilot get-config"},
              .usage = "[options]",
-             .summary = "Show how the leader looks after the servers",
+             .summary = "Show the autopilot configuration",
              .flags = {json_flag, template_flag},
              .run = autopilot_get_config},
             {.names = {"operator autopilot set-config"},
              .usage = "[options]",
-             .summary = "Change how the leader looks after the servers",
-             .help = "Settings that no option names stay as they are.",
+             .summary = "Change the autopilot configuration",
+             .help = "Only the settings that you pass as options change.",
              .flags = autopilot_flags(),
              .run = autopilot_set_config},
             {.names = {"operator autopilot health"},

@@ -1,4 +1,4 @@
-// `operator debug`: what a cluster says over some minutes, as one archive to pass on.
+// `operator debug`: collects a cluster's state, logs and metrics over a period into one archive.
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -25,7 +25,7 @@ namespace {
 using namespace std::chrono_literals;
 using schema::JsonValue;
 
-std::atomic<bool> capture_has_ended{false};  // a signal handler sets it too
+std::atomic<bool> capture_has_ended{false};  // also set by the signal handler
 
 // An agent whose log and profiles are collected.
 struct Watched {
@@ -39,7 +39,7 @@ struct CapturePlan {
     std::vector<Watched> servers{}, nodes{};
 };
 
-// An agent chooses its name, which must not lead out of the bundle.
+// Sanitizes an agent's name for use as a directory name, so that it cannot escape the bundle.
 std::string folder_name(std::string name) {
     std::ranges::replace_if(name, [](char c) { return c == '/' || c < ' '; }, '_');
     return name.empty() || name.starts_with('.') ? "_" + name : name;
@@ -52,7 +52,7 @@ Result<void> choose_servers(const Invocation& invocation, CapturePlan& plan) {
          split_at_commas({invocation.flags.value_or("server-id", "all")})) {
         const std::size_t before = plan.servers.size();
         if (wanted == "leader") plan.servers.push_back({"server/leader", {{"server_id", wanted}}});
-        if (!members || wanted == "leader") continue;  // members.json will say why
+        if (!members || wanted == "leader") continue;  // members.json records the error
         for (const JsonValue& one : list(members->json, "Members")) {
             const std::string name = text(one, "Name");
             if (!region.empty() && text(at(one, "Tags"), "region") != region) continue;
@@ -67,7 +67,8 @@ Result<void> choose_servers(const Invocation& invocation, CapturePlan& plan) {
 }
 
 Result<void> choose_nodes(const Invocation& invocation, CapturePlan& plan) {
-    constexpr std::int64_t streams_max = 64;  // each has a connection, and an agent limits those
+    // Each log stream needs a connection, and an agent limits its connections.
+    constexpr std::int64_t streams_max = 64;
     const Flags& flags = invocation.flags;
     const auto most = flags.count("max-nodes", 10);
     if (!most) return tl::unexpected{most.error()};
@@ -213,7 +214,8 @@ private:
         }
     }
 
-    // Whole lines are passed on, so that no secret is cut in two.
+    // Saves a log stream. Only complete lines are added, so that redaction never sees half a
+    // secret.
     Result<void> save_log(ApiClient& api, const std::string& name, const std::string& path,
                           const Parameters& parameters) {
         constexpr std::size_t line_bytes_max = std::size_t{1} << 20;
@@ -239,7 +241,8 @@ private:
             note(name, done.error());
     }
 
-    // A read cannot be interrupted, so a stream that is silent for a moment is opened anew.
+    // Runs `read` until the capture ends. A read cannot be interrupted, so it has a short timeout
+    // and the stream is reopened after each timeout.
     void keep_open(const std::string& name, const std::function<Result<void>(ApiClient&)>& read) {
         auto api = ApiClient::create(flags_, 2s);
         if (!api) return note(name, api.error());
@@ -284,7 +287,7 @@ private:
     std::atomic<int> unanswered_{0};
 };
 
-// The name is Nomad's, because scripts and tools look for it.
+// The bundle is named like Nomad's, because scripts and tools look for that name.
 std::string bundle_name() {
     const std::time_t now = std::time(nullptr);
     std::tm utc{};
@@ -293,7 +296,7 @@ std::string bundle_name() {
     return {name, std::strftime(name, sizeof name, "nomad-debug-%Y-%m-%d-%H%M%SZ", &utc)};
 }
 
-// An interrupt ends the capture early; a second one ends the program.
+// The first SIGINT or SIGTERM ends the capture early. A second one terminates the process.
 int capture_into(DebugBundle& bundle, const Invocation& invocation, const CapturePlan& plan) {
     capture_has_ended = false;
     const auto end_early = [](int signal) {
@@ -315,7 +318,7 @@ int operator_debug(const Invocation& invocation) {
     if (!plan) return report_error("Error preparing the capture: " + plan.error().message);
     const std::string name = bundle_name();
     const std::string* const output = invocation.flags.value("output");
-    std::error_code ignored;  // making the folder tells
+    std::error_code ignored;  // mkdir() below reports any failure
     if (output != nullptr) std::filesystem::create_directories(*output, ignored);
     const std::string folder = output != nullptr ? *output + "/" + name : name + ".part";
     if (::mkdir(folder.c_str(), 0700) != 0)
@@ -349,23 +352,26 @@ int operator_debug(const Invocation& invocation) {
 
 std::vector<FlagSpec> debug_flags() {
     std::vector<FlagSpec> flags{
-        {"duration", true, "how long to collect (default 5m)"},
-        {"interval", true, "time between two copies of the cluster's state (default 30s)"},
-        {"log-level", true, "level of the logs (default TRACE)"},
+        {"duration", true, "duration of the capture (default 5m)"},
+        {"interval", true, "time between captures of the cluster's state (default 30s)"},
+        {"log-level", true, "log level to capture (default TRACE)"},
         {"log-include-location", false, ""},
         {"log-file-export", false, "include each agent's log_file"},
         {"log-lookback", true, ""},
         {"server-id", true,
-         "servers to watch, separated by commas: names, leader or all (default)"},
-        {"node-id", true, "nodes to watch, separated by commas: ids or all (default)"},
-        {"node-class", true, "watch only nodes of this class"},
-        {"max-nodes", true, "watch at most this many nodes (default 10, at most 64)"},
-        {"event-topic", true, "events to include: all, none (default), or topics as Job:web,Node"},
-        {"event-index", true, "include events from this index on"},
-        {"pprof-duration", true, "length of each CPU profile (default 1s); 0s: no profiles"},
-        {"pprof-interval", true, "time between two profiles (default 30s)"},
-        {"stale", false, "ask for state that a server has without a leader"},
-        {"output", true, "write a folder into this one, instead of an archive"},
+         "comma-separated names of the servers to capture, \"leader\", or \"all\" (default)"},
+        {"node-id", true, "comma-separated IDs of the nodes to capture, or \"all\" (default)"},
+        {"node-class", true, "capture only nodes of this class"},
+        {"max-nodes", true, "maximum number of nodes to capture (default 10, at most 64)"},
+        {"event-topic", true,
+         "events to capture: \"all\", \"none\" (default), or topics such as Job:web,Node"},
+        {"event-index", true, "capture events starting at this index"},
+        {"pprof-duration", true,
+         "duration of each CPU profile (default 1s); 0s disables profiling"},
+        {"pprof-interval", true, "time between profiles (default 30s)"},
+        {"stale", false, "allow stale reads, which work even if the cluster has no leader"},
+        {"output", true,
+         "write the capture to a subdirectory of this directory instead of an archive"},
         {"verbose", false, "print the requests that fail"}};
     for (const char* const idle :
          {"consul-http-addr", "consul-auth", "consul-token", "consul-token-file",
@@ -379,17 +385,19 @@ std::vector<FlagSpec> debug_flags() {
 }  // namespace
 
 std::vector<Command> operator_debug_commands() {
-    return {{.names = {"operator debug", "debug"},
-             .usage = "[options]",
-             .summary = "Collect state, logs and metrics of a cluster into an archive",
-             .help = "The archive is nomad-debug-<time>.tar.gz in this folder, with the layout of "
-                     "Nomad's. An interrupt ends the capture early and keeps what it has.\n\n"
-                     "Tokens, keys, passwords, environments, templates, payloads and the "
-                     "configuration of drivers are replaced by <redacted>. Names, addresses, "
-                     "metadata and log lines stay: read the archive before you publish it.",
-             .exits = "0 done, 1 error, 2 the archive could not be written",
-             .flags = debug_flags(),
-             .run = operator_debug}};
+    return {
+        {.names = {"operator debug", "debug"},
+         .usage = "[options]",
+         .summary = "Collect state, logs and metrics of a cluster into an archive",
+         .help =
+             "The command writes nomad-debug-<time>.tar.gz to the current directory, with the same "
+             "layout as Nomad's debug archive. Ctrl-C ends the capture early and keeps the data "
+             "collected so far.\n\nTokens, keys, passwords, environment variables, templates, "
+             "payloads and driver configuration are replaced by <redacted>. Names, addresses, "
+             "metadata and log lines are kept, so review the archive before you share it.",
+         .exits = "0 success, 1 error, 2 the archive could not be written",
+         .flags = debug_flags(),
+         .run = operator_debug}};
 }
 
 }  // namespace drover::agent::cli

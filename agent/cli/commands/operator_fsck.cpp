@@ -155,11 +155,10 @@ std::vector<Command> operator_fsck_commands() {
         {.names = {"operator fsck"},
          .usage = "[options] <data_dir>",
          .summary = "Check the files of a stopped agent",
-         .help =
-             "The command decodes every record of a server's log and snapshots and of a client's "
-             "state, and says\nwhat is wrong and how to repair it. It never writes. Stop the "
-             "agent first.",
-         .exits = "0 nothing is wrong, 1 something is, 2 the files cannot be read",
+         .help = "The command decodes every record in a server's Raft log and snapshots, and in a "
+                 "client's state. It reports each problem with a remedy, and never modifies a "
+                 "file. Stop the agent before you run the command.",
+         .exits = "0 no problems were found, 1 problems were found, 2 the files cannot be read",
          .flags = {json_flag},
          .arguments = {1, 1},
          .run = operator_fsck,
@@ -167,7 +166,7 @@ std::vector<Command> operator_fsck_commands() {
          .error_code = 2},
         {.names = {"operator client-state"},
          .usage = "<data_dir>",
-         .summary = "Print the allocations and tasks on a stopped client's disk as JSON",
+         .summary = "Print a stopped client's allocations and tasks as JSON",
          .arguments = {1, 1},
          .run = show_client_state,
          .uses_api = false},

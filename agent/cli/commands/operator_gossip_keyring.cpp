@@ -1,4 +1,4 @@
-// `operator gossip keyring ...`: the keys that encrypt what servers send to the serf port.
+// `operator gossip keyring`: manages the keys that encrypt traffic on the servers' Serf port.
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
@@ -61,37 +61,43 @@ std::vector<Command> operator_gossip_keyring_commands() {
     return {
         {.names = {"operator gossip keyring generate", "operator keygen", "keygen"},
          .summary = "Print a new gossip key",
-         .help = "The key is 32 random bytes in base64, for server.encrypt or for `operator gossip "
-                 "keyring install`.",
+         .help = "The key is 32 random bytes, encoded in base64. Use the key for server.encrypt or "
+                 "with `operator gossip keyring install`.",
          .run = gossip_generate,
          .uses_api = false},
         {.names = {"operator gossip keyring list"},
          .usage = "[options]",
          .summary = "List the gossip keys of all servers",
-         .help = "The agent that is asked must be a server. The token needs agent:write.",
-         .exits = "0 done, 1 error or a server did not answer",
-         .flags = {{"verbose", false, "show how many servers have each key and encrypt with it"},
-                   json_flag,
-                   template_flag},
+         .help = "The agent at -address must be a server. The ACL token needs the agent:write "
+                 "permission.",
+         .exits = "0 success, 1 an error occurred or a server did not respond",
+         .flags =
+             {{"verbose", false,
+               "show on how many servers each key is installed, and on how many it is primary"},
+              json_flag,
+              template_flag},
          .run = gossip_list},
         {.names = {"operator gossip keyring install"},
          .usage = "[options] <key>",
          .summary = "Add a gossip key on all servers",
-         .help = "The servers decrypt with it from now on. To replace a key, install the new one, "
-                 "use it, and remove the old one. Every server must answer. The key - is read from "
-                 "standard input.",
+         .help =
+             "The servers can decrypt messages with an installed key. To rotate the gossip key, "
+             "run `install` and then `use` with the new key, and `remove` with the old key. Every "
+             "server must be reachable. Pass - as the key to read it from standard input.",
          .arguments = {1, 1},
          .run = gossip_install},
         {.names = {"operator gossip keyring use"},
          .usage = "[options] <key>",
-         .summary = "Make all servers encrypt with a gossip key",
-         .help = "Every server must have the key already. The key - is read from standard input.",
+         .summary = "Make a gossip key the primary key on all servers",
+         .help = "The servers encrypt messages with the primary key. The key must already be "
+                 "installed on every server. Pass - as the key to read it from standard input.",
          .arguments = {1, 1},
          .run = gossip_use},
         {.names = {"operator gossip keyring remove"},
          .usage = "[options] <key>",
          .summary = "Remove a gossip key from all servers",
-         .help = "No server may encrypt with it any more. The key - is read from standard input.",
+         .help = "You cannot remove a key that is the primary key of any server. Pass - as the key "
+                 "to read it from standard input.",
          .arguments = {1, 1},
          .run = gossip_remove},
     };

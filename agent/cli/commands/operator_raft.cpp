@@ -84,31 +84,35 @@ std::vector<Command> operator_raft_commands() {
     return {
         {.names = {"operator raft list-peers"},
          .usage = "[options]",
-         .summary = "List the servers that take part in consensus",
-         .flags = {{"stale", false, "ask any server, even without a leader"}, json_flag},
+         .summary = "List the servers in the Raft configuration",
+         .flags = {{"stale", false,
+                    "allow any server to respond, even if the cluster has no leader"},
+                   json_flag},
          .run = raft_list_peers},
         {.names = {"operator raft remove-peer"},
          .usage = "[options]",
-         .summary = "Remove a server from consensus, dead or alive",
-         .help = "Name the peer as `operator raft list-peers` does: by its id, or, if it speaks "
-                 "Raft protocol 2, by\nits address. A server that still runs logs that it was "
-                 "removed; stop it. It can join again as a new\nserver, with an empty data "
-                 "directory.",
-         .flags = {{"peer-id", true, "id of the server to remove"},
-                   {"peer-address", true, "its address, for servers of Raft protocol 2"}},
+         .summary = "Remove a server from the Raft configuration",
+         .help = "Identify the server by the ID that `operator raft list-peers` shows, or by its "
+                 "address if it uses Raft protocol 2. You can remove a failed server or a running "
+                 "server. A running server logs that it was removed, and you must then stop it. A "
+                 "removed server can rejoin as a new server with an empty data directory.",
+         .flags = {{"peer-id", true, "ID of the server to remove"},
+                   {"peer-address", true,
+                    "address of the server to remove, if it uses Raft protocol 2"}},
          .run = raft_remove_peer},
         {.names = {"operator raft state"},
          .usage = "[options]",
-         .summary = "Show a server's log position and the digest of its state",
+         .summary = "Show a server's Raft log position and the digest of its state",
          .help = "Two servers that applied the same entries show the same digest at the same "
                  "applied index.",
          .flags = {json_flag},
          .run = raft_state},
         {.names = {"operator raft transfer-leadership"},
          .usage = "[options]",
-         .summary = "Make another server the leader",
-         .help = "Name the peer as `operator raft list-peers` does.",
-         .flags = {{"peer-id", true, "id of the new leader"},
+         .summary = "Transfer Raft leadership to another server",
+         .help = "Identify the new leader by the ID or the address that `operator raft list-peers` "
+                 "shows.",
+         .flags = {{"peer-id", true, "ID of the new leader"},
                    {"peer-address", true, "address of the new leader"},
                    json_flag},
          .run = raft_transfer_leadership},

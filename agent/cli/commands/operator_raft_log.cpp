@@ -92,7 +92,7 @@ std::vector<Command> operator_raft_log_commands() {
     return {
         {.names = {"operator raft info"},
          .usage = "[options] <data_dir>",
-         .summary = "Show the first and the last entry of a stopped server's log",
+         .summary = "Show the first and last entry of a stopped server's Raft log",
          .exits = log_exits,
          .flags = {json_flag},
          .arguments = {1, 1},
@@ -101,9 +101,9 @@ std::vector<Command> operator_raft_log_commands() {
          .error_code = 2},
         {.names = {"operator raft logs"},
          .usage = "[options] <data_dir>",
-         .summary = "Print the log of a stopped server",
-         .help = "Each entry is a line with its index, term, type and contents as JSON. A damaged "
-                 "entry is reported\nin its place.",
+         .summary = "Print the Raft log of a stopped server",
+         .help = "The command prints one line per log entry, with the entry's index, term, type "
+                 "and JSON content. For a damaged entry, it prints an error instead.",
          .exits = log_exits,
          .flags = {{"json", false, "print each entry as a JSON object"},
                    {"pretty", false, "indent the JSON objects"}},

@@ -54,14 +54,14 @@ std::vector<Command> operator_raft_recover_commands() {
     return {
         {.names = {"operator raft recover"},
          .usage = "[options] <data_dir>",
-         .summary = "Give a stopped server's group the members in peers.json",
-         .help = "This is for a group that has lost its majority for good. Write the servers that "
-                 "remain to\n<data_dir>/server/raft/peers.json, the same on each of them:\n\n"
-                 "  [{\"id\": \"<node-id>\", \"address\": \"<ip:rpc port>\", \"non_voter\": "
-                 "false}]\n\n"
-                 "Everything in the server's log counts as committed from then on, so choose the "
-                 "servers with the\nhighest last index. A server that starts does the same by "
-                 "itself. server/raft is copied to\nserver/raft.backup-<n> first.",
+         .summary = "Recover from a loss of quorum by applying peers.json to a stopped server",
+         .help = "Use this command when the cluster has permanently lost its quorum. List the "
+                 "surviving servers in <data_dir>/server/raft/peers.json, with the same content on "
+                 "each of those servers:\n\n  [{\"id\": \"<node-id>\", \"address\": \"<ip:rpc "
+                 "port>\", \"non_voter\": false}]\n\nRecovery treats every entry in the server's "
+                 "Raft log as committed, so choose the servers with the highest last index. A "
+                 "server also applies peers.json by itself when it starts. Before recovery changes "
+                 "anything, it copies server/raft to server/raft.backup-<n>.",
          .flags = {{"dry-run", false, "show what would happen, and change nothing"}},
          .arguments = {1, 1},
          .run = raft_recover,

@@ -1,4 +1,4 @@
-// `operator root keyring`: the keys that encrypt variables and sign identities.
+// `operator root keyring`: manages the keys that encrypt variables and sign identities.
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
@@ -56,7 +56,7 @@ int root_keyring_rotate(const Invocation& invocation) {
 
 int root_keyring_remove(const Invocation& invocation) {
     std::string id = invocation.arguments()[0];
-    // Whoever may remove keys but not list them gives the whole id.
+    // A full ID needs no lookup, so a token that may remove keys but not list them still works.
     if (constexpr std::size_t whole_id = 36; id.size() < whole_id) {
         const auto listed = invocation.api->get(root_keys_path);
         if (!listed) return report_error("Error listing root keys: " + listed.error().message);
@@ -90,21 +90,24 @@ std::vector<Command> operator_root_keyring_commands() {
          .run = root_keyring_list},
         {.names = {"operator root keyring rotate"},
          .usage = "[options]",
-         .summary = "Make a new root key",
-         .help = "One of -now and -prepublish is required. Older keys go on decrypting and "
-                 "verifying.",
-         .flags = {{"now", false, "use the new key at once"},
-                   {"prepublish", true, "publish the new key now, and use it after this time"},
-                   {"full", false, "with -now: encrypt all variables anew, in the background"},
+         .summary = "Rotate the root key",
+         .help = "You must pass either -now or -prepublish. Older root keys are still used to "
+                 "decrypt variables and to verify identities.",
+         .flags = {{"now", false, "activate the new key immediately"},
+                   {"prepublish", true,
+                    "publish the new key now, and activate it after this duration"},
+                   {"full", false, "with -now: re-encrypt all variables in the background"},
                    {"algorithm", true, "aes256-gcm (signs with RS256) or aes256-gcm-eddsa"},
                    verbose_flag},
          .run = root_keyring_rotate},
         {.names = {"operator root keyring remove"},
          .usage = "[options] <key>",
          .summary = "Remove a root key that is not active",
-         .help = "Identities that it has signed are refused from then on.",
+         .help =
+             "After a root key is removed, the identities that were signed with it are rejected.",
          .flags = {{"force", false,
-                    "also if variables or running tasks need it; the variables are lost"}},
+                    "remove the key even if variables or running tasks still need it; those "
+                    "variables are lost"}},
          .arguments = {1, 1},
          .run = root_keyring_remove},
     };

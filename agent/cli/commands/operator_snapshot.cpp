@@ -181,44 +181,47 @@ std::vector<Command> operator_snapshot_commands() {
         {.names = {"operator snapshot save"},
          .usage = "[options] [file]",
          .summary = "Save the state of the cluster to a file",
-         .help = "The file is drover-<time>.snapshot in this directory unless a name is given. It "
-                 "is verified before it\ngets its name; `operator snapshot inspect` shows its "
-                 "contents.",
-         .flags = {{"stale", false, "save what the asked server has, even without a leader"},
-                   {"redact", false, "leave the secrets out, as `operator snapshot redact` does"},
+         .help = "The default file is drover-<time>.snapshot in the current directory. The "
+                 "snapshot is written to a temporary file, verified, and then renamed. Use "
+                 "`operator snapshot inspect` to see the contents of a snapshot.",
+         .flags = {{"stale", false,
+                    "save the state of the responding server, even if the cluster has no leader"},
+                   {"redact", false, "omit the secrets, as `operator snapshot redact` does"},
                    json_flag},
          .arguments = {0, 1},
          .run = snapshot_save},
         {.names = {"operator snapshot restore"},
          .usage = "[options] <file>",
          .summary = "Restore the state of the cluster from a file",
-         .help = "Jobs, nodes, allocations, evaluations and deployments become those of the file; "
-                 "the servers stay.\nNodes stop allocations that the file does not have. Save the "
-                 "present state first: a restore cannot\nbe undone.",
+         .help = "The snapshot replaces the cluster's jobs, nodes, allocations, evaluations and "
+                 "deployments. The set of servers does not change. Nodes stop any allocations that "
+                 "are not in the snapshot. A restore cannot be undone, so save a snapshot of the "
+                 "current state first.",
          .flags = {json_flag},
          .arguments = {1, 1},
          .run = snapshot_restore},
         {.names = {"operator snapshot inspect"},
          .usage = "[options] <file>",
-         .summary = "Show index, configuration and sizes of a snapshot file",
-         .help = "All checksums are verified first. A server keeps its snapshots in "
-                 "<data_dir>/server/raft/snapshots.",
+         .summary = "Show the index, Raft configuration and sizes of a snapshot file",
+         .help = "The command first verifies all checksums in the file. A server keeps its own "
+                 "snapshots in <data_dir>/server/raft/snapshots.",
          .flags = {json_flag},
          .arguments = {1, 1},
          .run = snapshot_inspect,
          .uses_api = false},
         {.names = {"operator snapshot state"},
          .usage = "<file>",
-         .summary = "Print the rows of a snapshot file as JSON",
+         .summary = "Print the state in a snapshot file as JSON",
          .arguments = {1, 1},
          .run = snapshot_state,
          .uses_api = false},
         {.names = {"operator snapshot redact"},
          .usage = "<file>",
          .summary = "Remove the root keys and other secrets from a snapshot file",
-         .help = "The file is overwritten. It can then be inspected, but not restored, and its "
-                 "variables cannot be decrypted: redact a copy. The secrets of ACL tokens, nodes "
-                 "and auth methods are removed too. Jobs stay as they were written.",
+         .help = "The command overwrites the file, so run it on a copy. A redacted snapshot can be "
+                 "inspected but not restored, and its variables cannot be decrypted. The secrets "
+                 "of ACL tokens, nodes and auth methods are also removed. Job definitions are not "
+                 "redacted.",
          .arguments = {1, 1},
          .run = snapshot_redact,
          .uses_api = false},

@@ -73,19 +73,21 @@ std::vector<Command> operator_upgrade_commands() {
     return {
         {.names = {"operator upgrade status"},
          .usage = "[options]",
-         .summary = "Show whether an upgrade can be finalized, and what that brings",
-         .help = "Until an upgrade is finalized, every server can go back to the release before it "
-                 "without losing data.",
+         .summary = "Show whether an upgrade can be finalized, and which features it enables",
+         .help = "Until you finalize an upgrade, you can roll any server back to the previous "
+                 "release without losing data.",
          .flags = {json_flag},
          .run = upgrade_status},
         {.names = {"operator upgrade finalize"},
          .usage = "[options]",
-         .summary = "Finalize an upgrade: the cluster uses what the new release brings",
-         .help = "This raises the cluster's feature level for good: a release without that level "
-                 "can no longer join.\nIt is refused while a server does not support the level. "
-                 "`operator upgrade status` shows the gain.",
+         .summary = "Finalize an upgrade to enable the new release's features",
+         .help = "Finalizing permanently raises the cluster's feature level. Afterwards, a release "
+                 "that does not support the new level cannot join the cluster. The command fails "
+                 "if any server does not support the new level. `operator upgrade status` lists "
+                 "the features that the new level enables.",
          .flags = {{"level", true,
-                    "level to raise to (default: the highest that a server supports)"},
+                    "feature level to raise the cluster to (default: the highest level that any "
+                    "server supports)"},
                    json_flag},
          .run = upgrade_finalize},
     };

@@ -1,4 +1,4 @@
-// The servers and their consensus.
+// `server members`, `server join` and `server force-leave`.
 #include <algorithm>
 #include <iostream>
 
@@ -17,7 +17,7 @@ int server_members(const Invocation& invocation) {
     if (const auto code = print_as_asked(invocation, at(reply->json, "Members"))) return *code;
     const auto& members = list(reply->json, "Members");
     if (members.empty()) return report_error("Agent doesn't know about server members");
-    // The leader is named by its RPC address.
+    // The API identifies the leader by its RPC address.
     const auto leader = invocation.api->get("/v1/status/leader");
     const std::string leading =
         leader && leader->json.text() != nullptr ? *leader->json.text() : std::string{};
@@ -67,7 +67,7 @@ int server_force_leave(const Invocation& invocation) {
         invocation.api->put("/v1/agent/force-leave", JsonValue::Object{}, parameters);
     if (!reply)
         return report_error("Error force-leaving server " + node + ": " + reply.error().message);
-    // The status is 200 for an unknown name too, as Nomad's clients expect.
+    // The API returns status 200 for an unknown server too, because Nomad's clients expect that.
     const std::string warning = text(reply->json, "Warning");
     return warning.empty() ? 0
                            : report_error("Error force-leaving server " + node + ": " + warning);
@@ -104,21 +104,23 @@ std::vector<Command> server_commands() {
          .run = server_members},
         {.names = {"server join", "server-join"},
          .usage = "<address> [<address>...]",
-         .summary = "Make a server join others",
+         .summary = "Join a server to other servers",
          .help =
-             "Each address is where another server listens for servers; its port is 4648 unless "
-             "given. One\nthat answers is enough: it names the rest. The server at -address "
-             "joins them, until it restarts;\nretry_join in its configuration is permanent.",
+             "The server at -address joins the given servers. Each address is the Serf address of "
+             "a server, and the default port is 4648. One reachable server is enough, because that "
+             "server reports the other members. The joining server forgets these addresses when it "
+             "restarts; set retry_join in its configuration to make them permanent.",
          .arguments = {1, 64},
          .run = server_join},
         {.names = {"server force-leave", "server-force-leave"},
          .usage = "[options] <server>",
          .summary = "Remove a failed server from the cluster now",
-         .help = "The server no longer counts for a majority, and joins again when it starts. A "
-                 "server that still runs\njoins again at once: stop it first. Name it as `server "
-                 "members` does.",
+         .help = "The removed server no longer counts towards the quorum, and rejoins when it "
+                 "starts again. Stop the server first, because a running server rejoins "
+                 "immediately. Give the name that `server members` shows.",
          .flags = {{"prune", false,
-                    "remove it for good: it can only join again with an empty data directory"}},
+                    "remove the server permanently; it can then rejoin only with an empty data "
+                    "directory"}},
          .arguments = {1, 1},
          .run = server_force_leave},
     };

@@ -1,4 +1,4 @@
-// `service`: the catalogue of the services with provider "nomad".
+// `service`: reads and edits the catalog of services with provider "nomad".
 #include <algorithm>
 #include <iostream>
 
@@ -47,7 +47,8 @@ struct NamedService {
     std::string name, space;
 };
 
-// The service of this name, or the only one whose name begins so. Reports what is wrong.
+// Finds the service by its name or by a unique prefix. Prints an error and returns nullopt if the
+// request fails or the prefix is ambiguous.
 std::optional<NamedService> find_service(const Invocation& invocation, const std::string& prefix) {
     const auto reply = invocation.api->get("/v1/services", {{"prefix", prefix}});
     if (!reply) {
@@ -129,17 +130,18 @@ std::vector<Command> service_commands() {
         {.names = {"service list"},
          .usage = "[options]",
          .summary = "List services with their tags",
-         .flags = {{"name", true, "list only services whose name begins so"},
+         .flags = {{"name", true, "list only services whose name starts with this prefix"},
                    json_flag,
                    template_flag},
          .run = service_list},
         {.names = {"service info"},
          .usage = "[options] <service>",
          .summary = "List the instances of a service",
-         .help = "Instances whose checks fail are listed too; `alloc checks` shows the results.",
-         .flags = {{"filter", true, "list only instances for which this expression is true"},
-                   {"per-page", true, "list at most this many"},
-                   {"page-token", true, "begin where an earlier page has ended"},
+         .help = "The list includes instances with failing health checks. Use `alloc checks` to "
+                 "see the check results.",
+         .flags = {{"filter", true, "list only the results that match this filter expression"},
+                   {"per-page", true, "maximum number of results per page"},
+                   {"page-token", true, "pagination token that the previous page printed"},
                    json_flag,
                    template_flag,
                    verbose_flag},
@@ -147,9 +149,10 @@ std::vector<Command> service_commands() {
          .run = service_info},
         {.names = {"service delete"},
          .usage = "[options] <service> <id>",
-         .summary = "Remove an instance from the catalogue",
-         .help = "`service info -verbose` shows the ids. The task goes on running, and its node "
-                 "registers it again\nwhen a service or a check of the allocation changes.",
+         .summary = "Remove a service instance from the catalog",
+         .help =
+             "`service info -verbose` shows the instance IDs. The task keeps running, and its node "
+             "registers the instance again when a service or a check of the allocation changes.",
          .arguments = {2, 2},
          .run = service_delete},
     };

@@ -1,4 +1,4 @@
-// `status ID`: whatever has that id.
+// `status`: shows the status of any object by its ID.
 #include <algorithm>
 #include <iostream>
 #include <map>
@@ -12,7 +12,8 @@ namespace {
 
 using schema::JsonValue;
 
-// `status ID`: whatever has that id, or begins so; `status`: the jobs.
+// Shows the object whose ID equals or starts with the argument. Without an argument, lists the
+// jobs.
 int any_status(const Invocation& invocation) {
     if (invocation.arguments().empty()) return run_named("job status", invocation);
     const std::string& told = invocation.arguments()[0];
@@ -62,7 +63,7 @@ std::vector<Command> status_commands() {
     return {
         {.names = {"status"},
          .usage = "[options] [id]",
-         .summary = "List jobs, or show the object with this id",
+         .summary = "List jobs, or show any object by its ID",
          .flags = job_status_flags(),
          .arguments = {0, 1},
          .run = any_status},

@@ -1,4 +1,4 @@
-// What operators do for the whole system.
+// `system gc` and `system reconcile summaries`: cluster-wide maintenance.
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 
@@ -25,13 +25,13 @@ int system_reconcile_summaries(const Invocation& invocation) {
 std::vector<Command> system_commands() {
     return {
         {.names = {"system gc"},
-         .summary = "Remove everything that is over, whatever its age",
-         .help = "This covers dead jobs, evaluations, allocations, "
-                 "deployments and nodes that are\ndown. In a large cluster the removal goes on "
-                 "after the command has returned.",
+         .summary = "Run garbage collection now, ignoring the age thresholds",
+         .help = "The command removes dead jobs, terminal evaluations, allocations and "
+                 "deployments, and nodes that are down. In a large cluster, garbage collection "
+                 "continues after the command returns.",
          .run = system_gc},
         {.names = {"system reconcile summaries"},
-         .summary = "Count the summaries of all jobs again",
+         .summary = "Recompute the summaries of all jobs",
          .run = system_reconcile_summaries},
     };
 }

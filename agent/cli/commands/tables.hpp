@@ -1,5 +1,4 @@
-// The commands by noun: each file has what its commands do and how they are called. Beside them the
-// flags that many commands take.
+// Declares the command table of each file in this directory, and the flags that commands share.
 #pragma once
 
 #include <vector>
@@ -56,36 +55,40 @@ namespace drover::agent::cli {
 [[nodiscard]] std::vector<Command> node_identity_commands();
 [[nodiscard]] std::vector<Command> tls_commands();
 
-inline constexpr FlagSpec json_flag{"json", false, "print the API's JSON"};
-inline constexpr FlagSpec template_flag{"t", true, "print that JSON through a Go template"};
-inline constexpr FlagSpec verbose_flag{"verbose", false, "print whole ids and more details"};
+inline constexpr FlagSpec json_flag{"json", false, "print the result as JSON"};
+inline constexpr FlagSpec template_flag{"t", true, "format the result with this Go template"};
+inline constexpr FlagSpec verbose_flag{"verbose", false, "print full IDs and more details"};
 inline constexpr FlagSpec detach_flag{"detach", false,
-                                      "print the evaluation's id and return without waiting"};
+                                      "print the evaluation ID and return without waiting"};
 inline constexpr FlagSpec ui_flag{"ui", false, ""};
-inline constexpr FlagSpec yes_flag{"yes", false, "do not ask"};
-inline constexpr FlagSpec json_file_flag{"json", false, "the file is JSON, as the API takes it"};
-inline constexpr FlagSpec no_shutdown_delay_flag{"no-shutdown-delay", false,
-                                                 "stop the tasks without their shutdown_delay"};
-inline constexpr FlagSpec this_node_flag{"self", false, "the node of the agent that is asked"};
+inline constexpr FlagSpec yes_flag{"yes", false, "do not ask for confirmation"};
+inline constexpr FlagSpec json_file_flag{"json", false,
+                                         "parse the file as JSON in the API's format"};
+inline constexpr FlagSpec no_shutdown_delay_flag{
+    "no-shutdown-delay", false, "stop the tasks without waiting for their shutdown_delay"};
+inline constexpr FlagSpec this_node_flag{"self", false, "use the node of the agent at -address"};
 inline constexpr FlagSpec earlier_jobs_flag{"all", false,
-                                            "include those of earlier jobs of the same name"};
+                                            "include results from earlier jobs with the same name"};
 inline constexpr FlagSpec for_job_flag{
-    "job", false, "take the first argument for a job, and one of its allocations"};
-inline constexpr FlagSpec of_group_flag{"group", true, "with -job: one of this group"};
+    "job", false, "treat the first argument as a job ID, and use one of the job's allocations"};
+inline constexpr FlagSpec of_group_flag{"group", true,
+                                        "with -job: use an allocation of this group"};
 inline constexpr FlagSpec group_flag{"group", true, "promote only this group; repeatable"};
 
-// Exit codes of commands that follow what they began.
-inline constexpr std::string_view placement_exits = "0 done, 1 error, 2 placed only in part";
+// Help texts for the exit codes of commands that monitor an evaluation or a deployment.
+inline constexpr std::string_view placement_exits =
+    "0 success, 1 error, 2 some allocations could not be placed";
 inline constexpr std::string_view rollout_exits =
-    "0 done, 1 error, 2 placed only in part or the deployment failed";
+    "0 success, 1 error, 2 some allocations could not be placed or the deployment failed";
 
-// Of `job status`, and of `status`, which may come to the same.
+// Returns the flags of `job status`. `status` takes them too, because it may run `job status`.
 [[nodiscard]] std::vector<FlagSpec> job_status_flags();
 
-// ---- promotions, of a deployment or of a job's newest one
+// ---- shared by `deployment promote` and `job promote`
 
 inline constexpr std::string_view promotion_help =
-    "The canaries must be healthy. The rest of the group is replaced after that.";
+    "The canaries must be healthy. After the promotion, the deployment replaces the group's "
+    "remaining allocations.";
 [[nodiscard]] bool waits_for_promotion(const schema::JsonValue& group);
 int promote_deployment(const Invocation& invocation, const std::string& id);
 

@@ -1,4 +1,4 @@
-// `tls ...`: a CA and the certificates of a cluster, as files in the current folder.
+// `tls`: creates a CA and a cluster's certificates as files in the current directory.
 #include <algorithm>
 #include <cctype>
 #include <charconv>
@@ -38,7 +38,7 @@ Result<std::chrono::days> validity(const Flags& flags, const std::string& absent
                                             std::to_string(days_max));
 }
 
-// It becomes part of a DNS name and of a file's name.
+// Returns a flag's value after checking that it is safe in a DNS name and in a file name.
 Result<std::string> name_part(const Flags& flags, const std::string& flag, const char* absent) {
     const std::string told = flag_or(flags, flag, absent);
     const auto fits = [](unsigned char one) {
@@ -67,7 +67,7 @@ Result<io::Certificate> first_in(const std::string& file, const std::string& pem
     return all->front();
 }
 
-// Writes STEM.pem and STEM-key.pem. It never replaces a file: a lost key cannot be made again.
+// Writes STEM.pem and STEM-key.pem. Never overwrites a file, because a lost key is unrecoverable.
 Result<void> write_pair(const std::string& stem, const io::KeyPair& pair) {
     std::error_code error;
     const fs::path certificate = fs::absolute(stem + ".pem", error);
@@ -91,7 +91,8 @@ Result<io::Subject> authority_subject(const Flags& flags) {
     const auto seed = io::entropy_seed();
     if (!seed) return tl::unexpected{seed.error()};
     io::Subject subject;
-    // Two CAs stand side by side while one replaces the other, so each gets a name of its own.
+    // Each CA gets a unique name, because the old and the new CA are both trusted during a
+    // rotation.
     subject.common_name = "Drover Agent CA " + std::to_string(*seed);
     for (const auto& [flag, target] :
          {std::pair{"common-name", &subject.common_name}, std::pair{"country", &subject.country},
@@ -136,7 +137,7 @@ Result<void> create_authority(const Flags& flags) {
     return {};
 }
 
-// Refuses a CA whose signature no agent would accept on this certificate.
+// Fails if agents would reject the requested certificate when this CA signs it.
 Result<void> check_authority(const std::string& file, const std::string& pem,
                              const io::CertificateWish& wish) {
     const auto authority = first_in(file, pem);
@@ -194,7 +195,7 @@ Result<void> create_certificate(const Flags& flags) {
                              .addresses = flags.values("additional-ipaddress"),
                              .valid = *valid,
                              .for_listening = role != "cli"};
-    // Agents look for the name in the domain nomad, whatever -domain says.
+    // Agents always verify the name in the domain "nomad", regardless of -domain.
     for (const auto& name : Names{wish.common_name, role + "." + *region + ".nomad", "localhost"})
         add_once(wish.dns_names, name);
     if (wish.for_listening) add_once(wish.addresses, "127.0.0.1");
@@ -259,15 +260,19 @@ std::vector<Command> tls_commands() {
     return {
         {.names = {"tls ca create"},
          .usage = "[options]",
-         .summary = "Make a certificate authority",
-         .help = "It writes DOMAIN-agent-ca.pem and DOMAIN-agent-ca-key.pem to the current folder. "
-                 "Every agent gets the certificate. No agent needs the key.",
-         .flags = {{"days", true, "days for which it is valid (default 1825)"},
+         .summary = "Create a certificate authority (CA)",
+         .help = "The command writes DOMAIN-agent-ca.pem and DOMAIN-agent-ca-key.pem to the "
+                 "current directory. Copy the CA certificate to every agent. No agent needs the "
+                 "CA's private key.",
+         .flags = {{"days", true, "validity of the CA in days (default 1825)"},
                    {"domain", true, "domain of the cluster (default nomad)"},
-                   {"name-constraint", false, "sign only names in -domain, nomad and localhost"},
-                   {"additional-domain", true, "one more domain for -name-constraint; repeatable"},
-                   {"common-name", true, "name of the CA (default: Drover Agent CA and a number)"},
-                   {"country", true, "country of the CA, in two letters"},
+                   {"name-constraint", false,
+                    "restrict the CA to names under -domain, nomad and localhost"},
+                   {"additional-domain", true,
+                    "additional domain that -name-constraint allows; repeatable"},
+                   {"common-name", true,
+                    "common name of the CA (default: \"Drover Agent CA\" and a random number)"},
+                   {"country", true, "two-letter country code of the CA"},
                    {"province", true, "province of the CA"},
                    {"locality", true, "locality of the CA"},
                    {"street-address", true, "street address of the CA"},
@@ -284,20 +289,22 @@ std::vector<Command> tls_commands() {
          .uses_api = false},
         {.names = {"tls cert create"},
          .usage = "[options]",
-         .summary = "Make a certificate for servers, nodes or the command line",
-         .help = "It writes REGION-ROLE-DOMAIN.pem and REGION-ROLE-DOMAIN-key.pem to the current "
-                 "folder. The certificate names ROLE.REGION.DOMAIN and localhost, and an agent's "
-                 "names 127.0.0.1 too.",
-         .flags = {{"server", false, "make it for servers"},
-                   {"client", false, "make it for nodes"},
-                   {"cli", false, "make it for the command line"},
+         .summary = "Create a certificate for servers, clients or the CLI",
+         .help = "The command writes REGION-ROLE-DOMAIN.pem and REGION-ROLE-DOMAIN-key.pem to the "
+                 "current directory. The certificate is valid for ROLE.REGION.DOMAIN and "
+                 "localhost. Server and client certificates are also valid for 127.0.0.1.",
+         .flags = {{"server", false, "create a server certificate"},
+                   {"client", false, "create a client certificate"},
+                   {"cli", false, "create a CLI certificate"},
                    {"region", true, "region of the agents (default global)"},
                    {"domain", true, "domain of the cluster (default nomad)"},
-                   {"days", true, "days for which it is valid (default 365)"},
+                   {"days", true, "validity of the certificate in days (default 365)"},
                    {"ca", true, "certificate of the CA (default DOMAIN-agent-ca.pem)"},
                    {"key", true, "key of the CA (default DOMAIN-agent-ca-key.pem)"},
-                   {"additional-dnsname", true, "one more DNS name; repeatable"},
-                   {"additional-ipaddress", true, "one more IP address; repeatable"}},
+                   {"additional-dnsname", true,
+                    "additional DNS name for the certificate; repeatable"},
+                   {"additional-ipaddress", true,
+                    "additional IP address for the certificate; repeatable"}},
          .run = certificates::cert_create,
          .uses_api = false},
         {.names = {"tls cert info"},

@@ -1,4 +1,4 @@
-// `var`: variables are read, written, listed and removed.
+// `var`: reads, writes, lists and deletes variables.
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -47,7 +47,7 @@ std::string flag_text(const Flags& flags, std::string_view name) {
     return told == nullptr ? std::string{} : *told;
 }
 
-// The body of a conflict holds the stored items, which must not reach a terminal's error output.
+// Prints an error. The body of a 409 response is never printed, because it holds the stored items.
 int report_variable_error(const std::string& doing, const Error& error,
                           const std::string& check_index) {
     const auto body = body_with_status(error, 409);
@@ -84,7 +84,8 @@ int var_get(const Invocation& invocation) {
     return 0;
 }
 
-// A value keeps every byte of its file. Only a byte-order mark says that the file is encoded.
+// Reads an item's value from a file, byte for byte. A byte-order mark is removed, and UTF-16 with
+// such a mark is converted to UTF-8.
 Result<std::string> read_item_value(const std::string& path) {
     auto bytes = read_text(path);
     if (!bytes) return bytes;
@@ -96,7 +97,7 @@ Result<std::string> read_item_value(const std::string& path) {
     return std::string{hcl::without_byte_order_mark(*bytes)};
 }
 
-// An argument is not repeated in an error: it may be a secret whose key was forgotten.
+// Errors never quote an argument, because the argument may be a secret without its key.
 Result<void> add_variable_items(std::span<const std::string> arguments, JsonValue& items) {
     for (const std::string& argument : arguments) {
         const std::size_t equals = argument.find('=');
@@ -134,7 +135,7 @@ Result<JsonValue> variable_to_put(const Invocation& invocation) {
     }
     if (auto added = add_variable_items(rest, *variable->find("Items")); !added)
         return tl::unexpected{added.error()};
-    // The index in a file is that of the variable that the file names.
+    // The file's modify index is valid only for the path in the file, so drop it for another path.
     if (!path.empty() && path != text(*variable, "Path")) {
         variable->set("Path", path);
         variable->remove("ModifyIndex");
@@ -241,7 +242,7 @@ int var_init(const Invocation& invocation) {
     const std::string example = format == "json"
                                     ? variable_json_example
                                     : std::string{variable_hcl_notes} + variable_hcl_example;
-    // It is going to hold secrets.
+    // Only the owner may read the file, because the user will put secrets into it.
     const int file = ::open(name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0 && errno == EEXIST)
         return report_error("'" + name + "' already exists; remove it or give another name");
@@ -254,9 +255,10 @@ int var_init(const Invocation& invocation) {
     return 0;
 }
 
-constexpr FlagSpec variable_template_flag{"template", true, "the Go template of -out=go-template"};
-constexpr FlagSpec variable_index_flag{"check-index", true,
-                                       "only if the variable has this modify index; 0: it is new"};
+constexpr FlagSpec variable_template_flag{"template", true, "Go template for -out=go-template"};
+constexpr FlagSpec variable_index_flag{
+    "check-index", true,
+    "proceed only if the variable has this modify index; 0 means that the variable must not exist"};
 
 }  // namespace
 
@@ -265,23 +267,31 @@ std::vector<Command> var_commands() {
         {.names = {"var put"},
          .usage = "[options] [<path>] [@<file> | -] [<key>=<value>]...",
          .summary = "Create or replace a variable",
-         .help = "The items replace all stored ones. A value may be @FILE, or - for standard "
-                 "input; an empty one\ndrops that item of the file. To replace a variable, give "
-                 "-check-index, a file with its modify\nindex, or -force.",
-         .flags = {variable_index_flag,
-                   {"force", false, "replace whatever is stored"},
-                   {"in", true, "the file is hcl or json (default: told by its content)"},
-                   {"out", true, "none (on a terminal), json (elsewhere), table, hcl, go-template"},
-                   variable_template_flag,
-                   {"verbose", false, "tell on standard error what is written"},
-                   ui_flag},
+         .help =
+             "The given items replace all stored items of the variable. Write a value as @FILE to "
+             "read it from a file, or as - to read it from standard input. An empty value removes "
+             "that item from the items in the variable file. To overwrite an existing variable, "
+             "pass -check-index, -force, or a variable file with the current modify index.",
+         .flags =
+             {variable_index_flag,
+              {"force", false, "overwrite the variable without checking its modify index"},
+              {"in", true,
+               "format of the variable file: hcl or json (default: detected from the content)"},
+              {"out", true,
+               "output format: none, json, table, hcl or go-template (default: none on a terminal, "
+               "otherwise json)"},
+              variable_template_flag,
+              {"verbose", false, "print the path and the number of items to standard error"},
+              ui_flag},
          .arguments = {1, SIZE_MAX},
          .run = var_put},
         {.names = {"var get"},
          .usage = "[options] <path>",
          .summary = "Show a variable with its items",
          .flags = {{"item", true, "print only the value of this item"},
-                   {"out", true, "table (on a terminal), json (elsewhere), hcl, go-template, none"},
+                   {"out", true,
+                    "output format: table, json, hcl, go-template or none (default: table on a "
+                    "terminal, otherwise json)"},
                    variable_template_flag,
                    ui_flag},
          .arguments = {1, 1},
@@ -289,11 +299,13 @@ std::vector<Command> var_commands() {
         {.names = {"var list"},
          .usage = "[options] [prefix]",
          .summary = "List variables, without their items",
-         .flags = {{"out", true, "table (on a terminal), json (elsewhere), terse, go-template"},
+         .flags = {{"out", true,
+                    "output format: table, json, terse or go-template (default: table on a "
+                    "terminal, otherwise json)"},
                    variable_template_flag,
-                   {"filter", true, "only what this expression is true of"},
-                   {"per-page", true, "how many at most"},
-                   {"page-token", true, "where the last page ended"},
+                   {"filter", true, "list only the results that match this filter expression"},
+                   {"per-page", true, "maximum number of results per page"},
+                   {"page-token", true, "pagination token that the previous page printed"},
                    ui_flag},
          .arguments = {0, 1},
          .run = var_list},
@@ -308,7 +320,8 @@ std::vector<Command> var_commands() {
          .summary = "Write an example variable file",
          .help = "The file is spec.nv.hcl unless another name is given. An existing file is never "
                  "overwritten.",
-         .flags = {{"out", true, "hcl (the default) or json"}, {"quiet", false, "print nothing"}},
+         .flags = {{"out", true, "format of the file: hcl (default) or json"},
+                   {"quiet", false, "print nothing"}},
          .arguments = {0, 1},
          .run = var_init,
          .uses_api = false},

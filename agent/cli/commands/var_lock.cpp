@@ -1,4 +1,4 @@
-// `var lock`: a program runs while this command holds the lock of a variable.
+// `var lock`: runs a program while holding the lock of a variable.
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -73,7 +73,7 @@ Result<LockWish> read_lock_wish(const Invocation& invocation) {
         if (error != std::errc{} || stop != end)
             return fail(Errc::invalid_argument, "-max-retry=\"" + *count + "\": write a count");
     }
-    // With an id of its own, an attempt whose answer was lost can be repeated.
+    // The CLI chooses the lock ID, so that it can safely retry a request whose response was lost.
     wish.variable.set("Lock", JsonValue::Object{{"ID", secrets::random_id().text()},
                                                 {"TTL", drover::duration_text(wish.ttl)},
                                                 {"LockDelay", drover::duration_text(wish.delay)}});
@@ -92,8 +92,8 @@ Result<Reply> ask_about_lock(ApiClient& api, const LockWish& wish, const std::st
     return api.put(wish.target, body, {{operation, ""}});
 }
 
-// When the request that won the lock was sent; none where another holds it and -early-return says
-// so.
+// Acquires the lock and returns the time at which the successful request was sent. With
+// -early-return, returns nullopt if the lock is already held.
 Result<std::optional<Instant>> acquire_lock(const Invocation& invocation, const LockWish& wish) {
     for (unsigned failures = 0; signal_during_lock == 0;) {
         const Instant sent = io::now();
@@ -113,8 +113,8 @@ Result<std::optional<Instant>> acquire_lock(const Invocation& invocation, const 
     return fail(Errc::internal, "a signal has ended the wait");
 }
 
-// Away from a terminal it gets a process group, so that a signal reaches its own children as well.
-// The result is what kill() takes, or 0.
+// Starts the program and returns the PID argument for kill(), or 0 on failure. Without a terminal
+// the program gets its own process group, so that signals also reach its children.
 pid_t start_locked_program(const Invocation& invocation) {
     std::vector<std::string> words{invocation.arguments().begin() + 1,
                                    invocation.arguments().end()};
@@ -130,17 +130,17 @@ pid_t start_locked_program(const Invocation& invocation) {
     const bool has_group = ::isatty(STDIN_FILENO) == 0;
     const pid_t child = ::fork();
     if (child < 0) return 0;
-    if (has_group) ::setpgid(child, child);  // in both processes: either may run first
+    if (has_group) ::setpgid(child, child);  // in parent and child: either may run first
     if (child > 0) return has_group ? -child : child;
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // nobody would renew the lock
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // without the parent, the lock is not renewed
     ::signal(SIGPIPE, SIG_DFL);
     ::execvp(arguments[0], arguments.data());
     (void)!::write(STDERR_FILENO, complaint.data(), complaint.size());
     ::_exit(127);
 }
 
-// The servers keep a lock for twice its TTL. The program is ended half a TTL before that, also
-// while a renewal hangs, which is why renewals have a thread of their own.
+// The servers keep a lock for twice its TTL, and the program is terminated half a TTL earlier.
+// Renewals run on their own thread, so that a hanging renewal cannot delay the termination.
 int run_under_lock(const Invocation& invocation, const LockWish& wish, Instant acquired) {
     const pid_t program = start_locked_program(invocation);
     if (program == 0) return report_error("Error running the program: no process can be made");
@@ -198,17 +198,19 @@ std::vector<Command> var_lock_commands() {
     return {{.names = {"var lock"},
              .usage = "[options] <path | @file> <command> [<argument>]...",
              .summary = "Run a program while holding the lock of a variable",
-             .help = "It waits for the lock, renews it while the program runs, and releases it "
-                     "afterwards. If the lock\ncannot be renewed, the program gets SIGTERM, and "
-                     "SIGKILL three seconds later.",
-             .exits = "the program's exit code; 1 error, or the lock was lost",
+             .help = "The command waits for the lock, renews the lock while the program runs, and "
+                     "releases it afterwards. If the lock cannot be renewed, the program receives "
+                     "SIGTERM, and SIGKILL three seconds later.",
+             .exits = "the program's exit code, or 1 after an error or if the lock was lost",
              .flags = {{"ttl", true, "how long the lock lasts without a renewal (default 15s)"},
-                       {"delay", true, "how long an expired lock stays closed (default 15s)"},
-                       {"early-return", false, "exit with 0 if somebody else holds the lock"},
-                       {"max-retry", true, "how often to try again after an error (default 5)"},
-                       {"backoff", true, "the pause between attempts (default 1s)"},
+                       {"delay", true,
+                        "how long an expired lock cannot be acquired again (default 15s)"},
+                       {"early-return", false,
+                        "exit with 0 instead of waiting if the lock is already held"},
+                       {"max-retry", true, "maximum number of retries after an error (default 5)"},
+                       {"backoff", true, "time between attempts (default 1s)"},
                        {"shell", false, "run the command through /bin/sh (default true)"},
-                       {"verbose", false, "tell on standard error what happens"}},
+                       {"verbose", false, "print progress to standard error"}},
              .arguments = {2, SIZE_MAX},
              .run = var_lock,
              .runs_another = true}};

@@ -1,4 +1,4 @@
-// See var_text.hpp.
+// Implements var_text.hpp.
 #include "agent/cli/commands/var_text.hpp"
 
 #include <strings.h>
@@ -49,7 +49,7 @@ JsonValue variable_in_block(ConfigBlock& root) {
     return json;
 }
 
-// A diagnostic goes on to quote the file's line, which may hold a secret.
+// Keeps only a diagnostic's first line. The rest quotes the source line, which may hold a secret.
 tl::unexpected<Error> without_source(const std::string& diagnostic) {
     return fail(Errc::invalid_argument, diagnostic.substr(0, diagnostic.find('\n')));
 }
@@ -68,7 +68,8 @@ Result<JsonValue> variable_in_hcl(const std::string& name, const std::string& so
     }
 }
 
-// The object with its keys spelled as in `known`, and without those that are null.
+// Returns the object with its keys in the case given by `known`, and without null fields. Fails on
+// an unknown or duplicate key.
 Result<JsonValue> with_known_keys(const JsonValue& given, const std::string& what,
                                   std::initializer_list<const char*> known) {
     if (given.object() == nullptr)
@@ -125,7 +126,7 @@ std::string item_key_as_hcl(const std::string& key) {
 }
 
 std::string variable_as_hcl(const JsonValue& json) {
-    // HCL's strings have JSON's escapes.
+    // HCL strings use the same escapes as JSON strings.
     std::string out = "namespace    = " + schema::print_json(text(json, "Namespace")) +
                       "\npath         = " + schema::print_json(text(json, "Path")) + "\n";
     for (const auto& [key, name] :
@@ -138,7 +139,7 @@ std::string variable_as_hcl(const JsonValue& json) {
     return out + "}\n";
 }
 
-// Nomad indents a variable by two blanks, and all other JSON by four.
+// Nomad indents a variable's JSON by two spaces, and all other JSON by four.
 std::string variable_as_json(JsonValue json) {
     if (json.find("Items") == nullptr) json.set("Items", JsonValue{});
     std::string out;

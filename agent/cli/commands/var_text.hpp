@@ -1,4 +1,4 @@
-// Variables as the `var` commands read them from files and print them.
+// Parses variable files and prints variables for the `var` commands.
 #pragma once
 
 #include <optional>
@@ -8,23 +8,24 @@
 
 namespace drover::agent::cli {
 
-// "@FILE", or "-" for standard input.
+// Returns true if the argument is "@FILE", or "-" for standard input.
 [[nodiscard]] bool names_variable_file(const std::string& argument);
-// As the API's JSON, with Items. `format` is hcl, json, or empty to tell by the content.
+// Reads a variable file and returns it as the API's JSON, always with Items. `format` is "hcl",
+// "json", or empty to detect the format from the content.
 [[nodiscard]] Result<schema::JsonValue> read_variable_file(const std::string& argument,
                                                            const std::string& format);
 
-// -out, checked against `formats` and -template. Without it: go-template where there is a template,
-// `on_terminal` where a person reads, and json otherwise.
+// Returns the output format from -out, validated against `formats` and -template. The default is
+// "go-template" with -template, `on_terminal` on a terminal, and "json" otherwise.
 [[nodiscard]] Result<std::string> variable_format(const Flags& flags,
                                                   const std::vector<std::string>& formats,
                                                   const std::string& on_terminal);
-// The format go-template takes a list as well. Returns the exit code.
+// Prints a variable and returns the exit code. With "go-template", `json` may also be a list.
 int print_variable(const Flags& flags, const std::string& format, const schema::JsonValue& json);
 
-// "/v1/var/PATH"; slashes at both ends of the path are dropped.
+// Returns "/v1/var/PATH", without the leading and trailing slashes of `path`.
 [[nodiscard]] std::string variable_target(std::string path);
-// The body of an answer that ApiClient has made an error of, if it has this status.
+// Returns the response body from an ApiClient error, if the response had this HTTP status.
 [[nodiscard]] std::optional<std::string> body_with_status(const Error& error, unsigned status);
 
 }  // namespace drover::agent::cli

@@ -1,4 +1,4 @@
-// Volumes and storage plugins, as far as the API lists any. refusals.cpp has the other commands.
+// Commands that list volumes and storage plugins. refusals.cpp rejects the other volume commands.
 #include <iostream>
 
 #include "agent/cli/command.hpp"
@@ -15,7 +15,7 @@ struct Listing {
     Row heads, fields;
 };
 
-// The rows whose ids begin with the argument.
+// Fetches the rows whose IDs start with the argument.
 Result<JsonValue> ask_listing(const Invocation& invocation, const Listing& listing) {
     Parameters parameters;
     if (!listing.type.empty()) parameters.emplace_back("type", listing.type);
@@ -96,9 +96,9 @@ int plugin_status(const Invocation& invocation) {
 }
 
 constexpr std::string_view no_storage_help =
-    "Drover has neither CSI nor dynamic host volumes, so its list is empty. The host volumes of a "
-    "client's configuration are not part of it.";
-constexpr FlagSpec only_rows_flag{"short", false, "print only the list; this is always done"};
+    "The list is always empty, because Drover supports neither CSI volumes nor dynamic host "
+    "volumes. The list does not include the host volumes in a client's configuration.";
+constexpr FlagSpec only_rows_flag{"short", false, "print only the list (always on)"};
 
 }  // namespace
 
@@ -107,7 +107,7 @@ std::vector<Command> volume_commands() {
              .usage = "[options] [volume]",
              .summary = "List CSI volumes and dynamic host volumes",
              .help = no_storage_help,
-             .flags = {{"type", true, "csi or host (default: both)"},
+             .flags = {{"type", true, "volume type: csi or host (default: both)"},
                        {"node", true, "list only the volumes of this node"},
                        {"node-pool", true, "list only the volumes of this node pool"},
                        only_rows_flag,
@@ -131,8 +131,8 @@ std::vector<Command> volume_commands() {
             {.names = {"plugin status"},
              .usage = "[options] [plugin]",
              .summary = "List CSI plugins",
-             .help = "Drover runs no CSI plugins, so its list is empty.",
-             .flags = {{"type", true, "csi, the only type"},
+             .help = "The list is always empty, because Drover runs no CSI plugins.",
+             .flags = {{"type", true, "plugin type; only csi is valid"},
                        only_rows_flag,
                        json_flag,
                        template_flag,
