@@ -7,6 +7,8 @@
 #include "sim/checkers/service_catalog.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/history.hpp"
+#include "sim/workloads/list_readers.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -89,6 +91,9 @@ void Checkers::snapshot_part_sent(World& world, const server::SnapshotPart& part
     round = part.round;
 }
 
+// The checkers' records describe a log that no longer exists.
+void Checkers::servers_replaced(World& /*world*/) { *this = Checkers{}; }
+
 void Checkers::write_acknowledged(World& world, const schema::Response& response) {
     world.marks.add("write.acknowledged");
     if (world.scenario.checks.durable && world.scenario.checks.raft) {
@@ -101,12 +106,12 @@ void Checkers::task_started(World& world, const NodeProcess& node,
     placement_.task_started(world, node, allocation, key);
 }
 
-void Checkers::look(World& world) {
+void Checkers::poll(World& world) {
     drains_.look(world);
     turns_.look(world);
     waits_.look(world);
     check_catalog(world);
-    world.readers.look(world);
+    world.part<Readers>().look(world);
 }
 
 void Checkers::finish(World& world) {
@@ -115,7 +120,7 @@ void Checkers::finish(World& world) {
     // Only a world that was given the time to come to rest owes every server every entry.
     if (world.scenario.checks.durable && !world.scenario.swarm.unlimited) durability_.finish(world);
     if (!world.scenario.checks.linearizable) return;
-    for (const auto& [key, operations] : world.workload.histories()) {
+    for (const auto& [key, operations] : world.part<Workload>().histories()) {
         const auto verdict = check_register(operations);
         if (verdict.exhausted) world.marks.add("history.search.exhausted");
         if (verdict.linearizable) continue;

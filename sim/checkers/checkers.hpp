@@ -19,6 +19,7 @@
 #include "sim/checkers/rolling_restarts.hpp"
 #include "sim/checkers/state_checker.hpp"
 #include "sim/checkers/summaries.hpp"
+#include "sim/cluster/observer.hpp"
 
 namespace drover::schema {
 class Allocation;
@@ -31,24 +32,23 @@ class NodeProcess;
 class ServerProcess;
 class World;
 
-class Checkers {
+class Checkers final : public Observer {
 public:
-    void server_started(World& world, const ServerProcess& server);
+    void server_started(World& world, const ServerProcess& server) override;
     void step_begins(World& world, const ServerProcess& server,
-                     std::span<const server::Input> inputs);
-    // After every step of a server, before its effects are carried out.
+                     std::span<const server::Input> inputs) override;
     void server_stepped(World& world, const ServerProcess& server,
-                        const std::vector<server::Effect>& effects);
-    void log_written(World& world, const ServerProcess& server, const raft::WriteLog& write);
+                        const std::vector<server::Effect>& effects) override;
+    void log_written(World& world, const ServerProcess& server,
+                     const raft::WriteLog& write) override;
     void message_sent(World& world, const ServerProcess& server,
-                      const server::PeerMessage& message);
-    void write_acknowledged(World& world, const schema::Response& response);
+                      const server::PeerMessage& message) override;
+    void servers_replaced(World& world) override;
+    void write_acknowledged(World& world, const schema::Response& response) override;
     void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
-                      const client::TaskKey& key);
-    // Now and then, between two events.
-    void look(World& world);
-    // Once, when the run is over.
-    void finish(World& world);
+                      const client::TaskKey& key) override;
+    void poll(World& world) override;
+    void finish(World& world) override;
 
 private:
     // All that the judges of logs, states and placements see of a step.

@@ -5,6 +5,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/members.hpp"
 
 namespace drover::sim {
 
@@ -23,8 +24,8 @@ void DurabilityChecker::write_acknowledged(World& world, const schema::Response&
 
 void DurabilityChecker::finish(World& world) const {
     for (const auto& server : world.servers) {
-        if (!server.runs() || world.faults.frozen(server.number())) continue;
-        if (world.members.out(server.number())) continue;
+        if (!server.runs() || world.frozen(server.number())) continue;
+        if (world.part<Members>().out(server.number())) continue;
         const std::uint64_t applied = server.view().applied_index();
         if (applied < acknowledged_) {
             world.fail("durable", "server " + std::to_string(server.number() + 1) + " applied " +

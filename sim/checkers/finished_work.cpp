@@ -2,8 +2,8 @@
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
+#include "sim/cluster/job_revision.hpp"
 #include "sim/cluster/world.hpp"
-#include "sim/workloads/job_builder.hpp"
 
 namespace drover::sim {
 

@@ -18,7 +18,7 @@ namespace {
 using Instance = schema::ServiceRegistration;
 
 const NodeProcess& machine_of(const World& world, const Instance& instance) {
-    return *std::ranges::find(world.nodes, state::to_uuid(instance.node_id()), &NodeProcess::id);
+    return world.node_with_id(state::to_uuid(instance.node_id()));
 }
 
 // A simulated group has at most one service: its own, or that of its only task.
@@ -89,20 +89,6 @@ std::string catalog_difference(const World& world, const state::StateView& view)
         }
     }
     return {};
-}
-
-std::int64_t service_fact(const World& world, const state::StateView& view, std::string_view name,
-                          const state::JobKey& job) {
-    std::int64_t count = 0;
-    for (const auto& instance : state::instances_of(view.tables(), job)) {
-        if (name != "service.instances" && instance->health() != Instance::PASSING) continue;
-        const Uuid allocation = state::to_uuid(instance->alloc_id());
-        if (name != "service.stale" ||
-            !machine_of(world, *instance).answers(allocation, world.now())) {
-            ++count;
-        }
-    }
-    return count;
 }
 
 }  // namespace drover::sim

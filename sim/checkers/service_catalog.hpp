@@ -1,9 +1,7 @@
 // Judges the catalogue of services against the tasks that really run.
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <string_view>
 
 #include "engine/state/view.hpp"
 
@@ -18,9 +16,5 @@ void check_catalog(World& world);
 // At rest the catalogue equals what runs, every health is true, and no allocation waits for a turn
 // to restart. Returns what differs.
 [[nodiscard]] std::string catalog_difference(const World& world, const state::StateView& view);
-
-// service.instances, service.passing, service.stale.
-[[nodiscard]] std::int64_t service_fact(const World& world, const state::StateView& view,
-                                        std::string_view name, const state::JobKey& job);
 
 }  // namespace drover::sim

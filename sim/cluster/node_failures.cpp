@@ -31,7 +31,7 @@ bool NodeProcess::crashes_on(World& world, const client::StartTask& effect) {
         return false;
     crashes_.push_back(effect.key.allocation);
     world.marks.add("node.agent.crashed");
-    world.faults.kill_agent(world, number_, restart_delay);
+    world.part<FaultInjector>().kill_agent(world, number_, restart_delay);
     return true;
 }
 

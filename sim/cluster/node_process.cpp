@@ -160,7 +160,8 @@ void NodeProcess::tell(World& world, client::Input input) {
 }
 
 void NodeProcess::step(World& world, std::vector<client::Input> inputs) {
-    const Duration takes = world.scenario.world.step + world.swarm.step_delay(prng_);
+    const Duration takes =
+        world.scenario.world.step + world.part<Perturbations>().step_delay(prng_);
     if (takes == Duration{}) {
         return finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
     }
@@ -200,7 +201,7 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
               [&](client::PrepareGround& one) { prepare_ground(world, one); },
               [&](client::EndNetwork& one) { end_network(world, one.allocation); },
               [&](client::DestroyGround& one) {
-                  world.backups.check_removal(world, one.allocation);
+                  world.notify(&Observer::allocation_files_deleted, one.allocation);
                   end_network(world, one.allocation);
                   forget_data(one.allocation);
               },
@@ -286,7 +287,7 @@ void NodeProcess::die_within(World& world, Duration span) {
     const Duration when = prng_.between(Duration{}, span);
     world.after(when, [number = number_, agent = agent_incarnation_, restart_after](World& later) {
         if (later.nodes[number].agent_incarnation_ != agent) return;
-        later.faults.kill_agent(later, number, restart_after);
+        later.part<FaultInjector>().kill_agent(later, number, restart_after);
     });
 }
 

@@ -135,7 +135,7 @@ void NodeProcess::task_starts(World& world, const Order& order) {
         world.marks.add("task.started");
         world.trace.event(world.now(), "task.started", number_ + 1, fingerprint(handle_text(key)),
                           key.attempt);
-        world.checkers.task_started(world, *this, *order.allocation, key);
+        world.notify(&Observer::task_started, *this, *order.allocation, key);
         if (order.keeps_data) keep_data(world, *order.allocation, key.allocation);
         if (const auto end = own_end(world, order)) {
             world.after(end->first,
@@ -154,7 +154,8 @@ void NodeProcess::task_starts(World& world, const Order& order) {
 std::optional<std::pair<Duration, int>> NodeProcess::own_end(World& world, const Order& order) {
     if (order.end) return order.end;
     const TaskOptions& options = world.scenario.world.tasks;
-    const std::uint64_t ppm = std::max(options.exit_chance.ppm, world.swarm.task_exit_chance().ppm);
+    const std::uint64_t ppm =
+        std::max(options.exit_chance.ppm, world.part<Perturbations>().task_exit_chance().ppm);
     if (ppm == 0) return std::nullopt;
     // An exit with a chance of p a second comes after an exponential time of mean 1/p.
     const std::uint64_t mean_micros = 1'000'000'000'000ULL / ppm;

@@ -51,7 +51,7 @@ ServerProcess::ServerProcess(std::uint32_t number, server::ServerInfoPtr self,
 
 server::Config ServerProcess::configuration(const World& world) const {
     const Scenario& scenario = world.scenario;
-    const Knobs knobs = world.swarm.knobs(scenario.cluster.knobs);
+    const Knobs knobs = world.part<Perturbations>().knobs(scenario.cluster.knobs);
     server::Config config;
     config.self = std::make_shared<const schema::ServerInfo>(info());
     config.bootstrap = all_;
@@ -164,7 +164,7 @@ void ServerProcess::start(World& world) {
     wake_at_.reset();
     if (incarnation_ > 1) world.marks.add("server.restarted");
     world.trace.event(world.now(), "server.started", number_ + 1, incarnation_, raft_protocol_);
-    world.checkers.server_started(world, *this);
+    world.notify(&Observer::server_started, *this);
     step(world, {});
 }
 
@@ -173,7 +173,7 @@ void ServerProcess::crash(World& world, Persist persist) {
     if (disk_.write_in_flight()) world.marks.add("server.crashed.writing");
     disk_.crash(persist, prng_);
     engine_.reset();
-    planner_ = server::Planner{};
+    planner_ = CopyablePlanner{};
     waiting_.clear();
     ++incarnation_;
     ++world.census.server_changes;
@@ -236,7 +236,7 @@ void ServerProcess::tell_later(World& world, Duration delay, server::Input input
 void ServerProcess::tell(World& world, server::Input&& input) {
     if (!runs()) return;
     if (engine_.in_step() || paused(world.now())) return waiting_.push_back(std::move(input));
-    world.checkers.step_begins(world, *this, {&input, 1});
+    world.notify(&Observer::step_begins, *this, std::span{&input, 1});
     if (step_takes_time(world)) {
         std::vector<server::Input> inputs;
         inputs.push_back(std::move(input));
@@ -248,13 +248,14 @@ void ServerProcess::tell(World& world, server::Input&& input) {
 }
 
 void ServerProcess::step(World& world, std::vector<server::Input> inputs) {
-    world.checkers.step_begins(world, *this, inputs);
+    world.notify(&Observer::step_begins, *this, inputs);
     if (step_takes_time(world)) return begin_slow_step(world, std::move(inputs));
     finish_step(world, engine_.step(world.now(), world.wall(), std::move(inputs)));
 }
 
 bool ServerProcess::step_takes_time(World& world) {
-    step_ends_at_ = world.now() + world.scenario.world.step + world.swarm.step_delay(prng_);
+    step_ends_at_ =
+        world.now() + world.scenario.world.step + world.part<Perturbations>().step_delay(prng_);
     return step_ends_at_ != world.now();
 }
 
@@ -269,7 +270,7 @@ void ServerProcess::begin_slow_step(World& world, std::vector<server::Input> inp
 void ServerProcess::finish_step(World& world, std::vector<server::Effect> effects) {
     ++world.census.server_changes;
     if (const auto* const other = engine_->released()) follow_released(world, *other);
-    world.checkers.server_stepped(world, *this, effects);
+    world.notify(&Observer::server_stepped, *this, effects);
     const std::uint64_t process = incarnation_;
     for (auto& effect : effects) {
         carry_out(world, effect);
@@ -315,7 +316,7 @@ void ServerProcess::carry_out(World& world, server::Effect& effect) {
                   const ReleasedServer* const other = engine_->released();
                   const Duration needed = world.scenario.world.plan.draw(prng_);
                   tell_later(
-                      world, needed + world.swarm.plan_delay(prng_),
+                      world, needed + world.part<Perturbations>().plan_delay(prng_),
                       server::PlanComputed{one.work, other != nullptr ? other->plan(one.work)
                                                                       : planner_.compute(one)});
               },
@@ -345,7 +346,7 @@ void ServerProcess::halt(World& world, const std::string& reason) {
 }
 
 void ServerProcess::write_log(World& world, const raft::WriteLog& write) {
-    world.checkers.log_written(world, *this, write);
+    world.notify(&Observer::log_written, *this, write);
     begin_on_disk(write);
     // What comes while the disk is busy is written together once it is free, as the agent does it.
     const bool joins = sync_begins_at_ > world.now();
@@ -354,8 +355,9 @@ void ServerProcess::write_log(World& world, const raft::WriteLog& write) {
         ServerProcess& server = later.servers[number];
         if (server.incarnation_ == process) server.finish_write(later);
     });
-    const auto by_step =
-        write.entries.empty() ? std::nullopt : world.faults.take_append_crash(number_);
+    const auto by_step = write.entries.empty()
+                             ? std::nullopt
+                             : world.part<FaultInjector>().take_append_crash(number_);
     const bool by_swarm =
         crash_in_write_ && !(crash_in_write_->of_entries && write.entries.empty());
     if (!by_step && !by_swarm) return;
@@ -371,8 +373,10 @@ void ServerProcess::write_log(World& world, const raft::WriteLog& write) {
     world.after(when, [number = number_, process = incarnation_, restart_after,
                        is_step = by_step.has_value()](World& later) {
         if (later.servers[number].incarnation_ != process) return;
-        if (is_step) return later.faults.crash_for(later, number, Persist::any, restart_after);
-        later.faults.crash(later, number, Persist::any, restart_after);
+        if (is_step)
+            return later.part<FaultInjector>().crash_for(later, number, Persist::any,
+                                                         restart_after);
+        later.part<FaultInjector>().crash(later, number, Persist::any, restart_after);
     });
 }
 
@@ -383,7 +387,7 @@ void ServerProcess::begin_sync_when_free(World& world) {
     disk_free_at_ = sync_begins_at_;
     disk_free_at_ += options.write.draw(prng_);
     disk_free_at_ += options.fsync.draw(prng_);
-    disk_free_at_ += world.swarm.disk_delay(prng_);
+    disk_free_at_ += world.part<Perturbations>().disk_delay(prng_);
 }
 
 void ServerProcess::finish_write(World& world) {
@@ -409,7 +413,7 @@ void ServerProcess::save_snapshot(World& world, const server::SaveSnapshot& effe
 void ServerProcess::send(World& world, server::SendMessage& effect) {
     const auto to = static_cast<std::uint32_t>(effect.to.value() % raft_id_stride - 1);
     ENSURE(to < world.servers.size());
-    world.checkers.message_sent(world, *this, effect.message);
+    world.notify(&Observer::message_sent, *this, effect.message);
     const membership::Place* const place = book_.place(effect.to.value());
     if (place == nullptr || place->address != world.servers[to].address()) {
         return world.marks.add("network.sent_to_an_old_address");

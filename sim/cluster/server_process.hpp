@@ -23,6 +23,9 @@ namespace drover::sim {
 
 class World;
 
+// A server's Raft id is its number (from 1), plus this stride for each replacement of all servers.
+constexpr std::uint64_t raft_id_stride = 1000;
+
 class ServerProcess {
 public:
     // `number` counts from 0; `all` are the servers of the cluster, this one among them.
@@ -139,7 +142,14 @@ private:
     std::string release_;
     std::optional<Shadow> shadow_;  // of an engine of another release
     EngineSlot<Engine, server::Input, server::Effect> engine_;
-    server::Planner planner_;
+    // A Planner holds only caches and cannot be copied, so a copied world gets an empty Planner.
+    struct CopyablePlanner : server::Planner {
+        CopyablePlanner() = default;
+        CopyablePlanner(const CopyablePlanner& /*other*/) : server::Planner{} {}
+        CopyablePlanner(CopyablePlanner&&) noexcept = default;
+        CopyablePlanner& operator=(CopyablePlanner&&) noexcept = default;
+    };
+    CopyablePlanner planner_;
     std::uint64_t incarnation_{0};
     std::uint32_t moves_{0};
     Instant step_ends_at_{};

@@ -2,6 +2,7 @@
 // whatever it runs. See server_process.hpp.
 #include <utility>
 
+#include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/cluster/world.hpp"

@@ -5,6 +5,7 @@
 
 #include "engine/base/release.hpp"
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/catalog.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
@@ -13,12 +14,12 @@
 #include "engine/schema/server.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
+#include "engine/state/catalog.hpp"
 #include "engine/state/children.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/names.hpp"
 #include "engine/state/view.hpp"
-#include "sim/checkers/service_catalog.hpp"
-#include "sim/workloads/job_builder.hpp"
+#include "sim/cluster/job_revision.hpp"
 
 namespace drover::sim {
 namespace {
@@ -233,27 +234,35 @@ std::int64_t count_children(const state::StateView& view, std::string_view name,
                          [&](const state::JobPtr& child) { return child->status() == status; });
 }
 
+// Computes service.instances, service.passing or service.stale.
+std::int64_t service_fact(const World& world, const state::StateView& view, std::string_view name,
+                          const state::JobKey& job) {
+    std::int64_t count = 0;
+    for (const auto& instance : state::instances_of(view.tables(), job)) {
+        const bool passes = instance->health() == schema::ServiceRegistration::PASSING;
+        if (name != "service.instances" && !passes) continue;
+        if (name == "service.stale") {
+            const NodeProcess& node = world.node_with_id(state::to_uuid(instance->node_id()));
+            if (node.answers(state::to_uuid(instance->alloc_id()), world.now())) continue;
+        }
+        ++count;
+    }
+    return count;
+}
+
 }  // namespace
 
 std::string first_address(std::uint32_t server) {
     return "10.0.0." + std::to_string(server + 1) + ":4647";
 }
 
-World::World(const Scenario& told, std::uint64_t seed, Trace written, Background& threads)
+World::World(const Scenario& told, std::uint64_t seed, Trace written, Background& threads,
+             Parts parts)
     : scenario{told},
       background{threads},
       trace{written},
       network{Prng{seed}, told.world.servers, told.world.clients, told.cluster.servers},
-      workload{told, Prng{seed}},
-      readers{told, Prng{seed}},
-      subscribers{told, Prng{seed}},
-      token_holders{told, Prng{seed}},
-      lock_holders{told, Prng{seed}},
-      members{Prng{seed}},
-      drains{Prng{seed}},
-      rollouts{Prng{seed}},
-      faults{told, Prng{seed}},
-      swarm{told, Prng{seed}},
+      parts_{std::move(parts)},
       root_{seed} {
     network.set_far(told.world.far);
     Prng identities = root_.stream("identities");
@@ -288,6 +297,17 @@ ServerProcess* World::listener(std::string_view address) {
         return server.runs() && server.address() == address;
     });
     return there == servers.end() ? nullptr : &*there;
+}
+
+const NodeProcess& World::node_with_id(const Uuid& id) const {
+    const auto node = std::ranges::find(nodes, id, &NodeProcess::id);
+    ENSURE(node != nodes.end());
+    return *node;
+}
+
+void World::freeze(std::uint32_t server) {
+    servers[server].crash(*this, Persist::any);
+    frozen_.insert(server);
 }
 
 const ServerProcess* World::leader() const {

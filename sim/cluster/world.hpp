@@ -6,21 +6,20 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/prng.hpp"
-#include "sim/checkers/checkers.hpp"
 #include "sim/cluster/census.hpp"
 #include "sim/cluster/connections.hpp"
 #include "sim/cluster/join_handshakes.hpp"
 #include "sim/cluster/network.hpp"
 #include "sim/cluster/node_process.hpp"
+#include "sim/cluster/parts.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/cluster/server_process.hpp"
-#include "sim/faults/faults.hpp"
-#include "sim/faults/swarm.hpp"
 #include "sim/kernel/background.hpp"
 #include "sim/kernel/event_queue.hpp"
 #include "sim/kernel/marks.hpp"
@@ -28,15 +27,6 @@
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/predicate.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/workloads/acl_tokens.hpp"
-#include "sim/workloads/backups.hpp"
-#include "sim/workloads/drains.hpp"
-#include "sim/workloads/event_subscribers.hpp"
-#include "sim/workloads/list_readers.hpp"
-#include "sim/workloads/members.hpp"
-#include "sim/workloads/rollouts.hpp"
-#include "sim/workloads/variable_locks.hpp"
-#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 
@@ -54,7 +44,29 @@ struct Failure {
 
 class World : public Facts {
 public:
-    World(const Scenario& scenario, std::uint64_t seed, Trace trace, Background& background);
+    // Servers and nodes can run only with a FaultInjector and Perturbations among the parts.
+    // make_world() in sim/run/assembly.hpp builds a world with all parts.
+    World(const Scenario& scenario, std::uint64_t seed, Trace trace, Background& background,
+          Parts parts = {});
+
+    // ---- workloads, faults and checkers
+
+    template <class Type>
+    [[nodiscard]] Type& part() {
+        return parts_.get<Type>();
+    }
+    template <class Type>
+    [[nodiscard]] const Type& part() const {
+        return parts_.get<Type>();
+    }
+    void start_parts() {
+        parts_.for_each([this](Part& one) { one.start(*this); });
+    }
+    // Calls one hook of every observer, as in `notify(&Observer::server_started, server)`.
+    template <class Hook, class... Values>
+    void notify(Hook hook, const Values&... values) {
+        parts_.for_each_observer([&](Observer& one) { (one.*hook)(*this, values...); });
+    }
 
     // ---- time
 
@@ -95,6 +107,12 @@ public:
 
     // The running server that listens there; null: nobody does.
     [[nodiscard]] ServerProcess* listener(std::string_view address);
+    // The node must exist.
+    [[nodiscard]] const NodeProcess& node_with_id(const Uuid& id) const;
+
+    // Crashes the server for the rest of the run: no fault restarts a frozen server.
+    void freeze(std::uint32_t server);
+    [[nodiscard]] bool frozen(std::uint32_t server) const { return frozen_.contains(server); }
 
     // The first failure stands; later ones are its consequences.
     void fail(JudgeName judge, std::string message);
@@ -111,18 +129,6 @@ public:
     Connections connections;
     Greetings greetings;
     std::vector<NodeProcess> nodes;
-    Workload workload;
-    Readers readers;
-    Subscribers subscribers;
-    TokenHolders token_holders;
-    LockHolders lock_holders;
-    Members members;
-    Drains drains;
-    Rollouts rollouts;
-    Faults faults;
-    SwarmFaults swarm;
-    Checkers checkers;
-    Backups backups;
 
 private:
     [[nodiscard]] std::uint64_t times_seen(std::string_view mark) const;
@@ -134,6 +140,8 @@ private:
                                                std::string_view argument) const;
     [[nodiscard]] std::int64_t state_fact(std::string_view name, std::string_view argument) const;
 
+    Parts parts_;
+    std::set<std::uint32_t> frozen_;
     Prng root_;
     EventQueue queue_;
     Instant now_{};

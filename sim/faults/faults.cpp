@@ -9,7 +9,12 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/workloads/backups.hpp"
+#include "sim/workloads/drains.hpp"
 #include "sim/workloads/job_builder.hpp"
+#include "sim/workloads/members.hpp"
+#include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -53,7 +58,7 @@ void Faults::start(World& world) {
             progress_[i].armed = true;
         } else if (step.at || (step.every && !step.after)) {
             world.after(step.at ? *step.at : *step.every,
-                        [i](World& later) { later.faults.due(later, i); });
+                        [i](World& later) { later.part<Faults>().due(later, i); });
         }
     }
 }
@@ -72,7 +77,7 @@ void Faults::due(World& world, std::size_t step) {
     if (over_) return;
     perform(world, step);
     if (const auto every = scenario_->timeline[step].every) {
-        world.after(*every, [step](World& later) { later.faults.due(later, step); });
+        world.after(*every, [step](World& later) { later.part<Faults>().due(later, step); });
     }
 }
 
@@ -85,7 +90,7 @@ void Faults::started(World& world, std::size_t step) {
     for (std::size_t i = 0; i < scenario_->timeline.size(); ++i) {
         const Step& other = scenario_->timeline[i];
         if (other.after != name) continue;
-        world.after(other.after_delay, [i](World& later) { later.faults.due(later, i); });
+        world.after(other.after_delay, [i](World& later) { later.part<Faults>().due(later, i); });
     }
 }
 
@@ -101,7 +106,7 @@ void Faults::done(World& world, std::size_t step) {
         // Files for 0.3.0 and earlier count the delay from the first target. They keep working.
         Duration delay = other.after_delay;
         if (delay > left && delay >= took) delay -= took;
-        world.after(delay, [i](World& later) { later.faults.due(later, i); });
+        world.after(delay, [i](World& later) { later.part<Faults>().due(later, i); });
     }
 }
 
@@ -122,7 +127,8 @@ void Faults::perform(World& world, std::size_t number) {
             perform_disturbance(world, step);
             break;
         case Verb::register_job:
-            world.workload.register_again(world, step.job, step.count, step.broken, step.pool);
+            world.part<Workload>().register_again(world, step.job, step.count, step.broken,
+                                                  step.pool);
             break;
         case Verb::change_templates:
             has_effect = change_all_templates(world, step);
@@ -130,13 +136,13 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::save_snapshot:
         case Verb::replace_servers:
         case Verb::restore_snapshot:
-            world.backups.perform(world, step.verb);
+            world.part<Backups>().perform(world, step.verb);
             break;
         case Verb::poison_job:
             for (NodeProcess& node : world.nodes) node.poison(step.job);
             break;
         case Verb::stop_job:
-            world.workload.stop_job(world, step.job);
+            world.part<Workload>().stop_job(world, step.job);
             break;
         case Verb::promote:
         case Verb::fail_deployment:
@@ -157,7 +163,7 @@ void Faults::perform(World& world, std::size_t number) {
         case Verb::delete_pool:
         case Verb::create_namespace:
         case Verb::delete_namespace:
-            if (!world.rollouts.wish(world, step)) return;
+            if (!world.part<Rollouts>().wish(world, step)) return;
             break;
         default:
             return perform_on_targets(world, number);
@@ -193,8 +199,9 @@ void Faults::perform_on_targets(World& world, std::size_t number) {
             perform_on_target(world, target);
             continue;
         }
-        world.after(turn.first,
-                    [target](World& later) { later.faults.perform_on_target(later, target); });
+        world.after(turn.first, [target](World& later) {
+            later.part<Faults>().perform_on_target(later, target);
+        });
     }
 }
 
@@ -249,10 +256,10 @@ void Faults::perform_on_server(World& world, const Step& step, const Target& tar
             process.corrupt_version_file(step.content);
             break;
         case Verb::remove_server:
-            world.members.remove(world, server);
+            world.part<Members>().remove(world, server);
             break;
         case Verb::add_server:
-            world.members.add(world, server);
+            world.part<Members>().add(world, server);
             break;
         case Verb::move:
             world.connections.begin(world);
@@ -282,9 +289,9 @@ void Faults::upgrade_server(World& world, const Step& step, std::uint32_t server
 // The target is finished when the server is down. A handover may outlast the phase chaos.
 void Faults::stop_server(World& world, const Step& step, const Target& target) {
     stop_in_order(world, target.number, [&step, target](World& later) {
-        later.faults.crash_for(later, target.number, Persist::all, step.restart);
+        later.part<Faults>().crash_for(later, target.number, Persist::all, step.restart);
         if (step.verb == Verb::move) later.servers[target.number].move(later);
-        later.faults.rounds_.finish_target(target.round, true);
+        later.part<Faults>().rounds_.finish_target(target.round, true);
     });
 }
 
@@ -311,14 +318,14 @@ void Faults::perform_on_node(World& world, const Step& step, const Target& targe
             lose_node(world, node, step.restart);
             break;
         case Verb::drain:
-            world.drains.wish(world, node, wish_of(step));
+            world.part<Drains>().wish(world, node, wish_of(step));
             break;
         case Verb::undrain:
-            world.drains.wish(world, node, {});
+            world.part<Drains>().wish(world, node, {});
             break;
         case Verb::make_eligible:
         case Verb::make_ineligible:
-            world.rollouts.wish_eligibility(world, node, step.verb == Verb::make_eligible);
+            world.part<Rollouts>().wish_eligibility(world, node, step.verb == Verb::make_eligible);
             break;
         case Verb::kill:
         case Verb::stop:
@@ -394,7 +401,7 @@ bool Faults::stays_dead(const World& world, Endpoint machine) const {
 
 void Faults::crash(World& world, std::uint32_t server, Persist persist,
                    std::optional<Duration> restart_after) {
-    if (frozen_.contains(server)) return;
+    if (world.frozen(server)) return;
     world.servers[server].crash(world, persist);
     if (restart_after) restart_server(world, server, *restart_after);
 }
@@ -409,7 +416,7 @@ void Faults::crash_for(World& world, std::uint32_t server, Persist persist,
 void Faults::stop_in_order(World& world, std::uint32_t server, std::function<void(World&)> then) {
     world.requests.ask(world, std::nullopt, server, step_aside_request(), stop_patience,
                        [then = std::move(then)](World& later, const Answer& answer) {
-                           if (later.faults.over_) return;
+                           if (later.part<Faults>().over_) return;
                            if (answer.response && !answer.response->has_failure())
                                later.marks.add("server.stopped.in_order");
                            then(later);
@@ -420,7 +427,7 @@ void Faults::move(World& world, std::uint32_t server, std::optional<Duration> re
     world.connections.begin(world);
     if (!restart_after) return world.servers[server].move(world);
     stop_in_order(world, server, [server, restart_after](World& later) {
-        later.faults.crash(later, server, Persist::all, restart_after);
+        later.part<Faults>().crash(later, server, Persist::all, restart_after);
         later.servers[server].move(later);
     });
 }
@@ -437,7 +444,7 @@ void Faults::ask_about_level(World& world, std::uint32_t server, server::Request
 
 void Faults::restart_server(World& world, std::uint32_t server, Duration delay) {
     world.after(delay, [server](World& later) {
-        if (later.faults.frozen(server) || later.faults.stays_dead(later, server)) return;
+        if (later.frozen(server) || later.part<Faults>().stays_dead(later, server)) return;
         later.servers[server].start(later);
     });
 }
@@ -445,20 +452,21 @@ void Faults::restart_server(World& world, std::uint32_t server, Duration delay) 
 void Faults::lose_node(World& world, std::uint32_t node, std::optional<Duration> back_after) {
     world.nodes[node].lose(world);
     if (!back_after) return;
-    world.after(*back_after, [node](World& later) { later.faults.start_machine(later, node); });
+    world.after(*back_after,
+                [node](World& later) { later.part<Faults>().start_machine(later, node); });
 }
 
 void Faults::start_machine(World& world, std::uint32_t node) {
     if (stays_dead(world, world.endpoint_of_node(node))) return;
     const Instant until = agent_dead_until_[node];
     if (until <= world.now()) return world.nodes[node].start(world);
-    world.at(until, [node](World& later) { later.faults.start_machine(later, node); });
+    world.at(until, [node](World& later) { later.part<Faults>().start_machine(later, node); });
 }
 
 void Faults::kill_agent(World& world, std::uint32_t node, Duration back_after) {
     world.nodes[node].kill_agent(world);
     world.after(back_after, [node](World& later) {
-        const bool is_held = later.now() < later.faults.agent_dead_until_[node];
+        const bool is_held = later.now() < later.part<Faults>().agent_dead_until_[node];
         if (!is_held && !later.nodes[node].lost()) later.nodes[node].start(later);
     });
 }
@@ -482,13 +490,8 @@ void Faults::heal(World& world) {
     over_ = true;
     world.network.heal();
     for (auto& server : world.servers) {
-        if (!frozen_.contains(server.number()) && !server.runs()) server.start(world);
+        if (!world.frozen(server.number()) && !server.runs()) server.start(world);
     }
-}
-
-void Faults::freeze(World& world, std::uint32_t server) {
-    world.servers[server].crash(world, Persist::any);
-    frozen_.insert(server);
 }
 
 }  // namespace drover::sim

@@ -13,6 +13,7 @@
 #include "engine/base/prng.hpp"
 #include "engine/server/boundary.hpp"
 #include "sim/cluster/network.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/faults/step_progress.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -21,40 +22,34 @@ namespace drover::sim {
 
 class World;
 
-class Faults {
+class Faults final : public FaultInjector {
 public:
     Faults(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
     // Performs the first step whose condition has come true; false if there is none.
     bool look(World& world, const Facts& facts);
     // The chaos is over: the network is whole, and every server that crashed comes back.
     void heal(World& world);
-    // From now on this server stays dead.
-    void freeze(World& world, std::uint32_t server);
 
     // ---- deeds
 
     void crash(World& world, std::uint32_t server, Persist persist,
-               std::optional<Duration> restart_after);
-    // Like crash(), and no other fault's restart brings the server back earlier.
+               std::optional<Duration> restart_after) override;
     void crash_for(World& world, std::uint32_t server, Persist persist,
-                   std::optional<Duration> restart_after);
+                   std::optional<Duration> restart_after) override;
     // It gets another address while it runs, or stops in order and comes back with one.
     void move(World& world, std::uint32_t server, std::optional<Duration> restart_after);
     void lose_node(World& world, std::uint32_t node, std::optional<Duration> back_after);
-    void kill_agent(World& world, std::uint32_t node, Duration back_after);
+    void kill_agent(World& world, std::uint32_t node, Duration back_after) override;
     void cut(World& world, std::set<Endpoint> from, std::set<Endpoint> to, bool one_way,
              std::optional<Duration> lasting);
     void restart_server(World& world, std::uint32_t server, Duration delay);
 
-    // The server writes entries. If steps `crash-after-append` wait for that, they are carried out
-    // by the caller, and this is how long the server stays down.
-    [[nodiscard]] std::optional<Duration> take_append_crash(std::uint32_t server);
+    [[nodiscard]] std::optional<Duration> take_append_crash(std::uint32_t server) override;
 
     // Empty if every step is done.
     [[nodiscard]] std::string unfinished_steps() const { return rounds_.describe_unfinished(); }
-    [[nodiscard]] bool frozen(std::uint32_t server) const { return frozen_.contains(server); }
 
 private:
     struct Progress {
@@ -105,7 +100,6 @@ private:
     std::vector<Progress> progress_;
     StepProgress rounds_;
     std::multimap<std::uint32_t, Target> append_crashes_;  // by server
-    std::set<std::uint32_t> frozen_;
     std::map<Endpoint, Instant> dead_until_;
     std::map<std::uint32_t, Instant> agent_dead_until_;  // by node
     bool over_{};

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "sim/cluster/world.hpp"
+#include "sim/faults/faults.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/workloads/members.hpp"
 
 namespace drover::sim {
 namespace {
@@ -126,7 +128,7 @@ void SwarmFaults::start(World& world) {
 void SwarmFaults::stop(World& world) {
     stopped_ = true;
     world.network.heal();
-    if (has(Family::membership)) world.members.add_all(world);
+    if (has(Family::membership)) world.part<Members>().add_all(world);
     return_nodes(world);
 }
 
@@ -140,7 +142,7 @@ Duration SwarmFaults::stable_time() {
 void SwarmFaults::strike_later(World& world, Family family) {
     const Duration mean = drawn_.at(family).interval;
     world.after(prng_.between(mean / 4, mean * 2),
-                [family](World& later) { later.swarm.strike(later, family); });
+                [family](World& later) { later.part<SwarmFaults>().strike(later, family); });
 }
 
 void SwarmFaults::strike(World& world, Family family) {
@@ -155,7 +157,7 @@ void SwarmFaults::strike(World& world, Family family) {
             world.servers[server].pause(world, lasting);
             break;
         case Family::crash:
-            world.faults.crash(world, server, Persist::any, lasting);
+            world.part<Faults>().crash(world, server, Persist::any, lasting);
             break;
         case Family::crash_after_append:
             world.servers[server].crash_after_next_append(lasting);
@@ -168,7 +170,7 @@ void SwarmFaults::strike(World& world, Family family) {
         case Family::node_loss:
             if (!world.nodes.empty()) {
                 const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
-                world.faults.lose_node(world, node, lasting);
+                world.part<Faults>().lose_node(world, node, lasting);
             }
             break;
         case Family::agent_crash:
@@ -178,7 +180,7 @@ void SwarmFaults::strike(World& world, Family family) {
             strike_membership(world, server, lasting);
             break;
         case Family::move:
-            world.faults.move(world, server,
+            world.part<Faults>().move(world, server,
                               prng_.chance(1, 2) ? std::optional{lasting} : std::nullopt);
             break;
         case Family::rack_loss:
@@ -210,7 +212,7 @@ void SwarmFaults::strike_agent(World& world) {
     const auto node = static_cast<std::uint32_t>(prng_.below(world.nodes.size()));
     const Duration back_after = std::chrono::milliseconds{log_uniform(prng_, 2, 12)};
     if (prng_.chance(1, 4)) {
-        world.faults.kill_agent(world, node, back_after);
+        world.part<Faults>().kill_agent(world, node, back_after);
     } else {
         world.nodes[node].kill_agent_in_next_write(back_after);
     }
@@ -218,9 +220,11 @@ void SwarmFaults::strike_agent(World& world) {
 
 // Three stay in, so that one of those may still fail.
 void SwarmFaults::strike_membership(World& world, std::uint32_t server, Duration lasting) {
-    if (world.members.out(server) || world.servers.size() < world.members.out_count() + 4) return;
-    world.members.remove(world, server);
-    world.after(lasting, [server](World& later) { later.members.add(later, server); });
+    if (world.part<Members>().out(server) ||
+        world.servers.size() < world.part<Members>().out_count() + 4)
+        return;
+    world.part<Members>().remove(world, server);
+    world.after(lasting, [server](World& later) { later.part<Members>().add(later, server); });
 }
 
 void SwarmFaults::make_one_server_distant(World& world) {
@@ -237,7 +241,7 @@ void SwarmFaults::strike_partition(World& world, Duration lasting) {
     for (Endpoint endpoint = 0; endpoint < endpoints; ++endpoint) {
         (prng_.chance(1, 2) ? one : other).insert(endpoint);
     }
-    world.faults.cut(world, std::move(one), std::move(other), prng_.chance(1, 3), lasting);
+    world.part<Faults>().cut(world, std::move(one), std::move(other), prng_.chance(1, 3), lasting);
 }
 
 void SwarmFaults::strike_place(World& world, Family family, Duration lasting) {
@@ -254,8 +258,9 @@ void SwarmFaults::strike_place(World& world, Family family, Duration lasting) {
         if (with_it) nodes.push_back(node);
     }
     if (prng_.chance(1, 2))
-        return world.faults.cut(world, std::move(inside), std::move(outside), false, lasting);
-    for (const std::uint32_t node : nodes) world.faults.lose_node(world, node, lasting);
+        return world.part<Faults>().cut(world, std::move(inside), std::move(outside), false,
+                                        lasting);
+    for (const std::uint32_t node : nodes) world.part<Faults>().lose_node(world, node, lasting);
 }
 
 }  // namespace drover::sim

@@ -10,28 +10,30 @@
 #include <string>
 
 #include "engine/base/prng.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {
 
 class World;
 
-class SwarmFaults {
+class SwarmFaults final : public Perturbations {
 public:
     SwarmFaults(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
     void stop(World& world);
 
-    // The scenario's knobs with what the swarm drew on top.
-    [[nodiscard]] Knobs knobs(Knobs base) const;
-    [[nodiscard]] Chance task_exit_chance() const;
-    // What a sync takes longer than the scenario says.
-    [[nodiscard]] Duration disk_delay(Prng& prng) const { return delay(Family::slow_disk, prng); }
-    // What a plan takes longer.
-    [[nodiscard]] Duration plan_delay(Prng& prng) const { return delay(Family::slow_plans, prng); }
+    [[nodiscard]] Knobs knobs(Knobs base) const override;
+    [[nodiscard]] Chance task_exit_chance() const override;
+    [[nodiscard]] Duration disk_delay(Prng& prng) const override {
+        return delay(Family::slow_disk, prng);
+    }
+    [[nodiscard]] Duration plan_delay(Prng& prng) const override {
+        return delay(Family::slow_plans, prng);
+    }
     // What a step of an engine takes longer: less than would cost a leader its place each time.
-    [[nodiscard]] Duration step_delay(Prng& prng) const {
+    [[nodiscard]] Duration step_delay(Prng& prng) const override {
         return delay(Family::slow_steps, prng) / 8;
     }
     // The drawn options as YAML: what to put into a file to get this world without drawing.

@@ -2,8 +2,12 @@
 // machines that carry it out. See swarm.hpp.
 #include <vector>
 
+#include "engine/schema/job.pb.h"
 #include "sim/cluster/world.hpp"
+#include "sim/faults/faults.hpp"
 #include "sim/faults/swarm.hpp"
+#include "sim/workloads/drains.hpp"
+#include "sim/workloads/rollouts.hpp"
 
 namespace drover::sim {
 namespace {
@@ -46,7 +50,7 @@ void SwarmFaults::strike_job(World& world, Family family) {
     Step step;
     step.verb = verb_of(family);
     if (family == Family::garbage) {
-        (void)world.rollouts.wish(world, step);
+        (void)world.part<Rollouts>().wish(world, step);
         return;
     }
     std::vector<const JobLoad*> loads;
@@ -68,7 +72,7 @@ void SwarmFaults::strike_job(World& world, Family family) {
     if (!job) return;
     step.version = job->version() == 0 ? 0 : draw % job->version();
     step.content = std::to_string(draw);
-    (void)world.rollouts.wish(world, step);
+    (void)world.part<Rollouts>().wish(world, step);
 }
 
 void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
@@ -80,7 +84,8 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
         world.nodes[node].fill_disk(world, lasting);
         // An agent that could not write starts nothing more until somebody restarts it.
         world.after(lasting, [node](World& later) {
-            if (!later.nodes[node].lost()) later.faults.kill_agent(later, node, agent_restart);
+            if (!later.nodes[node].lost())
+                later.part<Faults>().kill_agent(later, node, agent_restart);
         });
         return;
     }
@@ -88,24 +93,24 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
     if (taken_out_.contains(node) || 2 * taken_out_.size() + 2 > world.nodes.size()) return;
     taken_out_.insert(node);
     if (family == Family::drain) {
-        world.drains.wish(world, node, {true, deadline, prng_.chance(1, 3)});
+        world.part<Drains>().wish(world, node, {true, deadline, prng_.chance(1, 3)});
     } else {
-        world.rollouts.wish_eligibility(world, node, false);
+        world.part<Rollouts>().wish_eligibility(world, node, false);
     }
     world.after(lasting, [node, family](World& later) {
-        if (later.swarm.taken_out_.erase(node) == 0) return;
+        if (later.part<SwarmFaults>().taken_out_.erase(node) == 0) return;
         if (family == Family::drain) {
-            later.drains.wish(later, node, {});
+            later.part<Drains>().wish(later, node, {});
         } else {
-            later.rollouts.wish_eligibility(later, node, true);
+            later.part<Rollouts>().wish_eligibility(later, node, true);
         }
     });
 }
 
 void SwarmFaults::return_nodes(World& world) {
     for (const std::uint32_t node : taken_out_) {
-        world.drains.wish(world, node, {});
-        world.rollouts.wish_eligibility(world, node, true);
+        world.part<Drains>().wish(world, node, {});
+        world.part<Rollouts>().wish_eligibility(world, node, true);
     }
     taken_out_.clear();
 }

@@ -10,6 +10,7 @@
 #include "engine/schema/node.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/types.hpp"
+#include "sim/releases/wire_bytes.hpp"
 
 namespace drover::sim {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "engine/client/client.hpp"
-#include "sim/releases/wire_bytes.hpp"
+#include "sim/releases/engine_handle.hpp"
 
 namespace drover::sim {
 

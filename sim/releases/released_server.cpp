@@ -10,6 +10,7 @@
 #include "engine/server/wire.hpp"
 #include "engine/storage/layout.hpp"
 #include "engine/storage/snapshot_file.hpp"
+#include "sim/releases/wire_bytes.hpp"
 
 namespace drover::sim {
 namespace {
@@ -131,19 +132,25 @@ void ReleasedServer::step(Instant now, WallTime wall, std::vector<server::Input>
     look();
 }
 
+void ReleasedServer::look() { status_ = std::make_shared<const wire::Status>(engine_.status()); }
+
+const schema::RaftState& ReleasedServer::raft() const { return status_->raft(); }
+
+bool ReleasedServer::leads() const { return status_->leads(); }
+
 void ReleasedServer::take(wire::ServerEffect& effect, const EngineStep& step,
                           std::vector<server::Effect>& effects) {
     using Kind = wire::ServerEffect;
     switch (effect.kind_case()) {
         case Kind::kWriteLog:
-            effects.emplace_back(server::WriteLog{read(effect.write_log())});
+            effects.emplace_back(server::WriteLog{read(effect)});
             break;
         case Kind::kCompactLog:
             compaction_ = batch_of(effect.compact_log().changes());
             effects.emplace_back(server::CompactLog{});
             break;
         case Kind::kSendMessage:
-            take_message(effect.send_message(), effects);
+            take_message(effect, effects);
             break;
         case Kind::kRespond:
             effects.emplace_back(server::Respond{
@@ -168,7 +175,7 @@ void ReleasedServer::take(wire::ServerEffect& effect, const EngineStep& step,
             break;
         }
         case Kind::kSaveSnapshot:
-            take_snapshot(effect.save_snapshot(), step, effects);
+            take_snapshot(effect, step, effects);
             break;
         case Kind::kUpdatePeers: {
             server::UpdatePeers peers;
@@ -190,7 +197,8 @@ void ReleasedServer::take(wire::ServerEffect& effect, const EngineStep& step,
     }
 }
 
-raft::WriteLog ReleasedServer::read(const wire::ServerEffect::WriteLog& from) {
+raft::WriteLog ReleasedServer::read(const wire::ServerEffect& effect) {
+    const auto& from = effect.write_log();
     raft::WriteLog write;
     write.write = raft::WriteId{from.write()};
     write_.changes = batch_of(from.changes());
@@ -218,8 +226,9 @@ raft::WriteLog ReleasedServer::read(const wire::ServerEffect::WriteLog& from) {
     return write;
 }
 
-void ReleasedServer::take_message(const wire::ServerEffect::SendMessage& from,
+void ReleasedServer::take_message(const wire::ServerEffect& effect,
                                   std::vector<server::Effect>& effects) {
+    const auto& from = effect.send_message();
     auto message = server::decode_peer_message(from.message());
     if (!message) {
         trouble_ = "it sent a message that today's release cannot read: " + message.error().message;
@@ -228,8 +237,9 @@ void ReleasedServer::take_message(const wire::ServerEffect::SendMessage& from,
     effects.emplace_back(server::SendMessage{raft::RaftId{from.to()}, std::move(*message)});
 }
 
-void ReleasedServer::take_snapshot(const wire::ServerEffect::UseView& from, const EngineStep& step,
+void ReleasedServer::take_snapshot(const wire::ServerEffect& effect, const EngineStep& step,
                                    std::vector<server::Effect>& effects) {
+    const auto& from = effect.save_snapshot();
     server::SaveSnapshot save;
     save.work = server::WorkId{from.id()};
     std::string& bytes = made_[save.work];

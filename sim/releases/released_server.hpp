@@ -4,16 +4,23 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "engine/server/server.hpp"
-#include "sim/releases/wire_bytes.hpp"
+#include "engine/storage/kv_batch.hpp"
+#include "sim/releases/engine_handle.hpp"
+
+namespace drover::schema {
+class RaftState;
+}
 
 namespace drover::sim {
+
+class EngineStep;
 
 // What it finds where it starts.
 struct ReleasedDisk {
@@ -40,8 +47,8 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const { return engine_.next_deadline(); }
 
     // As of the latest step.
-    [[nodiscard]] const schema::RaftState& raft() const { return status_.raft(); }
-    [[nodiscard]] bool leads() const { return status_.leads(); }
+    [[nodiscard]] const schema::RaftState& raft() const;
+    [[nodiscard]] bool leads() const;
     // Not empty: today's release cannot read what it wrote or sent.
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
@@ -58,17 +65,16 @@ public:
 
 private:
     explicit ReleasedServer(EngineHandle engine) : engine_{std::move(engine)} { look(); }
-    void look() { status_ = engine_.status(); }
+    void look();
     void take(wire::ServerEffect& effect, const EngineStep& step,
               std::vector<server::Effect>& effects);
-    [[nodiscard]] raft::WriteLog read(const wire::ServerEffect::WriteLog& from);
-    void take_message(const wire::ServerEffect::SendMessage& from,
-                      std::vector<server::Effect>& effects);
-    void take_snapshot(const wire::ServerEffect::UseView& from, const EngineStep& step,
+    [[nodiscard]] raft::WriteLog read(const wire::ServerEffect& effect);
+    void take_message(const wire::ServerEffect& effect, std::vector<server::Effect>& effects);
+    void take_snapshot(const wire::ServerEffect& effect, const EngineStep& step,
                        std::vector<server::Effect>& effects);
 
     EngineHandle engine_;
-    wire::Status status_;
+    std::shared_ptr<const wire::Status> status_;
     std::string trouble_;
     Write write_;
     std::vector<raft::Entry> written_;  // the entries in it

@@ -17,6 +17,10 @@
 #include "sim/checkers/stored_job.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/run/job_report.hpp"
+#include "sim/workloads/drains.hpp"
+#include "sim/workloads/members.hpp"
+#include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -38,12 +42,13 @@ struct Sight {
 std::string servers_agree(const World& world, const ServerProcess& leader) {
     const state::StateView& view = leader.view();
     for (const auto& server : world.servers) {
-        if (world.faults.frozen(server.number())) continue;
+        if (world.frozen(server.number())) continue;
         const std::string name = "server " + std::to_string(server.number() + 1);
-        if (leader.conf().votes(server.raft_id()) == world.members.out(server.number())) {
-            return name + (world.members.out(server.number()) ? " votes still" : " has no vote");
+        if (leader.conf().votes(server.raft_id()) == world.part<Members>().out(server.number())) {
+            return name +
+                   (world.part<Members>().out(server.number()) ? " votes still" : " has no vote");
         }
-        if (world.members.out(server.number())) continue;
+        if (world.part<Members>().out(server.number())) continue;
         if (!server.runs()) return name + " does not run";
         const std::uint64_t applied = server.view().applied_index();
         if (applied != view.applied_index()) {
@@ -160,7 +165,7 @@ bool was_given_up(const state::AllocationRow& row) {
 // A job leaves the state only once it is dead, or with the whole state.
 bool may_be_gone(const World& world, const JobLoad& load) {
     const auto seen = [&](MarkName mark) { return world.marks.count(mark.text()) > 0; };
-    if (!world.workload.must_exist(load.id)) return true;
+    if (!world.part<Workload>().must_exist(load.id)) return true;
     if (seen("cluster.restored") || seen("cluster.replaced")) return true;
     const bool can_end = load.type != "service" || seen("job.stopped");
     return can_end && seen("garbage.collected");
@@ -241,10 +246,10 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (leader == nullptr) return "there is no leader";
     const state::StateView& view = leader->view();
     if (auto reason = servers_agree(world, *leader); !reason.empty()) return reason;
-    if (!world.members.settled()) return "a change of members is not acknowledged yet";
-    if (!world.drains.settled()) return "a change of a drain is not acknowledged yet";
-    if (!world.rollouts.settled()) return "what an operator asked for is not decided yet";
-    if (!world.workload.settled()) return "a job's registration is not acknowledged yet";
+    if (!world.part<Members>().settled()) return "a change of members is not acknowledged yet";
+    if (!world.part<Drains>().settled()) return "a change of a drain is not acknowledged yet";
+    if (!world.part<Rollouts>().settled()) return "what an operator asked for is not decided yet";
+    if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";
     if (auto reason = nodes_ready(world, view); !reason.empty()) return reason;
     if (auto reason = catalog_difference(world, view); !reason.empty()) return reason;
     const Standing standing = standing_of(world, view.applied_index());

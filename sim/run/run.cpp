@@ -5,10 +5,14 @@
 #include <set>
 
 #include "sim/cluster/world.hpp"
+#include "sim/faults/faults.hpp"
+#include "sim/faults/swarm.hpp"
+#include "sim/run/assembly.hpp"
 #include "sim/run/assertions.hpp"
 #include "sim/run/convergence.hpp"
 #include "sim/run/fact_cache.hpp"
 #include "sim/run/quiescence.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -35,7 +39,7 @@ public:
           seed_{seed},
           began_{WallClock::now()},
           background_{threads - 1},
-          world_{scenario, seed, Trace{trace}, background_},
+          world_{make_world(scenario, seed, Trace{trace}, background_)},
           facts_{world_},
           assertions_{scenario.checks} {}
 
@@ -46,7 +50,7 @@ public:
         if (!world_.failure() && !scenario_.swarm.unlimited) converge();
         if (!world_.failure() && !scenario_.swarm.unlimited) stay_idle();
         if (!world_.failure() && !scenario_.swarm.unlimited) await_final_conditions();
-        if (!world_.failure()) world_.checkers.finish(world_);
+        if (!world_.failure()) world_.notify(&Observer::finish);
         if (!world_.failure()) assertions_.look(world_, facts_);  // checkers leave marks too
         if (!world_.failure()) check_that_it_happened();
         return make_report();
@@ -62,13 +66,7 @@ private:
         for (std::uint32_t i = 0; i < world_.nodes.size(); ++i) {
             world_.after(stagger("nodes", i), [i](World& world) { world.nodes[i].start(world); });
         }
-        world_.workload.start(world_);
-        world_.readers.start(world_);
-        world_.subscribers.start(world_);
-        world_.token_holders.start(world_);
-        world_.lock_holders.start(world_);
-        world_.faults.start(world_);
-        world_.swarm.start(world_);
+        world_.start_parts();
     }
 
     // Machines do not boot in the same nanosecond.
@@ -82,7 +80,7 @@ private:
         assertions_.look(world_, facts_);
         while (!world_.failure() && world_.has_future() && world_.next_event_at() <= end) {
             if (world_.next_event_at() >= next_look_) {
-                world_.checkers.look(world_);
+                world_.notify(&Observer::poll);
                 next_look_ = world_.next_event_at() + look_interval;
             }
             if (world_.next_event_at() != world_.now()) at_this_moment_ = 0;
@@ -100,7 +98,7 @@ private:
         world_.advance();
         do {
             assertions_.look(world_, facts_);
-        } while (world_.faults.look(world_, facts_));
+        } while (world_.part<Faults>().look(world_, facts_));
     }
 
     void check_budget() {
@@ -121,10 +119,10 @@ private:
     }
 
     void heal() {
-        world_.swarm.stop(world_);
-        world_.workload.stop();
+        world_.part<SwarmFaults>().stop(world_);
+        world_.part<Workload>().stop();
         if (scenario_.phases.core_is_quorum) freeze_all_but_a_quorum();
-        world_.faults.heal(world_);
+        world_.part<Faults>().heal(world_);
         assertions_.heal(world_);
     }
 
@@ -135,7 +133,7 @@ private:
         while (others.size() < minority) {
             others.insert(static_cast<std::uint32_t>(prng.below(world_.servers.size())));
         }
-        for (const std::uint32_t server : others) world_.faults.freeze(world_, server);
+        for (const std::uint32_t server : others) world_.freeze(server);
     }
 
     void converge() {
@@ -178,7 +176,7 @@ private:
     }
 
     void check_that_it_happened() {
-        std::string unfinished = world_.faults.unfinished_steps();
+        std::string unfinished = world_.part<Faults>().unfinished_steps();
         if (!unfinished.empty()) world_.fail("timeline", std::move(unfinished));
     }
 
@@ -194,7 +192,7 @@ private:
         const Expectation& expect = scenario_.expect;
         report.as_expected = report.verdict == expect.verdict &&
                              (expect.check.empty() || expect.check == report.check);
-        report.drawn = world_.swarm.describe();
+        report.drawn = world_.part<SwarmFaults>().describe();
         report.hash = world_.trace.hash();
         report.events = world_.trace.count();
         report.simulated = world_.now().time_since_epoch();

@@ -128,7 +128,7 @@ private:
 SweepReport sweep(const Scenario& scenario, SeedRange seeds, const SweepOptions& options,
                   const Progress& progress) {
     SweepOptions chosen = options;
-    if (!scenario.releases().empty()) chosen.threads = 1;  // releases/wire_bytes.hpp says why
+    if (!scenario.releases().empty()) chosen.threads = 1;  // see releases/engine_handle.hpp
     return Sweep{scenario, seeds, chosen, progress}.report();
 }
 

@@ -194,11 +194,11 @@ public:
         : proof_{proof}, writer_{writer}, servers_{servers}, nodes_{nodes} {}
 
     Result<void> write() {
-        using Part = Result<void> (Ways::*)();
-        const Part orders = servers_ <= 3 ? &Ways::every_order : &Ways::every_turn_of_the_leader;
-        for (const Part part :
+        using Group = Result<void> (Ways::*)();
+        const Group orders = servers_ <= 3 ? &Ways::every_order : &Ways::every_turn_of_the_leader;
+        for (const Group group :
              {orders, &Ways::crashes, &Ways::ways_back, &Ways::agents, &Ways::snapshots}) {
-            if (auto done = (this->*part)(); !done) return done;
+            if (auto done = (this->*group)(); !done) return done;
         }
         return {};
     }

@@ -3,8 +3,10 @@
 
 #include <utility>
 
+#include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/job_builder.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -43,12 +45,12 @@ void TokenHolders::start(World& world) {
 void TokenHolders::act_later(World& world, std::size_t holder) {
     Holder& one = holders_[holder];
     world.after(one.prng.between(one.interval / 2, one.interval * 3 / 2),
-                [holder](World& later) { later.token_holders.act(later, holder); });
+                [holder](World& later) { later.part<TokenHolders>().act(later, holder); });
 }
 
 // Uses and revocations do not wait for their answers, so that they overlap.
 void TokenHolders::act(World& world, std::size_t holder) {
-    if (world.workload.stopped()) return;
+    if (world.part<Workload>().stopped()) return;
     Holder& one = holders_[holder];
     if (!has_policy_) return put_policy(world, holder);
     const bool is_spent =
@@ -77,8 +79,8 @@ void TokenHolders::put_policy(World& world, std::size_t holder) {
     change.mutable_put_policy()->set_name(holders_policy);
     change.mutable_put_policy()->set_rules(R"(namespace "default" { policy = "write" })");
     manage(world, holder, std::move(change), [holder](World& later, const Answer& answer) {
-        if (was_carried_out(answer)) later.token_holders.has_policy_ = true;
-        later.token_holders.act_later(later, holder);
+        if (was_carried_out(answer)) later.part<TokenHolders>().has_policy_ = true;
+        later.part<TokenHolders>().act_later(later, holder);
     });
 }
 
@@ -87,7 +89,7 @@ void TokenHolders::make_token(World& world, std::size_t holder) {
     change.mutable_put_token()->set_type("client");
     change.mutable_put_token()->add_policies(holders_policy);
     manage(world, holder, std::move(change), [holder](World& later, const Answer& answer) {
-        TokenHolders& self = later.token_holders;
+        TokenHolders& self = later.part<TokenHolders>();
         self.act_later(later, holder);
         if (!was_carried_out(answer)) return;
         const schema::AclToken& made = answer.response->acl().tokens(0);
@@ -104,8 +106,8 @@ void TokenHolders::revoke(World& world, std::size_t holder) {
     change.set_remove_token(tokens_[token].accessor);
     manage(world, holder, std::move(change), [holder, token](World& later, const Answer& answer) {
         if (!was_carried_out(answer)) return;
-        later.token_holders.tokens_[token].revoked_at = answer.response->index();
-        later.token_holders.use(later, holder);  // at once: other servers may still have it
+        later.part<TokenHolders>().tokens_[token].revoked_at = answer.response->index();
+        later.part<TokenHolders>().use(later, holder);  // at once: other servers may still have it
     });
 }
 
@@ -134,7 +136,7 @@ void TokenHolders::use(World& world, std::size_t holder) {
     world.requests.ask(world, std::nullopt, use.server, std::move(request), holder_patience,
                        [use](World& later, const Answer& answer) {
                            if (answer.response)
-                               later.token_holders.judge(later, use, *answer.response);
+                               later.part<TokenHolders>().judge(later, use, *answer.response);
                        });
 }
 

@@ -10,19 +10,23 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
-#include "engine/schema/request.pb.h"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
+
+namespace drover::schema {
+class AclChange;
+}
 
 namespace drover::sim {
 
 class World;
 
-class TokenHolders {
+class TokenHolders final : public Part {
 public:
     TokenHolders(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
 
 private:
     struct Token {

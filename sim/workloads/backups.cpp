@@ -39,7 +39,7 @@ void Backups::save(World& world) {
     schema::Request request;
     request.mutable_query()->mutable_snapshot();
     ask_leader(world, request, [](World& later, const server::ResponsePtr& response) {
-        later.backups.saved_ = response;
+        later.part<Backups>().saved_ = response;
         later.marks.add("cluster.saved");
     });
 }
@@ -48,8 +48,9 @@ void Backups::restore(World& world) {
     if (!saved_) return world.fail("timeline", "restore-snapshot comes before any save-snapshot");
     schema::Request request;
     request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());
-    ask_leader(world, request,
-               [](World& later, const server::ResponsePtr&) { later.backups.restored(later); });
+    ask_leader(world, request, [](World& later, const server::ResponsePtr&) {
+        later.part<Backups>().restored(later);
+    });
 }
 
 void Backups::restored(World& world) {
@@ -70,8 +71,7 @@ void Backups::replace_servers(World& world) {
         all.push_back(std::move(info));
     }
     for (ServerProcess& server : world.servers) server.replace(world, all);
-    // What the checkers know is about a log that no longer exists.
-    world.checkers = Checkers{};
+    world.notify(&Observer::servers_replaced);
     for (ServerProcess& server : world.servers) server.start(world);
     world.marks.add("cluster.replaced");
 }
@@ -83,7 +83,7 @@ void Backups::note_allocations(const World& world) {
     }
 }
 
-void Backups::check_removal(World& world, const Uuid& allocation) const {
+void Backups::allocation_files_deleted(World& world, const Uuid& allocation) {
     if (!unowned_.contains(allocation)) return;
     world.fail("ownership", "the files of allocation " + allocation.text() +
                                 " were deleted, though the cluster's present state never had it");

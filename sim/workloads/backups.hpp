@@ -7,22 +7,20 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/server/boundary.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/scenario/scenario.hpp"
 
 namespace drover::sim {
 
 class World;
 
-// A server's Raft id is its number from 1, plus this for each time that all servers were replaced.
-constexpr std::uint64_t raft_id_stride = 1000;
-
-class Backups {
+class Backups final : public Observer {
 public:
     // save-snapshot, replace-servers or restore-snapshot.
     void perform(World& world, Verb verb);
 
     // Fails the run if the cluster does not own the allocation.
-    void check_removal(World& world, const Uuid& allocation) const;
+    void allocation_files_deleted(World& world, const Uuid& allocation) override;
 
 private:
     // Both retry until a leader has answered.

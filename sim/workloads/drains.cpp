@@ -32,7 +32,7 @@ void Drains::ask(World& world, std::uint32_t node, std::uint64_t number) {
     world.requests.ask(world, std::nullopt, server,
                        drain_request(id, world.nodes[node].id(), asked->second.wish), patience,
                        [node, number](World& later, const Answer& answer) {
-                           later.drains.answered(later, node, number, answer);
+                           later.part<Drains>().answered(later, node, number, answer);
                        });
 }
 
@@ -46,7 +46,8 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
         asked_.erase(asked);
         return;
     }
-    world.after(retry, [node, number](World& later) { later.drains.ask(later, node, number); });
+    world.after(retry,
+                [node, number](World& later) { later.part<Drains>().ask(later, node, number); });
 }
 
 }  // namespace drover::sim

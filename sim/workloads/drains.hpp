@@ -6,6 +6,7 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 
 namespace drover::sim {
@@ -18,7 +19,7 @@ struct DrainWish {
     bool ignore_system{};
 };
 
-class Drains {
+class Drains final : public Part {
 public:
     explicit Drains(const Prng& root) : prng_{root.stream("drains")} {}
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/schema/canonical.hpp"
+#include "engine/schema/request.pb.h"
 #include "sim/cluster/world.hpp"
 
 namespace drover::sim {
@@ -53,7 +54,7 @@ void Subscribers::start(World& world) {
 void Subscribers::ask_later(World& world, std::size_t number) {
     Subscriber& one = subscribers_[number];
     const Duration pause = one.prng.between(one.interval / 2, one.interval * 3 / 2);
-    world.after(pause, [number](World& later) { later.subscribers.ask(later, number); });
+    world.after(pause, [number](World& later) { later.part<Subscribers>().ask(later, number); });
 }
 
 void Subscribers::ask(World& world, std::size_t number) {
@@ -72,7 +73,7 @@ void Subscribers::ask(World& world, std::size_t number) {
     const auto server = static_cast<std::uint32_t>(one.prng.below(world.servers.size()));
     world.requests.ask(world, std::nullopt, server, std::move(request), 2 * subscription_wait,
                        [number](World& later, const Answer& answer) {
-                           later.subscribers.told(later, number, answer);
+                           later.part<Subscribers>().told(later, number, answer);
                        });
 }
 

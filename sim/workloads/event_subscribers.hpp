@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
-#include "engine/schema/request.pb.h"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -17,11 +17,11 @@ namespace drover::sim {
 
 class World;
 
-class Subscribers {
+class Subscribers final : public Part {
 public:
     Subscribers(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
 
 private:
     struct Subscriber {

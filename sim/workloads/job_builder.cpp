@@ -6,12 +6,12 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
+#include "sim/cluster/job_revision.hpp"
 
 namespace drover::sim {
 namespace {
 
 constexpr std::string_view value_key = "value";
-constexpr std::string_view revision_key = "REVISION";
 
 std::shared_ptr<schema::Request> envelope(const Uuid& id) {
     auto request = std::make_shared<schema::Request>();
@@ -199,15 +199,6 @@ server::RequestPtr deregister_request(const Uuid& id, const state::JobKey& job) 
     request->set_namespace_(job.namespace_);
     request->mutable_deregister_job()->set_job_id(job.id);
     return request;
-}
-
-std::uint64_t revision_of(const schema::Job& job) {
-    std::uint64_t revision = 0;
-    for (const auto& pair : job.task_groups(0).tasks(0).env()) {
-        if (pair.key() != revision_key) continue;
-        std::from_chars(pair.value().data(), pair.value().data() + pair.value().size(), revision);
-    }
-    return revision;
 }
 
 server::RequestPtr finalize_request() {

@@ -16,8 +16,6 @@ namespace drover::sim {
 server::RequestPtr register_request(const Uuid& id, const JobLoad& load, std::uint32_t count,
                                     std::uint64_t revision, bool broken = false);
 server::RequestPtr deregister_request(const Uuid& id, const state::JobKey& job);
-// Which of these registrations the job came from.
-[[nodiscard]] std::uint64_t revision_of(const schema::Job& job);
 // To a server that is about to stop: if it leads, another one is to.
 server::RequestPtr step_aside_request();
 // Named as its Raft protocol has it.

@@ -3,14 +3,13 @@
 // present, the others are content with what their server knows.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "engine/base/prng.hpp"
-#include "engine/schema/request.pb.h"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/workloads/list_history.hpp"
@@ -19,18 +18,15 @@ namespace drover::sim {
 
 class World;
 
-class Readers {
+class Readers final : public Part {
 public:
     Readers(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
     // Whether somebody waits for a change that his server has known for a while.
     void look(World& world);
 
 private:
-    static constexpr std::array lists{
-        schema::Query::kListJobs, schema::Query::kListNodes, schema::Query::kListAllocations,
-        schema::Query::kListEvaluations, schema::Query::kListDeployments};
     struct Reader {
         std::size_t list{};
         bool present{};  // an old answer will not do
@@ -47,7 +43,7 @@ private:
     void told(World& world, std::size_t reader, std::uint64_t newest_before, const Answer& answer);
 
     std::vector<Reader> readers_;
-    std::array<ListHistory, lists.size()> histories_;
+    std::vector<ListHistory> histories_;  // indexed by Reader::list
 };
 
 }  // namespace drover::sim

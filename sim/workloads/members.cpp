@@ -39,11 +39,11 @@ void Members::add_all(World& world) {
 void Members::look_again(World& world) {
     const ServerProcess* const leader = world.leader();
     for (std::uint32_t server = 0; leader != nullptr && server < world.servers.size(); ++server) {
-        if (world.faults.frozen(server)) continue;
+        if (world.frozen(server)) continue;
         const bool votes = leader->conf().votes(world.servers[server].raft_id());
         if (votes == out(server) && busy_.insert(server).second) ask(world, server);
     }
-    world.after(patience, [](World& later) { later.members.look_again(later); });
+    world.after(patience, [](World& later) { later.part<Members>().look_again(later); });
 }
 
 // The newest wish counts; while an older one is on its way, its answer asks again.
@@ -61,7 +61,7 @@ void Members::ask(World& world, std::uint32_t server) {
         world, std::nullopt, asked,
         out ? remove_peer_request(id, named.info()) : register_server_request(id, named.info()),
         patience, [server, out](World& later, const Answer& answer) {
-            later.members.answered(later, server, out, answer);
+            later.part<Members>().answered(later, server, out, answer);
         });
 }
 
@@ -73,7 +73,7 @@ void Members::answered(World& world, std::uint32_t server, bool was_out, const A
         world.marks.add(was_out ? MarkName{"server.removed"} : MarkName{"server.added"});
         return;
     }
-    world.after(retry, [server](World& later) { later.members.ask(later, server); });
+    world.after(retry, [server](World& later) { later.part<Members>().ask(later, server); });
 }
 
 }  // namespace drover::sim

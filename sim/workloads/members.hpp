@@ -6,13 +6,14 @@
 #include <set>
 
 #include "engine/base/prng.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 
 namespace drover::sim {
 
 class World;
 
-class Members {
+class Members final : public Part {
 public:
     explicit Members(const Prng& root) : prng_{root.stream("members")} {}
 

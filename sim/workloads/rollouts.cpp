@@ -8,6 +8,7 @@
 #include "engine/state/view.hpp"
 #include "sim/cluster/world.hpp"
 #include "sim/workloads/job_builder.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -167,7 +168,7 @@ void Rollouts::ask(World& world, std::uint64_t number) {
     request->set_request_id(Uuid::mint(world.wall(), prng_).raw());
     world.requests.ask(world, std::nullopt, server, std::move(request), patience,
                        [number](World& later, const Answer& answer) {
-                           later.rollouts.answered(later, number, answer);
+                           later.part<Rollouts>().answered(later, number, answer);
                        });
 }
 
@@ -176,7 +177,7 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
     const bool granted = answer.response && !answer.response->has_failure();
     if (granted || is_refusal(answer)) {
         world.marks.add_decision(wish.mark, !granted);
-        if (granted) world.checkers.write_acknowledged(world, *answer.response);
+        if (granted) world.notify(&Observer::write_acknowledged, *answer.response);
         // A try without an answer may have worked, and its rollout then refuses the repetition.
         const bool done =
             granted || (wish.repeated && has_count(world, wish.scaled_job, wish.count));
@@ -184,7 +185,7 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
             // Answers may overtake each other: the later entry has the last word.
             std::uint64_t& latest = scaled_at_[wish.scaled_job];
             if (!granted || answer.response->index() >= latest) {
-                world.workload.scaled(wish.scaled_job, wish.count);
+                world.part<Workload>().scaled(wish.scaled_job, wish.count);
             }
             if (granted) latest = std::max(latest, answer.response->index());
         }
@@ -192,7 +193,7 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
         return;
     }
     wish.repeated = true;
-    world.after(retry, [number](World& later) { later.rollouts.ask(later, number); });
+    world.after(retry, [number](World& later) { later.part<Rollouts>().ask(later, number); });
 }
 
 }  // namespace drover::sim

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "engine/base/prng.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -15,7 +16,7 @@ namespace drover::sim {
 
 class World;
 
-class Rollouts {
+class Rollouts final : public Part {
 public:
     explicit Rollouts(const Prng& root) : prng_{root.stream("rollouts")} {}
 

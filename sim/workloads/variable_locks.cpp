@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/schema/request.pb.h"
 #include "engine/state/sealed_secrets.hpp"
 #include "sim/cluster/world.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -37,11 +39,11 @@ void LockHolders::start(World& world) {
 void LockHolders::act_later(World& world, std::size_t holder) {
     Holder& one = holders_[holder];
     world.after(one.prng.between(one.interval / 2, one.interval * 3 / 2),
-                [holder](World& later) { later.lock_holders.act(later, holder); });
+                [holder](World& later) { later.part<LockHolders>().act(later, holder); });
 }
 
 void LockHolders::act(World& world, std::size_t holder) {
-    if (world.workload.stopped()) return;
+    if (world.part<Workload>().stopped()) return;
     Holder& one = holders_[holder];
     if (key_id_.empty()) return add_key(world, holder);
     if (one.prng.chance(1, 30)) one.lock.clear();  // it dies, and another takes its place
@@ -65,14 +67,15 @@ void LockHolders::send(World& world, std::size_t holder, schema::Request request
                 // Several holders have each added a key. A host would look for the active one.
                 schema::Request list;
                 list.mutable_query()->mutable_list_root_keys();
-                return later.lock_holders.send(
+                return later.part<LockHolders>().send(
                     later, holder, std::move(list), [](World& last, const Answer& listed) {
                         for (const schema::RootKey& key : listed.response->root_keys().keys()) {
-                            if (key.state() == "active") last.lock_holders.key_id_ = key.id();
+                            if (key.state() == "active")
+                                last.part<LockHolders>().key_id_ = key.id();
                         }
                     });
             }
-            later.lock_holders.act_later(later, holder);
+            later.part<LockHolders>().act_later(later, holder);
         });
 }
 
@@ -83,7 +86,7 @@ void LockHolders::add_key(World& world, std::size_t holder) {
     key.set_id(Uuid::mint(world.wall(), holders_[holder].prng).raw());
     key.set_material("simulated");
     send(world, holder, std::move(request), [](World& later, const Answer& answer) {
-        later.lock_holders.key_id_ = answer.response->root_keys().keys(0).id();
+        later.part<LockHolders>().key_id_ = answer.response->root_keys().keys(0).id();
     });
 }
 
@@ -105,9 +108,9 @@ void LockHolders::ask(World& world, std::size_t holder, Operation operation) {
          [holder, operation, sent = world.now()](World& later, const Answer& answer) {
              const schema::VariableWritten& written = answer.response->variable_written();
              if (written.conflict() || operation == LockChange::RELEASE) {
-                 later.lock_holders.holders_[holder].lock.clear();
+                 later.part<LockHolders>().holders_[holder].lock.clear();
              } else {
-                 later.lock_holders.granted(later, holder, written.variable(), sent);
+                 later.part<LockHolders>().granted(later, holder, written.variable(), sent);
              }
          });
 }

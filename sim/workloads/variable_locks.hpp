@@ -9,7 +9,8 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
-#include "engine/schema/request.pb.h"
+#include "engine/schema/variable.pb.h"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -17,11 +18,11 @@ namespace drover::sim {
 
 class World;
 
-class LockHolders {
+class LockHolders final : public Part {
 public:
     LockHolders(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
 
 private:
     using Operation = schema::VariableChange::Operation;

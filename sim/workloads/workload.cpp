@@ -49,7 +49,8 @@ void Workload::start(World& world) {
     for (std::size_t i = 0; i < scenario_->jobs.size(); ++i) {
         jobs_[i].count = scenario_->jobs[i].count;
         jobs_[i].pool = scenario_->jobs[i].pool;
-        world.after(scenario_->jobs[i].at, [i](World& later) { later.workload.wish(later, i); });
+        world.after(scenario_->jobs[i].at,
+                    [i](World& later) { later.part<Workload>().wish(later, i); });
     }
     for (std::size_t i = 0; i < clients_.size(); ++i) operate_later(world, i);
 }
@@ -80,7 +81,7 @@ void Workload::wish(World& world, std::size_t load) {
     ++job.revision;
     try_job(world, load, job.revision);
     if (const auto every = scenario_->jobs[load].every) {
-        world.after(*every, [load](World& later) { later.workload.wish(later, load); });
+        world.after(*every, [load](World& later) { later.part<Workload>().wish(later, load); });
     }
 }
 
@@ -113,7 +114,7 @@ void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
                                : register_request(id, told, job.count, revision, job.broken);
     world.requests.ask(world, std::nullopt, pick_server(world), std::move(request), job_timeout,
                        [load, revision](World& later, const Answer& answer) {
-                           later.workload.job_answered(later, load, revision, answer);
+                           later.part<Workload>().job_answered(later, load, revision, answer);
                        });
 }
 
@@ -122,7 +123,7 @@ void Workload::job_answered(World& world, std::size_t load, std::uint64_t revisi
     if (answer.response && !answer.response->has_failure()) {
         jobs_[load].acknowledged = std::max(jobs_[load].acknowledged, revision);
         world.marks.add(jobs_[load].stopped ? MarkName{"job.stopped"} : MarkName{"job.registered"});
-        world.checkers.write_acknowledged(world, *answer.response);
+        world.notify(&Observer::write_acknowledged, *answer.response);
         return;
     }
     if (failed_with(answer, Errc::invalid_argument)) {
@@ -132,8 +133,9 @@ void Workload::job_answered(World& world, std::size_t load, std::uint64_t revisi
     }
     if (failed_with(answer, Errc::permission_denied)) world.marks.add("job.rejected");
     if (failed_with(answer, Errc::conflict)) world.marks.add("job.refused");
-    world.after(job_retry,
-                [load, revision](World& later) { later.workload.try_job(later, load, revision); });
+    world.after(job_retry, [load, revision](World& later) {
+        later.part<Workload>().try_job(later, load, revision);
+    });
 }
 
 bool Workload::must_exist(const std::string& job) const {
@@ -160,7 +162,7 @@ void Workload::operate_later(World& world, std::size_t client) {
     if (stopped_) return;
     RegisterClient& one = clients_[client];
     const Duration pause = one.prng.between(one.interval / 2, one.interval * 3 / 2);
-    world.after(pause, [client](World& later) { later.workload.operate(later, client); });
+    world.after(pause, [client](World& later) { later.part<Workload>().operate(later, client); });
 }
 
 void Workload::operate(World& world, std::size_t client) {
@@ -182,7 +184,7 @@ void Workload::read(World& world, std::size_t client, std::uint32_t key) {
     const std::uint32_t server = pick_server(world);
     world.requests.ask(world, std::nullopt, server, std::move(request), operation_timeout,
                        [client, key, operation](World& later, const Answer& answer) {
-                           Workload& self = later.workload;
+                           Workload& self = later.part<Workload>();
                            self.operate_later(later, client);
                            const bool absent = failed_with(answer, Errc::not_found);
                            if (!answer.response || (answer.response->has_failure() && !absent))
@@ -214,7 +216,7 @@ void Workload::compare_and_set(World& world, std::size_t client, std::uint32_t k
     const std::uint32_t server = pick_server(world);
     world.requests.ask(world, std::nullopt, server, std::move(request), operation_timeout,
                        [client, key, operation](World& later, const Answer& answer) {
-                           later.workload.compared(later, client, key, operation, answer);
+                           later.part<Workload>().compared(later, client, key, operation, answer);
                        });
 }
 
@@ -229,7 +231,7 @@ void Workload::compared(World& world, std::size_t client, std::uint32_t key, Ope
         clients_[client].seen[key] = {operation.value,
                                       answer.response->job_written().job_modify_index()};
         world.marks.add("register.written");
-        world.checkers.write_acknowledged(world, *answer.response);
+        world.notify(&Observer::write_acknowledged, *answer.response);
     } else if (failed_with(answer, Errc::conflict)) {
         operation.outcome = Operation::Outcome::refused;
         world.marks.add("register.refused");

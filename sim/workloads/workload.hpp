@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/base/prng.hpp"
+#include "sim/cluster/observer.hpp"
 #include "sim/cluster/requests.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/workloads/history.hpp"
@@ -18,11 +19,11 @@ namespace drover::sim {
 
 class World;
 
-class Workload {
+class Workload final : public Part {
 public:
     Workload(const Scenario& scenario, const Prng& root);
 
-    void start(World& world);
+    void start(World& world) override;
     // No further operation is begun; those under way end as they will.
     void stop() { stopped_ = true; }
     [[nodiscard]] bool stopped() const { return stopped_; }

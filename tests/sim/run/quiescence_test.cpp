@@ -4,7 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "sim/cluster/world.hpp"
+#include "sim/run/assembly.hpp"
 #include "sim/scenario/scenario_reader.hpp"
+#include "sim/workloads/workload.hpp"
 
 namespace drover::sim {
 namespace {
@@ -21,7 +23,7 @@ TEST(Rest, ends_with_the_first_entry_that_nothing_asked_for) {
         "rest.yaml");
     ASSERT_TRUE(scenario) << scenario.error().message;
     Background background{0};
-    World world{*scenario, 1, Trace{nullptr}, background};
+    World world = make_world(*scenario, 1, Trace{nullptr}, background);
     world.servers[0].start(world);
     world.nodes[0].start(world);
     live_for(world, std::chrono::seconds{10});
@@ -31,7 +33,7 @@ TEST(Rest, ends_with_the_first_entry_that_nothing_asked_for) {
     live_for(world, std::chrono::seconds{40});
     EXPECT_EQ(rest.work_done(world), "");
     // Nobody tells the judge of this wish, as nobody would of a loop in the engine.
-    world.workload.register_again(world, "web", 0, false, "");
+    world.part<Workload>().register_again(world, "web", 0, false, "");
     live_for(world, std::chrono::seconds{1});
     EXPECT_EQ(rest.work_done(world).substr(0, 12), "register_job");
 }

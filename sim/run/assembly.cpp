@@ -1,0 +1,39 @@
+// The list of all parts of a world. Register a new workload or checker here.
+#include "sim/run/assembly.hpp"
+
+#include "sim/checkers/checkers.hpp"
+#include "sim/faults/faults.hpp"
+#include "sim/faults/swarm.hpp"
+#include "sim/workloads/acl_tokens.hpp"
+#include "sim/workloads/backups.hpp"
+#include "sim/workloads/drains.hpp"
+#include "sim/workloads/event_subscribers.hpp"
+#include "sim/workloads/list_readers.hpp"
+#include "sim/workloads/members.hpp"
+#include "sim/workloads/rollouts.hpp"
+#include "sim/workloads/variable_locks.hpp"
+#include "sim/workloads/workload.hpp"
+
+namespace drover::sim {
+
+World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
+                 Background& background) {
+    const Prng root{seed};
+    // Parts are started and notified in this order, so reordering them can change trace hashes.
+    Parts parts;
+    parts.add(Workload{scenario, root});
+    parts.add(Readers{scenario, root});
+    parts.add(Subscribers{scenario, root});
+    parts.add(TokenHolders{scenario, root});
+    parts.add(LockHolders{scenario, root});
+    parts.add(Members{root});
+    parts.add(Drains{root});
+    parts.add(Rollouts{root});
+    parts.add<FaultInjector>(Faults{scenario, root});
+    parts.add<Perturbations>(SwarmFaults{scenario, root});
+    parts.add(Checkers{});
+    parts.add(Backups{});
+    return World{scenario, seed, trace, background, std::move(parts)};
+}
+
+}  // namespace drover::sim

@@ -1,0 +1,14 @@
+// Builds a complete world: the simulated cluster with all workloads, fault sources and checkers.
+#pragma once
+
+#include <cstdint>
+
+#include "sim/cluster/world.hpp"
+
+namespace drover::sim {
+
+// The new world has no events yet: neither its machines nor its parts have been started.
+[[nodiscard]] World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
+                               Background& background);
+
+}  // namespace drover::sim
