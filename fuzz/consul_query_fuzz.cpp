@@ -1,4 +1,5 @@
-// What templates write to name something in Consul: no part of it can leave its place in a URL.
+// Fuzzes the Consul queries that templates write. No part of a query may escape its position in the
+// URL.
 #include <cstddef>
 #include <cstdint>
 #include <string>

@@ -1,4 +1,4 @@
-// A DNS query of arbitrary bytes. Its answer fits into a datagram, and carries the query's id.
+// Fuzzes DNS queries. Each reply must fit in a datagram and carry the query's ID.
 #include <cstdint>
 #include <cstdlib>
 
@@ -10,7 +10,7 @@ namespace {
 using namespace drover;
 using namespace drover::agent::dns;
 
-// Every name is a service with more instances than a datagram holds.
+// Answers every name with more instances than fit in a datagram.
 class FullDirectory : public Directory {
 public:
     FullDirectory() {

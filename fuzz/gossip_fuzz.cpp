@@ -1,5 +1,5 @@
-// Arbitrary bytes at the serf port. Without the key they open nothing. With it, they come back as
-// they were sealed, and as a keyring request they get an answer that only the key opens.
+// Fuzzes the Serf port. Unencrypted input must be rejected, and encrypted input must round-trip.
+// The reply to a keyring request must decrypt with the same key.
 #include <stdlib.h>
 
 #include <cstddef>
@@ -15,7 +15,7 @@ using namespace drover::agent;
 
 namespace {
 
-// A keyring is made with a file. No input changes it, since none knows the random challenge.
+// A keyring needs a file only to open. No input can modify it without knowing the random challenge.
 std::shared_ptr<GossipKeyring> keyring_with(const std::string& key) {
     std::string folder =
         std::filesystem::temp_directory_path() / ("drover-fuzz-" + std::string(6, 'X'));

@@ -1,5 +1,5 @@
-// Arbitrary bytes as a token and as a JWK: each is read or refused within bounds. A token has one
-// spelling, and a key is the same after a round trip.
+// Fuzzes the JWT and JWK parsers, which must accept or reject any input within their limits. A
+// token must have only one encoding, and a key must survive a round trip.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (const auto token = jwt::read(text)) {
         ENSURE(token->signed_part + '.' + jwt::to_base64url(token->signature) == text);
         ENSURE(token->header.object() != nullptr && token->claims.object() != nullptr);
-        // No seed is signed with this key.
+        // No corpus file is signed with this key.
         static const jwt::Key key = *jwt::key_from_jwk(*drover::schema::parse_json(
             R"({"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"})"));
         ENSURE(!jwt::is_signed_by(*token, key));

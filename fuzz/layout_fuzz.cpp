@@ -1,4 +1,4 @@
-// `fmt` rewrites people's files: it changes nothing but blanks, and a second run changes nothing.
+// Fuzzes `fmt`, which rewrites users' files. It must change only whitespace and be idempotent.
 #include <cstddef>
 #include <cstdint>
 #include <string>

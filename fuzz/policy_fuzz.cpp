@@ -1,6 +1,6 @@
-// Arbitrary bytes as the text of a policy: it is read or refused within bounds. What is accepted
-// strictly means the same when it is evaluated, and whatever is read gives permissions that can be
-// asked.
+// Fuzzes the ACL policy parser, which must accept or reject any input within its limits. The strict
+// and lenient parsers must agree on accepted text, and the resulting permissions must be
+// consistent.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

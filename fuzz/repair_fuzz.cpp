@@ -1,5 +1,5 @@
-// Any bytes as an entry of the log: the scan for defects agrees with Protobuf, a repair leaves no
-// invalid text, and bytes that every release reads are never changed.
+// Fuzzes the repair of log entries. The defect scan must agree with Protobuf, a repair must leave
+// no invalid text, and bytes that every release can parse must stay unchanged.
 #include <google/protobuf/stubs/logging.h>
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// Arbitrary bytes as a template, with the functions that tasks have: each ends in a text or in a
-// message, within bounds of time and memory.
+// Fuzzes templates with the task functions. Each must render or fail with a message, in bounded
+// time and memory.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>

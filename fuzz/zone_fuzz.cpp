@@ -1,4 +1,4 @@
-// Files of a time zone database: what is read of one is in the order of time, and never empty.
+// Fuzzes the time zone file parser. A parsed zone must be non-empty and in chronological order.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

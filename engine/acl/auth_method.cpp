@@ -141,7 +141,7 @@ Result<void> check_signing_algorithms(const MethodConfig& config) {
 std::vector<std::string> unused_settings(const schema::AclAuthMethod& method) {
     const MethodConfig& config = method.config();
     const bool is_oidc = method.type() == "OIDC";
-    // A JWT method uses the first source of keys that it has, as in Nomad.
+    // A JWT method uses only the first key source that is set, as in Nomad.
     const bool has_keys = !is_oidc && !config.jwt_validation_pub_keys().empty();
     const bool uses_jwks = !is_oidc && !has_keys && !config.jwks_url().empty();
     const bool uses_discovery = !has_keys && !uses_jwks && !config.oidc_discovery_url().empty();
@@ -173,7 +173,7 @@ void fill_auth_method_defaults(schema::AclAuthMethod& method) {
     if (!method.config().has_oidc_client_assertion()) return;
     auto& assertion = *method.mutable_config()->mutable_oidc_client_assertion();
     if (assertion.key_source().empty() && !assertion.has_private_key()) {
-        // Some tools write the object although it is not used.
+        // Some tools send an empty OIDCClientAssertion even when it is unused.
         method.mutable_config()->clear_oidc_client_assertion();
         return;
     }
@@ -197,7 +197,7 @@ Result<void> check_auth_method(const schema::AclAuthMethod& method, const Lifeti
     }
     if (!is_among(method.type(), {"OIDC", "JWT"}))
         return bad_method("invalid type " + drover::quoted(method.type()) + ": write OIDC or JWT");
-    // To a token, 0 would mean for ever.
+    // A TTL of 0 would create tokens that never expire.
     const Duration ttl{method.max_token_ttl()};
     if (ttl <= Duration::zero() || ttl < bounds.shortest || ttl > bounds.longest) {
         return bad_method("invalid MaxTokenTTL value '" + duration_text(ttl) +

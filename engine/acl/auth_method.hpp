@@ -1,4 +1,4 @@
-// What an auth method may say. Its keys and certificates are checked outside the engine.
+// Validates ACL auth methods. Their keys and certificates are validated outside the engine.
 #pragma once
 
 #include <string>
@@ -10,14 +10,14 @@
 
 namespace drover::acl {
 
-// Writes out the defaults, so that operators see what is in force.
+// Stores the default values in the method, so that operators see the effective settings.
 void fill_auth_method_defaults(schema::AclAuthMethod& method);
 
-// A method without a Config is valid, as in Nomad, and nobody can log in with it.
+// A method without a Config is valid, as in Nomad, but cannot be used to log in.
 [[nodiscard]] Result<void> check_auth_method(const schema::AclAuthMethod& method,
                                              const LifetimeBounds& bounds);
 
-// What Nomad accepts too, and is probably a mistake.
+// Warns about settings that are valid, also in Nomad, but are probably mistakes.
 [[nodiscard]] std::vector<std::string> auth_method_warnings(const schema::AclAuthMethod& method);
 
 }  // namespace drover::acl

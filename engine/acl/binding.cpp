@@ -24,7 +24,7 @@ tl::unexpected<Error> unbound(std::string why) {
     return fail(Errc::invalid_argument, std::move(why));
 }
 
-// One step of a JSON pointer (RFC 6901).
+// Resolves one segment of a JSON pointer (RFC 6901).
 const JsonValue* claim_below(const JsonValue& parent, std::string_view escaped) {
     std::string name;
     for (std::size_t at = 0; at < escaped.size(); ++at) {
@@ -74,7 +74,7 @@ std::string mapped_value(const JsonValue& mapped, const std::string& variable) {
     return one != nullptr && one->text() != nullptr ? *one->text() : std::string{};
 }
 
-// Replaces each ${variable}. What a claim holds is never read as a template again.
+// Replaces each ${variable}. Substituted claim values are not expanded again.
 Result<std::string> fill_in_variables(
     std::string_view text, const std::function<Result<std::string>(const std::string&)>& value_of) {
     if (text.size() > name_template_bytes_max) return unbound("it is longer than 256 bytes");
@@ -93,7 +93,7 @@ Result<std::string> fill_in_variables(
     return filled.append(text);
 }
 
-// Gives a sample of what the name becomes, and adds the claims that it names.
+// Expands a bind name with placeholder values, and adds the claims that it references to `claims`.
 Result<std::string> sample_bind_name(const std::string& name, std::set<std::string>& claims) {
     return fill_in_variables(name, [&](const std::string& variable) -> Result<std::string> {
         if (!variable.starts_with(value_prefix))
@@ -144,7 +144,7 @@ Result<JsonValue> map_claims(const schema::AclAuthMethodConfig& config, const Js
     for (const schema::StringPair& mapping : config.list_claim_mappings()) {
         const JsonValue* claim = claim_at(claims, mapping.key());
         if (claim == nullptr) continue;
-        // Some providers write a list of one as that one.
+        // Some providers send a one-element list as a scalar.
         JsonValue::Array items =
             claim->array() != nullptr ? *claim->array() : JsonValue::Array(1, *claim);
         std::erase_if(items, [](const JsonValue& item) { return item.is_null(); });
@@ -174,7 +174,8 @@ void apply_binding_rule(const schema::AclAuthMethod& method, const schema::AclBi
     std::set<std::string> claims = selector->claims();
     if (const auto sample = sample_bind_name(rule.bind_name(), claims); !sample)
         return warn(sample.error().message);
-    // A misspelt name in `value.tema != "guests"` would select everybody.
+    // Skip a rule that uses an unmapped claim: with a typo, `value.tema != "guests"` would match
+    // every user.
     for (const std::string& claim : claims) {
         if (!is_mapped(method.config(), claim))
             return warn("the auth method maps no claim to " + drover::quoted(claim));
@@ -186,7 +187,7 @@ void apply_binding_rule(const schema::AclAuthMethod& method, const schema::AclBi
         bindings.management = true;
         return;
     }
-    // Without its claim, "admin${value.team}" must not become "admin".
+    // If the claim is missing, "admin${value.team}" must not expand to "admin".
     const auto name = fill_in_variables(rule.bind_name(),
                                         [&](const std::string& variable) -> Result<std::string> {
                                             std::string value = mapped_value(mapped, variable);
@@ -201,7 +202,8 @@ void apply_binding_rule(const schema::AclAuthMethod& method, const schema::AclBi
 std::string token_name_for(const schema::AclAuthMethod& method, const JsonValue& mapped) {
     std::string name =
         schema::as_utf8(formatted_token_name(method, mapped).value_or(method.name()));
-    // Operators see the name on a terminal, and whoever logs in may have chosen the claim.
+    // Remove control characters: the name is shown on terminals, and the user may control the
+    // claim.
     std::ranges::replace_if(
         name, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, '?');
     std::size_t end = std::min(name.size(), name_template_bytes_max);

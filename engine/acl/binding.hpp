@@ -1,4 +1,4 @@
-// From the verified claims of somebody who logs in to the rights and the name of their token.
+// Applies binding rules: maps a login's verified claims to the token's roles, policies and name.
 #pragma once
 
 #include <set>
@@ -11,21 +11,22 @@
 
 namespace drover::acl {
 
-// {"value": {NAME: string}, "list": {NAME: [string]}}, by ClaimMappings and ListClaimMappings. A
-// claim that is missing or null is left out.
+// Applies ClaimMappings and ListClaimMappings, and returns {"value": {NAME: string}, "list": {NAME:
+// [string]}}. Missing and null claims are omitted.
 [[nodiscard]] Result<schema::JsonValue> map_claims(const schema::AclAuthMethodConfig& config,
                                                    const schema::JsonValue& claims);
 
 struct Bindings {
     bool management{};
-    std::set<std::string> roles, policies;  // names, which need not exist
-    std::vector<std::string> warnings;      // for the operator: rules that can never apply
+    std::set<std::string> roles, policies;  // names; the roles and policies may not exist
+    std::vector<std::string> warnings;      // one for each rule that can never apply
 };
-// Adds what the rule gives, if it belongs to the method and selects these claims.
+// Adds the rule's role or policy to `bindings` if the rule belongs to `method` and its selector
+// matches the claims.
 void apply_binding_rule(const schema::AclAuthMethod& method, const schema::AclBindingRule& rule,
                         const schema::JsonValue& mapped, Bindings& bindings);
 
-// By TokenNameFormat, and cut to the length that a token's name may have.
+// Renders TokenNameFormat and truncates the result to the maximum length of a token name.
 [[nodiscard]] std::string token_name_for(const schema::AclAuthMethod& method,
                                          const schema::JsonValue& mapped);
 

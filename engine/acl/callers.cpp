@@ -21,7 +21,7 @@ const std::shared_ptr<const Permissions>& everything() {
 
 tl::unexpected<Error> not_valid(const char* text) { return fail(Errc::permission_denied, text); }
 
-// The time taken does not tell how much of a guess was right.
+// Compares in constant time, so that timing does not reveal how much of a guess was right.
 bool is_same_secret(std::string_view one, std::string_view other) {
     if (one.size() != other.size()) return false;
     unsigned difference = 0;
@@ -35,8 +35,8 @@ CallerPtr node_caller(const Uuid& id) {
     return std::make_shared<const Caller>(Caller{Kind::node, "node:" + id.text(), id, nothing});
 }
 
-// A node that the cluster does not know is let through: the rules let it register, and tell it
-// that it is unknown.
+// An unregistered node is accepted here: the ACL rules let it register, and let it learn that the
+// cluster does not know it.
 Result<CallerPtr> of_node(const schema::Authentication& who, const state::StateView& view) {
     const auto id = Uuid::from_raw(who.node_id());
     if (!id || who.node_secret().empty()) return not_valid("Permission denied");
@@ -46,7 +46,8 @@ Result<CallerPtr> of_node(const schema::Authentication& who, const state::StateV
     return node_caller(*id);
 }
 
-// An identity counts only while its node is registered, so it cannot bring a purged node back.
+// A node identity is valid only while the node is registered, so it cannot re-register a purged
+// node.
 Result<CallerPtr> of_node_identity(const Uuid& id, const state::StateView& view) {
     if (!view.node(id)) return not_valid("Permission denied: the node of this identity is unknown");
     return node_caller(id);
@@ -102,8 +103,8 @@ Result<CallerPtr> Callers::of_token(const std::string& secret, const state::Stat
     return with_permissions(std::move(caller), view);
 }
 
-// An identity counts until its allocation has ended, so that a task can still use it while it
-// stops.
+// A workload identity is valid until its allocation has ended, so that a task can still use the
+// identity while it shuts down.
 Result<CallerPtr> Callers::of_workload(const Uuid& allocation, const std::string& task,
                                        const state::StateView& view) {
     const state::AllocationPtr row = view.allocation(allocation);
@@ -134,7 +135,7 @@ Result<CallerPtr> Callers::with_permissions(Caller caller, const state::StateVie
     const std::uint64_t index = view.table_index(state::Table::acl_policies);
     if (std::exchange(policies_index_, index) != index || merged_.size() >= merged_max)
         merged_.clear();
-    // Each part follows its length, so that no two callers have one key.
+    // Each part of the cache key is prefixed with its length, so that keys cannot collide.
     std::string key = workload ? "w" : "";
     const auto add = [&key](const std::string& part) {
         key += std::to_string(part.size()) + ':' + part;

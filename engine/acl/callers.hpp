@@ -1,5 +1,5 @@
-// From a credential to its caller. A credential that is not valid is refused: it never falls back
-// to what the anonymous policy allows.
+// Authenticates requests: resolves a credential to a Caller. An invalid credential is rejected, and
+// never falls back to the anonymous policy.
 #pragma once
 
 #include <cstdint>
@@ -32,11 +32,11 @@ private:
                                              const state::StateView& view, WallTime now);
     [[nodiscard]] Result<CallerPtr> of_workload(const Uuid& allocation, const std::string& task,
                                                 const state::StateView& view);
-    // Keeps those of the caller's policies that exist, and merges them.
+    // Drops the caller's policies that do not exist, and merges the rest into its permissions.
     [[nodiscard]] Result<CallerPtr> with_permissions(Caller caller, const state::StateView& view,
                                                      const std::optional<Workload>& workload = {});
 
-    // Merged policies by their names, for as long as no policy changes.
+    // Cache of merged permissions, keyed by policy names. It is cleared when any policy changes.
     std::map<std::string, std::shared_ptr<const Permissions>> merged_;
     std::uint64_t policies_index_ = 0;
 };

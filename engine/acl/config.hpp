@@ -1,4 +1,4 @@
-// How a server is set to guard its cluster.
+// A server's ACL settings.
 #pragma once
 
 #include <chrono>
@@ -10,8 +10,8 @@ namespace drover::acl {
 struct Config {
     bool enabled = false;
     LifetimeBounds token_lifetime;
-    Duration expired_token_age = std::chrono::hours{1};  // then it is removed
-    bool requires_introduction = false;  // of a node that registers for the first time
+    Duration expired_token_age = std::chrono::hours{1};  // expired tokens are deleted at this age
+    bool requires_introduction = false;  // a new node needs an introduction token to register
 };
 
 }  // namespace drover::acl

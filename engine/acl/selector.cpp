@@ -10,7 +10,7 @@ using SelectorNode = state::Filter::Expression;
 
 constexpr std::size_t selector_bytes_max = 4096;
 
-// A comparison that can never hold is refused, since its negation would select everybody.
+// Rejects a comparison that can never be true, because its negation would match every user.
 Result<void> check_claim_use(const SelectorNode& node) {
     using enum SelectorNode::Kind;
     const auto wrong = [](std::string why) { return fail(Errc::invalid_argument, std::move(why)); };
@@ -31,7 +31,7 @@ Result<void> check_claim_use(const SelectorNode& node) {
     return {};
 }
 
-// `elements` are the names that any and all have given.
+// `elements` holds the loop variables bound by enclosing `any` and `all` expressions.
 Result<void> collect_claims(const SelectorNode& node, std::set<std::string> elements,
                             std::set<std::string>& claims) {
     const std::vector<std::string>& path = node.selector;

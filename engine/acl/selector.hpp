@@ -14,13 +14,13 @@ namespace drover::acl {
 
 class Selector {
 public:
-    // An empty text selects everybody.
+    // An empty selector matches every user.
     [[nodiscard]] static Result<Selector> parse(std::string_view text);
 
-    // `mapped` is what map_claims() gives. A claim that is missing counts as empty. It fails where
-    // the selector exceeds the budget of a filter.
+    // `mapped` is the result of map_claims(). A missing claim counts as empty. Fails if the
+    // selector exceeds the evaluation budget for filters.
     [[nodiscard]] Result<bool> matches(const schema::JsonValue& mapped) const;
-    // The claims that it names, as "value.site" and "list.groups".
+    // The claims that the selector references, such as "value.site" and "list.groups".
     [[nodiscard]] const std::set<std::string>& claims() const { return claims_; }
 
 private:

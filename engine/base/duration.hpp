@@ -1,4 +1,4 @@
-// Durations as people write and read them: "5s", "1m30s", "2h0m0s", "250ms", "17.25s".
+// Parses and formats durations such as "5s", "1m30s", "2h0m0s", "250ms" and "17.25s".
 #pragma once
 
 #include <optional>
@@ -9,7 +9,8 @@
 
 namespace drover {
 
-// As Go writes them, "-1.5s" and "0" too. None for anything else, or beyond 292 years.
+// Parses Go's duration syntax, including "-1.5s" and "0". Returns nullopt for other text and for
+// durations over 292 years.
 [[nodiscard]] std::optional<Duration> parse_duration(std::string_view text);
 [[nodiscard]] std::string duration_text(Duration duration);
 

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t word_size_max = 64;  // keeps the work small for absurdly long words
 
-// Nearer than this is near.
+// A candidate is a near match if its edit distance is below this bound.
 std::size_t bound(std::string_view word) { return std::min<std::size_t>(3, (word.size() + 1) / 2); }
 
 }  // namespace

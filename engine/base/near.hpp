@@ -1,4 +1,4 @@
-// What was probably meant by a name that does not exist.
+// Finds "did you mean" suggestions for a misspelt name.
 #pragma once
 
 #include <optional>
@@ -8,14 +8,16 @@
 
 namespace drover {
 
-// Letters to insert, remove, replace, or swap with the next one.
+// Counts the insertions, deletions, substitutions and adjacent swaps that turn `left` into `right`.
 [[nodiscard]] std::size_t edit_distance(std::string_view left, std::string_view right);
 
-// The candidate at most two edits away, and fewer than half the word, that is nearest.
+// Returns the nearest candidate that needs at most two edits, and fewer than half the word's
+// length.
 [[nodiscard]] std::optional<std::string> closest(std::string_view word,
                                                  const std::vector<std::string>& candidates);
 
-// All that are as near as the nearest; or else those that begin with the word.
+// Returns all near matches that tie for the smallest distance. Without a near match, returns the
+// candidates that start with `word`.
 [[nodiscard]] std::vector<std::string> near_names(std::string_view word,
                                                   const std::vector<std::string>& candidates);
 

@@ -1,4 +1,4 @@
-// Names and values inside messages.
+// Quotes names and values for use in messages.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace drover {
 
-// Valid UTF-8 on one line and of bounded length, whatever it holds.
+// Returns `text` in double quotes, as one line of valid UTF-8 with a bounded length.
 [[nodiscard]] std::string quoted(std::string_view text);
 
 }  // namespace drover

@@ -1,4 +1,4 @@
-// The number of the release that this tree builds.
+// The version number of this release.
 #pragma once
 
 #include <string_view>

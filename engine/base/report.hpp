@@ -1,5 +1,4 @@
-// A line for the operator's log. The engine writes nowhere: each of its parts hands such lines to
-// its host.
+// A log line for the operator. The engine does no I/O, so it returns log lines to its host.
 #pragma once
 
 #include <cstdint>

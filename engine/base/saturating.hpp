@@ -1,5 +1,5 @@
-// Arithmetic that stops at the ends of the range instead of overflowing. It serves every sum and
-// product with a number or a duration that a user gave.
+// Saturating arithmetic: results are clamped instead of overflowing. Use it for every sum or
+// product that involves a number or duration from user input.
 #pragma once
 
 #include <chrono>

@@ -10,7 +10,7 @@ constexpr std::size_t sequence_bytes_max = 4;
 
 bool is_continuation(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U; }
 
-// Most text is ASCII, which is skipped a word at a time.
+// Skips ASCII eight bytes at a time, since most text is ASCII.
 std::size_t skip_ascii(std::string_view text, std::size_t at) {
     for (std::uint64_t word = 0; at + sizeof word <= text.size(); at += sizeof word) {
         std::memcpy(&word, text.data() + at, sizeof word);
@@ -19,7 +19,8 @@ std::size_t skip_ascii(std::string_view text, std::size_t at) {
     return at;
 }
 
-// Where the character begins that a cut at `at` would split; `at` where it splits none.
+// Returns the start of the character that a cut at `at` would split, or `at` if no character is
+// split.
 std::size_t character_start(std::string_view text, std::size_t at) {
     for (std::size_t back = 1; back < sequence_bytes_max && back <= at; ++back) {
         if (is_continuation(text[at - back])) continue;
@@ -112,7 +113,7 @@ std::string_view tail_text(std::string_view text, std::size_t bytes_max) {
 
 std::string clean_text(std::string_view text, std::size_t bytes_max) {
     std::string out = repaired_utf8(cut_text(text, bytes_max));
-    out.resize(cut_text(out, bytes_max).size());  // a replacement is longer than its byte
+    out.resize(cut_text(out, bytes_max).size());  // U+FFFD is longer than the byte it replaces
     return out;
 }
 

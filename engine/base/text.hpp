@@ -1,4 +1,4 @@
-// UTF-8 text: how it is checked, repaired, cut, and shown on a terminal.
+// Validates, repairs, truncates and escapes UTF-8 text.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,8 @@
 
 namespace drover {
 
-// The length of the well-formed sequence at the front (RFC 3629); 0 where there is none.
+// Returns the length of the well-formed sequence (RFC 3629) that `text` starts with, or 0 if it is
+// malformed.
 [[nodiscard]] std::size_t utf8_length(std::string_view text);
 // The offset of the first byte that is not part of a well-formed sequence.
 [[nodiscard]] std::optional<std::size_t> first_invalid_utf8(std::string_view text);
@@ -17,13 +18,14 @@ namespace drover {
 // Each byte that is not part of a well-formed sequence becomes U+FFFD.
 [[nodiscard]] std::string repaired_utf8(std::string_view text);
 
-// The longest beginning, or end, of at most `bytes_max` that splits no character.
+// Return the longest prefix (cut_text) or suffix (tail_text) of at most `bytes_max` bytes that does
+// not split a character.
 [[nodiscard]] std::string_view cut_text(std::string_view text, std::size_t bytes_max);
 [[nodiscard]] std::string_view tail_text(std::string_view text, std::size_t bytes_max);
-// Valid UTF-8 of at most `bytes_max`, whatever the input holds.
+// Converts any input to valid UTF-8 of at most `bytes_max` bytes.
 [[nodiscard]] std::string clean_text(std::string_view text, std::size_t bytes_max);
 
-enum class Lines : std::uint8_t { escape, keep };  // keep: line feeds and tabs stay
+enum class Lines : std::uint8_t { escape, keep };  // `keep` leaves line feeds and tabs unescaped
 // Control characters, direction overrides and invalid bytes become escapes such as \n and \x1b.
 [[nodiscard]] std::string escaped_for_terminal(std::string_view text, Lines lines = Lines::escape);
 

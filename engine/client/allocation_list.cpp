@@ -7,7 +7,7 @@
 namespace drover::client {
 namespace {
 
-// Which record of a job an allocation was placed for.
+// Identifies the version of a job that an allocation was placed for.
 using JobName = std::tuple<std::string, std::string, std::uint64_t, std::uint64_t>;
 
 JobName name_of(const schema::Job& job) {
@@ -18,14 +18,14 @@ JobName name_of_job(const schema::Allocation& allocation) {
             allocation.job_version()};
 }
 
-// The jobs of a list, each made shared when first asked for.
+// The jobs in an allocation list. Each is converted to a SharedJob on first use.
 class ListedJobs {
 public:
     ListedJobs(const schema::AllocationList& list, const JobShelf& shelf) : shelf_{shelf} {
         for (const auto& job : list.jobs()) listed_[name_of(job)] = &job;
     }
 
-    // None where it was not sent.
+    // Returns null if the servers did not send the allocation's job.
     SharedJobPtr of(const schema::Allocation& allocation) {
         if (allocation.has_job())
             return shelf_.known(std::make_shared<const SharedJob>(allocation.job()));
@@ -43,8 +43,8 @@ private:
     std::map<JobName, SharedJobPtr> made_;
 };
 
-// A list is always newer than what is known here. Its indexes may be lower all the same: a snapshot
-// was brought back on servers that count anew, and may even have come to the same number.
+// A received list is always newer than the local state, even if its indexes are lower or equal: a
+// snapshot may have been restored on servers whose log indexes started again.
 bool is_changed(const schema::Allocation& allocation, const AllocationRunner& runner) {
     const Assignment& known = runner.assignment();
     return allocation.alloc_modify_index() != known.modify_index() ||
@@ -65,7 +65,7 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
         id = listed_.contains(*id) ? std::next(id) : refused_.erase(id);
     }
     if (ownership_.state_replaced()) {
-        // The state may lack what was acknowledged, and its indexes are those of another log.
+        // The restored state may lack acknowledged updates, and its indexes belong to another log.
         reports_.count_anew();
         reports_.repeat(turn.now);
     }
@@ -81,9 +81,9 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (const auto id = Uuid::from_raw(allocation.id())) told[*id] = &allocation;
     }
     for (const auto& [id, allocation] : told) listed_.insert(id);
-    // Whatever must end comes first, so that what replaces it finds room.
+    // Stop unlisted allocations first, so that their replacements find free resources.
     if (!list.changes_only()) drop_unlisted(list, turn);
-    // Then they count on something that this agent never heard of, or not on what it runs.
+    // The delta does not match the allocations that this agent knows, so request a complete list.
     if (list.changes_only() && (listed_.size() != list.total() || ownership_.state_replaced()))
         watch_.forget_index();
     for (const auto& [id, allocation] : told) {
@@ -91,7 +91,7 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         if (known == runners_.end()) continue;
         const CrashScope scope{*config_, id};
         if (known->second.is_orphaned()) touch(id)->adopt(turn);
-        // Most have not changed: they are not worth a copy.
+        // Most allocations are unchanged, so compare indexes before copying an allocation.
         if (allocation->alloc_modify_index() < known->second.assignment().modify_index())
             reports_.count_anew();
         if (!known->second.is_quarantined() && is_changed(*allocation, known->second))
@@ -103,7 +103,7 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     }
     for (const auto& [id, allocation] : told) {
         if (runners_.contains(id) || refused_.contains(id)) continue;
-        // Its end is known to the servers, and nothing of it is left here.
+        // The servers know that this allocation has ended, and the node holds nothing of it.
         if (is_terminal_client_status(allocation->client_status())) continue;
         const CrashScope scope{*config_, id};
         add(*allocation, jobs.of(*allocation), turn);

@@ -1,5 +1,5 @@
-// What other allocations depend on in one that runs here: its services, the restarts that its
-// checks ask for, and its turn in a rolling restart.
+// The parts of AllocationRunner that deal with services: registration, restarts caused by failing
+// checks, and rolling restarts.
 #include <algorithm>
 #include <utility>
 
@@ -17,7 +17,7 @@ bool needs_offer(const schema::TaskGroup& group) {
                                [](const auto& task) { return !task.services().empty(); });
 }
 
-// A template from a file may name any function.
+// A template loaded from a file is assumed to list services, since its text is unknown here.
 bool may_list_own_service(const schema::TaskGroup& group) {
     const auto is_native = [](const auto& service) { return service.provider() == "nomad"; };
     const auto may_list = [](const schema::Template& one) {
@@ -76,8 +76,9 @@ bool AllocationRunner::servers_have_sequence(std::uint64_t sequence) {
     return true;
 }
 
-// A template that is rendered before the group's own service is registered changes a moment later,
-// and restarts its task. Without servers the tasks start after the timeout.
+// Delays the tasks until the group's own service is registered. Otherwise a template that lists the
+// service would change a moment later and restart its task. If no server answers, the tasks start
+// after the timeout.
 void AllocationRunner::await_registration(Turn& turn) {
     constexpr Duration timeout = std::chrono::seconds{5};
     if (offer_.empty()) return;
@@ -107,7 +108,7 @@ void AllocationRunner::restart_for_checks(Turn& turn) {
     }
 }
 
-// What an earlier life of the agent has registered stays until it is known which tasks still run.
+// Services registered before an agent restart stay registered until all tasks have been recovered.
 void AllocationRunner::follow_services(Turn& turn) {
     if (offer_.empty()) return;
     Offer& offer = offer_.front();
@@ -130,8 +131,8 @@ void AllocationRunner::follow_services(Turn& turn) {
     }
 }
 
-// The sequence follows the wall clock where it can, so that it beats a late report of an earlier
-// life of the agent.
+// The sequence number follows the wall clock where possible, so that it exceeds the number in any
+// delayed report from before an agent restart.
 void AllocationRunner::report_services(Turn& turn) {
     if (offer_.empty()) return;
     Offer& offer = offer_.front();
@@ -141,7 +142,7 @@ void AllocationRunner::report_services(Turn& turn) {
     now.set_restart_wish(offer.restart.wish());
     const schema::TaskGroup& group = assignment_.group();
     if (!schema::has_native_services(group) && !schema::has_rolling_templates(group)) {
-        return offer.told_epoch.reset();  // the servers have dropped what it had
+        return offer.told_epoch.reset();  // the servers have dropped the allocation's services
     }
     now.set_sequence(offer.told.sequence());
     const bool is_told = offer.told_epoch == turn.catalog_epoch &&
@@ -172,7 +173,7 @@ void AllocationRunner::take_turn(Turn& turn) {
     if (offer_.empty() || stopping_ || killing_) return;
     RollingRestart& restart = offer_.front().restart;
     if (restart.wish() == 0 || !offer_.front().services.is_known()) return;
-    // A task that is on its way out must not count as healthy.
+    // A task that is shutting down must not count as healthy.
     auto tasks = facts();
     for (TaskFacts& task : tasks) {
         const TaskRunner& runner = tasks_.at(task.name);

@@ -1,4 +1,4 @@
-// What people ask of an allocation that runs: that its tasks begin anew, or get a signal.
+// Handles operator requests for a running allocation: restart, signal, and task schedule overrides.
 #include <utility>
 
 #include "engine/client/allocation_runner.hpp"
@@ -6,7 +6,7 @@
 
 namespace drover::client {
 
-// None in the answer where no task is named.
+// Returns null if `task` is empty, which means all tasks.
 Result<TaskRunner*> AllocationRunner::find_running(const std::string& task) {
     if (stopping_ || killing_ || all_tasks_dead()) {
         return fail(Errc::conflict, "allocation " + assignment_.id().text() +

@@ -13,7 +13,7 @@ using Outcome = ProbeResult::Outcome;
 
 constexpr Duration shortest_probe_pause = std::chrono::milliseconds{100};
 constexpr Duration consul_poll_pause = std::chrono::seconds{1};
-// Beyond a check's timeout: the host may have a queue.
+// Extra time, beyond the check's timeout, to wait for a result: the host may queue probes.
 constexpr Duration probe_patience = std::chrono::seconds{30};
 
 CheckStatus initial_status(const schema::ServiceCheck& check) {
@@ -52,8 +52,8 @@ void Check::follow(const CheckSubject& subject, const Turn& turn) {
     begin(turn);
 }
 
-// The first result that counts is due after half an interval. A task that listens sooner is found
-// sooner, unless the job says what the status is until then.
+// Refused connections count only after half an interval. Until then the task is probed early, to
+// notice quickly that it listens, unless the job sets `initial_status`.
 void Check::begin(const Turn& turn) {
     began_ = turn.now;
     in_flight_ = 0;
@@ -61,7 +61,7 @@ void Check::begin(const Turn& turn) {
     wants_restart_ = false;
     is_spread_ = false;
     const bool is_at_once = rules().initial_status().empty();
-    // A status that was earned before one of its tasks ended must not outlast a refusal.
+    // If the check was passing before one of its tasks ended, a refused connection counts at once.
     awaits_listener_ = is_at_once && summary_.status != CheckStatus::passing &&
                        summary_.status != CheckStatus::warning;
     due_ = is_at_once ? turn.now : after(turn.now, interval() / 2);
@@ -100,7 +100,7 @@ void Check::take(const ProbeResult& result, Turn& turn) {
         watch_for_restart();
     }
     Duration pause = is_run_by_consul() ? std::min(interval(), consul_poll_pause) : interval();
-    // Checks that began together must not go on together.
+    // Add jitter once, so that checks that started together do not keep running together.
     if (summary_.status == CheckStatus::passing && !std::exchange(is_spread_, true)) {
         pause = turn.prng.between(shortest_probe_pause, pause);
     }
@@ -111,7 +111,7 @@ void Check::count(Outcome outcome) {
     const bool has_failed = outcome == Outcome::critical || outcome == Outcome::refused;
     successes_ = has_failed ? 0 : successes_ + 1;
     failures_ = has_failed ? failures_ + 1 : 0;
-    const bool is_counted = is_run_by_consul();  // by Consul
+    const bool is_counted = is_run_by_consul();  // Consul applies the thresholds itself
     if (!has_failed) {
         if (!is_counted && successes_ < rules().success_before_passing()) return;
         summary_.status = outcome == Outcome::warning ? CheckStatus::warning : CheckStatus::passing;
@@ -124,10 +124,10 @@ void Check::count(Outcome outcome) {
     }
 }
 
-// `limit` failures in a row take `limit - 1` intervals.
+// Applies check_restart. `limit` consecutive failures span `limit - 1` intervals.
 void Check::watch_for_restart() {
     const schema::CheckRestart& restart = rules().check_restart();
-    // A check that is on its way to passing has not failed again.
+    // A critical check whose latest probe succeeded is recovering, and does not count as failing.
     const bool fails = (summary_.status == CheckStatus::critical && failures_ > 0) ||
                        (summary_.status == CheckStatus::warning && !restart.ignore_warnings());
     const bool counts = restart.limit() > 0 && subject_.may_be_restarted &&

@@ -1,5 +1,5 @@
-// One check: when it is probed, what its results make of its status, and when it asks for a
-// restart.
+// The state machine of one health check: it schedules probes, derives the status from their
+// results, and decides when to restart the task.
 #pragma once
 
 #include <cstdint>
@@ -10,31 +10,32 @@
 
 namespace drover::client {
 
-// The tasks that a check is about.
+// The state of the tasks that a check covers.
 struct CheckSubject {
-    bool runs{};              // at least one of them; else the check is not probed
-    bool may_be_restarted{};  // check_restart does not count while only preparations run
-    std::uint64_t starts{};   // another number with every start of one of them
+    bool runs{};              // at least one task runs; otherwise the check is not probed
+    bool may_be_restarted{};  // false while only lifecycle tasks run; check_restart is then off
+    std::uint64_t starts{};   // changes whenever one of the tasks starts
 
     friend bool operator==(const CheckSubject&, const CheckSubject&) = default;
 };
 
 class Check {
 public:
-    // `is_resumed`: its tasks ran before this agent did, and the servers may know its status.
+    // `is_resumed` is true if the tasks ran before this agent started. The servers may then still
+    // know the check's status.
     Check(CheckTargetPtr target, const CheckSubject& subject, bool is_resumed, const Turn& turn);
 
     void follow(const CheckSubject& subject, const Turn& turn);
-    // When advance() has something to do; none while its tasks do not run.
+    // Returns when advance() is next due, or nullopt while the check's tasks are not running.
     [[nodiscard]] std::optional<Instant> deadline() const;
-    // Asks for a probe with this number, or gives up on one that the host never answered.
+    // Requests a probe with this number, or times out a probe that the host never answered.
     void advance(std::uint64_t number, Turn& turn);
     void on(const ProbeEnded& news, Turn& turn);
 
     [[nodiscard]] const CheckSummary& summary() const { return summary_; }
-    // Whether it keeps its allocation from being healthy.
+    // Whether this check keeps its allocation from being healthy.
     [[nodiscard]] bool blocks_health() const;
-    // It has failed for as long as check_restart allows.
+    // Whether the check has failed long enough to trigger check_restart.
     [[nodiscard]] bool wants_restart() const { return wants_restart_; }
 
 private:
@@ -48,14 +49,14 @@ private:
 
     CheckSummary summary_;
     CheckSubject subject_;
-    Instant began_;  // when its tasks last started
-    Instant due_;    // of the next probe, or of the one in flight
+    Instant began_;  // when the check's tasks last started
+    Instant due_;    // due time of the next probe, or of the probe in flight
     std::uint64_t in_flight_{};
     Instant given_up_at_;
-    std::int64_t successes_{};  // in a row
+    std::int64_t successes_{};  // consecutive successes
     std::int64_t failures_{};
     std::optional<Instant> failing_since_;
-    bool awaits_listener_{};  // its task has just started, and has not answered yet
+    bool awaits_listener_{};  // the task has just started and has not answered a probe yet
     bool is_spread_{};
     bool wants_restart_{};
 };

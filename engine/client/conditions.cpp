@@ -1,4 +1,4 @@
-// What keeps a node from taking work: servers that are not its cluster's, and a full disk.
+// Conditions that keep a node from accepting work: servers of another cluster, and a full disk.
 #include <algorithm>
 #include <utility>
 
@@ -8,19 +8,19 @@
 namespace drover::client {
 namespace {
 
-// A disk is full when less than this is free, or less than a share of a small disk.
+// A disk is full when less than this is free. On a small disk the limit is 1/50 of its size.
 constexpr std::uint64_t free_bytes_min = std::uint64_t{64} << 20;
 constexpr std::uint64_t free_inodes_min = 256;
 constexpr std::uint64_t small_disk_share = 50;
 constexpr std::size_t problem_bytes_max = 512;
 
-// A full disk must get twice the minimum, so that the condition does not flap.
+// A full disk recovers only at twice the minimum, so that the condition does not flap.
 bool is_short(std::uint64_t free, std::uint64_t total, std::uint64_t minimum, bool was_full) {
     const std::uint64_t needed = std::clamp<std::uint64_t>(total / small_disk_share, 1, minimum);
     return total != 0 && free < (was_full ? 2 * needed : needed);
 }
 
-// The text has no numbers: each change of it is a write to the cluster's log.
+// The text contains no numbers, because each change of the text is a write to the Raft log.
 std::string shortage_of(const std::vector<DiskSpace>& disks, bool was_full) {
     for (const DiskSpace& disk : disks) {
         if (is_short(disk.free_bytes, disk.total_bytes, free_bytes_min, was_full))
@@ -55,7 +55,7 @@ void Client::Core::on(const DiskSpaceMeasured& news, Turn& turn) {
     publish_disk_problem(turn);
 }
 
-// The servers keep the first text until the problem is over.
+// Only the start and the end of a disk problem are published: the servers keep the first text.
 void Client::Core::publish_disk_problem(Turn& turn) {
     std::string problem = disk_problem();
     if (problem.empty() == published_disk_problem_.empty()) return;

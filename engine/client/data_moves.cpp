@@ -17,7 +17,7 @@ bool is(const schema::Response& response, Errc code) {
     return response.has_failure() && response.failure().code() == static_cast<std::uint32_t>(code);
 }
 
-// A failed one may still clean up.
+// A failed allocation may still be cleaning up, so all of its tasks must be dead too.
 bool has_ended(const schema::Allocation& allocation) {
     return is_terminal_client_status(allocation.client_status()) &&
            std::ranges::all_of(allocation.task_states(),
@@ -115,7 +115,7 @@ DataMoves::Move* DataMoves::fetching(const Uuid& heir) {
     return fetches ? &known->second : nullptr;
 }
 
-// ---- what the servers say
+// ---- responses from the servers
 
 bool DataMoves::on(const RequestFailed& news, Turn& turn) {
     Move* const move = find(news.ticket);
@@ -172,7 +172,7 @@ void DataMoves::hear_of_node(Move& move, const schema::Response& response, Turn&
                    response.node().name());
 }
 
-// ---- what the host says
+// ---- events from the host
 
 void DataMoves::on(const DataFetched& news, Turn&) {
     Move* const move = fetching(news.allocation);
@@ -186,19 +186,19 @@ void DataMoves::on(const DataFetchFailed& news, Turn& turn) {
     Move* const move = fetching(news.allocation);
     if (move == nullptr) return;
     if (news.for_good) {
-        move->phase = Phase::resting;  // nothing is left to be abandoned
+        move->phase = Phase::resting;  // the fetch has ended, so give_up() must not cancel it
         return give_up(*move, news.reason, turn);
     }
     if (++move->failures == 1) tell(*move, "Fetches the data again: " + news.reason);
     move->trouble = news.reason;
-    move->node.reset();  // it may be gone by now
+    move->node.reset();  // look the node up again: it may be down by now
     move->index = 0;
     rest(*move,
          retry_delay(turn.config.retry_first, turn.config.pull_retry, move->failures, turn.prng),
          turn);
 }
 
-// A try that gets no further than the one before buys no time.
+// The timeout is extended only when an attempt gets further than all earlier attempts.
 void DataMoves::on(const DataProgress& news, Turn& turn) {
     Move* const move = fetching(news.allocation);
     if (move == nullptr || news.bytes <= move->bytes) return;
@@ -206,7 +206,7 @@ void DataMoves::on(const DataProgress& news, Turn& turn) {
     move->trouble = "nothing more came from its node";
     move->give_up_at = after(turn.now, turn.config.data_patience);
     if (turn.now < move->tell_at) return;
-    move->tell_pause *= 2;  // the list of events is short
+    move->tell_pause *= 2;  // back off, because a task keeps only a few events
     move->tell_at = after(turn.now, move->tell_pause);
     tell(*move, "Fetches the data: " + mebibytes(news.bytes) + " have arrived");
 }

@@ -1,6 +1,6 @@
-// Brings the data of allocations that ran on other nodes to those that replace them here. It waits
-// until the old one has ended, has the host fetch what its tasks have kept, and gives up when that
-// node is gone or nothing moves any more: then the new one starts without.
+// Migrates ephemeral disk data from allocations on other nodes to their replacements on this node.
+// A migration waits for the previous allocation to end, then asks the host to fetch its data. If
+// the other node is down or the transfer stalls, the replacement starts without the data.
 #pragma once
 
 #include <cstdint>
@@ -21,23 +21,24 @@ public:
         Uuid previous;
         std::string namespace_;
     };
-    // Whether it may start, with the data or without. The first question begins the move.
+    // Whether the replacement may start, with or without the data. The first call begins the
+    // migration.
     [[nodiscard]] bool is_over(const Heir& heir, Turn& turn);
-    // It has started, or never will: nothing is fetched for it any more.
+    // Cancels the migration, because the replacement has started or will never start.
     void forget(const Uuid& heir, Turn& turn);
 
-    // Questions wait until the node is registered.
+    // No request is sent until the node is registered.
     void advance(bool registered, Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline(bool registered) const;
 
-    // True where the answer was for this part.
+    // Return true if the event belongs to a request that this class sent.
     bool on(const ResponseReceived& news, Turn& turn);
     bool on(const RequestFailed& news, Turn& turn);
     void on(const DataFetched& news, Turn& turn);
     void on(const DataFetchFailed& news, Turn& turn);
     void on(const DataProgress& news, Turn& turn);
 
-    // What has happened since this was asked last, for the events of the heir's tasks.
+    // A progress message, to be recorded as an event on the replacement's tasks.
     struct Word {
         Uuid heir;
         std::string text;
@@ -49,15 +50,15 @@ private:
     struct Move {
         Heir heir;
         Phase phase = Phase::resting;
-        Instant next_at;     // while it rests
-        Instant give_up_at;  // later with everything that arrives
+        Instant next_at;     // when the next request is due
+        Instant give_up_at;  // timeout; extended whenever more data arrives
         std::optional<Ticket> asked{};
-        std::optional<Uuid> node{};  // where the old one has ended; whether that answers comes next
-        std::uint64_t index{};       // of the last answer about the old one
-        std::uint32_t failures{};    // of fetching
+        std::optional<Uuid> node{};  // node of the ended allocation; its status is queried next
+        std::uint64_t index{};       // index of the last response about the previous allocation
+        std::uint32_t failures{};    // failed fetch attempts
         std::string trouble = "it did not end in time";
-        std::uint64_t bytes{};  // that have arrived, in the best try
-        Instant tell_at;        // of the progress
+        std::uint64_t bytes{};  // most bytes received in any one attempt
+        Instant tell_at;        // when the next progress message is due
         Duration tell_pause{};
     };
     using Moves = std::map<Uuid, Move>;

@@ -1,4 +1,5 @@
-// Files of ended allocations go before the servers forget them, where a node needs the room.
+// Client garbage collection: removes the files of ended allocations when the node needs the space,
+// even if the servers still list those allocations.
 #include <algorithm>
 #include <utility>
 

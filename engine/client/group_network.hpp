@@ -1,4 +1,4 @@
-// The network that a group asks for, as the host needs it to make it.
+// Prepares a task group's network block for the host, which creates the network.
 #pragma once
 
 #include <memory>
@@ -13,10 +13,11 @@ namespace drover::client {
 
 class Assignment;
 
-// The allocation has a network namespace that must be made, found again and ended.
+// Whether the allocation has its own network namespace, which the host must create, recover and
+// destroy.
 [[nodiscard]] bool has_own_network(const Assignment& assignment);
-// With what is known of the node and the allocation in its texts. None where the group asks for
-// nothing.
+// Returns the group's network block with node and allocation variables interpolated, or null if the
+// group has no network block.
 [[nodiscard]] std::shared_ptr<const schema::NetworkResource> group_network(
     const Config& config, const Assignment& assignment);
 

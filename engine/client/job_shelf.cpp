@@ -16,7 +16,7 @@ void JobShelf::restore(const SharedJobPtr& job) {
 }
 
 void JobShelf::hold(const SharedJobPtr& job, Turn& turn) {
-    // A record is as long as its job: it is written once, not once per allocation.
+    // A job's record can be large, so it is written once per job, not once per allocation.
     const bool is_new = !jobs_.contains(job->name());
     restore(job);
     if (turn.jobs_apart && is_new) turn.journal.put(records::job_key(job->name()), job->bytes());

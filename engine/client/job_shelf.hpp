@@ -1,5 +1,5 @@
-// The jobs that this node's allocations belong to. Each is held once, in memory as on disk, for as
-// long as one of them is here.
+// A reference-counted store of the jobs of this node's allocations. Each job is kept once, in
+// memory and on disk, until its last allocation is removed.
 #pragma once
 
 #include <cstddef>
@@ -13,16 +13,17 @@ namespace drover::client {
 
 class JobShelf {
 public:
-    // The one that is held already, where it is the same job.
+    // Returns the stored copy of `job` if there is one, and otherwise `job` itself.
     [[nodiscard]] SharedJobPtr known(SharedJobPtr job) const;
 
-    // For one more allocation, or for one less.
+    // Add and remove one allocation's reference to the job.
     void hold(const SharedJobPtr& job, Turn& turn);
     void release(const SharedJobPtr& job, Turn& turn);
-    // For an allocation that is on disk already.
+    // Adds a reference for an allocation restored from disk. Nothing is written.
     void restore(const SharedJobPtr& job);
 
-    // Jobs have records of their own from now on.
+    // Writes every job as a separate record. Called when the feature level first allows such
+    // records.
     void store(Turn& turn) const;
 
 private:

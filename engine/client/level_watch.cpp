@@ -23,7 +23,7 @@ bool LevelWatch::on(const ResponseReceived& news, Turn& turn) {
     if (asked_ != news.ticket) return false;
     asked_.reset();
     jobs_apart_ = news.response->upgrade_status().level() >= jobs_apart_level;
-    // A server that was not ready to say is asked again soon.
+    // Retry soon if the server could not answer.
     if (news.response->has_failure()) again_at_ = after(turn.now, turn.config.registration_retry);
     return true;
 }

@@ -1,6 +1,6 @@
-// Learns at what feature level the cluster works. Until it has reached the one from which jobs have
-// records of their own, the cluster can go back to a release that does not know them, and this
-// agent's state must stay readable for it.
+// Polls the cluster's feature level until it allows jobs to be stored as separate records. Below
+// that level the cluster can still be downgraded, so the agent's state must stay readable for a
+// release that does not know such records.
 #pragma once
 
 #include <cstdint>
@@ -14,16 +14,17 @@ class LevelWatch {
 public:
     explicit LevelWatch(bool jobs_apart) : jobs_apart_{jobs_apart} {}
 
-    // Asks now and then, whenever the agent has something to do anyway.
+    // Sends a request if one is due. There is no timer: polls happen when the agent wakes up
+    // anyway.
     void advance(Post& post, Turn& turn);
     [[nodiscard]] bool jobs_apart() const { return jobs_apart_; }
 
-    // True where the answer was for this part.
+    // Return true if the event belongs to a request that this class sent.
     bool on(const ResponseReceived& news, Turn& turn);
     bool on(const RequestFailed& news, Turn& turn);
 
 private:
-    bool jobs_apart_;  // for good: a level never falls
+    bool jobs_apart_;  // stays true, because the feature level never decreases
     std::optional<Ticket> asked_;
     std::optional<Instant> again_at_;
 };

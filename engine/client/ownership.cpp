@@ -6,7 +6,7 @@
 namespace drover::client {
 namespace {
 
-// Far more than a cluster has at a time.
+// Far more servers than a cluster has at any one time.
 constexpr std::size_t servers_max = 64;
 // The index of a table that was never written.
 constexpr std::uint64_t never_restored = 1;

@@ -1,8 +1,8 @@
-// Which cluster owns this node's allocations, and whether that cluster's state was replaced.
+// Tracks which cluster owns this node's allocations, and whether that cluster's state was replaced.
 //
-// A cluster has no id of its own that snapshots of every release would hold. Servers are the node's
-// own if their state has the node, as after a restore, or if one of them has served the node
-// before, as after the node was purged. The servers decide that when the node registers.
+// There is no cluster ID that the snapshots of every release contain. Servers own the node if their
+// state contains it (as after a restore), or if one of them has served the node before (as after
+// the node was purged). The servers make this decision when the node registers.
 #pragma once
 
 #include <cstdint>
@@ -19,21 +19,23 @@ class Ownership {
 public:
     explicit Ownership(const schema::ClientAgentRecord& stored);
     void store(schema::ClientAgentRecord& record) const;
-    // True once after each change that must be stored.
+    // Returns true once after each change that must be persisted.
     [[nodiscard]] bool take_change() { return std::exchange(changed_, false); }
 
-    // For a registration. None after abandon(): any servers may then take the node.
+    // Returns the server IDs to send with a registration. After abandon() it returns nullopt, and
+    // any cluster may accept the node.
     [[nodiscard]] std::optional<schema::ServerIds> owner() const;
     void abandon();
 
-    // From servers that have accepted the node.
+    // Record the identity of servers that have accepted the node.
     void learn(const schema::NodeWritten& written);
     void learn(const schema::StateOrigin& origin);
 
-    // While this holds, an allocation that a list lacks was not collected: the state never had it.
+    // While this is true, an allocation missing from the servers' list is an orphan that the new
+    // state never had. Otherwise such an allocation was garbage-collected.
     [[nodiscard]] bool state_replaced() const { return state_replaced_; }
     void note_state_replaced();
-    // Every allocation of the node was compared with a complete list.
+    // Call this after all of the node's allocations have been reconciled with a complete list.
     void note_complete_list();
 
 private:

@@ -1,5 +1,5 @@
-// Decides when the next message about allocations may leave. The first few leave almost at once; in
-// a stream of them each message waits, and so carries more.
+// Rate-limits messages about allocations. The first few are sent almost at once. Under sustained
+// load each message is delayed, so that it batches more allocations.
 #pragma once
 
 #include <algorithm>
@@ -12,10 +12,10 @@ class Pace {
 public:
     explicit Pace(Instant now) : free_at_{now} {}
 
-    // From when on the next one may leave.
+    // The earliest time at which the next message may be sent.
     [[nodiscard]] Instant free_at() const { return free_at_; }
-    // A message about `count` allocations leaves at `when`. `most` is the pause after it in a
-    // stream.
+    // Records that a message about `count` allocations is sent at `when`. `most` is the pause
+    // between messages under sustained load.
     void leaves(Instant when, std::size_t count, Duration most) {
         const Duration cost = most / 4;
         const auto counted = static_cast<Duration::rep>(std::min(count, counted_max));
@@ -26,7 +26,7 @@ public:
     }
 
 private:
-    static constexpr Duration::rep at_once = 40;  // allocations, before that is a stream
+    static constexpr Duration::rep at_once = 40;  // burst size, in allocations
     static constexpr std::size_t counted_max = 80;
 
     Instant free_at_;

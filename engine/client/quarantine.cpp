@@ -14,7 +14,7 @@ namespace {
 
 using TaskRecord = schema::ClientTaskRecord;
 
-// One crash may be chance.
+// A single crash may be a coincidence.
 constexpr std::ptrdiff_t crashes_max = 2;
 constexpr std::size_t reason_bytes_max = 512;
 
@@ -37,7 +37,7 @@ schema::Allocation identity_of(const Uuid& id, const schema::Allocation& origina
     return allocation;
 }
 
-// By name, with what it takes to find and stop each.
+// Returns the tasks by name, with only the fields needed to find and stop them.
 std::map<std::string, schema::Task> tasks_of(const records::StoredAllocation& original) {
     std::map<std::string, schema::Task> tasks;
     for (const auto& [name, record] : original.tasks) tasks[name].set_driver(record.driver());
@@ -51,7 +51,7 @@ std::map<std::string, schema::Task> tasks_of(const records::StoredAllocation& or
             if (task.has_kill_timeout()) kept.set_kill_timeout(task.kill_timeout());
         }
     }
-    if (tasks.empty()) tasks.try_emplace("unknown");  // it carries the event
+    if (tasks.empty()) tasks.try_emplace("unknown");  // a task must exist to carry the event
     for (auto& [name, task] : tasks) task.set_name(name);
     return tasks;
 }
@@ -74,8 +74,9 @@ TaskRecord without_events(const TaskRecord& original) {
     return record;
 }
 
-// The handle is stored before the state, so it survives most damage. Without one, the start is
-// repeated: the driver then attaches to the process of that attempt, and it can be stopped.
+// Recovers a damaged task record. The handle is serialized before the state, so it survives most
+// damage. Without a handle the start is repeated: the driver then attaches to that attempt's
+// process, which can then be stopped.
 TaskRecord salvage_task(const std::string& bytes) {
     TaskRecord record;
     if (record.ParseFromString(bytes)) return record;
@@ -89,7 +90,7 @@ TaskRecord salvage_task(const std::string& bytes) {
     return record;
 }
 
-// The records of one allocation, and the jobs of all by their keys.
+// The stored records of one allocation, plus all job records by key.
 struct Parts {
     const Durable& own;
     const std::map<std::string, const std::string*>& jobs;
@@ -98,7 +99,8 @@ struct Parts {
         const auto found = std::ranges::find(own, key, &Durable::value_type::first);
         return found == own.end() ? nullptr : &found->second;
     }
-    // With its key; null if the allocation names none, or it is missing.
+    // Returns the job's key and record, or null if the allocation names no job or the job is
+    // missing.
     [[nodiscard]] const auto* job_of(const Uuid& id) const {
         const std::string* const name = find(records::job_name_key(id));
         const auto found = name == nullptr ? jobs.end() : jobs.find(records::job_key(*name));
@@ -122,7 +124,8 @@ records::StoredAllocation salvage(const Uuid& id, const Parts& parts) {
     return rest;
 }
 
-// Reads each allocation alone, so that damage stays with the allocations that it touches.
+// Reads each allocation separately, so that a damaged record affects only the allocations that use
+// it.
 Result<records::Stored> read_one_by_one(const Durable& durable, const std::string& node_id,
                                         const Error& error) {
     Durable common;
@@ -189,7 +192,7 @@ records::StoredAllocation stand_in(const Uuid& id, const records::StoredAllocati
     schema::Job job;
     job.set_namespace_(allocation.namespace_());
     job.set_id(allocation.job_id());
-    job.set_type("batch");  // no task of it is restarted
+    job.set_type("batch");  // keeps the tasks from being restarted
     schema::TaskGroup& group = *job.add_task_groups();
     group.set_name(allocation.task_group());
     for (auto& [name, task] : tasks_of(original)) *group.add_tasks() = std::move(task);

@@ -1,6 +1,6 @@
-// Allocations that the agent must not run: it has crashed on them, or cannot decode their records.
-// Each is replaced by a stand-in that has only the names and handles of its tasks. An ordinary
-// runner then stops the tasks and reports the failure, without reading what caused the crash.
+// Quarantines allocations that crashed the agent or whose records cannot be decoded. Each is
+// replaced by a stand-in that has only its tasks' names and handles. A normal AllocationRunner then
+// stops the tasks and reports the failure, without reading the data that caused the crash.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@
 
 namespace drover::client {
 
-// While it lives, the host attributes a crash to the allocation. Scopes do not nest.
+// While a CrashScope exists, the host attributes any crash to its allocation. Scopes do not nest.
 class CrashScope {
 public:
     CrashScope(const Config& config, const std::optional<Uuid>& allocation)
@@ -36,19 +36,19 @@ namespace quarantine {
 
 using Durable = std::vector<std::pair<std::string, std::string>>;
 
-// None unless the agent has crashed on the allocation too often.
+// Returns the reason for quarantine if the allocation has crashed the agent too often.
 [[nodiscard]] std::optional<std::string> crash_reason(const Config& config, const Uuid& id);
 
-// `original` may lack its job, its allocation and its tasks.
+// Builds the stand-in for an allocation. `original` may lack its job, allocation and tasks.
 [[nodiscard]] records::StoredAllocation stand_in(const Uuid& id,
                                                  const records::StoredAllocation& original,
                                                  const std::string& reason);
 
-// As records::read(), with a stand-in for each allocation that cannot be decoded or is not valid,
-// or that has a crash_reason(). Damage that belongs to no allocation is still an error.
+// Like records::read(), but returns a stand-in for each allocation that cannot be decoded, is
+// invalid, or has a crash_reason(). Damage outside the allocations' records is still an error.
 [[nodiscard]] Result<records::Stored> read(const Durable& durable, const Config& config);
 
-// The changes that store the tasks of the stand-ins and erase what they have replaced.
+// Returns the writes that store the stand-ins' tasks and erase the records that they replace.
 [[nodiscard]] std::vector<std::pair<std::string, StoredBytes>> repairs(
     const Durable& durable, const records::Stored& stored);
 

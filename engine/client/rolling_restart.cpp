@@ -25,7 +25,7 @@ schema::RollingRestartRecord RollingRestart::record() const {
     return record;
 }
 
-// The time of a wish is its place in the queue.
+// The ID of a slot request is its wall-clock time, which orders it in the servers' queue.
 void RollingRestart::wish_anew(WallTime wall) {
     const auto now = static_cast<std::uint64_t>(std::max<std::int64_t>(wall.value(), 0));
     wish_ = last_wish_ = std::max(last_wish_ + 1, now);
@@ -41,14 +41,15 @@ RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
                                              const std::string& complaint, const HealthRules& rules,
                                              const Turn& turn) {
     Step step;
-    // A task that has started again meanwhile has read the new files.
+    // A task that has restarted in the meantime has already read the new files.
     step.has_changed = 0 != std::erase_if(outdated_, [&](const auto& one) {
                            const auto task = std::ranges::find(tasks, one.first, &TaskFacts::name);
                            return task == tasks.end() || task->attempt != one.second ||
                                   task->situation != Situation::running;
                        });
     if (has_begun_) judge(tasks, complaint, rules, turn, step);
-    // A change during its turn waits for another turn, unless it may mend what the last one broke.
+    // A template change during a restart waits for a new slot. The exception is an allocation that
+    // has missed its health deadline, because the change may fix it.
     if (granted == wish_ && !outdated_.empty() && (!has_begun_ || is_overdue_)) {
         for (const auto& [name, attempt] : outdated_) step.restarts.push_back(name);
         outdated_.clear();
@@ -60,7 +61,7 @@ RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
     return step;
 }
 
-// One that misses its deadline keeps its turn, and is judged on without a deadline.
+// An allocation that misses its health deadline keeps its slot, and is watched without a deadline.
 void RollingRestart::judge(const std::vector<TaskFacts>& tasks, const std::string& complaint,
                            const HealthRules& rules, const Turn& turn, Step& step) {
     if (!health_) health_.emplace(rules, turn.now);

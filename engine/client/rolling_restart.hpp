@@ -1,5 +1,6 @@
-// One allocation's part in a rolling restart: it wishes for a turn, restarts the tasks whose
-// templates have changed once the servers grant one, and gives it back when it is healthy again.
+// One allocation's side of a rolling restart. The allocation requests a restart slot, restarts the
+// tasks whose templates changed once the servers grant it, and releases the slot when it is healthy
+// again.
 #pragma once
 
 #include <cstdint>
@@ -20,18 +21,19 @@ public:
     explicit RollingRestart(const schema::RollingRestartRecord& record);
     [[nodiscard]] schema::RollingRestartRecord record() const;
 
-    // 0: it neither waits for a turn nor has one.
+    // The ID of the current slot request. 0 if the allocation neither waits for a slot nor holds
+    // one.
     [[nodiscard]] std::uint64_t wish() const { return wish_; }
-    // The files of this attempt are outdated. False where that was known.
+    // Marks the files of this task attempt as outdated. Returns false if they were already marked.
     [[nodiscard]] bool add(const TaskKey& key, WallTime wall);
 
     struct Step {
         std::vector<std::string> restarts;
-        std::string unhealthy;  // why it missed its deadline; said once
-        bool has_changed{};     // the record
+        std::string unhealthy;  // why the health deadline was missed; reported only once
+        bool has_changed{};     // record() has changed and must be saved
     };
-    // `granted` is the wish that has got its turn. `complaint` says why its services are not
-    // healthy.
+    // `granted` is the ID of the slot request that the servers have granted. `complaint` says why
+    // the allocation's services are unhealthy.
     [[nodiscard]] Step advance(std::uint64_t granted, const std::vector<TaskFacts>& tasks,
                                const std::string& complaint, const HealthRules& rules,
                                const Turn& turn);
@@ -44,7 +46,7 @@ private:
 
     std::uint64_t wish_{};
     std::uint64_t last_wish_{};
-    std::map<std::string, std::uint64_t> outdated_;  // by task: the attempt
+    std::map<std::string, std::uint64_t> outdated_;  // task name -> attempt with outdated files
     bool has_begun_{};
     bool is_overdue_{};
     std::optional<HealthTracker> health_;

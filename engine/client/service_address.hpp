@@ -1,4 +1,4 @@
-// The address and port that an `address_mode` and a port's label stand for.
+// Resolves an `address_mode` and a port label to an address and port.
 #pragma once
 
 #include <string>
@@ -15,14 +15,14 @@ namespace drover::client {
 
 struct Endpoint {
     std::string address;
-    int port{};  // 0 without a label
+    int port{};  // 0 if the label is empty
 };
 
 struct Networks {
     const schema::Node& node;
     const schema::Allocation& allocation;
-    const std::string& task;              // empty: the group
-    const schema::DriverNetwork* driver;  // null: the task has no address of its own
+    const std::string& task;              // empty for a group service
+    const schema::DriverNetwork* driver;  // null if the task has no address of its own
 };
 
 // `label` names a port of the group or the task, or is a number, or is empty.

@@ -1,4 +1,4 @@
-// A service and its checks as they stand on this node: interpolated, with addresses and ports.
+// A service and its checks on this node, with variables interpolated and addresses resolved.
 #pragma once
 
 #include <optional>
@@ -14,46 +14,46 @@ namespace drover::client {
 
 struct CheckTarget {
     Uuid allocation;
-    std::string id;  // 32 hex digits; it changes with anything that changes the check
+    std::string id;  // 32 hex digits; a hash of everything that defines the check
     std::string instance_id;
     std::string service;
     std::string group;  // the allocation's name
-    std::string owner;  // the task whose service it is; empty: the group's
-    std::string task;   // that runs a script, and that check_restart restarts; empty: all
+    std::string owner;  // the task that owns the service; empty for a group service
+    std::string task;   // the task that runs the script and that check_restart restarts; empty: all
     schema::ServiceCheck check;
     std::string address{};  // empty for a script
     int port{};
-    // Consul runs the check there, and a probe asks for its result. A script runs here, and its
-    // result is told to Consul.
+    // If set, this Consul cluster runs the check, and a probe fetches the result. Script checks
+    // still run on the node, which sends their results to Consul.
     std::optional<std::string> consul_cluster{};
 };
 
 struct ServiceInstance {
     std::string id;
-    std::string owner;  // the task; empty: the group
-    // Without its checks. A canary has its canary tags and meta in `tags` and `meta`. With Consul,
-    // `cluster` and `namespace` are those that count.
+    std::string owner;  // the task that owns the service; empty for a group service
+    // The service without its checks. For a canary, `tags` and `meta` hold the canary values. For a
+    // Consul service, `cluster` and `namespace` hold the effective values.
     schema::Service service;
     std::string address{};
     int port{};
-    bool is_in_consul{};  // its provider is Consul, and this node reaches the cluster
+    bool is_in_consul{};  // the provider is Consul, and this node can reach that cluster
     std::vector<CheckTargetPtr> checks{};
 };
 
 enum class CheckStatus : std::uint8_t {
-    unknown,  // the agent was restarted, and has no result yet
+    unknown,  // the agent has restarted and has no result yet
     pending,
     passing,
     warning,
     critical,
 };
 
-// What status pages see of a check.
+// The state of a check, as shown by status endpoints.
 struct CheckSummary {
     CheckTargetPtr target;
     CheckStatus status{};
     ProbeResult latest{};
-    WallTime at{};  // of the latest result, or of its beginning
+    WallTime at{};  // time of the latest result, or of the check's start
 };
 
 }  // namespace drover::client

@@ -14,7 +14,7 @@
 namespace drover::client {
 namespace {
 
-// A service goes into every report of its allocation.
+// Limits how much interpolation may enlarge a service, which is sent in every allocation update.
 constexpr std::size_t service_growth_bytes_max = 256UL << 10U;
 
 void fill_in_texts(const Interpolation& known, std::initializer_list<std::string*> texts) {
@@ -95,7 +95,7 @@ public:
         made.port = endpoint->port;
         if (service.provider() != "nomad") choose_consul(made);
         for (const schema::ServiceCheck& check : written.checks()) {
-            // Only a sidecar could reach an exposed check.
+            // Exposed checks are skipped, because only a sidecar proxy could reach them.
             if (!config_.runs_checks || check.expose()) continue;
             auto target = target_of(made, check);
             if (!target) return tl::unexpected{target.error()};

@@ -1,4 +1,4 @@
-// From the `service` blocks of a group or a task to their instances on this node. Pure.
+// A pure function that turns the `service` blocks of a group or task into service instances.
 #pragma once
 
 #include <string>
@@ -10,10 +10,10 @@
 
 namespace drover::client {
 
-// A service that has no instance.
+// The reason why a service could not be instantiated.
 struct ServiceProblem {
     std::string text;
-    bool blocks_health{};  // not that of a Connect service, whose port may be its sidecar's
+    bool blocks_health{};  // false for a Connect service, whose port may be its sidecar's
 
     friend bool operator==(const ServiceProblem&, const ServiceProblem&) = default;
 };
@@ -23,8 +23,8 @@ struct ServicePlan {
     std::vector<ServiceProblem> problems;
 };
 
-// `owner` is a task, or empty for the group. `network` is null unless the task's driver gave one.
-// `variables` are those of TaskStarted, and win over the job's.
+// `owner` is a task name, or empty for the group. `network` is null unless the task's driver
+// reported a network. `variables` come from TaskStarted and override the job's variables.
 [[nodiscard]] ServicePlan plan_services(const Config& config, const Assignment& assignment,
                                         const std::string& owner,
                                         const schema::DriverNetwork* network,

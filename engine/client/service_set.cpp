@@ -23,7 +23,8 @@ CheckSubject subject_of(const CheckTarget& target, const Serving& serving) {
     return subject;
 }
 
-// From the best to the worst. What is not known yet may be worse than what passes.
+// Ranks statuses from best to worst. An unknown status ranks below passing, since it may be
+// failing.
 int badness(CheckStatus status) {
     constexpr std::array order{CheckStatus::passing, CheckStatus::warning, CheckStatus::unknown,
                                CheckStatus::pending, CheckStatus::critical};
@@ -141,7 +142,7 @@ std::string ServiceSet::complaint() const {
     for (const auto& [id, check] : checks_) {
         if (!check.blocks_health()) continue;
         const CheckSummary& state = check.summary();
-        // A task that has done its work is not expected to answer.
+        // The check of a task that has finished is not expected to pass.
         if (!state.target->task.empty() && !check.deadline()) continue;
         return "Check " + quoted(state.target->check.name()) + " of service " +
                quoted(state.target->service) + " was not passing" +

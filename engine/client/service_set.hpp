@@ -1,5 +1,5 @@
-// The services that one allocation offers now, and their checks. A task's services exist while it
-// runs; a group's from the moment that its network stands until it begins to stop.
+// The current services of one allocation, and their checks. A task's services exist while the task
+// runs. A group's services exist from when its network is ready until the group begins to stop.
 #pragma once
 
 #include <cstdint>
@@ -28,10 +28,10 @@ struct ServingTask {
     friend bool operator==(const ServingTask&, const ServingTask&) = default;
 };
 
-// All that the services of an allocation follow from, beside its assignment.
+// The inputs, besides the assignment, that determine an allocation's services.
 struct Serving {
     bool is_group_open{};
-    std::vector<ServingTask> tasks;  // that run, and are not about to be stopped
+    std::vector<ServingTask> tasks;  // running tasks that are not about to be stopped
     std::shared_ptr<const schema::Node> node;
     std::uint64_t assignment_revision{};
 
@@ -40,13 +40,13 @@ struct Serving {
 
 class ServiceSet {
 public:
-    // `is_resumed`: an earlier life of the agent may have registered its services.
+    // `is_resumed` is true if the services may have been registered before an agent restart.
     explicit ServiceSet(bool is_resumed) : is_resumed_{is_resumed} {}
 
-    // Returns the problems that are new.
+    // Updates the services to match `serving`, and returns the problems that are new.
     [[nodiscard]] std::vector<std::string> follow(Serving serving, const Assignment& assignment,
                                                   Turn& turn);
-    // False until follow() was called.
+    // False until the services have been computed for the first time.
     [[nodiscard]] bool is_known() const { return serving_.has_value(); }
 
     // Both return whether a status has changed, or a check wants a restart.
@@ -54,11 +54,11 @@ public:
     [[nodiscard]] bool on(const ProbeEnded& news, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
 
-    // Those that want their tasks restarted, until the tasks stop.
+    // Returns the checks that demand a restart. A check stays in the list until its tasks stop.
     [[nodiscard]] std::vector<CheckTargetPtr> failed_for_good() const;
-    // Why the allocation is not healthy; empty where its services are no reason.
+    // Returns why the services make the allocation unhealthy, or an empty string if they do not.
     [[nodiscard]] std::string complaint() const;
-    // Those with provider "nomad".
+    // Adds the services whose provider is "nomad" to `report`.
     void report(schema::ServiceReport& report) const;
     [[nodiscard]] std::vector<CheckSummary> checks() const;
 

@@ -1,5 +1,5 @@
-// Allocations that the node ends by its own decision, and whose files it keeps: orphans, which a
-// replaced state of the cluster lacks, and stand-ins for those in quarantine.
+// Allocations that the node stops on its own and whose files it keeps: orphans, which are missing
+// from a restored cluster state, and the stand-ins of quarantined allocations.
 #include <utility>
 
 #include "engine/client/core.hpp"
@@ -18,7 +18,7 @@ std::string title_of(const Assignment& assignment) {
 
 }  // namespace
 
-// The tasks fail and do not complete: servers that list the allocation must replace it.
+// The tasks are marked failed, not complete, so that servers that list the allocation replace it.
 void AllocationRunner::fail_all(const std::string& reason, Turn& turn) {
     stopping_ = kill_poststop_ = skips_delays_ = true;
     kill_at_ = turn.now;
@@ -50,7 +50,7 @@ void AllocationRunner::resume_set_aside(Turn& turn) {
 void Client::Core::drop(AllocationRunner& runner, const schema::AllocationList& list, Turn& turn) {
     if (runner.is_orphaned() || runner.is_removed()) return;
     const Assignment& assignment = runner.assignment();
-    // The servers' disks were put back to an earlier copy.
+    // An allocation newer than the servers' state means that their disks were rolled back.
     const bool is_ahead = list.has_origin() &&
                           assignment.allocation()->create_index() > list.origin().applied_index();
     if ((ownership_.state_replaced() || is_ahead) && runner.may_have_files())

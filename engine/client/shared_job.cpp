@@ -39,7 +39,7 @@ std::string name_of(const std::string& bytes) {
 SharedJob::SharedJob(const schema::Job& job, std::string name)
     : type_{job.type()}, name_{std::move(name)} {
     using Wire = google::protobuf::internal::WireFormatLite;
-    // Taken apart as bytes: a copy of the message would take many times their room.
+    // Split the job in serialized form: a copy of the message would use many times more memory.
     const std::string whole = job.SerializeAsString();
     google::protobuf::io::CodedInputStream in{reinterpret_cast<const std::uint8_t*>(whole.data()),
                                               static_cast<int>(whole.size())};

@@ -1,6 +1,6 @@
-// A job as the servers told it, held once for all of its allocations on this node: as its bytes, of
-// which each allocation reads only the part that concerns it. Immutable; copies of an agent share
-// it.
+// A job received from the servers, shared by all of its allocations on this node. The job is kept
+// serialized, and each allocation parses only the part that it needs. A SharedJob is immutable, so
+// copies of a client engine share it too.
 #pragma once
 
 #include <memory>
@@ -16,19 +16,19 @@ namespace drover::client {
 
 class SharedJob {
 public:
-    // `name`: under which it is stored already.
+    // Pass `name` if the job is already stored under that name.
     explicit SharedJob(const schema::Job& job, std::string name = {});
 
-    // Of its record on disk; the same for the same job.
+    // The name of the job's record on disk. Equal jobs have equal names.
     [[nodiscard]] const std::string& name() const { return name_; }
     [[nodiscard]] const std::string& type() const { return type_; }
-    // A whole schema::Job.
+    // The complete serialized schema::Job.
     [[nodiscard]] const StoredBytes& bytes() const { return bytes_; }
 
-    // All of it but its groups.
+    // Returns the job without its task groups.
     [[nodiscard]] schema::Job head() const;
     [[nodiscard]] std::optional<schema::TaskGroup> group(std::string_view name) const;
-    // As if it had no other group.
+    // Returns the job with only this task group.
     [[nodiscard]] schema::Job with_only(std::string_view group) const;
 
 private:
@@ -40,8 +40,8 @@ private:
     [[nodiscard]] const Part* find(std::string_view group) const;
 
     StoredBytes bytes_;
-    std::size_t head_size_{};   // it comes first
-    std::vector<Part> groups_;  // by name
+    std::size_t head_size_{};   // size of the part before the task groups
+    std::vector<Part> groups_;  // sorted by name
     std::string type_;
     std::string name_;
 };

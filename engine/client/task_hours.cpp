@@ -24,7 +24,7 @@ Hours hours_of(const schema::TaskSchedule& schedule, const TimeZones& zones, Wal
     const auto start = next_of(cron.start(), cron.timezone(), zones, now);
     const auto end = next_of(cron.end(), cron.timezone(), zones, now);
     if (!start || !end) return {};
-    // Whatever comes first says where we are: what is open closes next.
+    // If the next end comes before the next start, the window is open now.
     return {*end < *start, std::min(*start, *end)};
 }
 

@@ -1,5 +1,5 @@
-// Whether a task may run now: by the hours that its `schedule` block names, unless somebody has
-// paused it or lets it run outside of them.
+// Decides whether a task may run now according to its `schedule` block. An operator can override
+// the schedule by pausing the task or forcing it to run.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ class TaskSchedule;
 
 namespace drover::client {
 
-// What is told of a task's hours, in its state and so to everybody. Empty: it runs as usual.
+// The pause states reported in a task's state. An empty string means that the task runs normally.
 namespace hours {
 constexpr const char* paused_by_somebody = "force_pause";
 constexpr const char* let_run_by_somebody = "force_run";
@@ -28,9 +28,9 @@ constexpr const char* inside = "";
 
 struct Hours {
     bool open = true;
-    std::optional<WallTime> until;  // none: for ever
+    std::optional<WallTime> until;  // time of the next transition; nullopt means never
 };
-// Of a schedule that cannot be read, or without a zone that this host knows, the task runs always.
+// If the schedule is invalid or its time zone is unknown on this host, the task may always run.
 [[nodiscard]] Hours hours_of(const schema::TaskSchedule& schedule, const TimeZones& zones,
                              WallTime now);
 

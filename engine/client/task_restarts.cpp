@@ -1,4 +1,4 @@
-// Restarts that the agent itself asks of a task: for a check that fails, and in a rolling restart.
+// Task restarts that the agent initiates: after a failing check, and during a rolling restart.
 #include <algorithm>
 
 #include "engine/client/instants.hpp"

@@ -1,4 +1,4 @@
-// An allocation with stop_on_client_after while its node reaches no server.
+// Enforces stop_on_client_after while the node cannot reach any server.
 #include <algorithm>
 
 #include "engine/client/allocation_runner.hpp"
@@ -9,14 +9,15 @@
 namespace drover::client {
 namespace {
 
-// It lets one registration time out, and is no longer than the servers' margin for a stop.
+// Long enough for one registration to time out, and within the margin that servers allow for a
+// stop.
 constexpr Duration restart_grace = std::chrono::seconds{5};
 
 }  // namespace
 
-// A limit that is shorter than the heartbeat's interval has often passed when an agent restarts,
-// although its servers are there. The grace begins once for each loss of contact and is stored as
-// an event, so an agent that restarts again and again cannot extend it.
+// Gives a restarted agent a grace period to reach the servers. A limit shorter than the heartbeat
+// interval has often expired by the restart, although the servers are up. The grace period starts
+// once per loss of contact and is stored as a task event, so repeated restarts cannot extend it.
 void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn& turn) {
     if (limit >= after(turn.now, restart_grace)) return;
     std::optional<WallTime> end;
@@ -39,8 +40,8 @@ void AllocationRunner::await_servers(Instant limit, WallTime last_contact, Turn&
 void AllocationRunner::stop_out_of_reach(Turn& turn) {
     const auto limit = schema::stop_on_client_after(assignment_.group());
     if (stopping_ || !limit) return;
-    // Interrupted batch work fails, so that it is placed again. Tasks that are being ended already
-    // have their result.
+    // Interrupted batch tasks are marked failed, so that they are rescheduled. Tasks that are
+    // already being killed keep their result.
     const bool interrupts = assignment_.runs_to_completion() && !killing_;
     for (auto& [name, task] : tasks_) {
         if (task.is_dead()) continue;
@@ -49,7 +50,7 @@ void AllocationRunner::stop_out_of_reach(Turn& turn) {
         if (fails) task.fail_when_stopped();
     }
     stopping_ = true;
-    // Nobody who could be told of the end is there to wait for.
+    // Skip shutdown delays: without servers, the services cannot be deregistered anyway.
     skips_delays_ = true;
     kill_at_ = turn.now;
 }

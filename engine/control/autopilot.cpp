@@ -8,18 +8,18 @@ namespace drover::control {
 namespace {
 
 constexpr Duration usual_interval = std::chrono::seconds{1};
-// While a newcomer catches up: it is not to wait for its vote longer than it needs.
+// The poll interval while a new server catches up, so that it is promoted without needless delay.
 constexpr Duration brisk_interval = std::chrono::milliseconds{100};
-// Who was silent for longer is no part of a majority that anything may rest on.
+// A server that has been silent for longer than this does not count towards a reachable quorum.
 constexpr Duration reach = std::chrono::seconds{3};
-// A cluster of two voters needs both. A second server that stops right after it joined would leave
-// the first one unable to remove it.
+// A second server must be healthy for this long before it is promoted. Two voters are both needed
+// for a quorum, so if the second stopped right after joining, the first could not remove it.
 constexpr Duration trial_of_the_second = std::chrono::seconds{2};
 
 }  // namespace
 
-// Silence counts only while we listen: a machine that was asleep wakes up with a clock that has
-// moved on, and everybody else seems to have been silent.
+// Silence is counted only while this server runs. After a suspend the clock has jumped forward, and
+// all other servers would otherwise appear to have been silent.
 void Autopilot::observe(Instant now, const std::vector<SeenServer>& servers) {
     const Duration awake = std::min<Duration>(now - looked_, 2 * usual_interval);
     looked_ = now;
@@ -70,7 +70,8 @@ bool Autopilot::majority_in_reach(const std::vector<SeenServer>& servers) const 
     return heard > voters / 2;
 }
 
-// Those without a vote go first, and those that never made themselves known before the others.
+// Returns the dead servers to remove, in order: unregistered servers before registered ones, and
+// within each group non-voters before voters.
 std::vector<std::uint64_t> Autopilot::dead(const std::vector<SeenServer>& servers) const {
     std::array<std::vector<const SeenServer*>, 4> lists;
     for (const SeenServer& server : servers) {

@@ -1,9 +1,9 @@
-// Which servers get a vote, and which are taken for dead. The leader looks at all of them again and
-// again, with what consensus knows of each; what follows is returned, and nothing is remembered
-// that a new leader would miss for longer than a server's time to be stable.
+// Autopilot decides which servers to promote to voters and which to remove as dead. The leader
+// polls it with Raft's view of each server and applies the returned changes. A new leader rebuilds
+// the autopilot's state within the server stabilization time.
 //
-// What it must not do: remove anybody while a majority is in doubt, or because this very server
-// was asleep.
+// Autopilot must not remove a server while the quorum is in doubt, or because the leader itself was
+// suspended.
 #pragma once
 
 #include <cstdint>
@@ -15,34 +15,34 @@
 
 namespace drover::control {
 
-// As in the `autopilot` block of an agent's configuration, but for the last.
+// Mirrors the `autopilot` block of the agent's configuration, except for `dead_after`.
 struct AutopilotConfig {
     bool cleanup_dead_servers = true;
-    // A server is healthy that was heard so lately (beyond the time between two heartbeats) and
-    // lacks no more entries than this.
+    // A server is healthy if its last contact is at most this old (plus one heartbeat interval) and
+    // its log trails the leader's by at most `max_trailing_logs` entries.
     Duration last_contact_threshold = std::chrono::milliseconds{200};
     std::uint64_t max_trailing_logs = 250;
-    // Servers that always stay, dead or alive.
+    // Dead servers are not removed if fewer than this many servers would remain.
     std::uint32_t min_quorum = 0;
-    // How long who comes back must be healthy until it votes.
+    // How long a rejoining server must be healthy before it becomes a voter.
     Duration server_stabilization_time = std::chrono::seconds{10};
-    // So long nothing was heard of a server that is taken for dead.
+    // A server is considered dead after this long without contact.
     Duration dead_after = std::chrono::seconds{60};
 };
 
-// A member of consensus' configuration, as the leader sees it; the leader is one of them.
+// The leader's view of one member of the Raft configuration, which may be the leader itself.
 struct SeenServer {
     std::uint64_t raft_id{};
     bool voter{};
-    bool known{};           // it made itself known: it has a row in the table of servers
-    bool came_back{};       // it had left, or was taken for dead, at some time
-    Instant heard;          // when anything last came from it
-    bool in_step{};         // its log is known to be like ours as far as it goes
-    std::uint64_t lacks{};  // entries that it does not hold
+    bool known{};           // it has registered, so it has a row in the servers table
+    bool came_back{};       // it has left or been removed as dead before
+    Instant heard;          // time of the last message from the server
+    bool in_step{};         // its log is known to be a prefix of the leader's log
+    std::uint64_t lacks{};  // number of log entries that it is missing
 };
 
-// Never both. In the order in which it is to be done; each is looked at again once the one before
-// is in force.
+// At most one of the two lists is non-empty. Changes are applied in order, and each is re-evaluated
+// after the previous one has taken effect.
 struct MemberChanges {
     std::vector<std::uint64_t> promote;
     std::vector<std::uint64_t> remove;
@@ -51,7 +51,7 @@ struct MemberChanges {
 
 class Autopilot {
 public:
-    // `heartbeat` is the time between two words of a healthy server.
+    // `heartbeat` is the expected time between two messages from a healthy server.
     Autopilot(const AutopilotConfig& config, Duration heartbeat, Instant now)
         : config_{config}, heartbeat_{heartbeat}, looked_{now}, next_look_{now} {}
 
@@ -60,7 +60,7 @@ public:
     void configure(const AutopilotConfig& config) { config_ = config; }
 
     [[nodiscard]] bool is_healthy(const SeenServer& server, Duration silence) const;
-    // None: it was not healthy at the last look.
+    // Returns nullopt if the server was unhealthy at the last poll.
     [[nodiscard]] std::optional<Instant> healthy_since(std::uint64_t raft_id) const;
 
 private:

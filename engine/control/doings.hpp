@@ -1,5 +1,5 @@
-// What a leader did in one step of its server. The engine reads no clock, so a host that wants to
-// time these things looks here after the step. No decision rests on it.
+// What the leader did during one step of the server engine. The engine reads no clock, so the host
+// reads this after each step to measure timings. No decision depends on it.
 #pragma once
 
 #include <cstdint>
@@ -11,14 +11,14 @@ namespace drover::control {
 
 struct Doings {
     struct Plan {
-        bool is_empty{};        // as the scheduler made it, it places and stops nothing
-        Uuid request;           // of the entry that came of it, if any did
-        std::uint64_t index{};  // of that entry; 0: none was proposed
+        bool is_empty{};        // the scheduler's plan places and stops nothing
+        Uuid request;           // request ID of the resulting log entry, if any
+        std::uint64_t index{};  // index of that entry; 0 if no entry was proposed
     };
 
-    std::vector<Plan> plans;           // that were taken in and checked
+    std::vector<Plan> plans;           // plans that were received and checked
     std::vector<Uuid> refusing_nodes;  // see Lanes::take_refusing()
-    std::vector<Broker::Out> served;   // their results were applied
+    std::vector<Broker::Out> served;   // evaluations whose results were applied
 };
 
 }  // namespace drover::control

@@ -1,4 +1,5 @@
-// What a leader can say of the things that wait in the state. See leader.hpp.
+// Reports whether the leader is tracking a given evaluation, deployment, node or periodic job. See
+// leader.hpp.
 #include <algorithm>
 
 #include "engine/control/leader.hpp"
@@ -17,7 +18,7 @@ bool Leader::looks_after(const schema::Deployment& active) const {
     return deployments_.watches(state::to_uuid(active.id()));
 }
 
-// Whether it is still there, and whether its drain gets on.
+// A node is tracked if its heartbeat is watched (unless it is down), and so is its drain, if any.
 bool Leader::looks_after(const schema::Node& node) const {
     const Uuid id = state::to_uuid(node.id());
     const bool expires = std::any_of(expiring_.begin(), expiring_.end(),

@@ -1,4 +1,4 @@
-// Enforces the table of bounds by reflection. See bounds.hpp.
+// Enforces the limits of bounds_table.cpp through protobuf reflection. See bounds.hpp.
 #include "engine/jobspec/bounds.hpp"
 
 #include <algorithm>
@@ -21,7 +21,7 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-// Protobuf decodes 100 levels, and entries and responses wrap a job in a few of their own.
+// Protobuf decodes at most 100 levels, and log entries and responses add a few levels around a job.
 constexpr int nesting_max = 90;
 constexpr std::uint64_t messages_max = 1'000'000;
 constexpr Bound uuid_bound{.bytes = 64};
@@ -34,7 +34,7 @@ struct FieldBound {
 };
 struct MessageBounds {
     std::uint64_t total_bytes = 0;
-    std::vector<FieldBound> fields;  // those that have something to check
+    std::vector<FieldBound> fields;  // only fields that need a check
 };
 
 std::string short_name(const Descriptor& type) {
@@ -56,7 +56,7 @@ bool is_stated(const FieldDescriptor& field, const Bound& bound) {
     }
 }
 
-// The table, resolved against the descriptors below one root.
+// The bounds table, resolved against all message types reachable from one root type.
 class ResolvedBounds {
 public:
     explicit ResolvedBounds(const Descriptor& root) {
@@ -118,13 +118,13 @@ private:
     std::vector<std::string> gaps_;
 };
 
-// A job file's name for the field, where it has one.
+// Returns the field's name in job files, or its protobuf name if job files have no name for it.
 std::string shown_name(const FieldDescriptor& field) {
     const std::string& in_files = field.options().GetExtension(schema::hcl);
     return in_files.empty() || in_files == "-" ? field.name() : in_files;
 }
 
-// `group "web"`, or `constraint 3` for an element without a name.
+// Names an element in an error: `group "web"`, or `constraint 3` if the element has no name.
 std::string shown_part(const FieldDescriptor& field, const Message& part, int position) {
     if (!field.is_repeated()) return shown_name(field);
     for (const char* const label : {"name", "label", "key"}) {
@@ -148,7 +148,7 @@ Violation too_much(const std::string& subject, std::uint64_t amount, const char*
             std::to_string(limit)};
 }
 
-// Unsigned numbers beyond 63 bits count as the largest signed one.
+// Unsigned values above INT64_MAX are clamped to INT64_MAX.
 std::int64_t number_in(const Message& message, const FieldDescriptor& field, int position) {
     const auto& from = *message.GetReflection();
     const bool many = field.is_repeated();
@@ -200,7 +200,7 @@ const Message& part_of(const Message& message, const FieldDescriptor& field, int
                                : from.GetMessage(message, &field);
 }
 
-// One walk over a message. It ends at the first violation.
+// Walks one message and stops at the first violation.
 class BoundsWalk {
 public:
     MaybeViolation check(const Message& message, const MessageBounds& bounds, int depth) {

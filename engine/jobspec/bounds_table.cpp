@@ -1,6 +1,6 @@
-// The bound of every number, text and list in a job or a request, or the reason why it needs none.
-// A field of the schema that has no row fails tests/engine/limits. Booleans and enumerations need
-// no row, and ids of the type UUID have at most 64 bytes.
+// The limit of every number, string and list in a job or request, or the reason why it needs no
+// limit. tests/engine/limits fails if a schema field has no row. Booleans and enums need no row,
+// and UUID fields are limited to 64 bytes.
 #include "engine/jobspec/bounds_table.hpp"
 
 #include "engine/jobspec/bounds.hpp"
@@ -10,9 +10,9 @@ namespace {
 
 constexpr std::uint64_t kib = 1024, mib = 1024 * kib;
 
-// ---- texts
+// ---- strings
 
-constexpr Bound a_word{.bytes = 256};  // one of a few values that validation knows
+constexpr Bound a_word{.bytes = 256};  // one of a few values that validation accepts
 constexpr Bound a_name{.bytes = name_bytes_max};
 constexpr Bound a_line{.bytes = 64 * kib};  // a path, an address, a command or a rule
 constexpr Bound a_document{.bytes = 32 * mib};
@@ -23,7 +23,7 @@ constexpr Bound some_names{.bytes = name_bytes_max, .items = 10'000};
 constexpr Bound some_lines{.bytes = 64 * kib, .items = 10'000};
 constexpr Bound some_arguments{.bytes = mib, .items = 10'000};
 constexpr Bound some_blocks{.items = 1'000};
-// Canonicalisation fills each of these with defaults, so they are bounded over the whole job too.
+// Canonicalisation adds defaults to each of these blocks, so their total per job is limited too.
 constexpr Bound some_large_blocks{.items = 1'000, .items_in_all = 50'000};
 constexpr Bound many_blocks{.items = 10'000};
 constexpr Bound some_pairs{.items = 100'000};
@@ -34,12 +34,12 @@ constexpr Bound stored_as_is(std::uint64_t bytes) {
 
 // ---- numbers
 
-// The node's host adds these to its clock without saturating.
+// The node's host adds these durations to its clock without saturating.
 constexpr Bound a_century{.most = std::uint64_t{100} * 365 * 24 * 3600 * 1'000'000'000};
 constexpr Bound a_capacity{.most = std::uint64_t{1} << 32};
 constexpr Bound a_disk_size{.most = std::uint64_t{1} << 50};
 
-// ---- reasons
+// ---- reasons why a field needs no limit
 
 constexpr Bound saturates{.reason = "arithmetic on it saturates, or it is only compared"};
 constexpr Bound validated{.reason = "validate() checks its range"};

@@ -1,4 +1,4 @@
-// The rows of the table of bounds. Only bounds.cpp and the table's test read them.
+// The row types of the bounds table. Only bounds.cpp and the table's test use them.
 #pragma once
 
 #include <cstdint>
@@ -7,20 +7,20 @@
 
 namespace drover::jobspec {
 
-// A member that is 0 sets no bound.
+// 0 means no limit.
 struct Bound {
-    std::uint64_t most{};          // the magnitude of a number, or of each number of a list
-    std::uint64_t bytes{};         // of a text, or of each text of a list
-    std::uint64_t items{};         // of a list
-    std::uint64_t items_in_all{};  // of all lists of this field in one job or request
-    std::uint64_t total_bytes{};   // of a message or a list of messages, as it is encoded
-    // Why the field, with all that is below it, needs no further bound.
+    std::uint64_t most{};          // absolute value of a number, or of each number in a list
+    std::uint64_t bytes{};         // length of a string, or of each string in a list
+    std::uint64_t items{};         // length of a list
+    std::uint64_t items_in_all{};  // total length of this field's lists in one job or request
+    std::uint64_t total_bytes{};   // encoded size of a message or list of messages
+    // Why the field and everything nested in it need no further limit.
     std::string_view reason{};
 };
 
 struct BoundRow {
-    std::string_view message;  // without the package; "*" stands for every message without a row
-    std::string_view fields;   // separated by blanks; empty for the message as a whole
+    std::string_view message;  // without the package; "*" matches any message that has no own row
+    std::string_view fields;   // space-separated; empty means the whole message
     Bound bound;
 };
 

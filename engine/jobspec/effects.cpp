@@ -20,8 +20,8 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-// Names of fields, with a blank between them. What servers note, and what is only kept to be shown,
-// has the effect that it is meant to have.
+// A message's fields as space-separated names, split by whether they have an effect. Fields that
+// servers set, or that are only stored for display, count as having an effect.
 struct Parts {
     std::string_view message;
     std::string_view working;
@@ -49,7 +49,7 @@ constexpr std::array table{
         "shutdown_delay kill_signal scaling_policies secrets identity identities schedule actions "
         "services vault consul",
         "csi_plugin_config kind"},
-    // The validation names each block below `connect`.
+    // Validation warns about each block inside `connect` separately.
     Parts{"Service",
           "name tags canary_tags enable_tag_override port_label address_mode address checks "
           "check_restart meta canary_meta tagged_addresses task_name on_update identity "
@@ -83,7 +83,7 @@ constexpr std::array table{
           "service_name",
           "extra_claims"},
 };
-// All of these work, whole.
+// Every field of these messages has an effect.
 constexpr std::array working_messages{
     "Action",
     "CheckRestart",
@@ -134,7 +134,7 @@ bool names(std::string_view list, std::string_view name) {
     return false;
 }
 
-// What a walk through a job looks at: fields that do nothing, and messages that may hold such.
+// The fields that the walk visits: those without effect, and messages that may contain such fields.
 struct Looked {
     std::vector<const FieldDescriptor*> idle, inside;
 };
@@ -171,7 +171,7 @@ std::string file_name(const FieldDescriptor& field) {
     return told.empty() || told == "-" ? field.name() : told;
 }
 
-// A default that was filled in asks for nothing.
+// Whether the field holds a non-zero value. Defaults that were filled in cause no warning.
 bool asks_for_something(const Message& message, const FieldDescriptor& field) {
     const auto& reflection = *message.GetReflection();
     if (field.is_repeated()) return reflection.FieldSize(message, &field) != 0;

@@ -1,5 +1,5 @@
-// Which parts of a job do something in this release. Whoever asks for one that does nothing is
-// told: a task that runs without its template looks like one that works.
+// Lists which job fields have an effect in this release. Setting an ignored field causes a warning,
+// because the job would otherwise appear to work as written.
 #pragma once
 
 #include <optional>
@@ -12,11 +12,11 @@ class FieldDescriptor;
 
 namespace drover::jobspec {
 
-// None where nobody has decided it: a test finds such fields. Parts of what has no effect are not
-// asked about.
+// Returns nullopt if the field is not classified; a test catches such fields. Fields nested in an
+// ignored field need no classification.
 [[nodiscard]] std::optional<bool> has_effect(const google::protobuf::FieldDescriptor& field);
 
-// One warning for each part that is set and does nothing, by its name in a job file.
+// Adds one warning, with the job-file name, for each field that is set but has no effect.
 void warn_of_idle_parts(const schema::Job& job, const Findings& findings);
 
 }  // namespace drover::jobspec

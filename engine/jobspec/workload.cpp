@@ -1,5 +1,5 @@
-// Bounds the products of a job's fields: what the scheduler copies for each allocation, and for
-// each group and task. The sizes are estimates that follow from the job alone. See bounds.hpp.
+// Limits the products of a job's fields: the data that the scheduler copies for each allocation,
+// group and task. Sizes are estimated from the job alone. See bounds.hpp.
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -15,9 +15,9 @@ namespace {
 constexpr std::int64_t canaries_max = 10'000;
 constexpr std::int64_t allocations_bytes_max = std::int64_t{128} << 20;
 constexpr std::int64_t inherited_bytes_max = std::int64_t{128} << 20;
-constexpr std::int64_t instructions_max = 1'000'000;  // of all regular expressions
+constexpr std::int64_t instructions_max = 1'000'000;  // total for all regular expressions
 
-// What a task, port, device or rule takes in memory beside its texts.
+// The memory that a task, port, device or rule uses in addition to its strings.
 constexpr std::int64_t bytes_per_part = 128;
 constexpr std::int64_t bytes_per_group = 1024;
 
@@ -55,7 +55,8 @@ std::int64_t service_bytes(const Services& services) {
     return bytes;
 }
 
-// An allocation quotes the constraints that ruled nodes out. The longest stands for them.
+// An allocation's metrics quote the constraints that excluded nodes. The longest constraint serves
+// as the estimate.
 template <class Constraints>
 std::int64_t longest_of(const Constraints& constraints) {
     std::int64_t longest = 0;
@@ -89,7 +90,7 @@ Result<void> check_allocations(const schema::Job& job, std::int64_t nodes) {
     std::int64_t canaries = 0, allocations = 0, bytes = 0;
     for (const schema::TaskGroup& group : job.task_groups()) {
         if (group.count() <= 0) continue;
-        // The canary of a system job is a percentage.
+        // In a system job, `canary` is a percentage and adds no allocations.
         const std::int64_t own_canaries = on_every_node ? 0 : std::max(group.update().canary(), 0);
         const std::int64_t count = group.count() * (on_every_node ? nodes : 1) + own_canaries;
         canaries += own_canaries;

@@ -7,7 +7,8 @@ namespace drover::membership {
 
 bool Acquaintances::is_news(const Known& known, const Card& card, Source source) {
     if (card.told_at_ns > known.told_at_ns) return true;
-    // A release before 0.3.0 says no time, and passes cards on without theirs.
+    // Releases before 0.3.0 send no timestamp, and drop the timestamps of the cards that they
+    // relay.
     const bool dated = card.told_at_ns != 0 || known.told_at_ns != 0;
     if (source == Source::others) return !dated && !known.spoke_itself;
     return card.told_at_ns == 0;

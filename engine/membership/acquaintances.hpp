@@ -1,5 +1,5 @@
-// What a server knows of the others: one card for each. A server's own word about itself is never
-// undone by what others still tell of it.
+// The member list: the latest metadata (Card) of each other server. What a server reported about
+// itself is never overwritten by stale metadata that others relay.
 #pragma once
 
 #include <cstddef>
@@ -15,22 +15,22 @@ enum class Source : std::uint8_t { itself, others };
 
 class Acquaintances {
 public:
-    // Cards of more servers than this are passed over: strangers cannot fill us up.
+    // Servers beyond `count_max` are ignored, so that unauthenticated peers cannot exhaust memory.
     explicit Acquaintances(std::size_t count_max) : count_max_{count_max} {}
 
-    // Whether it says anything new.
+    // Records the card. Returns true if the list changed.
     bool hear(const Card& card, Source source);
 
     [[nodiscard]] const Card* find(const Uuid& id) const;
-    // Ascending by id.
+    // Returns all cards, sorted by ID.
     [[nodiscard]] std::vector<Card> all() const;
-    // The same servers, with what was last heard of each.
+    // Returns `servers` with each card replaced by the latest one known.
     [[nodiscard]] std::vector<Card> latest(std::vector<Card> servers) const;
 
 private:
     struct Known {
         Card card;
-        std::int64_t told_at_ns{};  // the latest that was ever heard
+        std::int64_t told_at_ns{};  // newest timestamp ever received
         bool spoke_itself = false;
     };
     [[nodiscard]] static bool is_news(const Known& known, const Card& card, Source source);

@@ -8,8 +8,8 @@
 namespace drover::membership {
 namespace {
 
-// Peers that are no members and have no connection: beyond this the longest silent one is
-// forgotten.
+// Limits the peers that are neither members nor connected. The longest-silent peer is evicted
+// first.
 constexpr std::size_t strangers_max = 64;
 
 std::string node_of(const schema::ServerInfo& server) {
@@ -28,7 +28,7 @@ bool stays(const ServerInfoPtr& row) { return row && row->departure() == schema:
 
 AddressBook::AddressBook(ServerInfoPtr self) : self_{std::move(self)} {}
 
-// ---- what is told
+// ---- inputs
 
 AddressBook::Peer& AddressBook::find(Instant now, std::uint64_t peer) {
     const auto [found, is_new] = peers_.try_emplace(peer);
@@ -47,7 +47,7 @@ void AddressBook::configured(Instant now, const ServerInfoPtr& server) {
 }
 
 void AddressBook::registered(Instant now, std::vector<ServerInfoPtr> rows) {
-    // Of a server that is gone the address stays: there may be something to tell it.
+    // Keep the address of a removed server, since there may still be messages for it.
     for (auto& [id, peer] : peers_) {
         const ServerInfoPtr row = std::exchange(peer.row, nullptr);
         if (row && peer.said.empty()) peer.heard_of = row->address();
@@ -136,9 +136,10 @@ void AddressBook::forget_strangers() {
     }
 }
 
-// ---- where it is
+// ---- addresses
 
-// Of the newest connection: an older one may be what is left of a machine that has moved.
+// Returns the address advertised on the newest connection. Older connections may date from before
+// the server moved.
 std::string AddressBook::truth(const Peer& peer) {
     for (auto one = peer.connections.rbegin(); one != peer.connections.rend(); ++one) {
         if (!one->address.empty()) return one->address;
@@ -153,7 +154,7 @@ std::string AddressBook::reached_at(const Peer& peer) {
     return {};
 }
 
-// The best first, each once.
+// Returns the peer's candidate addresses, best first and without duplicates.
 std::vector<std::string> AddressBook::claims(const Peer& peer) {
     std::vector<std::string> all;
     for (std::string address :
@@ -165,7 +166,7 @@ std::vector<std::string> AddressBook::claims(const Peer& peer) {
     return all;
 }
 
-// A place where it was reached serves until it is reached where it says that it listens.
+// Returns the addresses to dial. A working address stays in use until the advertised address works.
 std::vector<std::string> AddressBook::wanted(const Peer& peer) {
     std::vector<std::string> all = claims(peer);
     const std::string there = reached_at(peer);
@@ -221,13 +222,13 @@ std::vector<ServerInfoPtr> AddressBook::servers() const {
     return all;
 }
 
-// ---- how it is
+// ---- health
 
-// It is in reach, and where it says that it listens it takes no connection.
+// Describes the problem if the peer is connected but its advertised address cannot be dialled.
 std::string AddressBook::one_way(Instant now, const Peer& peer) {
     if (!peer.row || peer.connections.empty() || !peer.failure) return {};
     const Failure& failure = *peer.failure;
-    // Whoever has just come back is dialled in a moment.
+    // Allow time to dial a peer that has just come back.
     if (now - std::max(failure.since, peer.since) < patience) return {};
     if (failure.address != claims(peer).front()) return {};
     return peer.row->name() + " says that it listens at " + failure.address +

@@ -1,10 +1,11 @@
-// Where the other servers are: who of them is in reach, where to send to each, and what is wrong.
+// Tracks the other servers' addresses: which servers are reachable, where to send to each, and
+// which connection problems to report.
 //
-// A server says where it listens in three ways: when it opens a connection, in its card of the join
-// handshake, and in its row of the replicated table. What it said when it opened a connection that
-// is open now is the truth; without one its last word counts, then its row, then what others know.
-// What was configured stays a way back for ever. Where no connection stands, all of these places
-// are tried at a time, so that one that is gone costs nothing.
+// A server advertises its address when it opens a connection, in its card in the join handshake,
+// and in its row of the replicated servers table. The order of preference is: the address from an
+// open connection, the server's last advertisement, its row, and what other servers report. The
+// configured address always remains as a fallback. While there is no connection, all candidates are
+// dialled in parallel, so that a dead address causes no delay.
 #pragma once
 
 #include <cstdint>
@@ -21,16 +22,16 @@ namespace drover::membership {
 
 using ServerInfoPtr = std::shared_ptr<const schema::ServerInfo>;
 
-// One of possibly several between this server and another one.
+// One connection to another server. There may be several to the same server.
 struct PeerConnection {
-    std::string node;     // the other's identity, as text
-    std::string address;  // where it says that it listens
-    std::string dialled;  // where this server reached it; empty: the other one has dialled
-    std::string remote;   // its end of the connection
+    std::string node;     // the peer's ID, as text
+    std::string address;  // the address that the peer advertises
+    std::string dialled;  // the address that this server dialled; empty if the peer dialled
+    std::string remote;   // the peer's end of the connection
     friend bool operator==(const PeerConnection&, const PeerConnection&) = default;
 };
 
-// A place to dial, and who is to answer there: addresses may pass from one server to another.
+// An address to dial, and the server expected there. An address can pass to another server.
 struct Place {
     std::string address;
     std::string node;
@@ -39,49 +40,51 @@ struct Place {
 
 class AddressBook {
 public:
-    // A place that takes no connection is trouble after this long: a server that is being restarted
-    // is none.
+    // An unreachable address is reported only after this long, so that restarts are not reported.
     static constexpr Duration patience = std::chrono::seconds{3};
 
     explicit AddressBook(ServerInfoPtr self);
 
-    // ---- what is told
+    // ---- inputs
 
-    // This server tells the others something new of itself.
+    // Updates the metadata that this server advertises.
     void moved(ServerInfoPtr self) { self_ = std::move(self); }
     void configured(Instant now, const ServerInfoPtr& server);
-    // All rows of the replicated table, which may be those of long ago.
+    // Replaces all rows of the replicated servers table. The rows may be outdated.
     void registered(Instant now, std::vector<ServerInfoPtr> rows);
-    // A server's own word that came by another way than a connection of its own; `told_at` is by
-    // its clock, 0 where it does not say. An earlier word than one that is known changes nothing.
+    // Records an address that the peer advertised other than by opening a connection. `told_at` is
+    // the peer's timestamp, or 0 if it sent none. An advertisement older than the last one is
+    // ignored.
     void said(Instant now, std::uint64_t peer, const std::string& address, std::int64_t told_at);
-    // What another server knows of the rest.
+    // Records the addresses in another server's member list.
     void heard_of(const schema::MemberList& others);
     void opened(Instant now, std::uint64_t peer, const PeerConnection& connection);
     void closed(Instant now, std::uint64_t peer, const PeerConnection& connection);
     void dial_failed(Instant now, const Place& place, const std::string& reason);
 
-    // ---- what follows
+    // ---- queries
 
-    // Where to send to it; null: nobody ever said. Until the next call that tells something.
+    // Returns where to send to the peer, or null if no address is known. The pointer is valid until
+    // the next input.
     [[nodiscard]] const Place* place(std::uint64_t peer) const;
-    // Where a connection to each member is to be kept or tried, ascending.
+    // Returns the endpoints to stay connected to or to dial, for all members, sorted.
     [[nodiscard]] std::vector<Place> places() const;
-    // Members to which this server has a connection that it dialled itself.
+    // Returns the members that this server has dialled successfully.
     [[nodiscard]] std::vector<Place> reached() const;
-    // There is a member without any connection: others may know where it is.
+    // Whether some member has no connection. Other servers may know its address.
     [[nodiscard]] bool misses_somebody() const;
     [[nodiscard]] std::vector<ServerInfoPtr> servers() const;
 
     struct Standing {
         bool alive{};  // a connection is open
         Instant since;
-        std::string trouble;  // with its remedy; empty: none
+        std::string trouble;  // a problem and its remedy, or empty
     };
     [[nodiscard]] std::optional<Standing> standing(Instant now, std::uint64_t peer) const;
     [[nodiscard]] schema::MemberList members(Instant now, std::uint64_t leader) const;
 
-    // For the log: each server that is in reach and cannot be dialled once, and once when it can.
+    // A log line. One is produced when a connected server cannot be dialled, and one when it can be
+    // dialled again.
     struct News {
         bool good{};
         std::string text;
@@ -95,16 +98,16 @@ private:
         Instant since;
     };
     struct Peer {
-        ServerInfoPtr row;                        // or what was configured, until there is one
+        ServerInfoPtr row;                        // the configured entry until a row exists
         std::vector<PeerConnection> connections;  // newest last
-        std::string said;                         // its last word
-        std::int64_t told_at{};                   // of the newest card
+        std::string said;                         // the address that the peer last advertised
+        std::int64_t told_at{};                   // timestamp of the peer's newest card
         std::string heard_of;
         std::string configured;
         Instant since;
-        std::optional<Failure> failure;  // of the place that it says it listens at
+        std::optional<Failure> failure;  // last failure to dial the advertised address
         bool reported{};
-        Place best;  // where to send to it, of `wanted`
+        Place best;  // where to send; the preferred address to dial
     };
 
     [[nodiscard]] static std::string truth(const Peer& peer);

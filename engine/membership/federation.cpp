@@ -57,7 +57,7 @@ std::vector<std::string> Federation::hear(Instant now, const Hello& hello,
     known = {{from, true}, now};
     for (const Card& card : hello.known) {
         if (card.region == self_.region || named_.size() >= servers_max) continue;
-        // A server that is known is tried at another address only while it is silent.
+        // A known server is tried at a new address only while it is not alive.
         const auto found = greeted_by_.find(card.id);
         if (found != greeted_by_.end() &&
             (found->second.server.is_alive ||
@@ -80,7 +80,8 @@ std::vector<std::string> Federation::begin_round(Instant now, std::vector<Effect
         }
         if (server.is_alive) alive_names.insert(server.card.name);
     }
-    // A server whose data_dir was emptied comes back under its name with another id.
+    // Drop a failed server whose name is alive again: after its data_dir was wiped, it has a new
+    // ID.
     std::erase_if(greeted_by_, [&](const auto& entry) {
         const auto& [server, heard] = entry.second;
         return !server.is_alive &&

@@ -1,6 +1,6 @@
-// The servers of other regions. It runs beside the handshake, on the same inputs, and only greets:
-// nothing that it knows takes part in forming or joining a cluster. Every server greets every
-// server of another region itself, and lists only those that have greeted it.
+// Tracks the servers of other regions. It receives the same inputs as the join handshake, but only
+// exchanges Hello messages and plays no part in forming or joining a cluster. Each server sends
+// Hello directly to every remote server, and lists only those that it has received a Hello from.
 #pragma once
 
 #include <chrono>
@@ -24,28 +24,29 @@ public:
     static constexpr Duration greeting_interval = std::chrono::seconds{3};
     static constexpr Duration failed_after = std::chrono::seconds{15};
     static constexpr Duration forgotten_after = std::chrono::hours{72};
-    static constexpr std::size_t servers_max = 256;  // and as many that others have named
+    static constexpr std::size_t servers_max = 256;  // also limits servers known only from others
 
-    // `remembered` are the servers of an earlier run; they count as failed until they greet.
+    // `remembered` are the servers known before a restart. They count as failed until they send
+    // Hello.
     Federation(Card self, const std::vector<Card>& remembered, Instant now);
 
-    // `own_region` are the other servers of this region: greetings name them.
+    // `own_region` lists the other servers of this region, which are included in each Hello.
     void step(Instant now, const Input& input, const std::vector<Card>& own_region,
               std::vector<Effect>& effects);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
-    // A server that still runs is listed again with its next greeting.
+    // Removes a server from the list. If it still runs, its next Hello adds it again.
     void forget(const std::string& name, std::vector<Effect>& effects);
 
-    // Ascending by id.
+    // Returns the remote servers, sorted by ID.
     [[nodiscard]] std::vector<RemoteServer> servers() const;
 
 private:
     struct Known {
         RemoteServer server;
-        Instant heard;  // of a server that was only named: when that first happened
+        Instant heard;  // last Hello, or when another server first named this one
     };
 
-    // Returns the addresses to greet at once.
+    // Returns the addresses to send Hello to immediately.
     [[nodiscard]] std::vector<std::string> hear(Instant now, const Hello& hello,
                                                 std::vector<Effect>& effects);
     [[nodiscard]] std::vector<std::string> begin_round(Instant now, std::vector<Effect>& effects);

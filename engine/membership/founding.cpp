@@ -1,5 +1,5 @@
-// How servers that know of no cluster become the first one. See membership.hpp; the README says why
-// no two are formed.
+// Bootstrap: how servers that know no cluster form the first one. See membership.hpp. The README
+// explains why two clusters can never form.
 #include <algorithm>
 #include <utility>
 
@@ -9,8 +9,8 @@
 namespace drover::membership {
 namespace {
 
-// How long a server that gave its word waits to hear from the others what became of it, once one of
-// them belongs to a cluster. In retry intervals.
+// How many retry intervals a server that has promised waits for the outcome, once another server of
+// the promised set belongs to a cluster.
 constexpr int word_patience = 5;
 
 bool contains(const std::vector<Card>& servers, const Uuid& id) {
@@ -24,7 +24,7 @@ bool ascending(const std::vector<Card>& servers) {
            }) == servers.end();
 }
 
-// A coordinator counts its attempts, and asks for one set in each.
+// A coordinator numbers its attempts, and proposes one set of servers per attempt.
 bool same_attempt(const Promise& a, const Promise& b) {
     return a.attempt == b.attempt && !b.servers.empty() &&
            a.servers.front().id == b.servers.front().id;
@@ -38,7 +38,7 @@ std::string names(const std::vector<Card>& servers) {
 
 }  // namespace
 
-// Every server that could found a cluster with us, ourselves included, ascending by id.
+// Returns all servers that could bootstrap with this one, including this one, sorted by ID.
 std::vector<Card> Membership::founders() const {
     std::vector<Card> servers{config_.self};
     for (const Card& card : known_.all()) {
@@ -110,21 +110,23 @@ void Membership::receive(const PromiseRequested& request) {
     remember(request.from, Source::itself);
     if (request.promise.decided) return hear_decision(request.promise);
     const bool given = promise_ && !saving_ && same_attempt(*promise_, request.promise);
-    // Who waits for a cluster that was announced and not formed says again what it has said.
+    // While waiting for a cluster that was announced but not yet formed, repeat the earlier
+    // promise.
     if (given && phase_ == Phase::awaiting) return answer_promise(request.from);
     if (phase_ != Phase::gathering) return greet(request.from.join_address, false);
     if (!acceptable(request)) {
         return complain("refused to form a first cluster with " + request.from.name +
                         ": its set of servers does not match ours");
     }
-    if (saving_) return;  // asked again soon enough
+    if (saving_) return;  // the coordinator will retry
     if (given) return answer_promise(request.from);
     if (promise_ && promise_->servers.front().id != request.from.id) {
         return send(
             request.from.join_address,
             PromiseRefused{config_.self.id, request.promise.attempt, promise_->servers.front().id});
     }
-    // A later attempt of our coordinator means that it has durably given up the one before.
+    // Ignore an older attempt. A newer attempt means that the coordinator has durably abandoned the
+    // previous one.
     if (promise_ && promise_->attempt > request.promise.attempt) return;
     owed_ = request.from;
     save(request.promise);
@@ -138,7 +140,7 @@ void Membership::receive(const PromiseGiven& given) {
     if (saving_) return;
     const Card* const sender = known_.find(given.from);
     if (!coordinates() || given.attempt != promise_->attempt) {
-        // Bound to an attempt that is durably over: its release must have been lost.
+        // The sender is still bound to an abandoned attempt, so its release must have been lost.
         if (sender != nullptr) send_to(*sender, PromiseReleased{config_.self.id, given.attempt});
     } else if (promise_->decided) {
         if (sender != nullptr) send_to(*sender, PromiseRequested{config_.self, *promise_});
@@ -148,8 +150,8 @@ void Membership::receive(const PromiseGiven& given) {
     }
 }
 
-// Durable before anybody hears of it: nothing that is still on its way can make us give it up then,
-// and after a crash we go on here.
+// The decision is persisted before it is announced. No delayed message can then undo it, and after
+// a crash the server resumes from it.
 void Membership::decide_if_all_promised() {
     if (phase_ != Phase::gathering || given_.size() != promise_->servers.size()) return;
     Promise decided = *promise_;
@@ -157,7 +159,7 @@ void Membership::decide_if_all_promised() {
     save(std::move(decided));
 }
 
-// Everybody else has promised too, and nobody can be released any more.
+// Handles the coordinator's decision: all servers have promised, and no promise can be released.
 void Membership::hear_decision(const Promise& promise) {
     if (phase_ != Phase::gathering || saving_ || !promise_) return;
     if (promise_->decided || !same_attempt(*promise_, promise)) return;
@@ -179,7 +181,7 @@ void Membership::form_cluster() {
     say_anew();
 }
 
-// A release before 0.3.0 would take it for another request.
+// Skips servers of releases before 0.3.0, which would mistake the decision for a new request.
 std::vector<Card> Membership::founders_to_tell() const {
     if (!promise_ || !promise_->decided) return {};
     std::vector<Card> servers = known_.latest(promise_->servers);
@@ -195,7 +197,7 @@ void Membership::tell_founders() {
     }
 }
 
-// Of two coordinators that are in each other's way the one with the greater id yields.
+// When two coordinators conflict, the one with the greater ID abandons its attempt.
 void Membership::receive(const PromiseRefused& refused) {
     if (phase_ != Phase::gathering || !coordinates() || saving_ || promise_->decided) return;
     if (refused.attempt != promise_->attempt || refused.bound_to >= config_.self.id) return;
@@ -216,9 +218,9 @@ void Membership::receive(const PromiseReleased& released) {
     if (promise_->attempt == released.attempt) save(std::nullopt);
 }
 
-// There is a cluster, and the question is whether we may become a member of it. Who has given its
-// word may be counted on in another one: then only a member out of that very set is proof that
-// there is no other, whichever it is.
+// Whether this server may join an existing cluster. A server that has promised may be counted in
+// another cluster. It may join only once a server of the promised set is a cluster member, which
+// proves that no second cluster exists.
 bool Membership::free_to_join() {
     if (!promise_) return true;
     if (promise_->decided) return false;
@@ -228,8 +230,9 @@ bool Membership::free_to_join() {
     }
     for (const Card& card : known_.latest(promise_->servers)) {
         if (!card.is_member() || card.id == config_.self.id) continue;
-        if (card.told_at_ns == 0) return true;  // its release never says what it has formed
-        // It tells us soon whether that is our cluster; then we begin it too.
+        if (card.told_at_ns == 0) return true;  // releases before 0.3.0 announce no decision
+        // Wait for that server's decision. If it names the promised cluster, this server forms it
+        // too.
         if (!cluster_seen_) cluster_seen_ = now_;
         return now_ - *cluster_seen_ >= config_.retry_interval * word_patience;
     }

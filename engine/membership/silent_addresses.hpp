@@ -1,5 +1,5 @@
-// The configured addresses at which nobody answers: each is named once when that has lasted, and
-// once more when somebody answers.
+// Tracks the configured join addresses that do not answer, so that each is logged once when the
+// failure persists and once when it recovers.
 #pragma once
 
 #include <map>
@@ -9,12 +9,12 @@
 
 namespace drover::membership {
 
-// Servers that are started together need not report each other.
+// A failure is logged only after this long, so that servers that start together stay quiet.
 inline constexpr Duration worth_telling = std::chrono::seconds{10};
 
 class SilentAddresses {
 public:
-    // True: it is time to tell.
+    // Records a failure. Returns true if it should be logged now.
     [[nodiscard]] bool failed(const std::string& address, Instant now) {
         Silence& silence = silent_.try_emplace(address, Silence{now}).first->second;
         if (silence.told || now - silence.since < worth_telling) return false;

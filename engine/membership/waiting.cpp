@@ -1,4 +1,4 @@
-// What an operator is told of a server that stands outside: why it waits, and what to do about it.
+// Log messages for a server that belongs to no cluster: why it waits, and what the operator can do.
 // See membership.hpp.
 #include <utility>
 
@@ -34,7 +34,7 @@ void Membership::complain(std::string text) {
     }
 }
 
-// Both sides hear each other's card, so both say it.
+// Both servers receive each other's card, so both log a mismatch.
 void Membership::compare_settings(const Card& card) {
     const Card& self = config_.self;
     if (card.region != self.region) {
@@ -54,7 +54,7 @@ void Membership::compare_settings(const Card& card) {
                       : "; no cluster is formed until they are equal"));
 }
 
-// Once for each reason, and only when it has held for a while.
+// Logs each reason for waiting once, and only after it has persisted for a while.
 void Membership::report_waiting() {
     if (saving_ || member()) return;
     std::string reason = reason_to_wait();

@@ -1,4 +1,4 @@
-// How servers read the cause of an allocation's end from what its node has reported.
+// Helpers with which servers infer why an allocation ended from its node's report.
 #pragma once
 
 #include <algorithm>
@@ -9,11 +9,11 @@
 
 namespace drover::schema {
 
-// The client description of an allocation in quarantine begins with this.
+// The prefix of a quarantined allocation's client description.
 inline constexpr std::string_view quarantine_prefix = "Failed: ";
 
-// Whether the agent ended the task before its work was done. A task that ends with its leader, with
-// the main tasks or at max_run_duration has ended as its job intends.
+// Whether the agent killed the task before it finished its work. A task that ends with its leader,
+// with the main tasks or at max_run_duration has ended as the job intends.
 [[nodiscard]] inline bool was_interrupted(const TaskState& task) {
     bool killed = false;
     for (auto event = task.events().rbegin(); event != task.events().rend(); ++event) {
@@ -25,7 +25,8 @@ inline constexpr std::string_view quarantine_prefix = "Failed: ";
         }
         killed = killed || type == "Killed" || type == "Failed Restoring Task";
     }
-    // A task that has started no longer has all the events since, and the cause may be among them.
+    // If the task started but has no "Started" event, older events were dropped and the cause is
+    // unknown.
     return killed && task.started_at() == 0;
 }
 

@@ -1,4 +1,4 @@
-// See decoding.hpp. The bytes are walked beside their descriptor, and nothing in them is trusted.
+// See decoding.hpp. The wire bytes are scanned with their descriptor, and are treated as untrusted.
 #include "engine/schema/decoding.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -21,7 +21,8 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 using google::protobuf::io::CodedInputStream;
 
-// Earlier releases took JSON of 128 levels, and a level of a free-form value is three messages.
+// Earlier releases accepted JSON nested 128 levels deep, and each level of a free-form value takes
+// three messages.
 constexpr int stored_depth_max = 420;
 
 bool fits_protobuf(std::string_view bytes) {
@@ -49,7 +50,7 @@ public:
     struct Field {
         const FieldDescriptor* descriptor;
         std::string_view content;
-        std::size_t begin, end;  // with tag and length
+        std::size_t begin, end;  // offsets that include the tag and length
     };
 
     FieldScanner(std::string_view bytes, const Descriptor& type)
@@ -58,7 +59,7 @@ public:
           in_{reinterpret_cast<const std::uint8_t*>(bytes.data()), static_cast<int>(bytes.size())} {
     }
 
-    // None at the end, and at the first malformed field.
+    // Returns nullopt at the end, or at the first malformed field.
     std::optional<Field> next() {
         using Wire = google::protobuf::internal::WireFormatLite;
         for (std::size_t begin = position(); begin < bytes_.size(); begin = position()) {
@@ -101,10 +102,10 @@ private:
 struct Defect {
     struct Step {
         const FieldDescriptor* field;
-        int index;  // in a repeated field
+        int index;  // position in a repeated field
     };
     std::vector<Step> path;  // the innermost field first
-    std::string_view text;   // empty where the nesting is too deep
+    std::string_view text;   // the invalid string; empty if the defect is nesting depth
 };
 
 int count_of_field(std::string_view bytes, const FieldDescriptor& field) {
@@ -200,7 +201,7 @@ Decoded decode(std::string_view bytes, Message& into) {
                         static_cast<int>(bytes.size())};
     in.SetRecursionLimit(stored_depth_max);
     const bool is_whole = into.ParseFromCodedStream(&in) && in.ConsumedEntireMessage();
-    // Only a defect excuses a failure of the first parse.
+    // Accept the second parse only if a known defect explains why the first one failed.
     const bool has_cause = repaired || find_defect(bytes, *into.GetDescriptor());
     return is_whole && has_cause ? Decoded::repaired : Decoded::malformed;
 }

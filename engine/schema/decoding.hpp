@@ -18,29 +18,29 @@ namespace drover::schema {
 
 // Protobuf's own limit, which every release applies.
 inline constexpr int message_depth_max = 100;
-// It leaves room for the entries and responses that later carry the request's contents.
+// Leaves some levels for the log entries and responses that later wrap the request's contents.
 inline constexpr int request_depth_max = 90;
 
 enum class Decoded : std::uint8_t {
-    intact,     // every release reads these bytes
-    repaired,   // only this function reads them
-    malformed,  // they are no message of this type
+    intact,     // every release can parse these bytes
+    repaired,   // only decode() can parse them
+    malformed,  // they are not a message of this type
 };
 
-// Parses stored bytes, or those of a peer. In a string field, each byte that is not UTF-8 becomes
-// U+FFFD and its two hexadecimal digits. Different texts so stay different, and a repaired log
-// leads to the same rows as a repaired snapshot. Replicated state depends on this rule: it never
-// changes.
+// Parses bytes from storage or from a peer. In string fields, each byte that is not valid UTF-8
+// becomes U+FFFD followed by the byte's two hex digits. Distinct strings thus stay distinct, and a
+// repaired log yields the same rows as a repaired snapshot. The replicated state depends on this
+// rule, so it must never change.
 [[nodiscard]] Decoded decode(std::string_view bytes, google::protobuf::Message& into);
 [[nodiscard]] inline bool parse_repairing(std::string_view bytes, google::protobuf::Message& into) {
     return decode(bytes, into) != Decoded::malformed;
 }
-// Like parse_repairing(), but the first invalid text stays as it was sent, so that
-// check_request_text() rejects the message and the sender gets an answer.
+// Like parse_repairing(), but leaves the first invalid string unrepaired, so that
+// check_request_text() rejects the message and the sender gets an error.
 [[nodiscard]] bool parse_keeping_defect(std::string_view bytes, google::protobuf::Message& into);
 
-// The bytes with their text repaired as by decode(). None where no text needs it, or where the
-// bytes are malformed.
+// Returns the bytes with their strings repaired as by decode(). Returns nullopt if nothing needs
+// repair or the bytes are malformed.
 [[nodiscard]] std::optional<std::string> repaired_wire(std::string_view bytes,
                                                        const google::protobuf::Descriptor& type);
 void repair_text(google::protobuf::Message& message);
@@ -50,10 +50,10 @@ void repair_text(google::protobuf::Message& message);
 [[nodiscard]] std::optional<std::string> find_defect(std::string_view bytes,
                                                      const google::protobuf::Descriptor& type,
                                                      int depth_max = message_depth_max);
-// Errc::invalid_argument with the defect and its remedy.
+// Fails with Errc::invalid_argument, naming the defect and its remedy, if the request has a defect.
 [[nodiscard]] Result<void> check_request_text(const google::protobuf::Message& request);
 
-// "byte 0xE9 at offset 3"; none for valid UTF-8.
+// Returns a text such as "byte 0xE9 at offset 3", or nullopt for valid UTF-8.
 [[nodiscard]] std::optional<std::string> describe_invalid_utf8(std::string_view text);
 
 }  // namespace drover::schema

@@ -1,5 +1,5 @@
-// The attribute with which a node says that its disk is full. It is an attribute because servers of
-// every release store those, and because it must not touch the eligibility that operators set.
+// The node attribute that reports a full disk. It is an attribute because servers of every release
+// store attributes, and because the report must not change the eligibility that operators set.
 #pragma once
 
 #include <string_view>
@@ -10,7 +10,7 @@ namespace drover::schema {
 
 inline constexpr std::string_view disk_problem_attribute = "unique.storage.problem";
 
-// Empty if the node reports none.
+// Returns an empty string if the node reports no disk problem.
 [[nodiscard]] inline std::string_view disk_problem(const Node& node) {
     for (const auto& pair : node.attributes()) {
         if (pair.key() == disk_problem_attribute) return pair.value();

@@ -1,4 +1,4 @@
-// Members of JSON objects that this program wrote itself, by their exact names.
+// Looks up members, by exact name, in JSON objects that Drover itself wrote.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace drover::agent::secrets {
 
-// Empty where it is missing or no string.
+// Returns an empty string if the member is missing or is not a string.
 [[nodiscard]] inline std::string text_member(const schema::JsonValue& json, std::string_view name) {
     const schema::JsonValue* const found = json.find(name);
     return found != nullptr && found->text() != nullptr ? *found->text() : std::string{};

@@ -1,5 +1,5 @@
-// Members of a JSON object that no field stands for: from_json leaves them out, and whoever wrote
-// them should know.
+// Finds JSON members that match no schema field. from_json() ignores them, so the user should be
+// warned.
 #pragma once
 
 #include <string>
@@ -13,8 +13,8 @@ class Descriptor;
 
 namespace drover::schema {
 
-// Their paths, such as "TaskGroups[0].Cuont". One that is null, empty, false or 0 asks for nothing
-// and is not among them: other releases print their defaults too.
+// Returns paths such as "TaskGroups[0].Cuont". Members that are null, empty, false or 0 are not
+// listed, because other releases print the defaults of their own fields.
 [[nodiscard]] std::vector<std::string> unknown_members(const JsonValue& json,
                                                        const google::protobuf::Descriptor& type);
 

@@ -1,4 +1,4 @@
-// The floor of a restart policy's delay. Nodes apply it, and validation warns about it.
+// The minimum delay of a restart policy. Nodes enforce it, and validation warns about lower values.
 #pragma once
 
 #include <chrono>
@@ -7,7 +7,8 @@
 
 namespace drover::schema {
 
-// Every restart is a report to the servers, so a task that fails at once must not loop freely.
+// Every restart is reported to the servers, so a task that fails at once must not restart in a
+// tight loop.
 inline constexpr Duration restart_delay_min = std::chrono::seconds{1};
 
 }  // namespace drover::schema

@@ -1,4 +1,4 @@
-// What servers, nodes and their hosts all must know of services.
+// Helpers for services, shared by the server engine, the client engine and their hosts.
 #pragma once
 
 #include <cstddef>
@@ -19,23 +19,24 @@ class TaskGroup;
 [[nodiscard]] bool has_native_services(const TaskGroup& group);
 [[nodiscard]] bool has_rolling_templates(const TaskGroup& group);
 
-// The service's own choice, else that of the task's `consul` block, else the group's, else
-// "default". `task` is null for a service of the group.
+// Returns the Consul cluster that the service names, else that of the task's `consul` block, else
+// the group's, else "default". `task` is null for a group service.
 [[nodiscard]] std::string consul_cluster_of(const Service& service, const TaskGroup& group,
                                             const Task* task);
-// The attribute of nodes that reach the cluster: "consul.version", "vault.NAME.version".
+// Returns the attribute that a node has if it can reach the cluster, such as "consul.version" or
+// "vault.NAME.version".
 [[nodiscard]] std::string cluster_attribute(std::string_view product, std::string_view cluster);
 
-// The id of every instance of this allocation begins with it.
+// Returns the ID prefix shared by all service instances of this allocation.
 [[nodiscard]] std::string instance_id_prefix(const Uuid& allocation);
 
-// Whether DNS answers and templates name the instance. The HTTP API lists every instance.
+// Whether DNS answers and templates include the instance. The HTTP API lists every instance.
 [[nodiscard]] bool takes_traffic(const ServiceRegistration& instance);
-// Its share of the traffic as its checks stand; at least 1.
+// Returns the instance's weight for its current health. The result is at least 1.
 [[nodiscard]] int current_weight(const ServiceRegistration& instance);
 
-// Keeps `count` of the instances by rendezvous hashing: the same key gets the same ones, and an
-// instance that comes or goes changes at most one of them.
+// Keeps `count` of the instances, chosen by rendezvous hashing: the same key gets the same
+// instances, and adding or removing an instance changes at most one of them.
 void choose_instances(std::vector<const ServiceRegistration*>& instances, std::size_t count,
                       std::string_view key);
 

@@ -1,6 +1,6 @@
-// The fields of a message in its bytes, one after the other.
+// Iterates over the fields of a serialized protobuf message without parsing it.
 //
-// It reads what this program wrote itself: bytes that are no message do not get here.
+// Use it only on bytes that Drover itself serialized: it does not validate them.
 #pragma once
 
 #include <google/protobuf/wire_format_lite.h>
@@ -15,17 +15,18 @@ namespace drover::schema {
 
 struct WireField {
     int number{};
-    std::uint64_t value{};   // of a varint
-    std::string_view bytes;  // of text, bytes and messages
-    std::string_view whole;  // with its tag
+    std::uint64_t value{};   // the value of a varint field
+    std::string_view bytes;  // the payload of a string, bytes or message field
+    std::string_view whole;  // the whole field, including its tag
 };
 
 class WireFields {
 public:
     explicit WireFields(std::string_view bytes) : rest_{bytes} {}
 
-    // None at the end, and where groups begin: these are unknown fields alone, and come last.
-    // Inlined, since most callers use one part of a field and the rest is then never computed.
+    // Returns nullopt at the end, or at a protobuf group (groups occur only as unknown fields,
+    // which come last). Inlined, so that the parts of a field that the caller ignores are never
+    // computed.
     [[gnu::always_inline]] std::optional<WireField> next() {
         if (rest_.empty()) return std::nullopt;
         using Wire = google::protobuf::internal::WireFormatLite;
@@ -52,11 +53,11 @@ public:
         field.whole = from.substr(0, from.size() - rest_.size());
         return field;
     }
-    // What comes after the field that was read last.
+    // The bytes after the last field read.
     [[nodiscard]] std::string_view rest() const { return rest_; }
 
 private:
-    // Nearly all of them take one byte.
+    // The fast path handles one-byte varints, which are by far the most common.
     std::uint64_t varint() {
         if (rest_.empty() || static_cast<std::uint8_t>(rest_.front()) >= 0x80U)
             return long_varint();
@@ -74,13 +75,13 @@ private:
     std::string_view rest_;
 };
 
-// The first of that number.
+// Returns the first field with this number.
 [[nodiscard]] std::optional<WireField> find_field(std::string_view bytes, int number);
 
-// A bit for each number from 1 to 63 that is there.
+// Returns a bit mask of the field numbers from 1 to 63 that are present.
 [[nodiscard]] std::uint64_t fields_present(std::string_view bytes);
 
-// How much they take; of a field without bytes nothing is written.
+// Encoded sizes, in bytes. An empty bytes field is not written at all.
 [[nodiscard]] std::size_t varint_size(std::uint64_t value);
 [[nodiscard]] std::size_t tag_size(int number);
 [[nodiscard]] std::size_t bytes_field_size(int number, std::size_t size);
@@ -88,7 +89,7 @@ private:
 void append_varint(std::string& to, std::uint64_t value);
 void append_varint_field(std::string& to, int number, std::uint64_t value);
 void append_bytes_field(std::string& to, int number, std::string_view bytes);
-// So many bytes are to follow.
+// Writes the tag and length of a field. The caller then appends `size` bytes.
 void begin_bytes_field(std::string& to, int number, std::size_t size);
 
 }  // namespace drover::schema

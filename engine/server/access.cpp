@@ -1,5 +1,5 @@
-// Where requests are authorised, and where locks are renewed. A read is judged when it is answered,
-// and a write on each server before that server proposes it or passes it on. See core.hpp.
+// Authorises requests and renews locks. A read is authorised when it is answered. A write is
+// authorised on each server before that server proposes or forwards it. See core.hpp.
 #include <utility>
 
 #include "engine/server/core.hpp"
@@ -7,8 +7,8 @@
 
 namespace drover::server {
 
-// A server that registers comes through another server's engine, which has judged it; the releases
-// before 0.3.0 cannot vouch for it in the request.
+// A forwarded server registration is trusted, because the forwarding server has authorised it and
+// releases before 0.3.0 cannot record that in the request.
 Result<void> Server::Core::authorise(const Step& step, Pending& pending) {
     const bool is_of_a_server = std::holds_alternative<OwnWork>(pending.origin) ||
                                 (std::holds_alternative<PeerTicket>(pending.origin) &&
@@ -22,12 +22,14 @@ Result<void> Server::Core::authorise(const Step& step, Pending& pending) {
     return decision.verdict;
 }
 
-// This server may not have applied the token yet, so it catches up before it refuses.
+// Before denying a write, the server catches up with the leader: it may not have applied the
+// caller's token yet.
 bool Server::Core::admit_write(Step& step, RequestKey key) {
     Pending& pending = requests_.at(key);
     auto allowed = authorise(step, pending);
     if (allowed) {
-        // A late answer to its question would route it a second time.
+        // Stop waiting for the read index, or a late response would route the request a second
+        // time.
         read_indexes_.leave(key, std::exchange(pending.context, 0));
         return true;
     }
@@ -50,12 +52,12 @@ bool Server::Core::admit_read(Step& step, RequestKey key) {
     return allowed.has_value();
 }
 
-// A write that needs no entry is answered from memory, which a deposed leader has as well. So it
-// first passes a read index. Every later leader then starts its timers after the request was sent,
-// and neither a renewed lock nor a node's heartbeat outlasts them.
+// A write that needs no log entry is answered from memory, which a deposed leader could also do. So
+// it first waits for a read index. Any later leader then starts its timers after the request was
+// sent, so neither a lock renewal nor a heartbeat promises more time than those timers give.
 void Server::Core::confirm_leadership(Step& step, RequestKey key) {
     const schema::Request& request = *requests_.at(key).request;
-    // The node is alive, however long the confirmation takes.
+    // Record the heartbeat now: the node is alive, however long the confirmation takes.
     const auto id = Uuid::from_raw(request.update_node_status().node_id());
     if (id && leadership_ && leadership_->leader.heartbeats().watches(*id))
         (void)leadership_->leader.heard_of(*id, step.now);

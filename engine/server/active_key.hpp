@@ -1,4 +1,4 @@
-// The leader's check that a write was sealed with the active root key.
+// The leader's check that a write was encrypted with the active root key.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace drover::server {
 
-// A server that lags may still use a key that was retired because it had leaked. The check comes
-// before the proposal, so that the log holds nothing new which that key opens.
+// A lagging server may still use a key that was retired because it leaked. The check runs before
+// the proposal, so that the log gains nothing that the leaked key can decrypt.
 [[nodiscard]] inline Result<void> check_sealed_by_active_key(const state::StateView& view,
                                                              const std::string& key_id) {
     const Uuid id = state::to_uuid(key_id);

@@ -1,5 +1,4 @@
-// The replicated state as far as it is applied here, with the view of it that everybody reads.
-// Internal.
+// The replicated state as applied on this server, and the view of it that readers use. Internal.
 #pragma once
 
 #include <memory>
@@ -19,28 +18,28 @@ public:
                  std::shared_ptr<const KeptSections> kept)
         : config_{config}, state_{std::move(state)}, view_{state_.view()}, kept_{std::move(kept)} {}
 
-    // As of the latest look(): each costs as much as an entry.
+    // Returns the view as of the last refresh_view(). A refresh costs as much as applying an entry.
     [[nodiscard]] const state::StateView& view() const { return view_; }
     [[nodiscard]] state::StateConfig config() const { return config_; }
     void look();
 
-    // Many entries follow, and nobody looks before their end.
+    // Defers digest updates. Call this before applying many entries with no refresh in between.
     void hurry() { state_.put_off_digest(); }
-    // `foreseen`: what applying it leads to, where that is known already.
+    // `foreseen` is the precomputed result of applying the entry, if the leader has one.
     state::ApplyResult apply(std::uint64_t index, const schema::Entry& entry,
                              std::optional<control::Foreseen> foreseen);
     void apply_empty(std::uint64_t index) { state_.apply_empty(index); }
-    // Members have left consensus' configuration.
+    // Records that servers have left the Raft configuration.
     state::Changes apply_departures(std::uint64_t index,
                                     const std::vector<std::uint64_t>& departed) {
         return state_.apply_departures(index, departed);
     }
 
-    // A leader's snapshot takes its place.
+    // Replaces the state with a snapshot from the leader.
     void replace(LoadedSnapshot loaded);
-    // An operator's snapshot was restored; it had sections that this release does not know.
+    // Keeps the sections of a restored snapshot that this release does not know.
     void keep(const std::vector<state::SnapshotSection>& unknown);
-    // The file of what is applied, which ends with this entry.
+    // Returns the effect that saves the applied state. `meta` identifies the last applied entry.
     [[nodiscard]] SaveSnapshot snapshot(raft::SnapshotMeta meta, std::string release) const;
 
 private:

@@ -11,7 +11,8 @@ bool Belonging::stay(Ticket asked) {
     return true;
 }
 
-// It may have been added since. A server that was on its way in, when it last heard, has its row.
+// A notice older than the local log is ignored, since the server may have been added after it. A
+// joining server that has a row is affected only if it may not rejoin.
 Belonging::News Belonging::hear(const NoMember& told, const OwnLog& own) {
     if (outside_) {
         if (told.index < own.committed) return News::none;

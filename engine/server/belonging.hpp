@@ -1,6 +1,6 @@
-// Whether a server belongs to its group: it is a member, or it is outside, for good or until it is
-// taken in again. It learns that from its own log, from another server, or from the state with
-// which it starts. Internal.
+// Tracks whether this server is a member of its Raft group or is outside it, either permanently or
+// until it rejoins. The server learns this from its own log, from another server, or from its state
+// at startup. Internal.
 #pragma once
 
 #include <optional>
@@ -13,41 +13,42 @@ namespace drover::server {
 
 class Belonging {
 public:
-    // What the own log says about this server.
+    // What the local log says about this server.
     struct OwnLog {
         raft::Index committed;
         bool member{};
-        bool has_row{};  // in the table of servers
+        bool has_row{};  // has a row in the servers table
     };
     enum class News : std::uint8_t { none, known, taken_out };
 
     [[nodiscard]] bool outside() const { return outside_; }
-    // It asks to be taken in again.
+    // Whether the server should ask to rejoin.
     [[nodiscard]] bool wants_to_return() const { return outside_ && may_return_ && !leaves(); }
-    // Its host has asked for that: it does not return before it starts again.
+    // Whether the host has asked to leave. The server then does not rejoin until it is restarted.
     [[nodiscard]] bool leaves() const { return leaving_.has_value(); }
 
     void want_to_leave(Ticket asked) { leaving_ = asked; }
-    // That request was refused. False where it was no wish to leave.
+    // Cancels the leave after its request was rejected. Returns false if the ticket is not that of
+    // the leave request.
     [[nodiscard]] bool stay(Ticket asked);
 
-    // What another server tells counts only where it is newer than the own log. Where it is
-    // `taken_out`, take_out() is to follow.
+    // Handles another server's notice that this server is not a member. The notice counts only if
+    // it is newer than the local log. On `taken_out`, the caller must call take_out().
     [[nodiscard]] News hear(const NoMember& told, const OwnLog& own);
-    // `how` goes into the line for the operator.
+    // `how` is included in the log message.
     void take_out(bool may_return, const std::string& how);
-    // The state with which it starts says that it is gone, but not for good.
+    // Call this if the state at startup says that the server was removed but may rejoin.
     void start_outside() { outside_ = may_return_ = true; }
     void take_in() { outside_ = may_return_ = false; }
 
-    // Why it is outside, once, for its operator.
+    // Returns, once, the log message that explains why the server is outside.
     [[nodiscard]] std::optional<Report> take_line();
 
 private:
     bool outside_ = false;
     bool may_return_ = false;
     std::optional<Ticket> leaving_;
-    std::optional<std::string> how_;  // it came to be outside, until that is said
+    std::optional<std::string> how_;  // how the server was removed; cleared once logged
 };
 
 }  // namespace drover::server

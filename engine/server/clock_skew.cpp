@@ -11,7 +11,7 @@ namespace drover::server {
 namespace {
 
 constexpr Duration skew_tolerated = std::chrono::seconds{2};
-// A process can be paused after it has read its clock, so one step proves nothing.
+// A single observation proves nothing, because a process can be paused after reading its clock.
 constexpr Duration skew_confirmed_after = std::chrono::seconds{1};
 constexpr Duration skew_over_after = std::chrono::seconds{10};
 

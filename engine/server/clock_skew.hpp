@@ -17,7 +17,7 @@ class ClockSkew {
 public:
     // Logs one line when a skew begins and one when it ends.
     void observe(Step& step, const KnownServers& known, raft::RaftId from, std::int64_t sent_at_ns);
-    // The largest skew among the servers that were heard lately; zero where there is none.
+    // Returns the largest skew among recently heard servers, or zero.
     [[nodiscard]] Duration largest(Instant now) const;
 
 private:

@@ -1,4 +1,5 @@
-// Policies, roles and tokens, from a request to the log and on to its answer. See draft.hpp.
+// Turns requests for ACL policies, roles and tokens into log entries, and builds their responses.
+// See draft.hpp.
 #include <set>
 
 #include "engine/acl/policy/policy.hpp"
@@ -13,11 +14,11 @@ namespace {
 using AclChange = schema::AclChange;
 
 constexpr Duration one_time_lifetime = std::chrono::minutes{10};
-// Each request of a token looks at all its links.
+// The number of links is limited because every request with the token resolves all of them.
 constexpr int acl_link_count_max = 1024;
 constexpr std::size_t linked_name_size_max = 128;
 
-// Nomad's tools expect its name for the object in front of the reason.
+// Nomad's tools expect the object's name, such as "token 0", before the reason.
 Result<void> as_invalid(const char* what, Result<void> checked) {
     if (checked) return {};
     return fail(Errc::invalid_argument, std::string{what} + " invalid: " + checked.error().message);
@@ -68,7 +69,7 @@ Result<void> complete_role(const DraftContext& context, schema::AclRole& role) {
     return {};
 }
 
-// Links are kept by id, so that a role can be renamed.
+// Role links are stored by ID, so that a role can be renamed.
 Result<void> resolve_roles(const state::StateView& view, schema::AclToken& token) {
     const auto links = token.roles();
     token.clear_roles();
@@ -120,7 +121,7 @@ Result<void> complete_new_token(const DraftContext& context, schema::AclToken& t
     return {};
 }
 
-// Name, type, policies and roles may change; the rest stays as it was made.
+// An update may change only the name, type, policies and roles.
 Result<void> complete_changed_token(const DraftContext& context, schema::AclToken& token) {
     const Uuid accessor = state::to_uuid(token.accessor_id());
     const auto stored = context.view.find<state::AclTokens>(accessor);
@@ -164,7 +165,8 @@ Result<void> complete_bootstrap(const DraftContext& context, AclChange::Bootstra
     if (auto made = complete_new_token(context, token); !made) return made;
     if (!chosen.empty()) token.set_secret_id(chosen);
     bootstrap.set_reset_index(context.request.authentication().vouched().bootstrap_reset_index());
-    // Anybody may ask, so a refusal must not cost an entry of the log.
+    // Check before proposing: bootstrap needs no token, so a rejected request must not cost a log
+    // entry.
     return state::check_bootstrap(context.view.tables(), bootstrap.reset_index());
 }
 
@@ -218,7 +220,7 @@ Result<void> complete(const DraftContext& context, AclChange& change) {
     return fail(Errc::invalid_argument, "the change of access control names nothing to change");
 }
 
-// Each adds the row as it is stored now.
+// Calls `add` with the row as stored after the write, if it exists.
 template <state::Plain Kind, class Add>
 void tell_row(const Written& written, const typename Kind::Row& wanted, Add add) {
     if (const auto row = written.after.find<Kind>(Kind::key(wanted))) add(*row);

@@ -1,4 +1,4 @@
-// Auth methods and binding rules, from a request to the log. See draft.hpp.
+// Turns requests for auth methods and binding rules into log entries. See draft.hpp.
 #include "engine/acl/auth_method.hpp"
 #include "engine/acl/binding.hpp"
 #include "engine/server/active_key.hpp"
@@ -8,7 +8,8 @@
 namespace drover::server {
 namespace {
 
-// What an update leaves empty stays as it is, except for Default. A Config is replaced whole.
+// Fields that an update leaves empty keep their stored values, except Default. A Config is replaced
+// as a whole.
 void merge_auth_method(schema::AclAuthMethod& method, const schema::AclAuthMethod& stored) {
     if (method.type().empty()) method.set_type(stored.type());
     if (method.token_locality().empty()) method.set_token_locality(stored.token_locality());
@@ -45,7 +46,7 @@ Result<void> restore_redacted(schema::AclAuthMethod& method,
     return {};
 }
 
-// Description and selector are not merged: an empty one is a meaningful value.
+// Description and selector are not merged, because an empty value is meaningful for them.
 Result<void> merge_binding_rule(schema::AclBindingRule& rule,
                                 const schema::AclBindingRule& stored) {
     if (rule.auth_method().empty()) rule.set_auth_method(stored.auth_method());
@@ -74,7 +75,7 @@ Result<void> complete_auth_method(const DraftContext& context, schema::AclAuthMe
         if (auto good = check_sealed_by_active_key(context.view, secret->key_id()); !good)
             return good;
     }
-    // Only the form of the secrets changes, and apply() compares the modify index.
+    // Re-encryption changes only the secrets' ciphertext, and apply() checks the modify index.
     if (context.request.change_acl().reseal()) return {};
     const auto stored = context.view.find<state::AuthMethods>(method.name());
     const auto& before = stored ? *stored : schema::AclAuthMethod::default_instance();

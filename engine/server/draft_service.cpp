@@ -1,4 +1,5 @@
-// Requests about services, and what a job needs of nodes for Consul and Vault. See draft.hpp.
+// Handles service requests, and adds the node constraints that a job needs for Consul and Vault.
+// See draft.hpp.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -10,7 +11,7 @@
 namespace drover::server {
 namespace {
 
-// The attribute of the nodes that reach a server, and what the group lacks on other nodes.
+// Maps each required node attribute to the warning shown if no node has it.
 using ExternalNeeds = std::map<std::string, std::string>;
 
 ExternalNeeds external_needs(const schema::TaskGroup& group) {

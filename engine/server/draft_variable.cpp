@@ -1,4 +1,5 @@
-// Variables and root keys, from a request to the log and on to its answer. See draft.hpp.
+// Turns requests for variables and root keys into log entries, and builds their responses. See
+// draft.hpp.
 #include <algorithm>
 
 #include "engine/base/duration.hpp"
@@ -109,7 +110,7 @@ Result<Draft> draft_change_variable(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-// The writer is told only items that it has just written, since it may lack the right to read.
+// The response includes only items that the caller has just written, since it may lack read access.
 void tell_variable(const Written& written) {
     const VariableChange& change = written.entry.change_variable();
     schema::VariableWritten& out = *written.response.mutable_variable_written();

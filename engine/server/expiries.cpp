@@ -20,7 +20,7 @@ Expiries::Expiries(const acl::Config& config, const state::StateView& view, Inst
     }
 }
 
-// A holder has twice the TTL, so that one late renewal does not cost it the lock.
+// A lock lapses after twice its TTL, so that one late renewal does not lose it.
 void Expiries::start(const state::JobKey& variable, const schema::VariableLock& lock, Instant now) {
     const Instant lapses = now + 2 * Duration{lock.ttl()};
     Timer timer{lock, lapses, lapses + Duration{lock.lock_delay()}};
@@ -36,7 +36,8 @@ void Expiries::stop(const state::JobKey& variable) {
     timers_.erase(found);
 }
 
-// A holder whose time has run out may acquire the lock again with the same id.
+// Every acquisition restarts the timer, since a holder may reacquire a lapsed lock with the same
+// ID.
 void Expiries::applied(const schema::Entry& entry, const state::Changes& changes,
                        const state::StateView& view, Instant now) {
     const bool acquires = entry.change_variable().operation() == schema::VariableChange::ACQUIRE;
@@ -74,7 +75,7 @@ std::vector<control::EntryPtr> Expiries::due(const state::StateView& view, Insta
         releases_.emplace(timer.released, key);
         const auto entry = control::new_entry(mint);
         entry->mutable_change_variable()->set_operation(schema::VariableChange::RELEASE);
-        // It loses against an acquisition that is on its way.
+        // The check index makes the release fail if an acquisition in flight is applied first.
         entry->mutable_change_variable()->set_check_index(
             view.find<state::Variables>(key)->modify_index());
         schema::Variable& variable = *entry->mutable_change_variable()->mutable_variable();

@@ -1,6 +1,5 @@
-// What ends by the leader's clock: locks that nobody renews, and tokens long past their time. A new
-// leader starts every lock's timer anew, so a lock may last longer than its holder asked, never
-// shorter.
+// The leader's timers for locks that are not renewed and for long-expired tokens. A new leader
+// restarts every lock's timer, so a lock may last longer than its TTL but never shorter.
 #pragma once
 
 #include <map>
@@ -23,23 +22,23 @@ public:
 
     void applied(const schema::Entry& entry, const state::Changes& changes,
                  const state::StateView& view, Instant now);
-    // False where the lock has another id or its time has run out.
+    // Returns false if the lock has another ID or has lapsed.
     [[nodiscard]] bool renew(const state::JobKey& variable, const std::string& lock, Instant now);
 
-    // Entries to propose. A release that is not applied is proposed again after a while.
+    // Returns the entries to propose. A release that does not get applied is proposed again later.
     [[nodiscard]] std::vector<control::EntryPtr> due(const state::StateView& view, Instant now,
                                                      const control::Mint& mint);
     [[nodiscard]] std::optional<Instant> next_deadline() const;
 
     [[nodiscard]] std::size_t locks() const { return timers_.size(); }
-    // Those whose time has run out, and whose delay has not.
+    // Counts the locks whose TTL has run out but whose lock delay has not.
     [[nodiscard]] std::size_t lapsed_locks(Instant now) const;
 
 private:
     struct Timer {
         schema::VariableLock lock;
-        Instant lapses;    // it can be renewed until then
-        Instant released;  // after the lock's delay
+        Instant lapses;    // the lock can be renewed until then
+        Instant released;  // `lapses` plus the lock delay
     };
     void start(const state::JobKey& variable, const schema::VariableLock& lock, Instant now);
     void stop(const state::JobKey& variable);
@@ -47,7 +46,7 @@ private:
                                           const control::Mint& mint);
 
     Duration expired_token_age_;
-    std::optional<Instant> next_sweep_;  // none without access control
+    std::optional<Instant> next_sweep_;  // nullopt if ACLs are disabled
     std::map<state::JobKey, Timer> timers_;
     std::set<std::pair<Instant, state::JobKey>> releases_;
 };

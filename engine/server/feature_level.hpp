@@ -1,5 +1,5 @@
-// What the cluster's feature level allows, and how far it may rise (engine/state/features.hpp says
-// what a level is). Internal.
+// Checks what the cluster's feature level allows and how far it can be raised.
+// engine/state/features.hpp defines the levels. Internal.
 #pragma once
 
 #include <cstdint>
@@ -12,17 +12,17 @@
 
 namespace drover::server {
 
-// Says in what the server tells of itself which levels it supports.
+// Adds the supported feature levels to the metadata that this server advertises.
 [[nodiscard]] Result<void> prepare_level(Config& config);
 
-// Errc::unsupported where the cluster must be at a higher level before this entry is proposed.
+// Fails with Errc::unsupported if the entry needs a higher feature level than the cluster has.
 [[nodiscard]] Result<void> check_level(const state::StateView& view, const schema::Entry& entry);
-// Whether servers may leave and come back. A leader of an earlier release would read in the wish
-// that the server is to go for good.
+// Checks that servers may leave and rejoin. A leader of an earlier release would treat such a
+// request as a permanent removal.
 [[nodiscard]] Result<void> check_departure(const state::StateView& view);
-// Errc::conflict where it is not known of every member which levels it supports.
+// Fails with Errc::conflict unless the supported levels of every member are known.
 [[nodiscard]] Result<void> check_finalization(const Group& group);
-// A higher one than the cluster is at, where all of its servers support it.
+// Returns a level above the current one that all servers support, if there is such a level.
 [[nodiscard]] std::optional<std::uint32_t> next_common_level(const Group& group);
 [[nodiscard]] schema::UpgradeStatus upgrade_status(const Group& group);
 

@@ -73,7 +73,8 @@ GroupSight sight_of(const Group& group) {
     return sight;
 }
 
-// Of equals, one that was heard of since the last quorum check. Just after a check nobody was.
+// Ties go to a server heard from since the last quorum check. That is only a preference, because
+// right after a check no server qualifies.
 std::optional<raft::RaftId> best_successor(const raft::Raft& raft) {
     std::optional<raft::RaftId> best;
     std::pair<raft::Index, bool> merits;

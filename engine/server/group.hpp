@@ -1,5 +1,5 @@
-// A server's group as the server itself sees it: consensus, the table of servers and what it hears,
-// read together. Nothing is changed or decided here. Internal.
+// A read-only view of this server's Raft group. It combines the Raft state, the servers table and
+// the last contact times. Internal.
 #pragma once
 
 #include <optional>
@@ -18,33 +18,33 @@ struct Group {
     const raft::Raft& raft;
     const state::StateView& view;
     const KnownServers& known;
-    bool outside{};  // this server was taken out of it
+    bool outside{};  // this server has been removed from the group
 
-    // A late message of the leader makes consensus follow it once more, and for ever, because
-    // nothing else comes that could end that. Whoever is outside is led by nobody.
+    // A removed server has no leader. Raft may still name one: a late message makes it follow that
+    // leader again, and no further message arrives to end that.
     [[nodiscard]] std::optional<raft::RaftId> leader() const {
         return outside ? std::nullopt : raft.leader();
     }
     [[nodiscard]] bool is_member(raft::RaftId id) const { return raft.conf().contains(id); }
     [[nodiscard]] bool is_only_voter(raft::RaftId id) const;
-    // On its way in as far as it knows, and led by nobody, it may have been removed meanwhile:
-    // without a vote nobody asks it for one.
+    // Whether this server is a non-voter without a leader. It may have been removed without
+    // noticing, because non-voters receive no vote requests.
     [[nodiscard]] bool is_stranded() const;
-    // It holds what its leader knows to be committed.
+    // Whether this server has a leader and has applied everything known to be committed.
     [[nodiscard]] bool is_up_to_date() const;
-    // For how long nothing was heard of the leader.
+    // The time since the last contact with the leader.
     [[nodiscard]] Duration last_contact(Instant now) const;
 };
 
-// Learners, and leadership by order, are for protocol 3 only.
+// Learners and leadership transfers require Raft protocol 3 on all servers.
 [[nodiscard]] bool everybody_speaks_protocol_3(const state::StateView& view);
-// Members that never made themselves known.
+// Returns the members that have never registered in the servers table.
 [[nodiscard]] std::set<raft::RaftId> members_without_row(const Group& group);
 [[nodiscard]] GroupSight sight_of(const Group& group);
 
-// ---- on the leader
+// ---- only on the leader
 
-// The voter that lacks the least, of those that were heard of lately.
+// Returns the most up-to-date voter among those heard from recently.
 [[nodiscard]] std::optional<raft::RaftId> best_successor(const raft::Raft& raft);
 [[nodiscard]] std::vector<control::SeenServer> seen_servers(const Group& group, Instant now);
 

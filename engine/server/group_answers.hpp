@@ -1,5 +1,5 @@
-// What a server answers when it is asked about its group: who belongs to it, who leads it, and how
-// far its own consensus is. Internal.
+// Answers queries about the Raft group: its members, its leader and this server's Raft state.
+// Internal.
 #pragma once
 
 #include "engine/schema/request.pb.h"
@@ -8,11 +8,11 @@
 namespace drover::server {
 
 [[nodiscard]] schema::RaftConfiguration raft_configuration(const Group& group);
-// Empty where nobody leads.
+// The result is empty if there is no leader.
 [[nodiscard]] schema::LeaderInfo leader_info(const Group& group);
 [[nodiscard]] schema::RaftState raft_state(const Group& group, const schema::ServerInfo& self);
 
-// Whether it is answered from consensus, and not from the replicated state alone.
+// Whether the query needs the Raft state, and not only the replicated state.
 [[nodiscard]] bool is_about_group(const schema::Query& query);
 void fill_about_group(schema::Response& response, const schema::Query& query, const Group& group,
                       const schema::ServerInfo& self);

@@ -7,7 +7,7 @@
 namespace drover::server {
 namespace {
 
-// Leadership that is handed over is without a holder for moments only: that is no loss.
+// A leadership transfer leaves the cluster briefly without a leader. That is not logged as a loss.
 constexpr Duration hand_over_time = std::chrono::seconds{1};
 constexpr Duration least_patience = std::chrono::seconds{5};
 
@@ -75,7 +75,7 @@ bool GroupNews::is_due(Instant now, std::optional<raft::RaftId> leader, raft::Te
 
 std::vector<Report> GroupNews::look(Instant now, const GroupSight& sight) {
     if (sight.outside) {
-        // Whoever took it out has been told of; from here on it hears nothing that could be news.
+        // The removal has already been logged, and a removed server receives no further updates.
         *this = GroupNews{now, election_timeout_};
         outside_ = true;
         servers_changed_ = false;
@@ -96,7 +96,8 @@ void GroupNews::tell_leader(Instant now, const GroupSight& sight) {
     const raft::Term term_before = std::exchange(term_, sight.term);
     if (!leader_) {
         leaderless_since_ = now;
-        // In the same term: it heard no majority any more, and stepped down.
+        // Losing leadership within the same term means that this server lost its quorum and stepped
+        // down.
         if (before == sight.self && sight.term == term_before)
             return tell_missing(now, sight, true);
         if (before == sight.self) return;
@@ -128,8 +129,9 @@ void GroupNews::tell_loss(Instant now, const GroupSight& sight) {
     if (!missing_told_ && now >= leaderless_since_ + patience()) tell_missing(now, sight, false);
 }
 
-// A leader knows for how long each was silent. Followers speak to each other only to elect: of them
-// it is known who has said anything since nobody leads.
+// Logs which voters are unreachable. A former leader knows how long each has been silent. Followers
+// talk to each other only in elections, so a follower knows only who has spoken since the leader
+// was lost.
 void GroupNews::tell_missing(Instant now, const GroupSight& sight, bool led) {
     missing_told_ = true;
     const Duration leaderless = now - leaderless_since_;
@@ -180,7 +182,7 @@ void GroupNews::tell_servers(const GroupSight& sight) {
         const auto known = before.find(id);
         const auto was =
             known == before.end() ? std::nullopt : std::optional{known->second.standing};
-        // On its way in it is still what it was before.
+        // A server that is still joining keeps its previously logged status.
         if (server.standing == Standing::comes) {
             if (was && !takes_part(was)) continue;
         } else if (was != server.standing) {

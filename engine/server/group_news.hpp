@@ -1,6 +1,6 @@
-// What an operator reads in a server's log about its cluster: who leads, who was lost, whether
-// there is a majority, who came and who went; with names and addresses, and with what to do where
-// something is to be done. It is shown how things stand and says what has changed since, once.
+// Produces the log messages about the cluster: leader changes, loss and return of the quorum, and
+// servers joining and leaving. Messages include names, addresses and remedies. Each poll compares
+// the current status with the previous one, and logs each change once.
 #pragma once
 
 #include <map>
@@ -15,26 +15,26 @@
 namespace drover::server {
 
 enum class Standing : std::uint8_t {
-    comes,  // made itself known and is no member yet
+    comes,  // registered, but not yet in the Raft configuration
     learner,
     voter,
     left,
-    dead,  // taken for it
+    dead,  // removed by autopilot as dead
 };
 
 struct GroupServer {
     std::string title;  // "s2 (10.0.0.2:4647)"
     Standing standing{};
-    Instant heard{};  // when anything last came from it
+    Instant heard{};  // time of the last message from the server
 };
 
-// As one server sees its group now.
+// One server's current view of its Raft group.
 struct GroupSight {
     raft::RaftId self;
-    bool outside{};  // it was taken out of the group, or left
+    bool outside{};  // this server was removed or has left
     std::optional<raft::RaftId> leader;
     raft::Term term;
-    bool settled{};  // it holds what its leader knows to be committed: `servers` is up to date
+    bool settled{};  // all committed entries are applied, so `servers` is up to date
     std::map<raft::RaftId, GroupServer> servers;
 };
 
@@ -45,14 +45,15 @@ public:
 
     [[nodiscard]] std::vector<Report> look(Instant now, const GroupSight& sight);
     void servers_changed() { servers_changed_ = true; }
-    // Whether a look may find anything new. Changes of servers wait until all of them are known.
+    // Whether a poll may produce messages. Membership changes are held back until `all_known` is
+    // true.
     [[nodiscard]] bool is_due(Instant now, std::optional<raft::RaftId> leader, raft::Term term,
                               bool all_known);
-    // When a look is due though nothing has changed: nobody leads yet.
+    // Returns when to poll even without a change. That is needed only while there is no leader.
     [[nodiscard]] std::optional<Instant> next_look() const;
 
 private:
-    // Whether it has said who leads, and in which term.
+    // Whether this leader and term have already been logged.
     [[nodiscard]] bool knows(std::optional<raft::RaftId> leader, raft::Term term) const {
         return leader == leader_ && (!leader || term == term_);
     }
@@ -66,17 +67,17 @@ private:
     [[nodiscard]] Duration patience() const;
 
     Duration election_timeout_;
-    bool servers_changed_ = true;  // since it was shown all of them
+    bool servers_changed_ = true;  // since the last poll that saw all servers
     bool outside_ = false;
-    bool back_ = false;  // it was outside, and that it is in again has not been said
+    bool back_ = false;  // the server has rejoined, and that is not logged yet
     std::optional<raft::RaftId> leader_;
     raft::Term term_;
-    std::string lost_;  // the title of the last leader, until it is said that it was lost
+    std::string lost_;  // title of the previous leader, until its loss is logged
     Instant lost_heard_{};
     Instant leaderless_since_;
     bool missing_told_ = false;
     std::optional<std::map<raft::RaftId, GroupServer>> told_;
-    std::vector<Report> lines_;  // of this look
+    std::vector<Report> lines_;  // messages of the current poll
 };
 
 }  // namespace drover::server

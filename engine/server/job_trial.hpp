@@ -1,5 +1,5 @@
-// What registering a job would do, for `job plan`: the job is registered in a copy of the state,
-// and an evaluation is made there. Nothing of it is proposed. Internal.
+// The dry run behind `job plan`: it registers the job and creates an evaluation in a copy of the
+// state. Nothing is proposed to Raft. Internal.
 #pragma once
 
 #include <memory>
@@ -13,7 +13,7 @@ namespace drover::server {
 
 struct JobTrial {
     state::StateView after;
-    std::shared_ptr<const schema::Evaluation> evaluation;  // to be planned there
+    std::shared_ptr<const schema::Evaluation> evaluation;  // to be scheduled on `after`
     PlanForRequest purpose;
 };
 

@@ -1,5 +1,5 @@
-// The servers that this one knows, by their Raft ids: where they listen, and when each was last
-// heard. Internal.
+// The servers known to this server, by Raft ID, with their addresses and last contact times.
+// Internal.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +17,14 @@ class KnownServers {
 public:
     using ById = std::map<std::uint64_t, ServerInfoPtr>;
 
-    // False where nothing of that is new.
+    // Replaces the known servers. Returns false if nothing changed.
     bool learn(ById servers);
     [[nodiscard]] const ById& all() const { return servers_; }
-    // Null for who is not known.
+    // Returns null for an unknown server.
     [[nodiscard]] const schema::ServerInfo* find(raft::RaftId id) const;
-    // "s2 (10.0.0.2:4647)"; empty for who is not known.
+    // Returns a text such as "s2 (10.0.0.2:4647)", or an empty string for an unknown server.
     [[nodiscard]] std::string title(raft::RaftId id) const;
-    // Whoever comes after `last` when all but `self` are gone through again and again.
+    // Returns the server after `last` in round-robin order, skipping `self`.
     [[nodiscard]] std::optional<raft::RaftId> next_after(raft::RaftId last,
                                                          raft::RaftId self) const;
 
@@ -34,7 +34,7 @@ public:
 
 private:
     ById servers_;
-    std::map<raft::RaftId, Instant> heard_;  // members that never made themselves known too
+    std::map<raft::RaftId, Instant> heard_;  // includes members that never registered
 };
 
 }  // namespace drover::server

@@ -1,4 +1,4 @@
-// Completes the beginning of a very long job id. See long_job_ids.hpp.
+// Expands the prefix of a very long job ID to the full ID. See long_job_ids.hpp.
 #include "engine/server/long_job_ids.hpp"
 
 #include "engine/jobspec/bounds.hpp"
@@ -8,7 +8,7 @@
 namespace drover::server {
 namespace {
 
-// The id of the job that the request reads or stops. The accessors of the other kinds return "".
+// Returns the ID of the job that the request reads or stops, or "" for other requests.
 const std::string& job_id_in(const schema::Request& request) {
     const schema::Query& query = request.query();
     for (const std::string* id :
@@ -34,7 +34,7 @@ RequestPtr with_whole_job_id(const state::StateView& view, RequestPtr request) {
     }
     if (!only) return request;
     auto completed = std::make_shared<schema::Request>(*request);
-    // The copy is not const, and its id is not empty, so this is no shared default.
+    // The cast is safe: the copy is not const, and a non-empty ID is not protobuf's shared default.
     const_cast<std::string&>(job_id_in(*completed)) = only->id();
     return completed;
 }

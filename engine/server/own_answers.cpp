@@ -1,5 +1,5 @@
-// Answers about what one server knows beside the replicated state: the autopilot's settings, the
-// health of the servers as their leader sees it, and gauges. See core.hpp.
+// Answers queries that need this server's local state: autopilot settings, server health as seen by
+// the leader, and gauges. See core.hpp.
 #include <algorithm>
 #include <utility>
 
@@ -8,7 +8,7 @@
 namespace drover::server {
 namespace {
 
-// A server that was silent for longer is shown as failed.
+// A server that has been silent for longer than this is shown as failed.
 constexpr Duration alive_within = std::chrono::seconds{5};
 
 schema::AutopilotConfiguration stored_or(const state::StateView& view,

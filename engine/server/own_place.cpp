@@ -1,6 +1,6 @@
-// This server's own place in its group: it makes itself known, hears that it is outside, asks
-// whether it may return, and tells its operator. belonging.hpp and registration.hpp decide; it is
-// carried out here. See core.hpp.
+// This server's own membership: it registers, learns that it was removed, asks to rejoin, and logs
+// these events. belonging.hpp and registration.hpp make the decisions, and this file applies them.
+// See core.hpp.
 #include <utility>
 
 #include "engine/server/core.hpp"
@@ -10,7 +10,7 @@ namespace drover::server {
 
 void Server::Core::servers_changed(Step& step) {
     KnownServers::ById servers;
-    // What the host told of a server holds until the log says more, or that it is gone.
+    // Server metadata from the host is used until the log replaces it or removes the server.
     const raft::ConfState& conf = raft_.conf();
     for (const auto* told : {&config_.contacts, &config_.bootstrap}) {
         for (const ServerInfoPtr& server : *told) {
@@ -44,14 +44,15 @@ void Server::Core::make_self_known(Step& step) {
     }
     const auto whom = registration_.whom_to_ask(group());
     if (!whom) return;
-    // Anything can be asked of anybody: who is no member is told so, and whether it may return.
+    // Any request serves as a probe: a server tells a non-member that it is outside, and whether it
+    // may rejoin.
     auto question = std::make_shared<schema::Request>();
     question->mutable_query()->mutable_leader();
     question->set_consistency(schema::STALE);
     step.emit(SendMessage{*whom, ForwardedRequest{Ticket{}, question}});
 }
 
-// No leader speaks to who is outside: it registers through a member.
+// A removed server hears from no leader, so it registers through a member.
 void Server::Core::register_self(Step& step, std::optional<raft::RaftId> through) {
     auto request = std::make_shared<schema::Request>();
     *request->mutable_register_server()->mutable_server() = *config_.self;
@@ -59,9 +60,9 @@ void Server::Core::register_self(Step& step, std::optional<raft::RaftId> through
     accept(step, OwnWork{through}, std::move(request));
 }
 
-// The leader does not speak any more to whoever it removed: one that was cut off hears of it when
-// it asks for something. Who does not vote never asks for votes, so every question counts. Whoever
-// has a row is on its way in, or marked as one that may return.
+// The leader stops contacting a removed server, so a server that was partitioned learns of its
+// removal only when it sends something. Non-voters never request votes, so every request is
+// checked. A server that has a row is either joining or allowed to rejoin.
 void Server::Core::tell_if_no_member(Step& step, raft::RaftId from) {
     if (raft_.conf() == raft::ConfState{} || group().is_member(from)) return;
     const bool may_return = view().server(from.value()) != nullptr;
@@ -87,20 +88,20 @@ void Server::Core::on(Step& step, raft::RaftId from, const NoMember& told) {
 
 void Server::Core::leave(Step& step, bool may_return, const std::string& how) {
     belonging_.take_out(may_return, how);
-    registration_.pause(step.now);  // it may be on its way in already
+    registration_.pause(step.now);  // the server may already be rejoining
     raft_.forget_leader();
-    // No news comes any more, nor what a read still lacks. What became of a write that was passed
-    // on the leader may yet tell.
+    // A removed server receives no more entries, so fail the requests that wait for them. Forwarded
+    // writes stay pending, because the leader may still answer.
     for (const Phase phase : {Phase::held, Phase::reading, Phase::confirmed, Phase::parked}) {
         for (const RequestKey key : requests_.in_phase(phase))
             refuse(step, key, removed_from_group());
     }
 }
 
-// Hardly any step changes anything that is news.
+// Logs cluster changes. Few steps have any, so is_due() is checked first.
 void Server::Core::tell_news(Step& step) {
     if (auto line = belonging_.take_line()) step.emit(std::move(*line));
-    if (raft_.conf() == raft::ConfState{}) return;  // it waits for its first cluster
+    if (raft_.conf() == raft::ConfState{}) return;  // no cluster has been formed yet
     const Group group = this->group();
     const bool settled = group.is_up_to_date() || group.outside;
     if (!news_.is_due(step.now, group.leader(), raft_.term(), settled)) return;

@@ -12,11 +12,11 @@
 namespace drover::server {
 namespace {
 
-// Empty if the server has never registered.
+// Returns an empty string if the server has never registered.
 std::string stored_region(const schema::ServerInfo& self, const state::StateView& view,
                           const raft::DurableState& log) {
     for (const raft::Entry& entry : std::views::reverse(log.entries)) {
-        // Few entries hold the server's id, and to decode all would slow the start down.
+        // Decode only entries that contain the server's ID. Decoding all would slow down the start.
         const std::string_view bytes = entry.payload();
         if (entry.kind != raft::EntryKind::normal || bytes.find(self.id()) == bytes.npos) continue;
         schema::Entry command;

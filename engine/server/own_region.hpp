@@ -1,5 +1,5 @@
-// Refuses to start a server on the data of another region. The server's last registration in its
-// snapshot and log names the region, in the data of every release.
+// Refuses to start a server on the data of another region. In every release's data, the region is
+// recorded in the server's last registration in the snapshot or log.
 #pragma once
 
 #include "engine/base/result.hpp"
@@ -8,7 +8,7 @@
 
 namespace drover::server {
 
-// `view` is the state of the snapshot with which `log` begins.
+// `view` is the state of the snapshot that precedes `log`.
 [[nodiscard]] Result<void> check_own_region(const schema::ServerInfo& self,
                                             const state::StateView& view,
                                             const raft::DurableState& log);

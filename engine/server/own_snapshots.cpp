@@ -1,4 +1,4 @@
-// When the next snapshot is due. See own_snapshots.hpp.
+// Decides when the next snapshot is due. See own_snapshots.hpp.
 #include "engine/server/own_snapshots.hpp"
 
 #include <algorithm>
@@ -8,7 +8,8 @@
 
 namespace drover::server {
 
-// To write a large file more often than its size was applied costs more than to replay the log.
+// A large snapshot waits until as many bytes as its own size have been applied. Writing it more
+// often would cost more than replaying the log.
 bool OwnSnapshots::due(const Config& config, std::uint64_t applied) const {
     ENSURE(applied >= index_);
     if (saving_ || applied < retry_at_) return false;
@@ -28,7 +29,7 @@ void OwnSnapshots::begin(WorkId work, const raft::SnapshotMeta& meta) {
 std::optional<raft::SnapshotMeta> OwnSnapshots::saved(WorkId work, const raft::SharedBytes& file) {
     if (!saving_ || saving_->work != work) return std::nullopt;
     const Saving done = *std::exchange(saving_, std::nullopt);
-    if (done.meta.index.value() <= index_) return std::nullopt;  // a newer one was installed
+    if (done.meta.index.value() <= index_) return std::nullopt;  // a newer snapshot was installed
     ENSURE(unsaved_bytes_ >= done.bytes_before);
     note(done.meta.index, file, unsaved_bytes_ - done.bytes_before);
     return done.meta;

@@ -1,5 +1,5 @@
-// When a server saves its own state: how much it has applied since its newest snapshot, and whether
-// another one is on its way to the disk. Internal.
+// Decides when a server saves a snapshot. It tracks how much was applied since the last snapshot,
+// and whether a save is in progress. Internal.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace drover::server {
 
 class OwnSnapshots {
 public:
-    // The newest snapshot, saved here or installed. Its file takes in all that was applied.
+    // Records a newly installed snapshot, which covers everything applied so far.
     void installed(raft::Index index, const raft::SharedBytes& file) { note(index, file, 0); }
     void applied(std::uint64_t entry_bytes) { unsaved_bytes_ += entry_bytes; }
 
@@ -20,22 +20,24 @@ public:
     [[nodiscard]] bool due(const Config& config, std::uint64_t applied) const;
 
     void begin(WorkId work, const raft::SnapshotMeta& meta);
-    // What the file holds, where it is the newest; empty if it came too late, or nobody asked.
+    // Returns the saved snapshot's metadata, or nullopt if a newer snapshot exists or `work` is
+    // unknown.
     std::optional<raft::SnapshotMeta> saved(WorkId work, const raft::SharedBytes& file);
-    // The index that could not be saved. None is tried before `retry_at`.
+    // Returns the index that could not be saved. No save is tried until index `retry_at` is
+    // applied.
     std::optional<raft::Index> failed(WorkId work, std::uint64_t retry_at);
 
 private:
     struct Saving {
         WorkId work;
         raft::SnapshotMeta meta;
-        std::uint64_t bytes_before{};  // of unsaved_bytes_: what the file takes in
+        std::uint64_t bytes_before{};  // the part of unsaved_bytes_ that this snapshot covers
     };
 
     void note(raft::Index index, const raft::SharedBytes& file, std::uint64_t applied_since);
 
-    std::uint64_t index_ = 0;  // of the newest
-    std::uint64_t size_ = 0;   // of its file
+    std::uint64_t index_ = 0;  // index of the newest snapshot
+    std::uint64_t size_ = 0;   // file size of the newest snapshot
     std::uint64_t unsaved_bytes_ = 0;
     std::uint64_t retry_at_ = 0;
     std::optional<Saving> saving_;

@@ -1,5 +1,4 @@
-// Blocking queries that wait for a change of what they read, and those for which one has come.
-// Internal.
+// Tracks the blocking queries that wait for a change, and those that a change has woken. Internal.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +20,8 @@ public:
 
     void changed(const state::Changes& changes) { wake(watchers_.woken(changes)); }
     void wake(const std::vector<RequestKey>& reads) { woken_.insert(reads.begin(), reads.end()); }
-    // They stay parked until they are forgotten: the change need not be what they wait for.
+    // Woken queries stay parked until forget(), because the change may not be the one that they
+    // wait for.
     [[nodiscard]] std::set<RequestKey> take_woken() { return std::exchange(woken_, {}); }
 
     [[nodiscard]] std::size_t size() const { return watchers_.size(); }

@@ -1,4 +1,4 @@
-// Counts the deaths of this server against an evaluation. See plan_crashes.hpp.
+// Counts this server's crashes per evaluation. See plan_crashes.hpp.
 #include "engine/server/plan_crashes.hpp"
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 namespace drover::server {
 namespace {
 
-// One death may be a kill or a power failure that has nothing to do with the evaluation.
+// A single crash may be a kill or a power failure that has nothing to do with the evaluation.
 constexpr std::ptrdiff_t crashes_max = 2;
 
 std::ptrdiff_t crashes_during(const Config& config, const schema::Evaluation& evaluation) {

@@ -10,13 +10,13 @@
 
 namespace drover::server {
 
-// After two deaths the evaluation is not planned again. Returns its failure and logs it; returns
-// null for every other evaluation.
+// An evaluation is not scheduled again after two crashes: this logs it and returns its failure.
+// Returns null for any other evaluation.
 [[nodiscard]] std::shared_ptr<const schema::SchedulerOutput> fail_if_crashing(
     Step& step, const Config& config, const schema::Evaluation& evaluation);
 
-// Evaluations that were interrupted once all go to the first worker, which plans one at a time. One
-// that only ran beside the cause of a crash is therefore not counted by the next crash too.
+// All evaluations that were interrupted once go to the first worker, which runs one at a time. An
+// evaluation that merely ran beside the culprit is therefore not blamed for the next crash too.
 [[nodiscard]] std::uint32_t worker_for(const Config& config, const schema::Evaluation& evaluation,
                                        std::uint32_t usual);
 

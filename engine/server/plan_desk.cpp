@@ -1,4 +1,4 @@
-// Whose plans are under way. See plan_desk.hpp.
+// Tracks the plans being computed. See plan_desk.hpp.
 #include "engine/server/plan_desk.hpp"
 
 #include <utility>
@@ -22,7 +22,8 @@ void PlanDesk::ask(raft::RaftId leader, const PlanRequest& request) {
     if (age(asked.request) <= age(request)) asked = {leader, request};
 }
 
-// In the leader's term, what is applied through that index is what the leader had in mind.
+// Within the leader's term, the state applied through the request's index is the state that the
+// leader intended.
 std::vector<PlanDesk::Asked> PlanDesk::take_due(raft::Term term, std::uint64_t applied) {
     std::vector<Asked> due;
     for (auto at = asked_.begin(); at != asked_.end();) {

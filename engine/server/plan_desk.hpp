@@ -1,5 +1,5 @@
-// Plans that are being computed here, and for whom: for a lane of this leader, for somebody who
-// asked `job plan`, or for the leader that this server follows. Internal.
+// Tracks the plans being computed on this server and who requested each: a lane of this leader, a
+// `job plan` caller, or the leader that this server follows. Internal.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 namespace drover::server {
 
 struct PlanForLane {
-    std::uint64_t work{};  // this leader's number for it
+    std::uint64_t work{};  // this leader's ID for the work
 };
 struct PlanForRequest {
     RequestKey request{};
@@ -27,7 +27,7 @@ struct PlanForRequest {
 struct PlanForLeader {
     raft::RaftId leader;
     raft::Term term;
-    std::uint64_t work{};  // the leader's number for it
+    std::uint64_t work{};  // the leader's ID for the work
 };
 using PlanPurpose = std::variant<PlanForLane, PlanForRequest, PlanForLeader>;
 
@@ -39,15 +39,14 @@ public:
     };
 
     void begin(WorkId work, PlanPurpose purpose) { computing_.emplace(work, std::move(purpose)); }
-    // Empty: nobody waits for it any more.
+    // Returns nullopt if the plan is no longer needed.
     std::optional<PlanPurpose> take(WorkId work);
     void forget_lanes();
 
-    // Another server's leader asks. A worker is asked for something new only when the leader has
-    // its answer, or expects none any more: what is older came late or twice.
+    // Queues a plan request from the leader. The leader sends a worker a new request only after the
+    // previous one was answered or abandoned, so an older request is late or a duplicate.
     void ask(raft::RaftId leader, const PlanRequest& request);
-    // Those that can be planned on a state with this much applied. What was asked in a term that is
-    // over is forgotten.
+    // Returns the requests whose index has been applied. Requests from past terms are dropped.
     std::vector<Asked> take_due(raft::Term term, std::uint64_t applied);
 
 private:

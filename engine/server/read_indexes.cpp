@@ -1,4 +1,4 @@
-// Who waits for which answer. See read_indexes.hpp.
+// Tracks which reads wait for which read index. See read_indexes.hpp.
 #include "engine/server/read_indexes.hpp"
 
 #include "engine/base/ensure.hpp"
@@ -36,7 +36,7 @@ std::optional<std::uint64_t> ReadIndexes::take_question() {
 
 std::vector<RequestKey> ReadIndexes::confirm(const raft::ReadState& answer) {
     std::vector<RequestKey> reads;
-    if (answer.context > last_question_) return reads;  // to a question of another life
+    if (answer.context > last_question_) return reads;  // the request predates a restart
     while (!asking_.empty() && asking_.begin()->first <= answer.context) {
         for (const RequestKey read : asking_.begin()->second) {
             confirmed_.insert({answer.index.value(), read});

@@ -1,5 +1,5 @@
-// Reads that wait for an index: first to learn it from the leader, then until it is applied here.
-// All reads of one step share one question to the leader. Internal.
+// Tracks linearizable reads, which wait first for a read index from the leader and then until that
+// index is applied locally. All reads of one step share one read-index request. Internal.
 #pragma once
 
 #include <cstdint>
@@ -16,22 +16,22 @@ namespace drover::server {
 
 class ReadIndexes {
 public:
-    // Questions count on from a random number: what is answered to an earlier life of this server
-    // must not look like an answer to this one.
+    // Request numbers start at a random value, so that a response to a request from before a
+    // restart is not mistaken for a current one.
     explicit ReadIndexes(std::uint64_t before_first) : last_question_{before_first} {}
 
-    // Whether this read is the first that needs an index in this step.
+    // Opens this step's read-index request. Returns false if it was already open.
     bool need_question();
-    // The read waits for the answer to this step's question, or to any later one.
+    // Makes the read wait for the response to this step's request, or to any later one.
     std::uint64_t join(RequestKey read);
     void leave(RequestKey read, std::uint64_t question);
-    // Those that wait for an answer, the longest first.
+    // Returns the reads that wait for a read index, oldest first.
     [[nodiscard]] std::vector<RequestKey> asking() const;
-    // The question of this step, to be asked once the step is over.
+    // Returns this step's read-index request, which is sent when the step ends.
     std::optional<std::uint64_t> take_question();
     [[nodiscard]] bool has_question() const { return open_question_.has_value(); }
 
-    // The leader's answer: these reads may be answered once its index is applied.
+    // Handles the leader's response. The returned reads can be answered once its index is applied.
     std::vector<RequestKey> confirm(const raft::ReadState& answer);
     void forget_confirmed(RequestKey read, std::uint64_t index) { confirmed_.erase({index, read}); }
     std::optional<RequestKey> take_ready(std::uint64_t applied);
@@ -40,7 +40,7 @@ private:
     std::uint64_t last_question_;
     std::optional<std::uint64_t> open_question_;
     std::map<std::uint64_t, std::set<RequestKey>> asking_;
-    std::set<std::pair<std::uint64_t, RequestKey>> confirmed_;  // by index
+    std::set<std::pair<std::uint64_t, RequestKey>> confirmed_;  // ordered by read index
 };
 
 }  // namespace drover::server

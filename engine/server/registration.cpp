@@ -13,8 +13,8 @@ bool Registration::is_known(const Group& group, const schema::ServerInfo& self) 
     return row && (row == row_ || same_server(*row, self));
 }
 
-// Who was removed for good does not bring itself back: only somebody else's word adds it again. And
-// who is about to go must not take back that it said so.
+// A permanently removed server does not register again; only another party can add it. A leaving
+// server must not undo its departure by registering either.
 Registration::Need Registration::need(const Group& group, const Belonging& belonging,
                                       const schema::ServerInfo& self) const {
     if (under_way_) return Need::nothing;

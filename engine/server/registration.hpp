@@ -1,5 +1,5 @@
-// When a server makes itself known to its group, and when it asks whether it may return: it tells
-// the others where it listens and what it can do, and again when that changed. Internal.
+// Decides when a server registers its address and capabilities with its group (initially and after
+// each change), and when a removed server asks whether it may rejoin. Internal.
 #pragma once
 
 #include <algorithm>
@@ -18,15 +18,15 @@ public:
 
     explicit Registration(Instant now) : next_try_{now} {}
 
-    // Whether the table of servers says of this one what it says of itself.
+    // Whether this server's row in the servers table is up to date.
     [[nodiscard]] bool is_known(const Group& group, const schema::ServerInfo& self) const;
-    // What it is to do now. After `registration`, begin() is to follow.
+    // Returns what to do now. On `registration`, the caller must call begin().
     [[nodiscard]] Need due(Instant now, const Group& group, const Belonging& belonging,
                            const schema::ServerInfo& self);
     [[nodiscard]] std::optional<Instant> next_deadline(const Group& group,
                                                        const Belonging& belonging,
                                                        const schema::ServerInfo& self) const;
-    // One server after the other is asked.
+    // Picks the servers to ask in round-robin order.
     [[nodiscard]] std::optional<raft::RaftId> whom_to_ask(const Group& group);
 
     [[nodiscard]] bool under_way() const { return under_way_; }
@@ -34,7 +34,7 @@ public:
     void end(Instant now);
     void hurry(Instant now) { next_try_ = std::min(next_try_, now); }
     void pause(Instant now);
-    // What it says of itself has changed.
+    // Call this when the server's own metadata has changed.
     void tell_anew(Instant now);
 
 private:
@@ -43,7 +43,7 @@ private:
 
     Instant next_try_;
     bool under_way_ = false;
-    state::ServerPtr row_;  // that was right; compared once, not in every step
+    state::ServerPtr row_;  // last row found up to date; saves a comparison in every step
     raft::RaftId last_asked_;
 };
 

@@ -12,7 +12,7 @@ namespace drover::server {
 namespace {
 
 constexpr const char* list_them = "`operator raft list-peers` lists them";
-// Who is to be forgotten must have stopped; so long it may still speak.
+// A server can be removed permanently only after it has stopped, that is, after this much silence.
 constexpr Duration silence_of_the_stopped = std::chrono::seconds{2};
 
 template <class Server>
@@ -25,8 +25,8 @@ std::string name_of(const schema::RaftPeer& peer) {
     return peer.name().empty() ? "server " + std::to_string(peer.raft_id()) : peer.name();
 }
 
-// Protocol 2 knows servers by address only; from 3 on an address may be used again by another
-// server, and names nobody for certain. Of who never made itself known no protocol is known.
+// Raft protocol 2 identifies servers by address only. From protocol 3 on, another server may reuse
+// an address, so the ID is required. The protocol of a server that never registered is unknown.
 Result<void> check_protocol(const schema::RaftPeer& peer, const schema::RemovePeerRequest& named) {
     const bool by_id = !named.id().empty();
     if (by_id && peer.raft_protocol() == 2) {
@@ -46,7 +46,7 @@ Result<void> check_protocol(const schema::RaftPeer& peer, const schema::RemovePe
     return {};
 }
 
-// With or without the region behind it.
+// Strips the ".REGION" suffix from a server name, if present.
 std::string_view short_name(std::string_view name, std::string_view region) {
     const bool has_region = name.size() > region.size() && name.ends_with(region) &&
                             name[name.size() - region.size() - 1] == '.';
@@ -63,7 +63,7 @@ bool names(const schema::RemovePeerRequest& request, const schema::ServerInfo& s
                                   : is_called(server, request.name());
 }
 
-// Of `operator raft remove-peer`: a member, by its id or its address.
+// Finds the member that `operator raft remove-peer` names by ID or address.
 Result<raft::RaftId> peer_meant(const Group& group, const schema::RemovePeerRequest& named) {
     if (named.id().empty() == named.address().empty()) {
         return fail(Errc::invalid_argument, "name the peer either by its id or by its address");
@@ -78,7 +78,7 @@ Result<raft::RaftId> peer_meant(const Group& group, const schema::RemovePeerRequ
     const std::string described = named.id().empty() ? "the address \"" + named.address() + "\""
                                                      : "the id \"" + named.id() + "\"";
     if (meant.empty()) {
-        // Nomad's clients look for these words.
+        // Nomad's clients match this text.
         return fail(Errc::not_found,
                     described + " was not found in the Raft configuration; " + list_them);
     }
@@ -102,8 +102,8 @@ bool may_still_run(const Group& group, raft::RaftId id, Instant now) {
     return group.known.heard_within(id, now, silence_of_the_stopped);
 }
 
-// Of several servers with one name those that have fallen silent are meant: a machine whose data
-// directory was emptied is another server with the name that it had before.
+// If several servers share the name, the silent one is chosen: a machine whose data directory was
+// wiped comes back as a new server with its old name.
 Result<raft::RaftId> server_meant(const Group& group, Instant now,
                                   const schema::RemovePeerRequest& named) {
     std::vector<raft::RaftId> meant;
@@ -144,7 +144,7 @@ Result<Removal> decide_departure(const Group& group, Instant now,
             Error{Errc::conflict, server.name() + " still runs: stop it first, or it could not "
                                                   "come back with what it knows"}};
     }
-    // What is asked twice, because its answer got lost, is done once.
+    // A request that is retried after a lost response takes effect only once.
     if (!for_good && !group.is_member(id) && server.departure() != schema::STAYS) {
         return Removal{Removal::Way::done, id};
     }
@@ -160,7 +160,7 @@ bool is_departure(const schema::Request& request) {
                                          !request.remove_peer().name().empty());
 }
 
-// By its id a server names itself when it is about to stop. Operators name servers.
+// A server that is shutting down names itself by ID, whereas operators use server names.
 bool says_that_it_leaves(const schema::ServerInfo& self, const schema::Request& request) {
     const schema::RemovePeerRequest& named = request.remove_peer();
     return named.departure() == schema::LEFT && has_id(self, named.id());
@@ -172,7 +172,8 @@ Result<Removal> decide_removal(const Group& group, Instant now, const schema::Re
     if (!id) return tl::unexpected{id.error()};
     if (*id == group.raft.id()) return Removal{Removal::Way::hand_over, *id};
     const state::ServerPtr row = group.view.server(id->value());
-    const bool marked = row && row->departure() != schema::STAYS;  // that would let it come back
+    // a marked row would let it rejoin
+    const bool marked = row && row->departure() != schema::STAYS;
     return Removal{marked ? Removal::Way::row_first : Removal::Way::configuration, *id};
 }
 

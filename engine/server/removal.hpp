@@ -1,6 +1,6 @@
-// What is to be done when somebody asks that a server leaves its group: which one is meant, and
-// whether it can go now. Some may come back: they leave in order, or an operator says that they
-// left. Internal.
+// Handles requests to remove a server from the Raft group: finds the server, and decides whether it
+// can be removed now. A server may rejoin if it left gracefully or an operator marked it as left.
+// Internal.
 #pragma once
 
 #include <cstdint>
@@ -12,27 +12,27 @@
 
 namespace drover::server {
 
-// Whoever it takes out may come back; or it names a server as `server members` does.
+// Whether the request allows the server to rejoin, or identifies it by its `server members` name.
 [[nodiscard]] bool is_departure(const schema::Request& request);
-// The server itself says that it goes.
+// Whether the request is this server's own announcement that it is leaving.
 [[nodiscard]] bool says_that_it_leaves(const schema::ServerInfo& self,
                                        const schema::Request& request);
 
 struct Removal {
     enum class Way : std::uint8_t {
-        configuration,  // is changed; the server's row goes with it
-        row_first,      // is marked with `departure`, or removed; then the configuration
-        hand_over,      // first: it is the leader
-        wait,           // until `why` holds no more
-        done,           // already
+        configuration,  // change the Raft configuration, which also deletes the server's row
+        row_first,      // mark the row with `departure` or delete it, then change the configuration
+        hand_over,      // transfer leadership first, because the server is the leader
+        wait,           // retry until the reason in `why` has cleared
+        done,           // the server is already removed
     };
     Way way{};
     raft::RaftId id;
-    schema::Departure departure = schema::STAYS;  // STAYS: for good
+    schema::Departure departure = schema::STAYS;  // STAYS means a permanent removal
     std::optional<Error> why{};
 };
 
-// On the leader. Refused where nobody is meant for certain, or where nobody would be left to lead.
+// Runs on the leader. Fails if the server is unknown or ambiguous, or if no voter would remain.
 [[nodiscard]] Result<Removal> decide_removal(const Group& group, Instant now,
                                              const schema::Request& request);
 

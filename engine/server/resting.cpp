@@ -1,6 +1,6 @@
-// When there is something to do, and the rest between. All that a server does by itself it does at
-// a moment that it knows, or because something has changed. A step before that moment in which
-// members only told each other that they are there needs no look at anything else. See core.hpp.
+// Computes the server's next deadline, and implements its idle fast path. A server acts only at a
+// known deadline or after a change. A step before that deadline that carries only Raft heartbeats
+// can therefore skip all other work. See core.hpp.
 #include <algorithm>
 
 #include "engine/server/core.hpp"
@@ -35,8 +35,8 @@ std::optional<Instant> Server::Core::next_chore() const {
     return earlier(next, registration_.next_deadline(group(), belonging_, *config_.self));
 }
 
-// Not while it follows what consensus knows of its members: how far they have come with a snapshot,
-// who is to lead next, and whose scheduling worker is in reach again.
+// The fast path is off while the server depends on Raft's progress tracking: during a snapshot or
+// leadership transfer, and while evaluations wait for a reachable scheduling worker.
 bool Server::Core::may_rest() const {
     if (again_ || halted_ || snapshots_.any_under_way()) return false;
     if (!requests_.in_phase(Phase::handing_over).empty()) return false;

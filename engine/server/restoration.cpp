@@ -20,8 +20,9 @@ bool holds_invalid_text(const storage::SnapshotSection& section) {
            });
 }
 
-// The known sections, loaded and written again: keys, order and digests follow the repair. Null
-// where they cannot be loaded, which the servers report when they apply the pieces.
+// Loads and rewrites the known sections, so that keys, order and digests reflect the repaired
+// strings. Returns null if loading fails; the servers then report the error when they apply the
+// chunks.
 std::shared_ptr<const std::vector<state::SnapshotSection>> rewritten_sections(
     const std::vector<storage::SnapshotSection>& sections) {
     std::vector<state::SnapshotSection> known;

@@ -1,5 +1,5 @@
-// A snapshot file as the pieces in which a running cluster takes it: each fits into an entry of the
-// log, so that a state of any size comes back without holding up what else the servers do.
+// Splits a snapshot file into chunks for restoring into a running cluster. Each chunk fits in one
+// log entry, so a state of any size can be restored without blocking the servers' other work.
 #pragma once
 
 #include <cstddef>
@@ -18,19 +18,19 @@ constexpr std::size_t restoration_piece_bytes = std::size_t{1} << 20;
 
 class RestorationCutter {
 public:
-    // The reader, and the bytes that it reads, must outlive it. A record that is larger than
-    // `piece_bytes` has a piece of its own. Text that is not UTF-8 is repaired before it is cut, so
-    // that servers of every release can apply the pieces.
+    // The reader and its bytes must outlive this object. A record larger than `piece_bytes` gets
+    // its own chunk. Invalid UTF-8 is repaired before splitting, so that servers of every release
+    // can apply the chunks.
     RestorationCutter(const storage::SnapshotReader& reader, std::string restoration_id,
                       std::size_t piece_bytes = restoration_piece_bytes);
 
-    // None after the last one.
+    // Returns nullopt after the last chunk.
     [[nodiscard]] std::optional<schema::RestorationPiece> next();
-    // How many it has given.
+    // The number of chunks returned so far.
     [[nodiscard]] std::uint32_t count() const { return count_; }
 
 private:
-    std::shared_ptr<const void> repaired_;  // owns the records of a snapshot that was repaired
+    std::shared_ptr<const void> repaired_;  // owns the records if the snapshot was repaired
     std::vector<storage::SnapshotSection> sections_;
     std::string restoration_id_;
     std::size_t piece_bytes_;

@@ -30,12 +30,13 @@ Route route_of_hand_over(const schema::Request& request, const Group& group) {
 Route route_of_write(const Pending& pending, const Group& group, bool ready) {
     if (is_departure(*pending.request)) {
         if (auto may = check_departure(group.view); !may) {
-            // A new cluster is about to agree on its level.
+            // Hold the request: a new cluster is about to agree on its feature level.
             if (group.view.feature_level() == 0) return {Way::hold, {}, std::move(may.error())};
             return refusal(std::move(may.error()));
         }
     }
-    // Whoever passed it on takes the end of that term for proof that it never happens.
+    // Reject a write forwarded in another term: the forwarder treats the end of that term as proof
+    // that the write never happens.
     const auto* const peer = std::get_if<PeerTicket>(&pending.origin);
     if (peer != nullptr && peer->term && *peer->term != group.raft.term()) {
         return refusal(Errc::not_leader, "this server is no longer the leader of that term");

@@ -1,5 +1,5 @@
-// Where a request goes: it is done here, passed on to the leader, held until there is one, or
-// refused. Asked when it comes, and whenever it is tried again. Internal.
+// Decides whether a request is handled locally, forwarded to the leader, held until there is a
+// leader, or rejected. The decision is made on arrival and on every retry. Internal.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,14 @@ namespace drover::server {
 
 struct Route {
     enum class Way : std::uint8_t {
-        refuse,          // because of `why`
-        read_at_once,    // from what is applied here, however old that is
-        read,            // once a read index is known
-        write,           // this server leads
-        hand_over,       // leadership, which this server has
-        name_leader,     // leadership is where it is to be
-        pass_on,         // to the leader `to`
-        pass_on_inside,  // to the member `to`: this server is outside
+        refuse,          // reject with the error in `why`
+        read_at_once,    // stale read from the local state
+        read,            // read once a read index is known
+        write,           // propose locally; this server is the leader
+        hand_over,       // transfer this server's leadership
+        name_leader,     // the transfer is complete; respond with the leader
+        pass_on,         // forward to the leader `to`
+        pass_on_inside,  // forward to the member `to`, because this server was removed
         hold,
     };
     Way way{};
@@ -28,10 +28,10 @@ struct Route {
     std::optional<Error> why{};
 };
 
-// `ready`: this server leads, and has applied what its predecessors left.
+// `ready` is true if this server is the leader and has applied all entries of earlier terms.
 [[nodiscard]] Route route_of(const Pending& pending, const Group& group, bool ready);
 
-// With the code that makes a node agent turn to another server.
+// Returns an error whose code makes a node agent switch to another server.
 [[nodiscard]] Error removed_from_group();
 
 }  // namespace drover::server

@@ -1,4 +1,4 @@
-// What commits, and what that makes impossible. See slots.hpp.
+// Resolves proposals as entries commit. See slots.hpp.
 #include "engine/server/slots.hpp"
 
 #include <utility>
@@ -15,14 +15,14 @@ control::EntryPtr Slots::entry_at(const raft::Entry& committed) const {
     return own == slots_.end() ? nullptr : own->second.entry;
 }
 
-// Ours at this place: it happened. Ours at this place in another term, or further on in an older
-// term than the one that has now been committed here: it never will, because terms in a log never
-// fall. Both are proof; nothing else is.
+// A proposal with this index and term has committed. A proposal can never commit if it has this
+// index and another term, or a later index and an older term, because terms in a log never
+// decrease. Nothing else proves a proposal's outcome.
 Slots::Settled Slots::settle(const raft::Entry& committed) {
     const Place here{committed.index.value(), committed.term.value()};
     if (const auto own = slots_.find(here); own != slots_.end()) {
-        // What this entry makes impossible was settled by the first entry of its term, or will be
-        // by that of the next: the steady state must not look at every write that is under way.
+        // Proposals that this entry rules out are resolved by the first entry of this term or the
+        // next. Skipping them here keeps the common case from scanning all pending writes.
         Settled settled{own->second.asked, {}};
         slots_.erase(own);
         return settled;

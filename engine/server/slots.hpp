@@ -1,5 +1,6 @@
-// Where entries of this server were put in the log, and what that proves about their fate. An entry
-// is committed if and only if the one that commits at its index has its term. Internal.
+// Tracks the log position of each entry that this server proposed, to determine its outcome. A
+// proposal has committed if and only if the entry committed at its index has the same term.
+// Internal.
 #pragma once
 
 #include <cstdint>
@@ -16,17 +17,19 @@ namespace drover::server {
 class Slots {
 public:
     struct Settled {
-        std::optional<RequestKey> committed;  // whose entry this was
-        std::vector<RequestKey> never;        // whose entries can never commit any more
+        std::optional<RequestKey> committed;  // the request whose entry committed
+        std::vector<RequestKey> never;        // requests whose entries can no longer commit
     };
 
-    // `asked` is empty for what a leader writes on its own. A change of members has no `entry`.
+    // `asked` is empty for the leader's own writes. `entry` is null for a configuration change.
     void put(const raft::Receipt& receipt, control::EntryPtr entry,
              std::optional<RequestKey> asked);
-    // What was put there in this term, so that nobody has to parse it. Empty for all others.
+    // Returns the proposed entry for this index and term, which saves parsing it. Null if this
+    // server did not propose it.
     [[nodiscard]] control::EntryPtr entry_at(const raft::Entry& committed) const;
     Settled settle(const raft::Entry& committed);
-    // The log up to this index is gone, and with it the proof. Returns who asked for those entries.
+    // Drops the proposals up to `index`, whose outcome is unknown because that part of the log is
+    // gone. Returns their requests.
     std::vector<RequestKey> drop_through(std::uint64_t index);
 
 private:

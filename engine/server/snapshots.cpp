@@ -13,7 +13,8 @@ void Snapshots::save_if_due(Step& step, const raft::Raft& raft, const AppliedSta
                             const Config& config, std::uint64_t& last_work) {
     const raft::Index index{state.view().applied_index()};
     if (!own_.due(config, index.value())) return;
-    // Applied early, the log may still be on its way to the disk: a snapshot must not outrun it.
+    // Entries may be applied before they are durable, and a snapshot must not get ahead of the
+    // durable log.
     if (raft.stable_index() < index) return;
     const auto term = raft.term_at(index);
     if (!term) return;
@@ -30,8 +31,8 @@ void Snapshots::on(Step& step, const SnapshotSaved& input, raft::Raft& raft, con
     const std::uint64_t saved = own_.index();
     if (saved <= config.snapshot_trailing_entries) return;
     raft::Index through{saved - config.snapshot_trailing_entries};
-    // What a follower that is being sent a snapshot needs next stays in the log, or it would need
-    // another snapshot at once.
+    // Keep the entries that follow a snapshot being sent, or the follower would need another
+    // snapshot at once.
     if (const auto oldest = sending_.oldest()) through = std::min(through, *oldest);
     if (raft.compact(through)) step.emit(CompactLog{through});
 }

@@ -1,5 +1,5 @@
-// The snapshots that a server gives: it saves its own state now and then, sends the newest file to
-// followers that need it, and keeps as much of the log as they need after it. Internal.
+// Manages a server's snapshots: saves the state periodically, sends the newest snapshot to
+// followers that need it, and retains the log entries that they need after it. Internal.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class Snapshots {
 public:
     explicit Snapshots(const TransferLimits& limits) : sending_{limits} {}
 
-    // The newest one, with which it starts or which a leader has sent.
+    // Records the snapshot loaded at startup or received from the leader.
     void installed(raft::Index index, const raft::SharedBytes& file) {
         own_.installed(index, file);
     }
@@ -38,7 +38,7 @@ public:
     }
     void send(Step& step, raft::Raft& raft);
     [[nodiscard]] std::optional<Instant> next_deadline() const { return sending_.next_deadline(); }
-    // To a follower that has not gone on from it yet.
+    // Whether some follower is still receiving a snapshot or has not yet advanced past it.
     [[nodiscard]] bool any_under_way() const { return sending_.any(); }
 
 private:

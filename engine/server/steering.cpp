@@ -12,9 +12,9 @@ constexpr Duration comparison_interval = std::chrono::seconds{1};
 
 }  // namespace
 
-// A newcomer is first added without a vote: one that must still catch up cannot make a majority
-// harder to reach. Raft protocol 2 knows voters only, so while somebody speaks it a newcomer votes
-// at once.
+// A new server is added as a non-voter first, so that it cannot weaken the quorum while it catches
+// up. Raft protocol 2 has only voters, so a new server votes at once while any server uses protocol
+// 2.
 std::optional<MemberChange> Steering::difference(Instant now, const Group& group) {
     if (!next_comparison_ || now < *next_comparison_) return std::nullopt;
     next_comparison_.reset();
@@ -23,7 +23,8 @@ std::optional<MemberChange> Steering::difference(Instant now, const Group& group
         const bool goes = server->departure() != schema::STAYS;
         if (group.is_member(id) != goes || id == group.raft.id()) continue;
         next_comparison_ = now + comparison_interval;
-        // Whoever noted that it goes led no longer when the removal was due.
+        // The leader that marked this server as leaving lost leadership before it could remove the
+        // server.
         if (goes) return MemberChange{id, raft::ConfChangeKind::remove, server->departure()};
         return MemberChange{id, everybody_speaks_protocol_3(group.view)
                                     ? raft::ConfChangeKind::add_learner
@@ -32,8 +33,8 @@ std::optional<MemberChange> Steering::difference(Instant now, const Group& group
     return std::nullopt;
 }
 
-// Who is dead is removed only where it can come back by itself, and where servers have ids that an
-// address cannot be taken for: from feature level 3 and Raft protocol 3 on.
+// Dead servers are removed only from feature level 3 and Raft protocol 3 on. Only then can they
+// rejoin by themselves, and only then are servers identified by ID rather than by address.
 std::optional<MemberChange> Steering::autopilots_wish(Instant now, const Group& group) {
     if (now < autopilot_.next_look()) return std::nullopt;
     const control::MemberChanges due = autopilot_.look(now, seen_servers(group, now));

@@ -1,6 +1,6 @@
-// What a leader changes about who belongs to its group: it keeps consensus' configuration in step
-// with the table of servers, and does what control::Autopilot says about votes and about the dead.
-// One change at a time; what is refused meanwhile comes up again. Internal.
+// The leader's membership reconciler. It keeps the Raft configuration in sync with the servers
+// table, and applies control::Autopilot's promotions and removals. Changes are made one at a time,
+// and a rejected change is retried later. Internal.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ namespace drover::server {
 struct MemberChange {
     raft::RaftId id;
     raft::ConfChangeKind kind{};
-    schema::Departure departure = schema::STAYS;  // why it is removed
+    schema::Departure departure = schema::STAYS;  // the reason for a removal
     friend bool operator==(const MemberChange&, const MemberChange&) = default;
 };
 
@@ -28,16 +28,17 @@ public:
     void configure(const control::AutopilotConfig& config) { autopilot_.configure(config); }
     [[nodiscard]] const control::Autopilot& autopilot() const { return autopilot_; }
 
-    // Table or configuration has changed.
+    // Call this when the servers table or the Raft configuration has changed.
     void compare_again(Instant now) { next_comparison_ = now; }
-    // Where the two differ: who made itself known is to be added, who is marked is to go.
+    // Returns the next change needed: adding a registered server, or removing one marked as
+    // departed.
     [[nodiscard]] std::optional<MemberChange> difference(Instant now, const Group& group);
     [[nodiscard]] std::optional<MemberChange> autopilots_wish(Instant now, const Group& group);
     [[nodiscard]] Instant next_deadline() const;
 
 private:
     control::Autopilot autopilot_;
-    std::optional<Instant> next_comparison_;  // none: they agree
+    std::optional<Instant> next_comparison_;  // nullopt while table and configuration agree
 };
 
 }  // namespace drover::server

@@ -1,4 +1,4 @@
-// One call of Server::step(): when it happens, and what it asks for. Internal.
+// The context of one Server::step() call: the current time and the effects produced. Internal.
 #pragma once
 
 #include <string>

@@ -39,7 +39,7 @@ constexpr std::array writes{
     Write{Request::kDispatchJob, draft_dispatch_job, tell_dispatched_job},
     Write{Request::kForcePeriodicJob, draft_force_periodic_job, tell_registered_job},
 
-    // ---- what came of them
+    // ---- allocations, services, deployments and evaluations
     Write{Request::kStopAllocation, draft_stop_allocation, tell_stopped_allocation},
     Write{Request::kUpdateAllocations, draft_update_allocations},
     Write{Request::kRemoveService, draft_remove_service},
@@ -82,7 +82,7 @@ constexpr std::array writes{
     Write{Request::kUpsertNamespace, draft_upsert_namespace},
     Write{Request::kDeleteNamespace, draft_delete_namespace},
 
-    // ---- access and secrets
+    // ---- ACLs and secrets
     Write{Request::kChangeAcl, draft_change_acl, tell_acl},
     Write{Request::kChangeVariable, draft_change_variable, tell_variable},
     Write{Request::kChangeRootKey, draft_change_root_key, tell_root_key},

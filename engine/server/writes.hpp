@@ -1,13 +1,14 @@
-// Every request that may change the state, described once: how it becomes an entry of the log, and
-// what its answer holds. Whoever adds one adds a line to the list in writes.cpp, and says in
-// engine/acl/write_rules.cpp who may make it; until then only a management token may.
+// The table of write requests: how each becomes a log entry, and how its response is built. To add
+// a write, add a line to the table in writes.cpp and declare its ACL rights. A write without
+// declared rights needs a management token.
 #pragma once
 
 #include "engine/server/draft.hpp"
 
 namespace drover::server {
 
-// An entry that a request became, after it was applied. Any server that applied it can answer.
+// A request with its applied log entry. Any server that has applied the entry can build the
+// response.
 struct Written {
     const schema::Request& request;
     const schema::Entry& entry;
@@ -17,16 +18,16 @@ struct Written {
 
 struct Write {
     schema::Request::BodyCase body;
-    // Null: no entry of the log is drafted for it, since it is about the log itself.
+    // Null if the request concerns Raft itself, so that no state entry is drafted for it.
     Result<Draft> (*draft)(const DraftContext& context) = nullptr;
-    // Null: there is nothing more to tell than the index.
+    // Null if the response contains only the index.
     void (*tell)(const Written& written) = nullptr;
 };
 
-// Null for what only reads.
+// Returns null for a read-only request.
 [[nodiscard]] const Write* find_write(const schema::Request& request);
 
-// ---- what several of them tell; written.cpp
+// ---- response builders, defined in written.cpp unless noted
 
 void tell_job(const Written& written, const state::JobKey& key);
 void tell_registered_job(const Written& written);
@@ -35,9 +36,10 @@ void tell_tagged_version(const Written& written);
 void tell_stopped_allocation(const Written& written);
 void tell_deployment(const Written& written);
 void tell_acl(const Written& written);       // draft_acl.cpp
-void tell_variable(const Written& written);  // draft_variable.cpp, as the next two
+void tell_variable(const Written& written);  // draft_variable.cpp, like the next two
 void tell_root_key(const Written& written);
-// The answer to a lost race: what the caller may see of the stored variable.
+// Builds the response to a check-and-set or lock conflict, with as much of the stored variable as
+// the caller may see.
 void tell_variable_conflict(const Written& written, const acl::Caller& caller);
 template <class Evaluations>
 void tell_node(const Written& written, const Evaluations& evaluations) {

@@ -1,5 +1,6 @@
-// Policies, roles, tokens, auth methods and binding rules. The leader has checked what one object
-// says; what depends on other rows is decided here, where no other entry can come in between.
+// Applies changes to policies, roles, tokens, auth methods and binding rules. The leader has
+// already validated each object. Checks that depend on other rows run here, where no other entry
+// can interleave.
 #include <vector>
 
 #include "engine/schema/acl.pb.h"
@@ -12,7 +13,7 @@ namespace {
 
 using Change = schema::AclChange;
 
-// A row with a create index was drafted from a stored one, and must not bring it back to life.
+// A row with a create index is an update, which must not recreate a row that was deleted meanwhile.
 template <Plain Kind>
 Result<void> store(Context& context, const typename Kind::Row& wanted, const char* noun) {
     if (!Kind::is_sound(wanted))
@@ -78,7 +79,7 @@ Result<void> remove_token(Context& context, const Uuid& accessor) {
     return fail(Errc::invalid_argument, "Cannot delete nonexistent tokens: " + accessor.text());
 }
 
-// A token has one at a time, so that its holder cannot fill the table.
+// Each ACL token has at most one one-time token, so that its holder cannot fill the table.
 Result<void> put_one_time_token(Context& context, const schema::OneTimeToken& token) {
     drop_if<OneTimeTokens>(
         context, [&](const auto& other) { return other.accessor_id() == token.accessor_id(); });
@@ -92,8 +93,9 @@ Result<void> exchange(Context& context, const schema::OneTimeToken& token) {
     return fail(Errc::permission_denied, "Permission denied");
 }
 
-// An operator may have removed the key since the proposal. A stored secret whose key was removed
-// by force does not prevent other changes of its method.
+// Checks that the secrets' root keys exist, since an operator may have removed one after the
+// proposal. An unchanged secret whose key was force-removed does not block other changes to the
+// method.
 Result<void> check_sealing_keys(const Tables& tables, const schema::AclAuthMethod& method) {
     const auto* const stored = tables.of<AuthMethods>().find(AuthMethods::key(method));
     for (const schema::SealedSecret* secret : sealed_secrets_of(method)) {
@@ -107,7 +109,7 @@ Result<void> check_sealing_keys(const Tables& tables, const schema::AclAuthMetho
     return {};
 }
 
-// The modify index stays, so that logins under way go on and no event is sent.
+// The modify index is unchanged, so that logins in progress continue and no event is sent.
 Result<void> reseal_auth_method(Context& context, const schema::AclAuthMethod& method) {
     const auto* const stored = context.tables().of<AuthMethods>().find(AuthMethods::key(method));
     if (stored == nullptr || stored->row->modify_index() != method.modify_index())

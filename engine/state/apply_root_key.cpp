@@ -1,5 +1,5 @@
-// Root keys: at most one is active, and none goes while a variable, an auth method or a task needs
-// it.
+// Applies changes to root keys. At most one key is active, and a key is removed only by force while
+// a variable, auth method or task needs it.
 #include <algorithm>
 #include <vector>
 
@@ -53,7 +53,7 @@ Result<void> add(Context& context, const Change& change) {
     return {};
 }
 
-// It looks at every variable: a key goes once in a month.
+// A scan of all variables is acceptable, because a key is retired only about once a month.
 bool seals_a_variable(const Tables& tables, const schema::RootKey& key) {
     for (const auto& variable : tables.of<Variables>().all()) {
         if (variable->key_id() == key.id()) return true;
@@ -75,8 +75,8 @@ bool is_given_an_identity(const schema::Task& task) {
     return is_given(task.identity()) || std::ranges::any_of(task.identities(), is_given);
 }
 
-// The state does not record which key signed an identity. A key signs for no allocation that is
-// placed after it has retired.
+// Returns a live allocation whose identity the key may have signed. The state does not record the
+// signing key, but a key never signs for allocations placed after it was retired.
 AllocationPtr maybe_signed_for(const Tables& tables, const schema::RootKey& key) {
     if (key.state() == "prepublished") return nullptr;
     for (const AllocationPtr& row : tables.of<Allocations>().all()) {
@@ -121,14 +121,15 @@ Result<void> remove(Context& context, const schema::RootKey& key, bool force) {
 
 Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
     if (body.has_add()) return add(context, body);
-    // One of the four is set.
+    // Exactly one of these four IDs is set.
     const Uuid id = to_uuid(body.activate() + body.retire() + body.remove() + body.rewrap().id());
     const auto* const found = context.tables().of<RootKeys>().find(id);
     if (found == nullptr) return fail(Errc::not_found, "root key not found: " + id.text());
     const RootKeys::Pointer key = found->row;
     if (body.has_remove()) return remove(context, *key, body.force());
     if (body.has_activate() && key->state() == "prepublished") {
-        // Its predecessor has signed until now, which after a stop is long past the publish time.
+        // Move the publish time up to now: the previous key has signed until now, which after an
+        // outage may be long past the planned time.
         schema::RootKey published = *key;
         published.set_publish_time(std::max(key->publish_time(), context.wall_ns));
         activate(context, published, false);
@@ -139,8 +140,8 @@ Result<void> apply_body(Context& context, const schema::RootKeyChange& body) {
         put_with_state(context, *key, "inactive");
         return {};
     }
-    // Older log entries hold the former material, so only a key that seals nothing new is wrapped.
-    // Its modify index stays: that says for which allocations it may have signed.
+    // Only inactive keys are rewrapped, because older log entries still hold the previous material.
+    // The modify index is kept, since it determines which allocations the key may have signed for.
     if (body.has_rewrap() && key->state() == "inactive") {
         auto row = std::make_shared<schema::RootKey>(*key);
         row->set_material(body.rewrap().material());

@@ -1,5 +1,6 @@
-// The catalogue of services. It holds instances only of allocations that are wanted, have not
-// ended, and lie on a node that answers: the entry that ends one of these also removes them.
+// Applies changes to the service catalog. The catalog holds instances only for non-terminal
+// allocations on reachable nodes. The entry that ends an allocation or marks its node unreachable
+// also removes the instances.
 #include <map>
 #include <utility>
 
@@ -20,7 +21,7 @@ bool may_offer_services(const AllocationRow& row) {
     return !row.terminal() && group != nullptr && schema::has_native_services(*group);
 }
 
-// The index of a service is the highest of its instances, so one of the others notes the removal.
+// A service's index is the highest index of its instances, so a removal bumps a remaining instance.
 void erase_instance(Context& context, const InstanceKey& key) {
     context.write.erase<Services>(key);
     const auto others = instances_of(context.tables(), key.service);
@@ -69,7 +70,7 @@ void register_services(Context& context, const AllocationRow& row,
     const std::string prefix = schema::instance_id_prefix(row.id);
     std::map<InstanceKey, Instance> offered;
     for (Instance one : report.instances()) {
-        if (!one.id().starts_with(prefix)) continue;  // a node speaks for its own allocations only
+        if (!one.id().starts_with(prefix)) continue;  // a node may report only its own instances
         one.set_namespace_(std::string{row.body.namespace_()});
         one.set_node_id(node->id());
         one.set_datacenter(node->datacenter());

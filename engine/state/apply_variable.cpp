@@ -1,4 +1,5 @@
-// Variables: check-and-set and locks. A lost race is Errc::conflict, and changes nothing.
+// Applies changes to variables, with check-and-set and locks. A conflicting write fails with
+// Errc::conflict and changes nothing.
 #include "engine/base/quoted.hpp"
 #include "engine/schema/variable.pb.h"
 #include "engine/state/apply.hpp"
@@ -24,7 +25,7 @@ Result<void> check_race(const Change& change, const schema::Variable* stored) {
     return {};
 }
 
-// An operator may have removed the key since the items were sealed.
+// An operator may have removed the root key since the items were encrypted.
 Result<void> check_key(const Tables& tables, const schema::Variable& variable) {
     if (tables.of<RootKeys>().contains(to_uuid(variable.key_id()))) return {};
     return fail(Errc::overloaded, "the root key that sealed the variable is gone; write it again");
@@ -36,7 +37,7 @@ Result<void> set(Context& context, const Change& change, const schema::Variable*
         return fail(Errc::invalid_argument, "namespace " + quoted(row->namespace_()) +
                                                 " does not exist; make it with `namespace apply`");
     }
-    // A lock that is taken without items leaves the stored ones alone.
+    // Acquiring a lock without items keeps the stored items.
     if (change.operation() != Change::ACQUIRE || !row->key_id().empty()) {
         if (auto known = check_key(context.tables(), *row); !known) return known;
     } else if (stored != nullptr) {
@@ -65,7 +66,7 @@ Result<void> release(Context& context, const schema::Variable* stored) {
     return {};
 }
 
-// The modify index stays, so that nobody's check-and-set is disturbed.
+// Re-encryption keeps the modify index, so that it does not make check-and-set writes fail.
 Result<void> rekey(Context& context, const Change& change, const schema::Variable* stored) {
     if (stored == nullptr) return fail(Errc::conflict, "the variable is gone");
     if (auto known = check_key(context.tables(), change.variable()); !known) return known;

@@ -5,7 +5,7 @@
 
 namespace drover::state {
 
-// Nomad's tools read the reset index out of these words.
+// Nomad's tools parse the reset index from these messages.
 Result<void> check_bootstrap(const Tables& tables, std::uint64_t reset_index) {
     const auto* const done = tables.of<AclBootstraps>().find(AclBootstraps::only);
     if (done == nullptr || (*done)->modify_index() == reset_index) return {};

@@ -1,4 +1,4 @@
-// The first management token is made once, and once more for each reset.
+// Checks that ACL bootstrap runs only once, or once more after each reset.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace drover::state {
 
-// `reset_index` is 0 where nobody asked for a reset.
+// `reset_index` is 0 if no reset was requested.
 [[nodiscard]] Result<void> check_bootstrap(const Tables& tables, std::uint64_t reset_index);
 
 }  // namespace drover::state

@@ -9,7 +9,7 @@
 
 namespace drover::state {
 
-// Names and ids are UTF-8, which never has the byte 0xff.
+// 0xff works as an upper bound, because names and IDs are UTF-8 and never contain that byte.
 TableOf<Services>::Range instances_of(const Tables& tables, const JobKey& service) {
     return tables.of<Services>().between({service, ""}, {service, "\xff"});
 }

@@ -1,4 +1,4 @@
-// Look-ups in the catalogue of services.
+// Lookups in the service catalog.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +12,17 @@ class TaskGroup;
 
 namespace drover::state {
 
-// By their ids.
+// The instances are sorted by ID.
 [[nodiscard]] TableOf<Services>::Range instances_of(const Tables& tables, const JobKey& service);
 [[nodiscard]] ServicesByAllocation::Range instances_of(const Tables& tables,
                                                        const Uuid& allocation);
 
-// Changes whenever the node's instances may have been dropped without its knowledge: it was down,
-// the cluster had no catalogue yet, or a snapshot was restored. 0 while there is no catalogue.
+// Returns a number that changes whenever the node's instances may have been dropped without its
+// knowledge: the node was down, the catalog was not enabled yet, or a snapshot was restored. It is
+// 0 while the feature level has no catalog.
 [[nodiscard]] std::uint64_t catalog_epoch(const Tables& tables, const schema::Node& node);
 
-// Null where the job has no such group.
+// Returns null if the job has no such group.
 [[nodiscard]] const schema::TaskGroup* group_named(const schema::Job& job, std::string_view name);
 
 }  // namespace drover::state

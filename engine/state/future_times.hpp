@@ -1,5 +1,5 @@
-// Recognizes a stored time that a server wrote while its clock was ahead. A wait that counts from
-// such a time would last until the true time has caught up with it.
+// Detects a stored time that a server wrote while its clock was ahead. A delay measured from such a
+// time would last until the real time caught up with it.
 #pragma once
 
 #include "engine/base/time.hpp"

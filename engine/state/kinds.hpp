@@ -1,7 +1,6 @@
-// Every kind of stored object, described once: the number and the name of its table, the level that
-// brought it, the message of its rows, and what a row is found by. Tables, changes, digests,
-// snapshots, restores and the offline tools walk over these descriptions. Whoever adds a kind adds
-// it here, and there is no second list.
+// Describes every kind of stored object: its table's number and name, the feature level that
+// introduced it, its row type and its key. Tables, changes, digests, snapshots, restores and the
+// offline tools all iterate over these descriptions, so a new kind is added only here.
 #pragma once
 
 #include <algorithm>
@@ -47,13 +46,13 @@ enum class Table : std::uint8_t {
     allocation_jobs = 6,  // the jobs that stored allocations were placed for
     deployments = 7,
     servers = 8,
-    settings = 9,  // no rows: the feature level, the scheduler's configuration
+    settings = 9,  // has no rows; covers the feature level and scheduler configuration
     periodic_launches = 10,
-    node_pools = 11,      // without the built-in ones (names.hpp)
-    namespaces = 12,      // without the built-in one, unless somebody changed it
-    scaling_events = 13,  // below a job
+    node_pools = 11,      // excludes the built-in pools (names.hpp)
+    namespaces = 12,      // excludes the built-in namespace unless it was modified
+    scaling_events = 13,  // one row per job
     restoration_pieces = 14,
-    job_submissions = 15,  // beside the versions of jobs
+    job_submissions = 15,  // the source text of job versions
     acl_policies = 16,
     acl_roles = 17,
     acl_tokens = 18,
@@ -67,7 +66,7 @@ enum class Table : std::uint8_t {
     autopilot = 26,
 };
 
-// ---- what a row is found by
+// ---- row keys
 
 struct ById {
     using Key = Uuid;
@@ -81,16 +80,16 @@ struct ByName {
     static bool is_sound(const auto&) { return true; }
 };
 
-// One for each job.
+// The key of tables with one row per job.
 struct ByJob {
     using Key = JobKey;
     static Key key(const auto& row) { return {row.namespace_(), row.job_id()}; }
     static bool is_sound(const auto&) { return true; }
 };
 
-// A row beside its hash: the row that takes its place takes the hash out of the digest, and to work
-// it out a second time costs as much as all else that a write does. None where hashing was put off:
-// the digest does not count the row yet. Reads as the pointer.
+// A row with its cached hash. Replacing the row removes that hash from the digest, and recomputing
+// it would double the cost of a write. `hash` is empty if hashing was deferred and the digest does
+// not include the row yet. A HashedRow can be used like its pointer.
 template <class Message>
 struct HashedRow {
     using Pointer = std::shared_ptr<const Message>;
@@ -105,7 +104,7 @@ struct HashedRow {
 template <Table Number, class Message, class FoundBy>
 struct Kind : FoundBy {
     static constexpr Table table = Number;
-    static constexpr std::uint32_t since = 1;  // the feature level that brought it
+    static constexpr std::uint32_t since = 1;  // the feature level that introduced the table
     using Row = Message;
     using Pointer = std::shared_ptr<const Message>;
     using Stored = HashedRow<Message>;
@@ -140,14 +139,14 @@ struct Evaluations : Kind<Table::evaluations, schema::Evaluation, ById> {
     static constexpr std::string_view name = "evaluations";
 };
 
-// Packed, and without their jobs, which lie in the table after it.
+// Allocations are stored packed and without their jobs, which are in the AllocationJobs table.
 struct Allocations {
     static constexpr Table table = Table::allocations;
     static constexpr std::uint32_t since = 1;
     static constexpr std::string_view name = "allocations";
     using Key = Uuid;
     using Pointer = AllocationPtr;
-    using Stored = AllocationPtr;  // hashed in no time: it has no hash beside it
+    using Stored = AllocationPtr;  // hashing is cheap, so no hash is cached
 };
 
 struct AllocationJob {
@@ -197,7 +196,7 @@ struct ScalingEvents : Kind<Table::scaling_events, schema::JobScalingEvents, ByJ
     static constexpr std::string_view name = "scaling_events";
 };
 
-// Of a snapshot that an operator brings back, until the last piece of it is there.
+// The key of a chunk of a snapshot being restored. Chunks are kept until the last one arrives.
 struct PieceOfRestoration {
     using Key = std::uint32_t;
     static Key key(const auto& row) { return row.number(); }
@@ -209,7 +208,7 @@ struct RestorationPieces
     static constexpr std::string_view name = "restoration_pieces";
 };
 
-// The text that a version of a job was written as; it goes with the version.
+// The key of a job version's source text, which is deleted together with the version.
 struct SourceOfVersion {
     using Key = JobVersionKey;
     static Key key(const auto& row) { return {{row.namespace_(), row.job_id()}, row.version()}; }
@@ -269,7 +268,7 @@ struct BindingRules : Kind<Table::binding_rules, schema::AclBindingRule, ById> {
     static constexpr std::string_view name = "binding_rules";
 };
 
-// The path stands in the place of a job's id.
+// Variables reuse JobKey, with the path as the ID.
 struct ByPath : ByJob {
     static Key key(const auto& row) { return {row.namespace_(), row.path()}; }
 };
@@ -284,7 +283,7 @@ struct RootKeys : Kind<Table::root_keys, schema::RootKey, ById> {
 };
 
 struct InstanceKey {
-    JobKey service;  // its name stands in the place of a job's id
+    JobKey service;  // the service name is stored as the ID
     std::string id;
     friend auto operator<=>(const InstanceKey&, const InstanceKey&) = default;
 };
@@ -303,18 +302,18 @@ struct AutopilotSettings : Kind<Table::autopilot, schema::AutopilotConfiguration
     static constexpr std::string_view name = "autopilot";
 };
 
-// In the order of their numbers, which is that of the sections of a snapshot.
+// The kinds in table-number order, which is also the order of a snapshot's sections.
 using Kinds = std::tuple<Nodes, Jobs, JobVersions, JobSummaries, Evaluations, Allocations,
                          AllocationJobs, Deployments, Servers, PeriodicLaunches, NodePools,
                          Namespaces, ScalingEvents, RestorationPieces, JobSubmissions, AclPolicies,
                          AclRoles, AclTokens, OneTimeTokens, AclBootstraps, AuthMethods,
                          BindingRules, Variables, RootKeys, Services, AutopilotSettings>;
 
-// Rows are messages, stored as they are. Only those of allocations and their jobs are not.
+// A plain kind stores its rows as unmodified messages. Only Allocations and AllocationJobs do not.
 template <class Kind>
 concept Plain = requires { typename Kind::Row; };
 
-// Calls `visit(kind)` for each, with a value of the description's type.
+// Calls `visit(kind)` with a value of each kind's type.
 template <class Visit>
 constexpr void for_each_kind(Visit&& visit) {
     std::apply([&](auto... kind) { (visit(kind), ...); }, Kinds{});
@@ -333,7 +332,7 @@ struct TableFacts {
     std::string_view name;
     std::uint32_t since{};
 };
-// By their numbers.
+// Indexed by table number.
 inline constexpr std::array<TableFacts, table_count> table_facts = [] {
     std::array<TableFacts, table_count> facts{};
     facts[static_cast<std::size_t>(Table::settings)] = {"settings", 1};
@@ -343,7 +342,7 @@ inline constexpr std::array<TableFacts, table_count> table_facts = [] {
 }();
 static_assert(std::ranges::none_of(table_facts, [](const auto& one) { return one.name.empty(); }));
 
-// One member for each kind: `List<Kind>`.
+// Holds one `List<Kind>` for each kind.
 template <template <class Kind> class List, class All = Kinds>
 class PerKind;
 template <template <class Kind> class List, class... Each>

@@ -1,4 +1,5 @@
-// What drafting and applying a node's reports have in common: their order, and the final statuses.
+// Rules for the order and final statuses of a node's allocation reports, shared by drafting and
+// apply.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,8 @@
 
 namespace drover::state {
 
-// From this level on, `apply` ignores overtaken reports and never changes a final status.
+// From this feature level on, `apply` ignores out-of-order reports and never changes a final
+// status.
 inline constexpr std::uint32_t report_order_level = 4;
 
 // Whether the node has reported the allocation's end. "lost" is only the servers' assumption, which
@@ -17,7 +19,8 @@ inline constexpr std::uint32_t report_order_level = 4;
     return row.client_status == ClientStatus::complete || row.client_status == ClientStatus::failed;
 }
 
-// Whether this report, or a later one, was applied already. Nodes before 0.4.0 send no sequence.
+// Whether this report or a later one has already been applied. Nodes before 0.4.0 send no sequence
+// number.
 [[nodiscard]] inline bool is_overtaken(const schema::Allocation& report, const AllocationRow& row) {
     if (report.report_sequence() == 0) return false;
     return report.report_sequence() <= row.body.report_sequence();

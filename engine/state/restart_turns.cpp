@@ -1,6 +1,6 @@
-// Rolling restarts. An allocation whose template has changed reports a wish, and restarts once that
-// wish is granted. It keeps its turn until it is healthy again, so a template that breaks tasks
-// breaks no more of them than max_parallel.
+// Grants the restart slots ("turns") of rolling restarts. An allocation whose template changed
+// requests a slot, and restarts once it is granted. It holds the slot until it is healthy again, so
+// a bad template breaks at most max_parallel allocations.
 #include "engine/state/restart_turns.hpp"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ bool can_restart(const AllocationRow& row) {
     return !row.terminal() && row.client_status != ClientStatus::unknown;
 }
 
-// Nodes judge the health of other jobs than services only within a deployment.
+// For jobs other than services, nodes track health only during a deployment.
 bool has_proven_itself(const AllocationRow& row) {
     if (row.body.deployment_status().healthy()) return true;
     const bool is_judged = row.job->type() == "service" || !row.body.deployment_id().empty();
@@ -28,7 +28,8 @@ bool has_proven_itself(const AllocationRow& row) {
                           row.client_status == ClientStatus::complete);
 }
 
-// One that failed in its turn keeps it until a replacement is healthy, or none is wanted any more.
+// An allocation that failed while holding a slot keeps it until a replacement is healthy or is no
+// longer desired.
 bool awaits_replacement(const StateView& view, AllocationPtr row) {
     if (row->client_status != ClientStatus::failed) return false;
     while (!row->body.next_allocation().empty()) {

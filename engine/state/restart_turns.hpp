@@ -1,4 +1,4 @@
-// The records from which the turns of rolling restarts are counted, for garbage collection.
+// Tells garbage collection which allocations are still needed to count rolling-restart slots.
 #pragma once
 
 #include <map>
@@ -9,13 +9,13 @@
 
 namespace drover::state {
 
-// An allocation that failed in its turn keeps the turn until a replacement is healthy. Removing it,
-// or one of the replacements since, would give the turn to the next allocation.
+// An allocation that failed while holding a restart slot keeps it until a replacement is healthy.
+// Collecting that allocation or one of its replacements would pass the slot on too early.
 class TurnRecords {
 public:
     explicit TurnRecords(const StateView& view) : view_{view} {}
 
-    // Reads the allocations of each job with rolling restarts once.
+    // Scans each job with rolling restarts only once, and caches the result.
     [[nodiscard]] bool contains(const AllocationRow& row);
 
 private:

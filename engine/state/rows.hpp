@@ -1,4 +1,4 @@
-// The messages of all kinds, for those files that walk over them.
+// Includes the row messages of all kinds, for files that iterate over all tables.
 #pragma once
 
 #include "engine/schema/entry.pb.h"

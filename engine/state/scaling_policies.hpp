@@ -1,4 +1,4 @@
-// The ids of scaling policies. They follow from a policy's target, so no job stores them.
+// The IDs of scaling policies. An ID is derived from the policy's target, so jobs do not store it.
 #pragma once
 
 namespace drover::schema {
@@ -8,9 +8,9 @@ class Job;
 namespace drover::state {
 
 [[nodiscard]] bool has_scaling_policies(const schema::Job& job);
-// Gives each policy of a stored job the id and the indexes that the list of policies shows.
+// Gives each policy of a stored job the ID and indexes that the policy list shows.
 void add_scaling_policy_ids(schema::Job& job);
-// Takes them away again, so that a job that was read and is submitted again has not changed.
+// Removes those IDs and indexes, so that resubmitting a job that was read back does not change it.
 void remove_scaling_policy_ids(schema::Job& job);
 
 }  // namespace drover::state

@@ -1,5 +1,5 @@
-// What the engine and a server's host both know about data that a root key seals: variables, and
-// the secrets of auth methods.
+// Definitions, shared by the engine and the server's host, for data encrypted with a root key:
+// variables and the secrets of auth methods.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace drover::state {
 
-// From this feature level on, auth methods hold sealed secrets and root keys can be wrapped anew.
+// From this feature level on, auth method secrets are encrypted and root keys can be rewrapped.
 inline constexpr std::uint32_t sealed_secrets_level = 4;
 
 [[nodiscard]] inline std::vector<const schema::SealedSecret*> sealed_secrets_of(
@@ -23,8 +23,8 @@ inline constexpr std::uint32_t sealed_secrets_level = 4;
     return found;
 }
 
-// A write that was sealed with an outdated key is refused with Errc::overloaded, and its message
-// ends with this text. The write had no effect, so the host seals it again.
+// A write encrypted with an outdated key is rejected with Errc::overloaded and a message that ends
+// with this text. The write had no effect, so the host encrypts it again and retries.
 inline constexpr std::string_view seal_again_text = "; write it again";
 
 [[nodiscard]] inline bool asks_to_seal_again(std::uint32_t code, std::string_view message) {

@@ -9,7 +9,7 @@ class Message;
 
 namespace drover::state {
 
-// An empty message of the section's type; null for a section that this release does not know.
+// Returns an empty message of the section's record type, or null for an unknown section.
 [[nodiscard]] const google::protobuf::Message* record_prototype(std::string_view section);
 
 }  // namespace drover::state

@@ -1,4 +1,4 @@
-// Finds all texts that a name begins with, among thousands, without a look at nearly all others.
+// A prefix index: finds every stored text that is a prefix of a name without scanning all texts.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@ class Beginnings {
 public:
     struct Text {
         std::string text;
-        std::size_t number;  // the caller's
+        std::size_t number;  // an id that the caller assigns
     };
 
     Beginnings() = default;
@@ -29,7 +29,7 @@ public:
         }
     }
 
-    // Calls visit(number) for each.
+    // Calls visit(number) for each stored text that is a prefix of `name`.
     template <class Visit>
     void visit(std::string_view name, Visit visit) const {
         const auto after = std::ranges::upper_bound(texts_, name, {}, &Text::text);
@@ -40,10 +40,10 @@ public:
     }
 
 private:
-    std::vector<Text> texts_;  // in order
-    // For each text, one more than the index of the last before it that it begins with; 0 if there
-    // is none. All that a name begins with lie on one such chain: that of the last text not after
-    // it.
+    std::vector<Text> texts_;  // sorted
+    // For each text, 1 + the index of the nearest earlier text that is a prefix of it, or 0 if
+    // there is no such text. All prefixes of a name lie on one such chain, which starts at the last
+    // text that does not sort after the name.
     std::vector<std::size_t> shorter_;
 };
 

@@ -1,4 +1,4 @@
-// Who sent a request, as far as the servers believe it.
+// The authenticated sender of a request.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace drover::acl {
 
 struct Caller {
     enum class Kind : std::uint8_t {
-        unchecked,  // access control is off
+        unchecked,  // ACLs are disabled
         server,
         node,
         anonymous,
@@ -21,14 +21,15 @@ struct Caller {
         workload,
     };
     Kind kind{};
-    std::string name;                                  // as Response.caller tells it
-    Uuid id{};                                         // the node's, or the token's accessor
+    std::string name;                                  // reported in Response.caller
+    Uuid id{};                                         // node ID or token accessor ID
     std::shared_ptr<const Permissions> permissions{};  // never null
-    std::vector<std::string> policies{};               // that exist and apply, in order
+    std::vector<std::string> policies{};               // existing policies that apply, sorted
     std::vector<Uuid> roles{};
 
     [[nodiscard]] bool may_do_everything() const { return permissions->is_management(); }
-    // A node has no policies. The rules let it ask about its own work only, and it sees all of it.
+    // A node has no policies. The ACL rules let it query only its own work, so its results are not
+    // filtered.
     [[nodiscard]] bool sees_everything() const { return may_do_everything() || kind == Kind::node; }
 };
 using CallerPtr = std::shared_ptr<const Caller>;

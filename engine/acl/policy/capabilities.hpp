@@ -1,5 +1,5 @@
-// What a rule of a policy can allow, one enumeration for each kind of rule, and sets of it. The
-// words of policies for all this are in vocabulary.hpp. nomad-semantics 6.2.
+// The capabilities that a policy rule can grant (one enum for each kind of rule), and sets of them.
+// Their spellings in policy text are in vocabulary.hpp. See nomad-semantics 6.2.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace drover::acl {
 
 enum class NamespaceCapability : std::uint8_t {
     deny,
-    // Jobs, and what runs of them.
+    // Jobs and their allocations.
     list_jobs,
     parse_job,
     read_job,
@@ -18,9 +18,9 @@ enum class NamespaceCapability : std::uint8_t {
     read_logs,
     read_fs,
     alloc_exec,
-    alloc_node_exec,  // in tasks that share the files of their node
+    alloc_node_exec,  // exec in tasks that share the node's file system
     alloc_lifecycle,
-    // The parts of submit_job, each of which can be allowed alone.
+    // Fine-grained parts of submit_job. Each can be granted separately.
     register_job,
     revert_job,
     deregister_job,
@@ -74,7 +74,7 @@ enum class OperatorCapability : std::uint8_t {
     keyring_delete,
 };
 
-// What one rule allows, or several that apply together. `deny` in any of them leaves nothing else.
+// The capabilities granted by one rule or by several merged rules. `deny` overrides all others.
 template <class Capability>
 class Capabilities {
 public:

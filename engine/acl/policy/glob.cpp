@@ -18,8 +18,8 @@ bool Glob::matches(std::string_view name) const {
         !name.ends_with(ending())) {
         return false;
     }
-    // What stands between two stars is looked for from the left: the first place leaves the most
-    // room for the rest.
+    // Each literal between two stars is matched at its leftmost position, which leaves the most
+    // characters for the remaining literals.
     std::string_view room =
         name.substr(beginning_size_, name.size() - beginning_size_ - ending().size());
     for (std::size_t star = beginning_size_; star != ending_start_ - 1;) {

@@ -1,4 +1,4 @@
-// A name in which each `*` stands for any characters, or none.
+// A glob pattern in which `*` matches zero or more characters.
 #pragma once
 
 #include <cstddef>
@@ -14,16 +14,16 @@ public:
     [[nodiscard]] bool matches(std::string_view name) const;
 
     [[nodiscard]] const std::string& pattern() const { return pattern_; }
-    // What every match begins and ends with: up to the first star, and after the last. Without a
-    // star, both are the whole pattern.
+    // The literal prefix before the first star, and the literal suffix after the last star. Both
+    // are the whole pattern if it has no star.
     [[nodiscard]] std::string_view beginning() const {
         return std::string_view{pattern_}.substr(0, beginning_size_);
     }
     [[nodiscard]] std::string_view ending() const {
         return std::string_view{pattern_}.substr(ending_start_);
     }
-    // How many characters of a match stand in the pattern. Of all patterns that match a name, the
-    // one with the most differs from it the least.
+    // The number of characters other than stars. Among the patterns that match a name, the pattern
+    // with the highest count is the closest match.
     [[nodiscard]] std::size_t literal_count() const { return literal_count_; }
 
 private:

@@ -1,5 +1,4 @@
-// What policies, roles and tokens may be called, and how long a token may last.
-// nomad-semantics 6.3.
+// Validates the names of policies, roles and tokens, and token lifetimes. See nomad-semantics 6.3.
 #pragma once
 
 #include <chrono>
@@ -12,18 +11,18 @@
 
 namespace drover::acl {
 
-// The policy of every request that comes without a token.
+// The policy that applies to requests without a token.
 constexpr std::string_view anonymous_policy = "anonymous";
 
 [[nodiscard]] Result<void> check_policy_name(std::string_view name);
 [[nodiscard]] Result<void> check_role_name(std::string_view name);
-// Of a policy or a role.
+// Validates the description of a policy or role.
 [[nodiscard]] Result<void> check_description(std::string_view description);
-// People read it, nothing finds a token by it: any text will do, or none.
+// Token names are for display only and are never looked up, so they may be empty or hold any text.
 [[nodiscard]] Result<void> check_token_name(std::string_view name);
 
-// A client may do what its policies and roles say, and has some; management may do everything, and
-// has none.
+// A client token needs at least one policy or role, and may do what they allow. A management token
+// has no policies or roles, and may do everything.
 enum class TokenType : std::uint8_t { client, management };
 [[nodiscard]] Result<TokenType> parse_token_type(std::string_view text);
 [[nodiscard]] Result<void> check_token_rights(TokenType type, std::size_t policies,
@@ -34,7 +33,7 @@ struct LifetimeBounds {
     Duration shortest = std::chrono::minutes{1};
     Duration longest = std::chrono::hours{24};
 };
-// From the making of a token to its end; zero is for ever.
+// `lifetime` is the time from the token's creation to its expiry. Zero means no expiry.
 [[nodiscard]] Result<void> check_token_lifetime(Duration lifetime, const LifetimeBounds& bounds);
 
 }  // namespace drover::acl

@@ -1,6 +1,6 @@
-// The tree of a text -> a policy. There is one way of reading: it goes on after each problem, and
-// leaves out what the problem is about. Who writes a policy is told of the problems; who evaluates
-// one passes over them.
+// Converts the syntax tree of a policy into a Policy. The parser records each problem, skips the
+// offending entry and continues. parse_policy() reports the problems; parse_stored_policy() ignores
+// them.
 #include <algorithm>
 #include <set>
 #include <span>
@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t problem_count_max = 20;
 
-// What the names of one kind of rule are made of, besides letters and digits.
+// The characters, besides letters and digits, that are allowed in the names of one kind of rule.
 struct Naming {
     std::string_view block;
     std::string_view besides;
@@ -58,7 +58,7 @@ std::vector<std::string> texts(std::span<const Word<Meaning>> words) {
     return texts;
 }
 
-// "did you mean ...", or all there are.
+// Suggests the closest valid word, or lists all valid words.
 std::string remedy(std::string_view written, const std::vector<std::string>& known) {
     if (const auto meant = closest(written, known)) return "did you mean " + quoted(*meant) + "?";
     std::string all;
@@ -96,7 +96,7 @@ public:
         return policy;
     }
 
-    // In the order of the text.
+    // Returns the problems in source order.
     hcl::Diagnostics problems() && {
         std::ranges::stable_sort(
             problems_, {}, [](const hcl::Diagnostic& problem) { return problem.range.start.byte; });
@@ -117,7 +117,7 @@ private:
                remedy(entry.name, known));
     }
 
-    // What stands in a block, or in what JSON has in its place: an object, or a list of some.
+    // Returns the entries of a block. In JSON, a block is an object or a list of objects.
     std::vector<const Entry*> inside(const Entry& entry) {
         std::vector<const Entry*> found;
         const bool listed = entry.kind == Entry::Kind::list;
@@ -132,7 +132,7 @@ private:
         return found;
     }
 
-    // The rules of a block that has a name, each under that name.
+    // Returns the rules of a labelled block. Each rule's name is its label.
     std::vector<const Entry*> named(const Entry& entry) {
         if (entry.labels.value_or(1) == 1) return inside(entry);
         report(entry.name_range,
@@ -147,7 +147,7 @@ private:
         return {};
     }
 
-    // Nothing is said twice of one rule, but the paths of several `variables` blocks add up.
+    // Reports duplicate entries in a rule. `variables` blocks may repeat: their paths are merged.
     std::vector<const Entry*> once(std::vector<const Entry*> entries) {
         std::set<std::string_view> seen;
         for (const Entry* one : entries) {
@@ -187,7 +187,7 @@ private:
         return meaning;
     }
 
-    // Takes `policy` and `capabilities`, and says whether the entry was one of them.
+    // Parses a `policy` or `capabilities` entry. Returns false for any other entry.
     template <class Capability>
     bool take(const Entry& entry, Capabilities<Capability>& into) {
         const Vocabulary<Capability>& words = vocabulary<Capability>();

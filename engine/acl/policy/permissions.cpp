@@ -110,8 +110,8 @@ bool Permissions::reaches(Scope scope, Level wanted) const {
     return management_ || (level != Level::deny && level >= wanted);
 }
 
-// A rule for exactly this variable decides, also against what a workload may read by itself. After
-// that, namespace and path count as one name: the pattern of both that is closest decides.
+// A rule that names exactly this variable wins, even over a workload's implicit read access.
+// Otherwise namespace and path are ranked together, and the closest pair of patterns wins.
 Capabilities<VariableCapability> Permissions::of_variable(std::string_view namespace_,
                                                           std::string_view path) const {
     using Rank = std::tuple<bool, std::size_t, std::string_view, std::string_view>;

@@ -1,9 +1,9 @@
-// What somebody may do: the policies of a token or a workload, merged once and asked often.
+// The effective permissions of a token or workload: its policies, merged once for fast checks.
 //
-// One rule decides about a name: that of exactly this name, else that of the closest pattern, which
-// is the one that leaves the fewest characters to its stars. Less close ones do not count, and no
-// rule means no. Rules of the same name from several policies allow together what each allows, and
-// nothing if one denies. nomad-semantics 6.2.
+// Exactly one rule decides for a name: the exact match, or else the closest glob (the one whose
+// stars match the fewest characters). Other matching rules are ignored, and access is denied if no
+// rule matches. Rules with the same name in several policies are united, unless one of them says
+// `deny`. See nomad-semantics 6.2.
 #pragma once
 
 #include <array>
@@ -20,22 +20,22 @@ namespace drover::acl {
 
 class Permissions {
 public:
-    // Who has neither a policy nor is a workload may do nothing. A request without a token has the
-    // policy that is called `anonymous`.
+    // Without policies and without a workload, nothing is allowed. A request without a token gets
+    // the policy named `anonymous`.
     explicit Permissions(std::span<const Policy> policies, std::optional<Workload> workload = {});
 
-    // May do everything.
+    // Returns permissions that allow everything.
     [[nodiscard]] static Permissions management();
     [[nodiscard]] bool is_management() const { return management_; }
 
     [[nodiscard]] bool allows(std::string_view namespace_, NamespaceCapability capability) const;
-    // In some namespace: who lists all of them at once, the namespace `*`, is let in by this. Each
-    // thing on the list is then asked about with allows().
+    // Whether any namespace grants the capability. This authorizes a list request for namespace
+    // `*`; each listed item must then be checked with allows().
     [[nodiscard]] bool allows_somewhere(NamespaceCapability capability) const;
-    // Whether the namespace itself may be seen.
+    // Whether the caller may see the namespace itself.
     [[nodiscard]] bool allows_anything_in(std::string_view namespace_) const;
-    // Whether the rule that decides for the namespace says `deny`. That also takes away its
-    // variables, and what a workload may do there without a policy.
+    // Whether the rule that applies to the namespace is `deny`. A denial also covers the
+    // namespace's variables and a workload's implicit permissions in it.
     [[nodiscard]] bool denies(std::string_view namespace_) const;
 
     [[nodiscard]] bool allows_variable(std::string_view namespace_, std::string_view path,

@@ -1,5 +1,5 @@
-// A policy as a value: what its text says, with `policy = "read"` written out as capabilities. What
-// it allows, alone or with others, is for Permissions to say (permissions.hpp).
+// A parsed ACL policy, with shorthands such as `policy = "read"` expanded to capabilities.
+// Permissions (permissions.hpp) evaluates one or more policies.
 #pragma once
 
 #include <array>
@@ -14,14 +14,14 @@
 
 namespace drover::acl {
 
-// What is allowed as a whole, not by name.
+// Resources whose access is granted as a whole, not by name.
 enum class Scope : std::uint8_t { agent, node, operator_, quota, plugin };
 constexpr std::size_t scope_count = 5;
 
-// Each holds those before it, and `deny` overrules them all: of several, the greatest counts.
+// Each level includes the lower ones, and `deny` overrides all. Merging keeps the highest level.
 enum class Level : std::uint8_t { none, list, read, write, deny };
 
-// For everything that the name matches; `*` in it stands for any characters, or none.
+// A rule applies to everything that `name` matches. `*` matches zero or more characters.
 template <class Capability>
 struct Rule {
     std::string name;
@@ -53,13 +53,13 @@ struct Policy {
 
 constexpr std::size_t policy_size_max = std::size_t{1} << 20;
 
-// HCL or JSON, as somebody writes it now: whatever is unknown, twice or malformed is refused, with
-// its place, its value and the remedy.
+// Strictly parses a newly submitted policy in HCL or JSON. Unknown, duplicate and malformed entries
+// are rejected with their position, value and remedy.
 [[nodiscard]] Result<Policy> parse_policy(std::string_view text);
 
-// The same text when it counts, perhaps written under a release with other words: what is unknown
-// is left out. An error only where it cannot be read at all; then nothing may be allowed on the
-// word of the other policies, because this one may have denied it.
+// Leniently parses a stored policy, which another release may have written: unknown entries are
+// ignored. Fails only if the text cannot be parsed at all. The caller must then deny the request
+// even if other policies allow it, because this policy may contain a `deny`.
 [[nodiscard]] Result<Policy> parse_stored_policy(std::string_view text);
 
 }  // namespace drover::acl

@@ -1,5 +1,5 @@
-// Rules by name, prepared so that a look-up passes over nearly all of them: most patterns are told
-// from a name by how they begin, or by how they end.
+// A table of rules keyed by glob patterns. The patterns are indexed by literal prefix or suffix, so
+// a lookup tests only a few of them.
 #pragma once
 
 #include <map>
@@ -54,7 +54,8 @@ public:
         by_ending_.visit(reversed(name), visit_match);
     }
 
-    // The rule of exactly that name, else that of the closest pattern; null without either.
+    // Returns the value of the exact match, or else of the closest pattern. Null if no rule
+    // matches.
     [[nodiscard]] const Value* find(std::string_view name) const {
         const Rule* best = nullptr;
         visit_matches(name, [&](const Rule& rule) {
@@ -66,7 +67,7 @@ public:
 private:
     static std::string reversed(std::string_view text) { return {text.rbegin(), text.rend()}; }
 
-    // Of two that are equally close, the last in the order of bytes counts, as in Nomad.
+    // If two patterns are equally close, the last in byte order wins, as in Nomad.
     static bool is_closer(const Rule& one, const Rule& other, std::string_view name) {
         const auto rank = [&](const Rule& rule) {
             return std::tuple{rule.name.pattern() == name, rule.name.literal_count(),
@@ -77,7 +78,7 @@ private:
 
     std::vector<Rule> rules_;
     Beginnings by_beginning_;
-    Beginnings by_ending_;  // of the patterns that begin with a star
+    Beginnings by_ending_;  // indexes the patterns that start with a star
 };
 
 }  // namespace drover::acl

@@ -1,5 +1,5 @@
-// See text.hpp. The parsers of engine/jobspec/hcl judge the syntax and bound the depth of what is
-// walked here.
+// See text.hpp. The parsers in engine/jobspec/hcl check the syntax and limit the nesting depth,
+// which bounds the recursion here.
 #include "engine/acl/policy/text.hpp"
 
 #include <string_view>
@@ -31,7 +31,7 @@ Entry under(std::string name, const hcl::Range& name_range, Entry entry) {
 
 // ---- HCL
 
-// A key that is computed names nothing that a policy could mean.
+// Returns an empty string for a computed key, which is never valid in a policy.
 std::string key_of(const hcl::Expression& key) {
     const auto* literal = std::get_if<hcl::Literal>(&key.node);
     return literal != nullptr ? hcl::to_string(literal->value).value_or("") : "";
@@ -64,7 +64,7 @@ Entry entry_of(const hcl::Body& body, const hcl::Range& range) {
             under(attribute.name, attribute.name_range, entry_of(*attribute.value)));
     }
     for (const hcl::Block& block : body.blocks) {
-        // Each label is a section around the body.
+        // Each label wraps the body in one more section.
         Entry content = entry_of(block.body, block.type_range);
         for (auto label = block.labels.rbegin(); label != block.labels.rend(); ++label) {
             Entry around = section(label->range);
@@ -79,8 +79,8 @@ Entry entry_of(const hcl::Body& body, const hcl::Range& range) {
 
 // ---- JSON
 
-// Takes a text that hcl::parse_json has accepted, once more for the places, and for members of the
-// same name, of which a value keeps only the last.
+// Rescans a text that hcl::parse_json has accepted, to recover source positions and duplicate
+// members (the parsed value keeps only the last duplicate).
 class JsonWalk {
 public:
     explicit JsonWalk(std::string_view text) : at_{text} {}

@@ -1,6 +1,6 @@
-// The text of a policy as a tree with places. HCL and JSON say the same in different forms, and end
-// here in one: `namespace "a" { policy = "read" }` and {"namespace": {"a": {"policy": "read"}}} are
-// the section `namespace` with the section `a` in it. Nothing here knows what the words mean.
+// Parses policy text into a syntax tree with source positions, without interpreting it. HCL and
+// JSON produce the same tree: both `namespace "a" { policy = "read" }` and {"namespace": {"a":
+// {"policy": "read"}}} become a section `namespace` that contains a section `a`.
 #pragma once
 
 #include <cstddef>
@@ -16,18 +16,18 @@ namespace drover::acl {
 struct Entry {
     enum class Kind : std::uint8_t { text, list, section, other };
 
-    Kind kind = Kind::other;  // numbers and the like, which no policy has
+    Kind kind = Kind::other;  // `other` covers numbers and the like, which policies never use
     hcl::Range range{};
     std::string text{};
-    std::vector<Entry> entries{};  // of a list or a section, in their order
+    std::vector<Entry> entries{};  // children of a list or section, in source order
 
-    // Of an entry of a section. A name can be there twice.
+    // The entry's name, if its parent is a section. Names may repeat.
     std::string name{};
     hcl::Range name_range{};
-    std::optional<std::size_t> labels{};  // of a block of HCL: how many were written
+    std::optional<std::size_t> labels{};  // the number of labels, for an HCL block
 };
 
-// The top of the text as a section.
+// Returns the whole text as one root section.
 [[nodiscard]] hcl::Outcome<Entry> read_text(const hcl::SourceText& source);
 
 }  // namespace drover::acl

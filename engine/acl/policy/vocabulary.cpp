@@ -1,4 +1,4 @@
-// The tables. A line added here is known to the parser and to its messages.
+// The capability tables. The parser and its error messages pick up every entry added here.
 #include "engine/acl/policy/vocabulary.hpp"
 
 namespace drover::acl {

@@ -1,5 +1,5 @@
-// The words of policies: each capability's, what a coarse `policy = "read"` stands for, and which
-// capabilities others bring with them.
+// The vocabulary of policies: the name of each capability, the expansion of shorthands such as
+// `policy = "read"`, and the capabilities that other capabilities imply.
 #pragma once
 
 #include <span>
@@ -20,8 +20,8 @@ struct Vocabulary {
     std::span<const Word<Capability>> capabilities;
     std::span<const Word<Capabilities<Capability>>> policies;
 
-    // Who has all of `having` has `brings` as well. What is brought by something brought stands in
-    // a later line than what brings it.
+    // Holding all of `having` also grants `brings`. Implications are applied in one pass, so an
+    // entry must come after the entries that grant its `having`.
     struct Implication {
         Capabilities<Capability> having;
         Capabilities<Capability> brings;
@@ -43,7 +43,8 @@ const Vocabulary<HostVolumeCapability>& vocabulary();
 template <>
 const Vocabulary<OperatorCapability>& vocabulary();
 
-// For sets that are complete: two policies can bring together what neither brings alone.
+// Adds the implied capabilities. Call it after merging: two policies together can imply a
+// capability that neither implies alone.
 template <class Capability>
 [[nodiscard]] Capabilities<Capability> with_implied(Capabilities<Capability> capabilities) {
     for (const auto& [having, brings] : vocabulary<Capability>().implications) {

@@ -5,7 +5,8 @@
 namespace drover::acl {
 namespace {
 
-// Whether `path` goes on with a / and this label. An empty label is no part of any path.
+// Removes "/label" from the front of `path` and returns whether it was there. An empty label never
+// matches.
 bool take_label(std::string_view& path, std::string_view label) {
     if (label.empty() || !path.starts_with('/') || !path.substr(1).starts_with(label)) return false;
     path.remove_prefix(1 + label.size());

@@ -1,5 +1,5 @@
-// What a running task may do by being there: the policies that somebody attached to it, and its own
-// variables. Labels are compared whole, never by how they begin. nomad-semantics 6.2.
+// The permissions of a workload identity: the policies attached to the workload, and implicit
+// access to its own variables. Names are compared whole, never by prefix. See nomad-semantics 6.2.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace drover::acl {
 
-// Who asks. The job is the parent of one that was dispatched or launched by time.
+// The task that makes a request. For a dispatched or periodic job, `job` is the parent job.
 struct Workload {
     std::string namespace_;
     std::string job;
@@ -17,8 +17,8 @@ struct Workload {
     std::string task;
 };
 
-// Whom a policy is attached to (`JobACL`): all jobs of a namespace, or a job, a group, a task. What
-// is empty is not asked for, and so is all that stands below it.
+// The workloads that a policy is attached to (`JobACL`): a namespace, job, group or task. An empty
+// field matches everything; the fields below it must then be empty too.
 struct Attachment {
     std::string namespace_;
     std::string job;
@@ -26,10 +26,10 @@ struct Attachment {
     std::string task;
 };
 
-// Refuses one that names a part without the whole that it is of.
+// Rejects an attachment that names a task, group or job without its enclosing level.
 [[nodiscard]] Result<void> check_attachment(const Attachment& attachment);
 
-// An attachment without a namespace, or one that check_attachment refuses, is to nobody.
+// An attachment matches no workload if it has no namespace or fails check_attachment().
 [[nodiscard]] bool is_attached(const Attachment& attachment, const Workload& workload);
 
 // Whether the workload may list and read the variable without any policy.

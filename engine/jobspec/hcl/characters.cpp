@@ -1,5 +1,5 @@
-// Where one character ends and the next begins: the rules of Unicode's grapheme clusters, as far as
-// the classes of RE2 can tell them.
+// Splits text into characters by Unicode's grapheme cluster rules, as far as RE2's character
+// classes can express them.
 #include "engine/jobspec/hcl/characters.hpp"
 
 #include <re2/re2.h>
@@ -11,8 +11,8 @@
 namespace drover::hcl {
 namespace {
 
-// Accents, joiners and skin tones belong to what stands before them; two regional letters are one
-// flag; the parts of a Hangul syllable are one character.
+// Accents, joiners and skin tones attach to the preceding character. Two regional indicators form
+// one flag, and the parts of a Hangul syllable form one character.
 const RE2& character_pattern() {
     static const RE2 pattern{
         R"((?s)(\r\n|[\x{1F1E6}-\x{1F1FF}]{2}|)"
@@ -25,7 +25,7 @@ const RE2& character_pattern() {
 
 bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
 
-// In bytes, of a text that is not empty.
+// Returns a size in bytes. `text` must not be empty.
 std::size_t first_character_size(std::string_view text) {
     if (is_ascii(text[0]) && text[0] != '\r' && (text.size() == 1 || is_ascii(text[1]))) return 1;
     re2::StringPiece rest{text.data(), text.size()};

@@ -1,5 +1,5 @@
-// Text as people count it: a letter with its accents is one character, and so is a family of emoji.
-// Upper and lower case are those of the Latin, Greek, Cyrillic and Armenian scripts.
+// Operations on user-perceived characters: a letter with accents or an emoji sequence counts as
+// one. Case conversion covers the Latin, Greek, Cyrillic and Armenian scripts.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace drover::hcl {
 
-// Removes the first `count` characters of a valid UTF-8 text, or all that it has, and returns them.
+// Removes up to `count` characters from the front of valid UTF-8 text and returns them.
 std::string_view take_characters(std::string_view& text, std::size_t count);
 [[nodiscard]] std::string reversed_characters(std::string_view text);
 [[nodiscard]] std::size_t character_count(std::string_view text);

@@ -1,4 +1,4 @@
-// Arithmetic in groups of nine digits, as on paper.
+// Schoolbook arithmetic on groups of nine decimal digits.
 #include "engine/jobspec/hcl/decimal.hpp"
 
 #include <algorithm>
@@ -25,7 +25,7 @@ std::size_t count_digits(std::string_view text) {
                                     text.begin());
 }
 
-// The exponent after a number's digits; 0 if there is none, nothing if it is malformed.
+// Parses the exponent after a number's digits. Returns 0 for empty text and nullopt if malformed.
 std::optional<std::int64_t> parse_exponent(std::string_view text) {
     if (text.empty()) return 0;
     if (text.front() != 'e' && text.front() != 'E') return std::nullopt;
@@ -75,7 +75,7 @@ std::optional<Decimal> Decimal::parse(std::string_view text) {
     }
     const std::optional<std::int64_t> exponent = parse_exponent(text);
     if (!exponent) return std::nullopt;
-    // Zeros fill the last group, so that it ends where a group may end.
+    // Pad the digits with zeros to a group boundary.
     std::int64_t last = *exponent - static_cast<std::int64_t>(fraction);
     const std::int64_t beyond = ((last % group_digits) + group_digits) % group_digits;
     digits.append(static_cast<std::size_t>(beyond), '0');
@@ -219,7 +219,8 @@ Decimal Decimal::subtract_sizes(const Decimal& larger, const Decimal& smaller) {
     return difference;
 }
 
-// Where two nearly equal numbers are subtracted, what is left of their rounding is dropped.
+// The result is rounded at the larger operand's scale, so subtracting nearly equal numbers does not
+// expose their rounding errors.
 Decimal operator+(const Decimal& left, const Decimal& right) {
     if (left.is_zero()) return right;
     if (right.is_zero()) return left;
@@ -235,7 +236,7 @@ Decimal operator+(const Decimal& left, const Decimal& right) {
 
 Decimal operator-(const Decimal& left, const Decimal& right) { return left + right.negated(); }
 
-// The size times `factor` times 1e9^place, exactly.
+// Returns the exact product of the magnitude, `factor` and 1e9^place.
 Decimal Decimal::times(std::uint32_t factor, std::int64_t place) const {
     Decimal product;
     product.lowest_ = lowest_ + place;
@@ -268,7 +269,7 @@ Decimal operator*(const Decimal& left, const Decimal& right) {
     return product.rounded(product.top() - groups_kept);
 }
 
-// Long division. Each group of the quotient is the largest that still fits, found by halving.
+// Long division. Each group of the quotient is found by binary search.
 Decimal operator/(const Decimal& left, const Decimal& right) {
     ENSURE(!right.is_zero());
     Decimal rest = left;

@@ -1,6 +1,6 @@
-// Numbers as people write them: 0.1 is a tenth, not the nearest binary fraction. Sums, differences
-// and products are exact up to some 180 digits; quotients are rounded there. What anyone sees has
-// 18 groups of nine digits, so the rounding of a few operations stays out of sight.
+// Decimal numbers: 0.1 is exactly one tenth, not the nearest binary fraction. Sums, differences and
+// products are exact up to about 180 digits, and quotients are rounded there. Only 18 groups of
+// nine digits are printed or compared, which hides the rounding errors of a few operations.
 #pragma once
 
 #include <compare>
@@ -15,7 +15,7 @@ namespace drover::hcl {
 // The value is 0.DIGITS times ten to the power of `point`. Zero has no digits.
 struct Digits {
     bool negative = false;
-    std::string digits{};  // neither begins nor ends with a zero
+    std::string digits{};  // no leading or trailing zeros
     std::int64_t point = 0;
 };
 
@@ -23,10 +23,10 @@ class Decimal {
 public:
     Decimal() = default;
     explicit Decimal(std::int64_t value);
-    explicit Decimal(double value);  // the shortest decimal that means this double; must be finite
+    explicit Decimal(double value);  // `value` must be finite; uses its shortest decimal form
 
-    // Digits with optional sign, fraction and exponent; none for anything else, and for an exponent
-    // that no value here can have.
+    // Parses digits with an optional sign, fraction and exponent. Returns nullopt for other text,
+    // or if the exponent is out of range.
     static std::optional<Decimal> parse(std::string_view text);
 
     [[nodiscard]] bool is_zero() const { return groups_.empty(); }
@@ -36,13 +36,14 @@ public:
     [[nodiscard]] Decimal negated() const;
 
     [[nodiscard]] Digits digits() const;
-    // Digits of a whole number in a base up to 16, without its sign.
+    // Formats the magnitude of a whole number in a base up to 16.
     [[nodiscard]] std::string in_base(std::uint32_t base) const;
 
     friend Decimal operator+(const Decimal& left, const Decimal& right);
     friend Decimal operator-(const Decimal& left, const Decimal& right);
     friend Decimal operator*(const Decimal& left, const Decimal& right);
-    friend Decimal operator/(const Decimal& left, const Decimal& right);  // `right` is not zero
+    // `right` must not be zero
+    friend Decimal operator/(const Decimal& left, const Decimal& right);
     friend std::strong_ordering operator<=>(const Decimal& left, const Decimal& right);
     friend bool operator==(const Decimal& left, const Decimal& right) {
         return (left <=> right) == 0;
@@ -55,7 +56,7 @@ private:
         return lowest_ + static_cast<std::int64_t>(groups_.size());
     }
     [[nodiscard]] std::uint32_t group(std::int64_t place) const;
-    [[nodiscard]] Decimal rounded(std::int64_t lowest) const;  // to groups from that place on
+    [[nodiscard]] Decimal rounded(std::int64_t lowest) const;  // drops the groups below `lowest`
     [[nodiscard]] Decimal visible() const;
     [[nodiscard]] Decimal times(std::uint32_t factor, std::int64_t place) const;
     void tidy();
@@ -63,7 +64,8 @@ private:
     static Decimal add_sizes(const Decimal& left, const Decimal& right);
     static Decimal subtract_sizes(const Decimal& larger, const Decimal& smaller);
 
-    // The size is the sum of groups_[i] * 1e9^(lowest_ + i). Neither end of the groups is zero.
+    // The magnitude is the sum of groups_[i] * 1e9^(lowest_ + i). The first and last groups are
+    // never zero.
     bool negative_ = false;
     std::int64_t lowest_ = 0;
     Groups groups_{};

@@ -53,11 +53,12 @@ tl::expected<std::string, std::string> utf8_text(std::string bytes) {
     }
     if (text.starts_with("\xFF\xFE"sv)) return from_utf16(text.substr(2), false);
     if (text.starts_with("\xFE\xFF"sv)) return from_utf16(text.substr(2), true);
-    // Files of this kind begin with a letter or a sign of ASCII: a zero beside it is half of it.
+    // Detect UTF-16 without a byte-order mark: these files start with an ASCII character, so a zero
+    // byte next to it is that character's other half.
     if (text.size() > 1 && text[1] == '\0' && text[0] != '\0') return from_utf16(text, false);
     if (text.size() > 1 && text[0] == '\0' && text[1] != '\0') return from_utf16(text, true);
     if (text.starts_with("\xEF\xBB\xBF"sv)) bytes.erase(0, 3);
-    // Lines that end with a carriage return alone are those of very old editors.
+    // Very old editors end lines with a lone carriage return.
     if (bytes.find('\n') == std::string::npos) std::replace(bytes.begin(), bytes.end(), '\r', '\n');
     return bytes;
 }

@@ -1,4 +1,4 @@
-// Text files as editors save them.
+// Converts text files from the encodings that editors use to plain UTF-8.
 #pragma once
 
 #include <string>
@@ -8,11 +8,12 @@
 
 namespace drover::hcl {
 
-// UTF-8 without a byte-order mark, from that or from UTF-16 of either order. Anything else stays as
-// it is, for the parser to name the place; the error says in which encoding to save the file.
+// Converts UTF-8 or UTF-16 (either byte order) to UTF-8 without a byte-order mark. Other bytes pass
+// through, so that the parser can report their position. An error tells the user which encoding to
+// save the file in.
 [[nodiscard]] tl::expected<std::string, std::string> utf8_text(std::string bytes);
 
-// The same text without the three bytes that some editors begin UTF-8 with.
+// Returns `text` without a leading UTF-8 byte-order mark.
 [[nodiscard]] std::string_view without_byte_order_mark(std::string_view text);
 
 }  // namespace drover::hcl

@@ -1,4 +1,4 @@
-// csvdecode(): RFC 4180, as strictly as people expect who have to find a wrong quote.
+// csvdecode(). It parses RFC 4180 strictly and reports the line of a misplaced quote.
 #include <algorithm>
 #include <array>
 
@@ -14,7 +14,7 @@ public:
 
     explicit CsvReader(std::string_view text) : text_{text} {}
 
-    // The next row that is not an empty line; none at the end, or after an error.
+    // Returns the next row, skipping empty lines. Returns nullopt at the end or after an error.
     std::optional<Row> next() {
         while (text_.starts_with('\n') || text_.starts_with("\r\n")) end_line();
         if (text_.empty()) return std::nullopt;
@@ -107,7 +107,8 @@ Value csvdecode(Arguments& arguments) {
             return arguments.fail(0, "names a column twice in its header");
         }
         records.push_back(Value::object(std::move(record)));
-        // Each record repeats the header, and a later line may still fail the call.
+        // Charge for each record now: it repeats the header, and a later line may still fail the
+        // call.
         weight += records.back().weight();
         if (weight > Value::weight_max) return arguments.too_large();
         if (!arguments.spend(records.back().weight() / 2)) return {};

@@ -1,4 +1,5 @@
-// bcrypt() and rsadecrypt(). The cryptography itself is the host's: the engine links none.
+// bcrypt() and rsadecrypt(). The host supplies the cryptography; the engine links no crypto
+// library.
 #include <algorithm>
 #include <array>
 
@@ -11,13 +12,13 @@ namespace {
 
 constexpr std::int64_t usual_cost = 10;
 constexpr std::int64_t cost_min = 4;
-constexpr std::int64_t cost_max = 14;  // about a second; each step takes twice the time
+constexpr std::int64_t cost_max = 14;  // takes about a second; each increment doubles the time
 
 std::int64_t cost_of(Arguments& arguments) {
     return arguments.size() > 1 ? arguments.integer(1) : usual_cost;
 }
 
-// Twenty of the usual cost are as much as one evaluation may do.
+// Twenty hashes at the default cost use up the budget of one evaluation.
 std::size_t price_of_bcrypt(Arguments& arguments) {
     const std::int64_t cost = std::clamp(cost_of(arguments), cost_min, cost_max);
     return std::size_t{2048} << static_cast<unsigned>(cost);

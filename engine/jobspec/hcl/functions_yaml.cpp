@@ -1,4 +1,4 @@
-// yamlencode() and yamldecode(). Reading YAML is the host's: it has a library for that.
+// yamlencode() and yamldecode(). The host supplies the YAML parser.
 #include <algorithm>
 #include <array>
 
@@ -8,7 +8,7 @@
 namespace drover::hcl {
 namespace {
 
-// Text of several lines is written as a block, if reading it back gives the same.
+// Multi-line text is written as a block scalar if it would be read back unchanged.
 bool fits_a_block(const std::string& text) {
     if (text.find('\n') == std::string::npos || text.find(" \n") != std::string::npos ||
         text.ends_with(' ')) {
@@ -64,7 +64,7 @@ std::string yaml_text(std::string_view text) {
     return out + '"';
 }
 
-// Strings and keys are always quoted, which needs no guess about what looks like a number.
+// Strings and keys are always quoted, so they cannot be mistaken for numbers.
 void append_yaml(std::string& out, const Value& value, std::size_t indentation, bool in_list) {
     const std::string margin(indentation, ' ');
     if (value.is_string() && fits_a_block(value.as_string())) {
@@ -74,7 +74,7 @@ void append_yaml(std::string& out, const Value& value, std::size_t indentation, 
         out += (value.is_string() ? yaml_text(value.as_string()) : to_json(value)) + "\n";
         return;
     }
-    bool first = in_list;  // the first entry continues the line that its dash began
+    bool first = in_list;  // the first entry continues the line of the parent's dash
     if (value.is_list()) {
         for (const Value& item : value.as_list()) {
             out += (std::exchange(first, false) ? std::string{} : margin) + "- ";
@@ -91,11 +91,11 @@ void append_yaml(std::string& out, const Value& value, std::size_t indentation, 
 
 Value yamlencode(Arguments& arguments) {
     const Value& value = arguments[0];
-    // Each line is indented by its depth.
+    // The cost grows with the depth, because each line is indented.
     if (!arguments.spend(value.weight() * value.depth())) return {};
     std::string text;
     append_yaml(text, value, 0, false);
-    // A bare word could go on in a next line: the end of the document is marked.
+    // Mark the end of the document, because a plain scalar could continue on the next line.
     if (value.is_null() || value.is_boolean() || value.is_number()) text += "...\n";
     return Value::string(std::move(text));
 }
@@ -103,7 +103,7 @@ Value yamlencode(Arguments& arguments) {
 Value yamldecode(Arguments& arguments) {
     const YamlReader read = arguments.inputs().read_yaml;
     if (read == nullptr) return arguments.fail("is not available here: the host reads no YAML");
-    constexpr std::size_t cost_of_a_byte = 12;  // the library is slow
+    constexpr std::size_t cost_of_a_byte = 12;  // the YAML library is slow
     if (!arguments.spend(arguments[0].weight() * cost_of_a_byte)) return {};
     tl::expected<Value, std::string> value = read(arguments.text(0));
     if (!value) return arguments.fail(0, "is no YAML: " + value.error());

@@ -1,4 +1,4 @@
-// Which letters are each other's upper and lower case, one code point for one.
+// One-to-one mappings between upper-case and lower-case code points.
 #include <algorithm>
 #include <array>
 
@@ -82,7 +82,7 @@ char32_t upper_case(char32_t c) {
     return row == letters.end() ? c : static_cast<char32_t>(std::int64_t{c} + row->distance);
 }
 
-// Where two letters have the same upper case, the later one is the usual lower case.
+// If two letters share an upper case, the later one in the table is the usual lower case.
 char32_t lower_case(char32_t c) {
     if (c < 0x80) return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c;
     if (c == dotted_capital_i) return 'i';

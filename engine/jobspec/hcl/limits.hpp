@@ -6,9 +6,9 @@
 
 namespace drover::hcl {
 
-// A block or an expression takes about 200 bytes in the tree, and can be written in two.
+// A block or expression uses about 200 bytes in the syntax tree, but only two bytes of source.
 inline constexpr std::size_t part_count_max = 1'000'000;
-// Of one body, both as written and with `dynamic` blocks unrolled.
+// The limit per body, both as written and after `dynamic` blocks are expanded.
 inline constexpr std::size_t block_count_max = 20'000;
 inline constexpr std::size_t label_count_max = 8;
 

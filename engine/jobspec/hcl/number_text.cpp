@@ -1,4 +1,4 @@
-// Rounding and layout of printed numbers. A half goes to the even digit.
+// Rounds and pads numbers for printing. Ties round to even.
 #include "engine/jobspec/hcl/number_text.hpp"
 
 #include <algorithm>
@@ -12,7 +12,7 @@ std::string upper(std::string text) {
     return text;
 }
 
-// To `count` digits; none are left if the number is less than half of what is kept.
+// Rounds to `count` digits. The result has no digits if the number rounds to zero.
 Digits rounded(Digits value, std::int64_t count) {
     const auto size = static_cast<std::int64_t>(value.digits.size());
     if (count >= size) return value;
@@ -58,7 +58,8 @@ std::string scientific(const Digits& value, std::int64_t places) {
     return text + (exponent < 0 ? "e-" : "e+") + (number.size() < 2 ? "0" : "") + number;
 }
 
-// Scientific for what is very small or has more digits before the point than precision allows.
+// Uses scientific notation if the number is very small, or has more integer digits than the
+// precision.
 std::string general(Digits value, std::optional<std::size_t> precision) {
     constexpr std::int64_t shortest = 6;
     std::int64_t limit = shortest;

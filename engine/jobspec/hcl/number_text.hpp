@@ -1,4 +1,4 @@
-// Numbers as the verbs of format() print them.
+// Formats numbers for the verbs of format().
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace drover::hcl {
 
-// One verb of a format: `%-08.2f` and its like.
+// A parsed format verb, such as `%-08.2f`.
 struct Verb {
     bool minus = false;
     bool plus = false;
@@ -21,13 +21,13 @@ struct Verb {
     char letter = 0;
 };
 
-// For b, d, o, x and X: the number must be whole.
+// Formats the verbs b, d, o, x and X. The number must be whole.
 [[nodiscard]] std::string integer_text(const Verb& verb, const Decimal& value);
 
-// For e, E, f, g and G.
+// Formats the verbs e, E, f, g and G.
 [[nodiscard]] std::string fraction_text(const Verb& verb, const Decimal& value);
 
-// For g without width, sign or precision.
+// Formats like a plain %g, without width, sign flag or precision.
 [[nodiscard]] std::string general_text(const Decimal& value);
 
 }  // namespace drover::hcl

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::uint64_t steps_between_polls = 4096;
 
-// An offer compares each of its ports with the others.
+// The cost is quadratic, because a port offer compares each of its ports with all the others.
 std::uint64_t steps_for_ports(int count) {
     const auto ports = static_cast<std::uint64_t>(count);
     return ports + ports * ports / 64;

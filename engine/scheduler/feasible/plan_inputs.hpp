@@ -1,4 +1,4 @@
-// What a plan follows from, beside the state and the evaluation.
+// The inputs of a plan, besides the state and the evaluation.
 #pragma once
 
 #include <cstdint>
@@ -15,22 +15,23 @@ enum class Algorithm : std::uint8_t {
 };
 
 struct PlanInputs {
-    WallTime wall;         // now, as the proposer sees it
+    WallTime wall;         // the proposer's current time
     std::uint64_t seed{};  // for ids and dynamic ports
-    // For the order among equally good nodes. The same for many evaluations: what is remembered of
-    // the nodes in that order can be used again.
+    // Seeds the order of equally good nodes. Many evaluations share one value, so that data cached
+    // in that node order can be reused.
     std::uint64_t order{};
-    // Where new allocations may go. In a part nobody gives way to them: there may be room
-    // elsewhere.
+    // The nodes that new allocations may use. Nothing is preempted when this is a subset, because
+    // the other nodes may have free capacity.
     NodePart nodes{};
-    bool annotate = false;  // also say what happens to each group, and make no difference otherwise
+    bool annotate = false;  // also report the changes per group; the plan is the same
     Algorithm algorithm = Algorithm::binpack;
     bool memory_oversubscription = false;
-    bool preemption = false;       // may take room from jobs of lower priority
-    bool batches = false;          // write new allocations of one kind as a batch: feature level 2
-    bool system_rollouts = false;  // system jobs have deployments: feature level 2
-    bool cores = false;            // tasks may have cores to themselves: feature level 2
-    // Optional. It is polled between placements, and true ends the plan with a failed evaluation.
+    bool preemption = false;       // may preempt jobs of lower priority
+    bool batches = false;          // encode similar new allocations as a batch (feature level 2)
+    bool system_rollouts = false;  // system jobs have deployments (feature level 2)
+    bool cores = false;            // tasks may reserve whole cores (feature level 2)
+    // Optional, and polled between placements. Returning true stops planning and fails the
+    // evaluation.
     std::function<bool()> cancelled{};
 };
 

@@ -9,13 +9,13 @@
 
 namespace drover::scheduler {
 
-// The allocations that the plan preempts as they stand, each with the job it belongs to: no more of
-// that job than names it and tells of what kind, version and priority it is.
+// Lists the allocations that the plan preempts, in their current state. Each carries a stub of its
+// job with only the identifying fields, type, version and priority.
 void annotate_preemptions(schema::PlanAnnotations& annotations, const schema::Plan& plan,
                           const state::StateView& view);
 
-// From feature level 4 on an evaluation keeps the counts of its plan, by group. It does not list
-// the preempted allocations, so its size does not grow with the plan.
+// From feature level 4 on, an evaluation stores its plan's counts per group. It omits the preempted
+// allocations, so its size does not grow with the plan.
 void annotate_evaluation(schema::Evaluation& evaluation,
                          const std::map<std::string, schema::DesiredUpdates>& desired,
                          const state::StateView& view);

@@ -17,7 +17,8 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 using google::protobuf::util::MessageDifferencer;
 
-// Which port a task was given is no wish. Only a static one was written by the user.
+// Only static ports are part of the job spec. The value of a dynamic port is assigned, and is
+// ignored.
 bool is_wish(const std::vector<MessageDifferencer::SpecificField>& parents) {
     return !parents.empty() && parents.back().field != nullptr &&
            parents.back().field->name() == "reserved_ports";
@@ -28,7 +29,7 @@ public:
     bool IsIgnored(const Message& /*before*/, const Message& /*after*/,
                    const FieldDescriptor* field,
                    const std::vector<MessageDifferencer::SpecificField>& parents) override {
-        // All of what is compared as a whole counts, whatever else it is a part of.
+        // Inside a message that is compared as a whole, no field is ignored.
         for (const auto& parent : parents) {
             const bool whole =
                 parent.field != nullptr && change_of(parent.field->full_name()) == Change::replaces;
@@ -40,13 +41,13 @@ public:
     }
 };
 
-// Goes by the table of fields; what is not written counts as its default.
+// Compares messages according to the table in field_changes.cpp. Unset fields equal their defaults.
 class Comparison {
 public:
     Comparison() {
         const auto* port = schema::Port::descriptor();
         const auto* network = schema::NetworkResource::descriptor();
-        // The order in which ports and tasks are written means nothing.
+        // The order of ports and tasks is irrelevant.
         for (const char* ports : {"reserved_ports", "dynamic_ports"}) {
             differencer_.TreatAsMap(network->FindFieldByName(ports),
                                     port->FindFieldByName("label"));
@@ -54,12 +55,12 @@ public:
         differencer_.TreatAsMap(schema::TaskGroup::descriptor()->FindFieldByName("tasks"),
                                 schema::Task::descriptor()->FindFieldByName("name"));
         differencer_.set_message_field_comparison(MessageDifferencer::EQUIVALENT);
-        differencer_.AddIgnoreCriteria(new WhatMayChange);  // which it owns
+        differencer_.AddIgnoreCriteria(new WhatMayChange);  // the differencer takes ownership
     }
     [[nodiscard]] bool same(const Message& before, const Message& after) {
         return differencer_.Compare(before, after);
     }
-    // Without what they consist of.
+    // Compares the job-level fields only, not the task groups.
     [[nodiscard]] bool same_job(const schema::Job& before, const schema::Job& after) {
         const auto* job = schema::Job::descriptor();
         std::vector<const FieldDescriptor*> fields;
@@ -75,7 +76,7 @@ private:
     MessageDifferencer differencer_;
 };
 
-// What the task sees of the meta of its job, its group and itself.
+// Returns the task's effective meta: the job's, the group's and its own, merged.
 std::map<std::string, std::string> meta_of(const schema::Job& job, const schema::TaskGroup& group,
                                            const schema::Task& task) {
     std::map<std::string, std::string> meta;
@@ -85,7 +86,8 @@ std::map<std::string, std::string> meta_of(const schema::Job& job, const schema:
     return meta;
 }
 
-// Services with Connect change what runs beside the tasks; a service that came or went does not.
+// Changing a Connect service changes its sidecar. Adding or removing a service needs no
+// replacement.
 bool same_services(const schema::TaskGroup& old_group, const schema::TaskGroup& new_group,
                    Comparison& comparison) {
     for (const auto& before : old_group.services()) {
@@ -98,7 +100,7 @@ bool same_services(const schema::TaskGroup& old_group, const schema::TaskGroup& 
     return true;
 }
 
-// Where only one version names a cluster, the other meant the same one.
+// If only one version has a `consul` block, both are taken to use the same cluster.
 bool same_consul(const schema::TaskGroup& old_group, const schema::TaskGroup& new_group) {
     const auto& before = old_group.consul();
     const auto& after = new_group.consul();

@@ -1,5 +1,5 @@
-// What a change of each field of a job means to allocations that run already. Fields are added
-// here when they are added to the schema: a test walks its descriptors.
+// Classifies each job field by how changing it affects running allocations. Every new schema field
+// must be added here; a test checks this against the descriptors.
 #pragma once
 
 #include <cstdint>
@@ -11,17 +11,18 @@
 namespace drover::scheduler {
 
 enum class Change : std::uint8_t {
-    replaces,  // a task is started from it: others take the place of those that run
-    told,      // clients and servers go by the new value, and nothing is restarted
-    nothing,   // an identity, or a note of the servers'
-    by_parts,  // a message whose own fields say it
-    apart,     // changes.cpp has a rule of its own for it
+    replaces,  // destructive update: the running allocations are replaced
+    told,      // in-place update: the new value applies without a restart
+    nothing,   // an identifier, or a field that the servers set
+    by_parts,  // a message whose own fields are classified
+    apart,     // changes.cpp has a special rule for the field
 };
 
-// By its full name, as "drover.schema.Task.user"; none where nobody has decided.
+// Looks up a field by its full name, such as "drover.schema.Task.user". Returns nullopt if the
+// field is not classified.
 [[nodiscard]] std::optional<Change> change_of(std::string_view field);
 
-// All that somebody has decided about.
+// Returns the full names of all classified fields.
 [[nodiscard]] std::vector<std::string> classified_fields();
 
 }  // namespace drover::scheduler

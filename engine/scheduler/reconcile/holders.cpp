@@ -18,7 +18,7 @@ namespace {
 
 using state::ClientStatus;
 
-// The task that the others follow; empty where there is none.
+// Returns the name of the group's leader task, or an empty string if it has no leader.
 std::string leader_of(const state::AllocationRow& row) {
     const auto* group = group_of(row);
     if (group == nullptr) return {};
@@ -28,7 +28,8 @@ std::string leader_of(const state::AllocationRow& row) {
     return {};
 }
 
-// Of its leader, or else of the task that has run for longest; 0: none has started.
+// Returns the start time of the leader task, or else of the longest-running task. 0 means that no
+// task has started.
 std::int64_t started_at(const state::AllocationRow& row) {
     const std::string leader = leader_of(row);
     std::int64_t oldest = 0;
@@ -64,13 +65,13 @@ bool replacement_wins(const std::string& strategy, const state::AllocationRow& r
     return scores_better(replacement, original);
 }
 
-// In rising order: who is there goes before who is not, and finished work before both.
+// In rising priority: a present allocation beats an absent one, and finished batch work beats both.
 enum class Presence : std::uint8_t { absent, there, done };
 
 struct Contender {
     bool trial = false;
     std::uint64_t index{};
-    std::uint64_t placed{};  // the index of the entry that placed it
+    std::uint64_t placed{};  // Raft index of the entry that placed the allocation
     state::AllocationPtr row;
     AllocationSet Classes::* found = nullptr;
     Presence presence{};
@@ -88,7 +89,8 @@ Presence presence_of(const Contender& one, bool batch) {
     const bool has_done_its_work =
         row.client_status == ClientStatus::complete || row.server_terminal();
     if (batch && has_done_its_work) return Presence::done;
-    // Who was out of reach has to show first that it runs.
+    // An allocation that was disconnected counts as present only after it reports that it is
+    // running.
     const bool has_told = row.client_status == ClientStatus::running ||
                           (row.client_status != ClientStatus::unknown && !last_unknown(row));
     const bool is_there = has_told && !row.terminal() &&
@@ -97,13 +99,13 @@ Presence presence_of(const Contender& one, bool batch) {
     return is_there ? Presence::there : Presence::absent;
 }
 
-// Who stood in for somebody may have been given another name by an earlier release.
+// Follows chains of replacements. An earlier release may have given a replacement another name.
 class Successors {
 public:
     explicit Successors(const std::vector<state::AllocationPtr>& known) {
         for (const auto& row : known) by_id_.emplace(row->id, row);
     }
-    // The last one that is still wanted; null where there is none.
+    // Returns the last non-terminal replacement in the chain, or null.
     [[nodiscard]] state::AllocationPtr of(const state::AllocationRow& row) const {
         state::AllocationPtr last;
         std::set<Uuid> seen{row.id};
@@ -123,7 +125,7 @@ private:
 
 std::vector<Contender> contenders(const Classes& classes, const Contest& contest) {
     std::vector<Contender> all;
-    std::optional<Successors> successors;  // once somebody was out of reach
+    std::optional<Successors> successors;  // built on first use
     for (const auto found : {&Classes::untainted, &Classes::migrate, &Classes::lost,
                              &Classes::disconnecting, &Classes::reconnecting, &Classes::expiring}) {
         for (const auto& [id, row] : classes.*found) {
@@ -149,7 +151,7 @@ std::vector<Contender> contenders(const Classes& classes, const Contest& contest
 // `later` was placed after `earlier`.
 bool later_wins(const Contender& earlier, const Contender& later, const std::string& strategy) {
     if (earlier.presence != later.presence) return later.presence > earlier.presence;
-    // Of those that are not there the last one counts: it is what has to be replaced.
+    // Among absent allocations the newest wins, because it is the one to replace.
     if (later.presence == Presence::absent) return true;
     if (later.presence == Presence::done) return false;
     if (earlier.version() != later.version()) return later.version() > earlier.version();
@@ -174,7 +176,7 @@ Lot lot_of(const Contender& loser, const Contender& holder) {
     return holder.is_back() ? Lot::outdone : Lot::duplicate;
 }
 
-// A client that comes back reports how the allocation ended, and that replaces the status "lost".
+// Also checks the state history, because a reconnecting client overwrites the status "lost".
 bool was_lost(const state::AllocationRow& row) {
     const auto states = row.body.alloc_states();
     return row.client_status == ClientStatus::lost ||

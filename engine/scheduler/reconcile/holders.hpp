@@ -1,6 +1,6 @@
-// Who holds which name of a group. An allocation whose client is out of reach and the one that
-// stands in for it are one holder; so are a canary that was promoted and the allocation that it was
-// a trial for. This is decided here and nowhere else: counts, limits and stops are about holders.
+// Decides which allocation holds each allocation name of a group. A disconnected allocation and its
+// replacement count as one holder, and so do a promoted canary and the allocation that it replaces.
+// All counts, limits and stops are based on the holders chosen here.
 #pragma once
 
 #include <cstdint>
@@ -11,14 +11,14 @@
 
 namespace drover::scheduler {
 
-// What becomes of an allocation whose name somebody else holds.
+// The outcome for an allocation whose name is held by another allocation.
 enum class Lot : std::uint8_t {
-    waits,       // out of reach: it may still come back, and then one of the two is chosen
-    lost,        // out of reach for too long, or for ever
-    over,        // it has ended, and nobody needs to be told
-    superseded,  // stops: the holder is of a newer version, or runs while this one has failed
-    outdone,     // stops: whom it stood in for is back, and stays
-    duplicate,   // runs beside the holder for no reason, and needs a name of its own
+    waits,       // disconnected; if it reconnects, one of the two is chosen
+    lost,        // disconnected for too long, or permanently
+    over,        // already ended; nothing to do
+    superseded,  // stopped: the holder is a newer version, or runs while this one has failed
+    outdone,     // stopped: the original that it replaced has reconnected and is kept
+    duplicate,   // runs beside the holder by accident, and needs its own name
 };
 
 struct Rival {
@@ -28,22 +28,23 @@ struct Rival {
 
 struct Contest {
     bool batch = false;
-    // Who stays where an original is back: the group's disconnect.reconcile.
+    // The group's disconnect.reconcile, which decides what to keep when an original reconnects.
     std::string strategy;
-    // Canaries on trial have the names of others on purpose, and compete among themselves.
+    // Unpromoted canaries share names with other allocations by design, and compete only with each
+    // other.
     AllocationSet trials;
-    // All of the group, also those that have ended: who replaced whom.
+    // All allocations of the group, including terminal ones, to follow chains of replacements.
     const std::vector<state::AllocationPtr>& known;
 };
 
-// Leaves one allocation for each name in the classes; gives those that it took out, in the order of
-// the names.
+// Leaves one allocation per name in `classes`. Returns the removed allocations in name order.
 [[nodiscard]] std::vector<Rival> settle_names(Classes& classes, const Contest& contest);
 
-// It went without anybody's wish, and nobody followed it: its name is to be held again.
+// Whether the allocation ended unintentionally and was not replaced, so that its name must be
+// refilled.
 [[nodiscard]] bool is_missed(const state::AllocationRow& row);
 
-// Names of a group's allocations, each counted once however many have it.
+// Counts the distinct names of the allocations.
 [[nodiscard]] std::size_t count_names(const std::vector<state::AllocationPtr>& rows);
 
 }  // namespace drover::scheduler

@@ -1,5 +1,5 @@
-// One group, second half: what is placed now, what is replaced, and the deployment that watches it;
-// and nodes that could not be reached for a while.
+// The second half of reconciling one group: placements, replacements, the deployment, and
+// allocations on disconnected or reconnecting nodes.
 #include <algorithm>
 #include <utility>
 
@@ -19,8 +19,8 @@ void GroupRun::place_all(std::vector<Placement> place) {
     }
 }
 
-// A rollout that is paused, failed or waiting for its canaries changes nothing, but what was lost
-// is made good, and so is what failed without the rollout's doing.
+// A deployment that is paused, failed or waiting for canaries rolls nothing out. Lost allocations
+// are still replaced, and so are failed ones unless the deployment caused the failure.
 void GroupRun::place_what_a_halted_deployment_allows(std::vector<Placement> place) {
     for (auto& placement : place) {
         if (placement.previous == nullptr) continue;
@@ -48,7 +48,7 @@ void GroupRun::replace_updated() {
     }
 }
 
-// They get the names that nobody has.
+// Each duplicate is replaced by an allocation with an unused name.
 void GroupRun::replace_duplicates() {
     for (const auto& [id, row] : duplicates_) {
         if (limit_ == 0) return;
@@ -88,7 +88,8 @@ void GroupRun::create_deployment() {
             new_deployment(*inputs.job, inputs.key, inputs.priority, inputs.now, job_.prng);
         result.create = true;
     }
-    // Where others run already, time counts from now on, also where nothing new finds a place.
+    // If old allocations are running, the progress deadline starts now, even if nothing can be
+    // placed.
     if (!destructive_.empty() && state_.progress_deadline() > 0) {
         state_.set_require_progress_by(
             saturating_add(job_.inputs.now.value(), state_.progress_deadline()));
@@ -112,7 +113,8 @@ bool GroupRun::is_complete() const {
     return state_.desired_canaries() == 0 || state_.promoted();
 }
 
-// Its node is back. Until its client has said how it is, nobody takes its place.
+// Handles allocations whose node has reconnected. They are not replaced before their client has
+// reported their status.
 void GroupRun::take_in_returned() {
     for (const auto& [id, row] : classes_.reconnecting) {
         if (row->client_status == state::ClientStatus::failed) {

@@ -1,4 +1,4 @@
-// Which entries the event log keeps, and what wakes its readers. See events.hpp.
+// The event log's retention, and the watches of event subscribers. See events.hpp.
 #include <algorithm>
 #include <utility>
 
@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t spare_happenings = 1024;
 constexpr std::size_t spare_bytes = std::size_t{8} << 20;
-constexpr std::size_t slice_bytes = std::size_t{256} << 10;  // and one entry beyond
+constexpr std::size_t slice_bytes = std::size_t{256} << 10;  // may be exceeded by one entry
 
 std::string_view type_of_deployment_change(const schema::DeploymentChange& change) {
     if (change.promote_all() || !change.promoted_groups().empty()) return "DeploymentPromotion";
@@ -19,7 +19,8 @@ std::string_view type_of_deployment_change(const schema::DeploymentChange& chang
     return judges ? "DeploymentAllocHealth" : "DeploymentStatusUpdate";
 }
 
-// Empty: only topics with types of their own have events.
+// An empty result means that the entry produces events only in topics that have their own event
+// types.
 std::string_view event_type_of(const schema::Entry& entry) {
     using Entry = schema::Entry;
     switch (entry.body_case()) {
@@ -62,10 +63,11 @@ void each_changed_topic(const Changes& changes, Visit visit) {
 }
 
 std::size_t weight_of(const google::protobuf::MessageLite& row) { return row.ByteSizeLong(); }
-// Its parts are shared with other rows, and its job is never sent with it.
+// An allocation has a fixed weight: its parts are shared with other rows, and its job is never
+// sent.
 std::size_t weight_of(const AllocationRow& /*row*/) { return 512; }
 
-// Lets go of the rows that no event tells of, and returns the size of the others.
+// Drops the rows of tables that have no event topic, and returns the size of the remaining rows.
 std::size_t keep_topics_only(Changes& changes) {
     std::size_t bytes = 0;
     for_each_kind([&]<class Kind>(Kind) {
@@ -86,7 +88,8 @@ IndexSource index_of_events(const StateView& view, const Question& question) {
     return {index};
 }
 
-// A reader that is woken is judged again, so one that has lost its rights is refused at once.
+// Subscribers also watch the ACL tables. Each wake-up authorises them again, so a revocation takes
+// effect at once.
 std::vector<WatchKey> wakes_of_events(const Question& question) {
     std::vector<Table> tables = tables_of(question.query.events());
     for (const Table rights : {Table::acl_tokens, Table::acl_policies, Table::acl_roles}) {
@@ -98,7 +101,7 @@ std::vector<WatchKey> wakes_of_events(const Question& question) {
     return keys;
 }
 
-// The state alone has no events: a server answers from its log.
+// The state holds no events, so this answer is empty. The server fills it from its event log.
 constexpr std::array event_read_table{
     Read{Query::kEvents, [](const Asked& asked) { asked.response.mutable_events(); },
          index_of_events, wakes_of_events}};
@@ -159,7 +162,7 @@ Result<EventSlice> EventLog::slice(const schema::Query& query, std::uint64_t app
     } else {
         at = std::max(at, kept_.end() - static_cast<std::ptrdiff_t>(std::min(size_, kept_.size())));
     }
-    // A new reader names an index in the future to get only what happens from now on.
+    // A new subscriber passes a future index to receive only new events.
     EventSlice slice{{}, std::max(applied_index, query.events().continues() ? after : 0)};
     for (std::size_t bytes = 0; at != kept_.end() && bytes < slice_bytes; ++at) {
         bool is_wanted = false;

@@ -1,4 +1,4 @@
-// From the rows that an entry changed to the events that a reader gets. See events.hpp.
+// Converts the rows that a log entry changed into events for subscribers. See events.hpp.
 #include "engine/state/query/events.hpp"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ Event event_about(std::string key, std::string_view namespace_ = {},
     return event;
 }
 
-// ---- what readers choose an event by
+// ---- the keys that subscribers filter by
 
 Event head_of(const schema::Job& row) { return event_about(row.id(), row.namespace_()); }
 Event head_of(const schema::Evaluation& row) {
@@ -54,7 +54,7 @@ Event head_of(const schema::AclBindingRule& row) {
 }
 Event head_of(const schema::Variable& row) { return event_about(row.path(), row.namespace_()); }
 
-// ---- what it carries
+// ---- payloads
 
 void carry(Event& event, const schema::Job& row) { *event.mutable_job() = row; }
 void carry(Event& event, const schema::Evaluation& row) { *event.mutable_evaluation() = row; }
@@ -81,7 +81,7 @@ void carry(Event& event, const schema::Variable& row) {
     event.mutable_variable()->clear_lock();
 }
 
-// Empty: the change is no event, as when garbage is collected.
+// Returns an empty string if the change produces no event, as for garbage collection.
 std::string type_of_event(const EventTopic& topic, const Happening& happening, bool is_removal) {
     const std::string name{topic.name};
     if (name.starts_with("ACL") || name == "NodePool") {
@@ -111,15 +111,15 @@ struct EventReader {
     }
 };
 
-// A row that an entry wrote several times is one event, as it stands in the end. One whose index
-// has not moved has changed in nothing that readers see.
+// A row written several times by one entry yields one event, with its final value. A row whose
+// modify index did not change yields no event.
 template <class Kind>
 void add_events(const EventTopic& topic, const Happening& happening, const EventReader& reader,
                 schema::EventList& list) {
     const RowsOf<Kind>& rows = happening.changes.of<Kind>();
     if (rows.empty()) return;
     const std::set<const void*> removed{happening.changes.removed.begin(),
-                                        happening.changes.removed.end()};  // only asked
+                                        happening.changes.removed.end()};  // for lookups only
     std::set<std::pair<std::string, std::string>> seen;
     const int first = list.events_size();
     for (auto row = rows.rbegin(); row != rows.rend(); ++row) {

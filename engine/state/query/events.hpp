@@ -1,4 +1,4 @@
-// The event stream: what the latest entries have changed, and which of it a reader gets.
+// The event stream: a buffer of recent changes, and the selection of events for each subscriber.
 #pragma once
 
 #include <array>
@@ -29,7 +29,7 @@ struct EventTopic {
     std::string_view name;
     Table table;
 };
-// Those that can have events here. Nomad's topics for volumes and plugins may be asked for too.
+// The topics that produce events. Subscribing to Nomad's volume and plugin topics is also allowed.
 inline constexpr std::array event_topics{EventTopic{"Job", Table::jobs},
                                          EventTopic{"Evaluation", Table::evaluations},
                                          EventTopic{"Allocation", Table::allocations},
@@ -46,33 +46,34 @@ inline constexpr std::array event_topics{EventTopic{"Job", Table::jobs},
 
 [[nodiscard]] std::vector<Table> tables_of(const schema::EventSubscription& subscription);
 
-// What one entry has changed. It shares its rows with the state; events are made when they are
-// read.
+// The changes made by one log entry. The rows are shared with the state, and events are built from
+// them on read.
 struct Happening {
     std::uint64_t index{};
-    std::string_view type;  // of its events, where their topic has no types of its own
+    std::string_view type;  // event type, for topics without their own types
     Changes changes;
-    std::size_t bytes{};  // of the entry or of its rows, whichever is more
+    std::size_t bytes{};  // size of the entry or of its rows, whichever is larger
 };
 using HappeningPtr = std::shared_ptr<const Happening>;
 
-// The next part of the stream for one reader.
+// The next batch of the stream for one subscriber.
 struct EventSlice {
     std::vector<HappeningPtr> happenings;
-    std::uint64_t through{};  // the reader goes on after this index
+    std::uint64_t through{};  // the subscriber continues after this index
 };
 
-// Each server keeps its own. They hold the same for every index, so a reader may change servers.
+// Each server keeps its own event log. All logs agree at every index, so a subscriber can switch
+// servers.
 class EventLog {
 public:
-    // A new reader finds the latest `size` entries that have events. More are kept for readers that
-    // are under way, while they take little room.
+    // A new subscriber sees the latest `size` entries that have events. Older entries are kept for
+    // existing subscribers as long as they use little memory.
     explicit EventLog(std::size_t size) : size_{size} {}
 
-    // The state was replaced, or loaded: nothing before it can be told.
+    // Resets the log after the state was loaded or replaced. Earlier events become unavailable.
     void begin_at(const StateView& view);
     void note(std::uint64_t index, const schema::Entry& entry, Changes changes, std::size_t bytes);
-    // Fails where a reader that continues would miss events.
+    // Fails if a continuing subscriber would miss events.
     [[nodiscard]] Result<EventSlice> slice(const schema::Query& query,
                                            std::uint64_t applied_index) const;
 
@@ -80,7 +81,8 @@ private:
     std::size_t size_;
     std::deque<HappeningPtr> kept_;
     std::size_t bytes_{};
-    std::array<std::uint64_t, table_count> dropped_{};  // the latest change that cannot be told
+    // per table, index of the last dropped change
+    std::array<std::uint64_t, table_count> dropped_{};
 };
 
 // Fills the response with the events of the slice that the query asks for and `caller` may see.

@@ -1,4 +1,4 @@
-// See filter.hpp: what an expression says of one object.
+// Type-checks filter expressions and evaluates them for one object. See filter.hpp.
 #include "engine/state/query/filter.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -24,12 +24,12 @@ using Kind = Filter::Expression::Kind;
 
 // The kind of value that a part of a selector leads to.
 struct Shape {
-    const pb::Descriptor* object{};   // members
-    const schema::FieldPlan* list{};  // places
-    const schema::FieldPlan* map{};   // keys
-    bool open{};                      // whatever users have put there
+    const pb::Descriptor* object{};   // set for an object
+    const schema::FieldPlan* list{};  // set for a list
+    const schema::FieldPlan* map{};   // set for a map
+    bool open{};                      // a free-form value from the user
     const schema::FieldPlan* scalar{};
-    bool is_member{};  // of an object, and so it cannot be missing as the key of a map can
+    bool is_member{};  // a member of an object, which unlike a map key cannot be missing
 };
 
 Shape shape_of_one(const schema::FieldPlan& plan) {
@@ -59,7 +59,7 @@ bool is_place(const std::string& text) {
            std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-// The names that any and all give to what they look at, the innermost first.
+// A linked list of the variables bound by `any` and `all`, innermost first.
 struct NamedShape {
     const std::string& name;
     Shape shape;
@@ -107,7 +107,7 @@ bool can_be_nil(const Shape& shape) {
            (plan.field->type() == pb::FieldDescriptor::TYPE_BYTES && !plan.uuid);
 }
 
-// What a value of this field must be, if `text` is not that; null if it is.
+// Returns null if `text` is a valid literal for the field, and otherwise describes a valid one.
 const char* expected_literal(const schema::FieldPlan& plan, const std::string& text) {
     using Field = pb::FieldDescriptor;
     if (text.empty() || plan.rfc3339) return nullptr;
@@ -127,7 +127,7 @@ const char* expected_literal(const schema::FieldPlan& plan, const std::string& t
     }
 }
 
-// Refuses a comparison that no value of this shape can satisfy.
+// Rejects a comparison that no value of this shape can satisfy.
 void check_comparison(const Filter::Expression& expression, const Shape& shape) {
     if (expression.kind == Kind::nil && !can_be_nil(shape))
         refuse(expression.selector.back() + " is never nil; use is empty, or ==");
@@ -138,7 +138,7 @@ void check_comparison(const Filter::Expression& expression, const Shape& shape) 
     }
 }
 
-// Refuses selectors that no object of the type can have.
+// Rejects selectors that do not exist in the type.
 void check(const Filter::Expression& expression, const pb::Descriptor& type,
            const NamedShape* names) {
     Shape shape;
@@ -182,10 +182,10 @@ struct NamedValue {
     const NamedValue* outer;
 };
 
-// Evaluates expressions for one object. Once the budget is over, its results mean nothing.
+// Evaluates expressions for one object. The results are meaningless once the budget is exhausted.
 class Evaluator {
 public:
-    // One of `message` and `json` is given.
+    // Exactly one of `message` and `json` must be non-null.
     Evaluator(const pb::Message* message, const JsonValue* json, QueryBudget& budget)
         : message_{message}, json_{json}, budget_{budget} {}
 
@@ -199,7 +199,7 @@ public:
         const JsonValue* value = start_of(expression.selector.front(), names);
         for (std::size_t i = 1; i < expression.selector.size() && value != nullptr; ++i)
             value = part_of(*value, expression.selector[i]);
-        // A missing key equals nothing, not even "". Only a missing claim counts as empty.
+        // A missing map key equals nothing, not even "". Only a missing JWT claim counts as empty.
         if (value == nullptr && message_ != nullptr && expression.kind == Kind::equals)
             return false;
         const JsonValue nothing;
@@ -225,7 +225,8 @@ private:
         for (const auto& [known, value] : members_) {
             if (known == plan) return &value;
         }
-        // Blank where it is a secret: nobody learns one by asking for its letters.
+        // Secret fields are converted to blanks, so a filter cannot guess them character by
+        // character.
         const JsonValue& value =
             members_.emplace_back(plan, schema::to_json_member(*message_, name)).second;
         budget_.count(4 * values_in(value));
@@ -243,7 +244,7 @@ private:
         return value.find(part);
     }
 
-    // any: whether the part holds for one element; all: whether it holds for each.
+    // Evaluates `any` or `all` over the elements of `value`.
     bool holds_within(const Filter::Expression& expression, const JsonValue& value,
                       const NamedValue* names) {
         const bool wanted = expression.kind == Kind::some;
@@ -291,7 +292,7 @@ private:
         return part_of(value, text) != nullptr;
     }
 
-    // At its worst, RE2 runs every instruction for every byte.
+    // The charge assumes RE2's worst case, in which every instruction runs for every byte.
     bool matches(const std::string& text, const re2::RE2& pattern) {
         const auto instructions = static_cast<std::uint64_t>(pattern.ProgramSize());
         return budget_.spend(4 + text.size() * instructions / 16) &&
@@ -301,7 +302,7 @@ private:
     const pb::Message* message_;
     const JsonValue* json_;
     QueryBudget& budget_;
-    // Each member of the message is converted once. Open loops refer to these.
+    // Caches each member's JSON form. Running loops hold references to the values.
     std::list<std::pair<const schema::FieldPlan*, JsonValue>> members_;
 };
 

@@ -13,13 +13,14 @@ namespace {
 
 using Kind = Filter::Expression::Kind;
 
-constexpr int depth_max = 64;  // of what stands in parentheses or behind a not
+constexpr int depth_max = 64;  // nesting of parentheses and `not`
 constexpr std::size_t filter_bytes_max = std::size_t{64} << 10;
 constexpr int patterns_max = 100;
 constexpr std::int64_t pattern_memory_max = std::int64_t{1} << 20;
 constexpr std::size_t error_bytes_max = 1024;
 
-// RE2 cannot be interrupted, so it is paid in advance. A class such as \pL has hundreds of ranges.
+// RE2 compilation cannot be interrupted, so it is charged in advance. A class such as \pL has
+// hundreds of ranges.
 std::uint64_t steps_to_compile(std::string_view pattern) {
     std::uint64_t steps = pattern.size() * 200;
     for (std::size_t at = 1; at < pattern.size(); ++at) {
@@ -33,7 +34,8 @@ struct Token {
     Kind kind{};
     std::string value;
     std::size_t at{};
-    // Of a text: `value`, but an escape that Go does not have keeps its backslash, as in "\d".
+    // For a string: like `value`, but an escape that Go does not have keeps its backslash, as in
+    // "\d".
     std::string pattern{};
 };
 
@@ -65,7 +67,7 @@ public:
         }
         const std::string_view two = text_.substr(at_, 2);
         at_ += two == "==" || two == "!=" ? 2 : 1;
-        while (at_ < text_.size() && (text_[at_] & 0xc0) == 0x80) ++at_;  // a whole character
+        while (at_ < text_.size() && (text_[at_] & 0xc0) == 0x80) ++at_;  // rest of the character
         return {Token::Kind::symbol, std::string{text_.substr(begin, at_ - begin)}, begin};
     }
 
@@ -181,7 +183,7 @@ private:
         return true;
     }
 
-    // any TaskGroups as group { group.Name == "web" }
+    // Parses a quantifier such as: any TaskGroups as group { group.Name == "web" }
     ExpressionPtr each() {
         Filter::Expression read;
         read.kind = takes("any") ? Kind::some : Kind::every;
@@ -201,7 +203,7 @@ private:
         return make(std::move(read));
     }
 
-    // "/TaskGroups/0/Name": ~1 stands for a slash in a name, and ~0 for ~.
+    // Parses a JSON pointer such as "/TaskGroups/0/Name". In a name, ~1 stands for / and ~0 for ~.
     static std::vector<std::string> pointer(std::string_view text) {
         std::vector<std::string> selector;
         for (std::size_t at = 0; at < text.size(); ++at) {
@@ -216,7 +218,7 @@ private:
         return selector;
     }
 
-    // Status, Meta.owner, Meta["the owner"], TaskGroups.0.Name
+    // Parses a selector such as Status, Meta.owner, Meta["the owner"] or TaskGroups.0.Name.
     std::vector<std::string> rest_of_selector(std::string first) {
         std::vector<std::string> selector{std::move(first)};
         while (true) {
@@ -239,7 +241,7 @@ private:
         return rest_of_selector(take_value("a selector"));
     }
 
-    // A value without quotes may have the form of a selector: 1.5, web.example.com.
+    // An unquoted value may look like a selector, such as 1.5 or web.example.com.
     static std::string dotted(const std::vector<std::string>& parts) {
         std::string text = parts.front();
         for (std::size_t i = 1; i < parts.size(); ++i) text.append(".").append(parts[i]);

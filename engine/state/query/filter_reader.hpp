@@ -1,5 +1,5 @@
-// The tree behind a filter, and how it is read. Only filters and the selectors of binding rules
-// use it.
+// The syntax tree and parser of filter expressions, used only by filters and binding-rule
+// selectors.
 #pragma once
 
 #include <cstdint>
@@ -23,8 +23,8 @@ struct Filter::Expression {
         any_of,
         all_of,
         negation,
-        some,   // of what the selector holds fits the part
-        every,  // one does
+        some,   // `any`: some selected element matches the sub-expression
+        every,  // `all`: every selected element matches it
         equals,
         contains,
         empty,
@@ -32,21 +32,21 @@ struct Filter::Expression {
         matches
     };
     Kind kind{};
-    std::vector<std::shared_ptr<const Expression>> parts{};  // of the first five
-    std::vector<std::string> selector{};                     // of the others: member by member
+    std::vector<std::shared_ptr<const Expression>> parts{};  // operands of the first five kinds
+    std::vector<std::string> selector{};                     // path to the tested value
     std::string value{};
     std::shared_ptr<const re2::RE2> pattern{};
-    // Of any and all: the names for an element's place or key, and for its value. Empty: none
-    // given.
+    // For `any` and `all`: the variables bound to an element's index or key, and to its value.
+    // Empty if not bound.
     std::string key_name{}, value_name{};
-    bool names_one{};  // a single name: the value of a list, the key of a map; it is in value_name
+    bool names_one{};  // only value_name was given; it binds a list's value or a map's key
 };
 
 using ExpressionPtr = std::shared_ptr<const Filter::Expression>;
 
 [[nodiscard]] Result<ExpressionPtr> read_filter(std::string_view text, QueryBudget& budget);
-// For an object without a schema. A member that it does not have counts as empty. It fails where
-// the expression exceeds the usual budget.
+// Evaluates the expression for a JSON object without a schema. A missing member counts as empty.
+// Fails if the expression exceeds the default budget.
 [[nodiscard]] Result<bool> holds_for_json(const Filter::Expression& expression,
                                           const schema::JsonValue& object);
 

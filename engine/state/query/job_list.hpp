@@ -1,4 +1,4 @@
-// Jobs as lists have them: in pages, each with its summary beside it.
+// Adds a job, together with its summary, to a page of a job list.
 #pragma once
 
 #include "engine/state/query/job_stub.hpp"

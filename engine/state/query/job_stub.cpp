@@ -19,7 +19,7 @@ void copy_job(const schema::Job& job, const schema::Query& query, schema::Job& i
     *into.mutable_datacenters() = job.datacenters();
     into.set_node_pool(job.node_pool());
     if (job.has_multiregion()) *into.mutable_multiregion() = job.multiregion();
-    // Lists show only whether a job has these.
+    // Lists show only whether a job is periodic or parameterized.
     if (job.has_periodic()) into.mutable_periodic();
     if (job.has_parameterized_job()) into.mutable_parameterized_job();
     into.set_dispatched(job.dispatched());

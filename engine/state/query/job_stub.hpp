@@ -1,4 +1,4 @@
-// Copies of jobs for lists: without the groups, which may be a megabyte.
+// Job stubs for lists. A stub omits the task groups, which may take a megabyte.
 #pragma once
 
 namespace drover::schema {
@@ -8,7 +8,7 @@ class Query;
 
 namespace drover::state {
 
-// Copies the whole job, or what lists show of it where the query has job_stubs.
+// Copies only the stub fields if the query sets job_stubs, and otherwise the whole job.
 void copy_job(const schema::Job& job, const schema::Query& query, schema::Job& into);
 
 }  // namespace drover::state

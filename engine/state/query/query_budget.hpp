@@ -12,26 +12,26 @@ namespace drover::state {
 
 class QueryBudget {
 public:
-    // A filter or a search may take this many steps, and some more for each row that it looks at.
+    // A filter or search may use steps_max steps, plus steps_for_row for each row that it examines.
     static constexpr std::uint64_t steps_max = 10'000'000;
     static constexpr std::uint64_t steps_for_row = 1000;
 
     QueryBudget() = default;
-    // The query also ends after `total_max` steps of any kind, and once `cancelled` returns true.
+    // The query also stops after `total_max` steps of any kind, or when `cancelled` returns true.
     QueryBudget(std::uint64_t total_max, std::function<bool()> cancelled)
         : total_max_{total_max}, cancelled_{std::move(cancelled)} {}
 
-    // These return false once the query must end, and from then on.
+    // The next four functions return false once the query must stop.
 
-    // For work that the caller's text decides.
+    // Charges work that depends on the caller's filter or search text.
     bool spend(std::uint64_t steps) {
         spent_ += steps;
         if (spent_ > allowed_) is_over_ = true;
         return count(steps);
     }
-    // For a search of `needle` bytes in `text` bytes, at its worst.
+    // Charges the worst case of searching `text` bytes for a string of `needle` bytes.
     bool spend_on_search(std::size_t text, std::size_t needle);
-    // For work that grows only with the state: it counts towards `total_max` alone.
+    // Charges work that depends only on the size of the state. It counts only towards `total_max`.
     bool count(std::uint64_t steps) {
         total_ += steps;
         if (total_ >= next_look_) look();
@@ -41,7 +41,7 @@ public:
 
     [[nodiscard]] bool is_over() const { return is_over_; }
     [[nodiscard]] bool exceeds_total() const { return total_ > total_max_; }
-    // Why the query has ended.
+    // Returns why the query was stopped.
     [[nodiscard]] Error error() const;
 
 private:

@@ -1,6 +1,6 @@
-// One question about the state, described once: its answer, the index of that answer, and what
-// wakes whoever waits for another one. Each read_*.cpp has the reads of one subject; reads.cpp puts
-// them together.
+// Describes one kind of read query: how to answer it, how to compute its index, and which changes
+// wake a blocking query. Each read_*.cpp defines the reads of one subject, and reads.cpp combines
+// them.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ namespace drover::state {
 using schema::Query;
 
 struct Question {
-    std::string_view namespace_;  // "*" in lists: all
+    std::string_view namespace_;  // in lists, "*" means all namespaces
     const Query& query;
 
     [[nodiscard]] JobKey job(const std::string& id) const {
@@ -31,22 +31,22 @@ struct Question {
     }
 };
 
-// A question that is being answered.
+// A query together with everything needed to answer it.
 struct Asked : Question {
     const StateView& view;
-    const Filter* filter;  // null: a list holds everything
+    const Filter* filter;  // null if the query has no filter
     schema::Response& response;
-    const acl::Caller* caller;  // null: nobody asks who it is
-    QueryBudget& budget;        // once it is over, the response is discarded
+    const acl::Caller* caller;  // null if no ACL filtering applies
+    QueryBudget& budget;        // if exhausted, the response is discarded
     Sight sight{caller, query};
 
-    // Whether the row belongs into the list: the caller may see it, and the filter matches.
+    // Whether the row belongs in the list: the caller may see it, and the filter matches.
     template <class Row>
     [[nodiscard]] bool passes(const Row& row) const;
 };
 
-// The index of an answer; and the table, where that is the table's, because there is a list of all
-// of it, or nothing that has an index of its own.
+// The index of a response. `table` is set if the index is a whole table's, because the query lists
+// the table or matched no row.
 struct IndexSource {
     std::uint64_t index{};
     std::optional<Table> table{};
@@ -56,9 +56,9 @@ struct Read {
     Query::KindCase kind;
     void (*answer)(const Asked& asked);
     IndexSource (*index)(const StateView& view, const Question& question);
-    // What the question is about; the table of its index need not be named.
+    // Returns the keys that a blocking query watches. IndexSource::table is watched automatically.
     std::vector<WatchKey> (*wakes)(const Question& question);
-    // Of the rows, where the question lists a whole table: a filter speaks of these.
+    // For a list query, returns the row type against which filters are checked.
     const google::protobuf::Descriptor* (*listed)() = nullptr;
 };
 
@@ -76,14 +76,14 @@ std::span<const Read> variable_reads();  // and root keys
 std::span<const Read> service_reads();
 std::span<const Read> event_reads();
 std::span<const Read> search_reads();
-std::span<const Read> status_reads();  // of jobs, for overviews
+std::span<const Read> status_reads();  // job statuses, for overviews
 
-// ---- what many of them do
+// ---- shared helpers
 
-// An answer that says why there is none.
+// Sets an error on the response.
 void refuse(schema::Response& response, Errc code, std::string message);
 
-// An allocation with the messages that it is stored without.
+// Unpacks an allocation and adds the display fields that are not stored.
 [[nodiscard]] schema::Allocation shown(const PackedAllocation& body);
 
 template <class Row>
@@ -93,7 +93,8 @@ bool Asked::passes(const Row& row) const {
     if constexpr (std::is_same_v<Row, AllocationPtr>) {
         return filter->matches(shown(row->body));
     } else if constexpr (std::is_same_v<Row, JobPtr>) {
-        // A filter over the whole job would tell it letter by letter.
+        // A caller who may only list jobs is filtered on the stub, or a filter could reveal the
+        // whole job character by character.
         if (sight.sees_inside(row->namespace_())) return filter->matches(*row);
         schema::Job stub;
         copy_job(*row, query, stub);
@@ -107,7 +108,8 @@ bool Asked::passes(const Row& row) const {
     return {view.table_index(table), table};
 }
 
-// Of one object, or of its table where it does not exist: one can wait for it to appear.
+// Returns the row's index, or its table's if the row does not exist, so that a blocking query can
+// wait for it to appear.
 [[nodiscard]] IndexSource of_row(const StateView& view, Table table, const auto& row) {
     if (row) return {row->modify_index()};
     return of_table(view, table);
@@ -118,7 +120,8 @@ bool Asked::passes(const Row& row) const {
 }
 [[nodiscard]] std::uint64_t modify_index(const auto& row) { return row->modify_index(); }
 
-// Of what belongs to one object: other people's writes do not end a wait.
+// Returns the highest index of one object's rows, so that unrelated writes do not end a blocking
+// query.
 [[nodiscard]] IndexSource of_rows(const StateView& view, Table table, const auto& rows) {
     std::uint64_t index = 0;
     for (const auto& row : rows) index = std::max(index, modify_index(row));
@@ -126,7 +129,7 @@ bool Asked::passes(const Row& row) const {
     return of_table(view, table);
 }
 
-// A whole table.
+// Returns the index of a whole table.
 template <Table table>
 IndexSource index_of_all(const StateView& view, const Question&) {
     return of_table(view, table);
@@ -140,9 +143,9 @@ const google::protobuf::Descriptor* rows_of() {
     return Row::descriptor();
 }
 
-// ---- one object, which the query names
+// ---- reads of a single object
 
-// The key that stands in this field of the query.
+// Returns the row key stored in the query's field `Named`.
 template <Plain Kind, auto Named>
 typename Kind::Key key_in(const Question& question) {
     const auto& text = (question.query.*Named)();
@@ -155,7 +158,7 @@ typename Kind::Key key_in(const Question& question) {
     }
 }
 
-// `Into` is the field of the response; `noun` is for whoever asks for what is not there.
+// `Into` selects the response field. `noun` names the object in the "not found" error.
 template <Plain Kind, auto Named, auto Into, const char* noun>
 constexpr Read read_one(Query::KindCase kind) {
     return {kind,

@@ -1,4 +1,4 @@
-// Policies, roles, tokens, auth methods and binding rules. A list never holds a secret.
+// Reads of policies, roles, tokens, auth methods and binding rules. Lists never include secrets.
 #include <array>
 
 #include "engine/state/query/listing.hpp"
@@ -128,8 +128,8 @@ void show_binding_rule(const Asked& asked) {
     *asked.response.mutable_acl()->add_binding_rules() = *row;
 }
 
-// The agent must know where the allocation runs and which tasks it has. Whoever may not read its
-// job is told no more than that.
+// Returns the allocation of an access check, because the agent needs its node and tasks. A caller
+// who may not read the job gets only that outline.
 void show_checked_allocation(const Asked& asked) {
     const std::string& id = asked.query.check_access().allocation_id();
     if (id.empty()) return;
@@ -158,14 +158,14 @@ void show_checked_allocation(const Asked& asked) {
             named.set_name(task.name());
             named.set_driver(task.driver());
             if (task.has_lifecycle()) *named.mutable_lifecycle() = task.lifecycle();
-            // Whoever may run any command in a task may run those that it has ready.
+            // A caller who may exec any command in a task may also run the task's actions.
             if (asked.query.check_access().need() == "alloc-exec")
                 *named.mutable_actions() = task.actions();
         }
     }
 }
 
-// These objects change seldom, so whoever waits for one is woken by any of its table.
+// ACL objects rarely change, so a blocking query simply watches the whole table.
 template <Table table>
 constexpr Read of(Query::KindCase kind, void (*answer)(const Asked&),
                   const google::protobuf::Descriptor* (*listed)() = nullptr) {
@@ -199,13 +199,15 @@ constexpr std::array acl_read_table{
                                                    rows_of<schema::AclToken>),
     of_linked<Table::acl_tokens, Table::acl_roles>(Query::kAclToken, show_token),
     of_linked<Table::acl_tokens, Table::acl_roles>(Query::kOwnAclToken, show_token),
-    // Anybody may list them, so no filter may look into their configuration.
+    // Auth methods can be listed without a token, so filters on their configuration are not
+    // allowed.
     of<Table::auth_methods>(Query::kListAuthMethods, list_auth_methods),
     of<Table::auth_methods>(Query::kAuthMethod, show_auth_method),
     of<Table::binding_rules>(Query::kListBindingRules, list_binding_rules,
                              rows_of<schema::AclBindingRule>),
     of<Table::binding_rules>(Query::kBindingRule, show_binding_rule),
-    // A blocking one is refused as soon as a right is lost.
+    // A blocking access check watches the ACL tables, so that it fails as soon as access is
+    // revoked.
     Read{Query::kCheckAccess, show_checked_allocation,
          [](const StateView& view, const Question&) -> IndexSource {
              return {

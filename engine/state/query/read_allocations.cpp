@@ -1,4 +1,4 @@
-// Allocations: all of them, one, and those of a job, a node, an evaluation or a deployment.
+// Reads of allocations: the list, a single one, and those of a job, node, evaluation or deployment.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -12,7 +12,7 @@
 namespace drover::state {
 namespace {
 
-// Allocations, and beside them the distinct jobs that they were placed for.
+// Collects allocations into the response, with one copy of each job that they were placed for.
 class Collector {
 public:
     explicit Collector(const Asked& asked)
@@ -23,8 +23,7 @@ public:
         *into_.add_allocations() = shown(row->body);
         add_job(*row);
     }
-    // For its node, to which it is no matter why it was placed there, and for lists, which do not
-    // show it.
+    // Omits the placement metrics, which nodes do not need and lists do not show.
     void add_without_metrics(const AllocationPtr& row) {
         if (!sight_.sees(*row)) return;
         AllocationChange change;
@@ -41,10 +40,10 @@ private:
     const Query& query_;
     const Sight& sight_;
     schema::AllocationList& into_;
-    std::set<const schema::Job*> seen_;  // only asked, never walked
+    std::set<const schema::Job*> seen_;  // for lookups only, never iterated
 };
 
-// Whether the word Job occurs, not as the beginning of JobID. A wrong yes only costs time.
+// Whether the filter contains "Job" other than in "JobID". A false positive only costs time.
 bool may_select_job(std::string_view filter) {
     for (std::size_t at = filter.find("Job"); at != filter.npos; at = filter.find("Job", at + 1)) {
         if (!filter.substr(at).starts_with("JobID")) return true;
@@ -52,7 +51,7 @@ bool may_select_job(std::string_view filter) {
     return false;
 }
 
-// An allocation is stored without its job, and copying that is worth it only for such a filter.
+// Attaches the job before filtering. The copy is expensive, so only filters on the job use this.
 bool passes_with_job(const Asked& asked, const AllocationPtr& row) {
     Asked unfiltered = asked;
     unfiltered.filter = nullptr;
@@ -112,7 +111,7 @@ std::vector<AllocationPtr> of_deployment(const StateView& view, const Query& que
     return view.allocations_by_deployment(to_uuid(query.deployment_allocations()));
 }
 
-// Only a restore, and the staging of one, changes the index of the table of its pieces.
+// The index of the restoration_pieces table changes only when a restore is staged or applied.
 void fill_origin(const StateView& view, schema::StateOrigin& origin) {
     for (const auto& server : view.tables().of<Servers>().all())
         origin.mutable_servers()->add_raft_ids(server->raft_id());
@@ -120,12 +119,12 @@ void fill_origin(const StateView& view, schema::StateOrigin& origin) {
     origin.set_applied_index(view.applied_index());
 }
 
-// What a node has to do. It may hold all but the latest changes.
+// Lists the allocations assigned to a node, or only the changes if the node has a recent list.
 void list_work(const Asked& asked) {
     const Uuid id = to_uuid(asked.query.node_work().node_id());
     if (!asked.view.node(id)) return refuse(asked.response, Errc::not_found, "node not found");
     fill_origin(asked.view, *asked.response.mutable_allocations()->mutable_origin());
-    // Below that level a restored snapshot leaves the indexes of what it brings back.
+    // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
     const std::uint64_t known =
         asked.view.feature_level() >= 2 ? asked.query.node_work().known_index() : 0;
     const NodeWork* const work = asked.view.work_of(id);
@@ -192,7 +191,7 @@ constexpr std::array reads{
              return {watch_by(Table::allocations, WatchScope::deployment,
                               to_uuid(question.query.deployment_allocations()))};
          }},
-    // What the servers changed; a client's own reports do not make it pull again.
+    // Only server-side changes raise this index, so a client's own reports do not wake its watch.
     Read{Query::kNodeWork, list_work,
          [](const StateView& view, const Question& question) -> IndexSource {
              const NodeWork* const work =

@@ -1,4 +1,4 @@
-// Nodes, servers, and the settings of the whole cluster.
+// Reads of nodes, servers and cluster-wide settings.
 #include <algorithm>
 #include <array>
 

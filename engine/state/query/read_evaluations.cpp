@@ -1,4 +1,4 @@
-// Evaluations and deployments: all of them, one, and those of a job.
+// Reads of evaluations and deployments: the list, a single one, and those of a job.
 #include <algorithm>
 #include <array>
 
@@ -50,7 +50,7 @@ void list_deployments_of_job(const Asked& asked) {
     }
 }
 
-// A job without a deployment has none: that is an answer without a body, and no failure.
+// If the job has no deployment, the response is empty. That is not an error.
 void show_latest_deployment(const Asked& asked) {
     const DeploymentPtr row =
         asked.view.latest_deployment(asked.job(asked.query.job_latest_deployment()));

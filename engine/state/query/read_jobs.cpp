@@ -1,4 +1,4 @@
-// Jobs, and what hangs on one of them.
+// Reads of jobs and of their versions, summaries and submissions.
 #include <algorithm>
 #include <array>
 
@@ -34,7 +34,8 @@ JobSubmissions::Pointer submission_of(const StateView& view, const Question& que
     const auto& asked = question.query.job_submission();
     const JobKey key = question.job(asked.job_id());
     if (auto own = view.find<JobSubmissions>({key, asked.version()})) return own;
-    // Stopping a job makes a version without a job file: that of the version before still holds.
+    // Stopping a job creates a version without a submission, so fall back to the previous
+    // version's.
     const JobPtr stopped = view.job_version(key, asked.version());
     if (!stopped || !stopped->stop() || asked.version() == 0) return nullptr;
     const JobPtr before = view.job_version(key, asked.version() - 1);

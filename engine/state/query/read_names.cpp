@@ -1,4 +1,5 @@
-// Node pools and namespaces, and what is in a pool. Some of them are built in and stored nowhere.
+// Reads of node pools, their nodes and jobs, and namespaces. Built-in pools and namespaces are not
+// stored.
 #include <algorithm>
 #include <array>
 
@@ -28,7 +29,7 @@ void list_namespaces(const Asked& asked) {
                [&out](const NamespacePtr& row) { *out.add_namespaces() = *row; });
 }
 
-// Null, with an answer that says so, where there is no such pool.
+// If the pool does not exist, sets a "not found" error on the response and returns null.
 NodePoolPtr existing_pool(const Asked& asked, const std::string& name) {
     NodePoolPtr pool = find_node_pool(asked.view.tables(), name);
     if (!pool) refuse(asked.response, Errc::not_found, "node pool not found");
@@ -58,7 +59,8 @@ void list_nodes_of_pool(const Asked& asked) {
                    [&out](const NodePtr& row) { *out.add_nodes() = *row; }));
 }
 
-// Those that name it: of `all`, the jobs that may use every node.
+// Lists the jobs that name the pool. For the pool `all`, these are the jobs that may use every
+// node.
 void list_jobs_of_pool(const Asked& asked) {
     const std::string& pool = asked.query.node_pool_jobs();
     if (!existing_pool(asked, pool)) return;

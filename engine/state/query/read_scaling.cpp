@@ -1,4 +1,4 @@
-// What the jobs say of their own scaling, and how far they are from it.
+// Reads of scaling policies and of a job's scale status.
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -22,7 +22,7 @@ std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view
     return found == policy.target().end() ? std::string_view{} : std::string_view{found->value()};
 }
 
-// "vertical" stands for both types that begin so.
+// The type is matched by prefix, so "vertical" selects both vertical types.
 void list_policies(const Asked& asked) {
     const schema::ListScalingPolicies& wish = asked.query.list_scaling_policies();
     const auto wanted = [&](const ScalingPolicyPtr& row) {
@@ -42,8 +42,8 @@ void show_policy(const Asked& asked) {
     *asked.response.mutable_scaling_policy() = *row;
 }
 
-// Policies are read out of the jobs. Which job an id belongs to is known to those only that have
-// the state.
+// Policies are derived from jobs. A query cannot tell which job a policy ID belongs to, so it
+// watches all jobs.
 constexpr std::array reads{
     Read{Query::kJobScale, show_scale,
          [](const StateView& view, const Question& question) -> IndexSource {

@@ -1,4 +1,4 @@
-// The search for a part of a name, in several tables at once.
+// Fuzzy search: finds a substring of names across several tables.
 #include <algorithm>
 #include <array>
 #include <map>
@@ -39,7 +39,7 @@ public:
         return asked.namespace_ == "*" || namespace_ == asked.namespace_;
     }
 
-    // A row that the caller may not see is not counted either: the truncation would tell of it.
+    // Rows hidden from the caller do not count towards the limit, or truncation would reveal them.
     template <class Rows, class Wanted, class Look>
     void look_through(const char* context, const Rows& rows, Wanted wanted, Look look) {
         bool& is_truncated = contexts_[context].is_truncated;
@@ -66,7 +66,7 @@ public:
         found.matches.push_back({place, std::string{name}, {scope.begin(), scope.end()}});
     }
 
-    // For rows without a name: the text is the beginning of an id.
+    // For rows without a name, the search text is matched as an ID prefix.
     template <class Tree, class NamespaceOf>
     void find_ids(const char* context, const Tree& tree, NamespaceOf namespace_of) {
         Context& found = contexts_[context];
@@ -82,7 +82,7 @@ public:
         found.is_truncated = !next.empty();
     }
 
-    // The best match has the text earliest in the shortest name.
+    // Writes the matches to the response, sorted by match position and then by name length.
     void tell() {
         auto& out = *asked.response.mutable_fuzzy_matches();
         for (auto& [name, found] : contexts_) {
@@ -118,7 +118,7 @@ private:
     std::map<std::string, Context> contexts_;
 };
 
-// The key of a driver's configuration that says what runs.
+// The key in a driver's config that names the image, command or class to run.
 struct Program {
     std::string_view driver, key;
     const char* context;
@@ -158,7 +158,7 @@ void search_context(Findings& findings, const std::string& context) {
     const auto own_namespace = [](const auto& row) -> std::string_view { return row.namespace_(); };
     const auto here = [&](const auto& row) { return findings.is_in_namespace(row.namespace_()); };
     if (context == "jobs") {
-        // The right to list jobs is not enough for their groups and commands.
+        // Searching inside a job needs read-job; list-jobs is not enough.
         const auto is_readable = [&](const schema::Job& job) {
             return here(job) && findings.asked.sight.sees_inside(job.namespace_());
         };

@@ -1,4 +1,4 @@
-// The catalogue: the names of all services, and the instances of a service, a job or an allocation.
+// Reads of the service catalog: service names, and the instances of a service, job or allocation.
 #include <array>
 #include <map>
 #include <set>
@@ -33,7 +33,7 @@ void list_service_names(const Asked& asked) {
     }
 }
 
-// Tokens of pages are "namespace.id".
+// Page tokens have the form "namespace.id".
 void list_instances(const Asked& asked) {
     const Query& query = asked.query;
     const JobKey service = asked.job(query.service());
@@ -56,7 +56,8 @@ void list_instances(const Asked& asked) {
          });
 }
 
-// A restored snapshot changes the settings too, and may bring back lower indexes.
+// The settings table's index is included because a restore raises it, while restored rows may have
+// lower indexes.
 IndexSource index_of_service(const StateView& view, const Question& question) {
     const auto rows = instances_of(view.tables(), question.job(question.query.service()));
     const std::uint64_t restored = view.table_index(Table::settings);
@@ -90,7 +91,7 @@ void list_instances_of_allocation(const Asked& asked) {
     add_instances_of(asked, id);
 }
 
-// The answer also changes when its owner comes or goes.
+// The response also changes when the owning job or allocation is created or deleted.
 template <Table Owners>
 IndexSource index_with_owners(const StateView& view, const Question& /*question*/) {
     return {std::max(view.table_index(Table::services), view.table_index(Owners))};

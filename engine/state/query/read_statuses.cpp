@@ -1,4 +1,4 @@
-// Jobs with their allocations and latest deployment, the job that changed last first.
+// Lists jobs with their allocations and latest deployment, most recently modified first.
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -10,13 +10,13 @@
 namespace drover::state {
 namespace {
 
-// Where a job stands in the list: its modify index, namespace and id.
+// A job's sort key in the list: its modify index, namespace and ID.
 using Rank = std::tuple<std::uint64_t, std::string_view, std::string_view>;
 
 Rank rank_of(const JobPtr& job) { return {job->modify_index(), job->namespace_(), job->id()}; }
 
-// A token is a modify index, which Nomad's web interface computes with. It is
-// "index.namespace.id" only where a page ends among jobs that one entry changed.
+// A page token is a plain modify index, because Nomad's web UI does arithmetic on it. It is
+// "index.namespace.id" only if a page ends between jobs with the same modify index.
 std::string token_between(const JobPtr& last, const JobPtr& next) {
     const std::string index = std::to_string(next->modify_index());
     if (last->modify_index() != next->modify_index()) return index;
@@ -83,7 +83,7 @@ void show_status(const StateView& view, const schema::Job& job, schema::JobStatu
             if (child->parent_id() == job.id()) out.add_child_statuses(child->status());
         }
     }
-    // A launched child keeps the block that makes its parent parameterised.
+    // A dispatched job inherits its parent's `parameterized` block, which must not be shown.
     if (job.dispatched()) stub.clear_parameterized_job();
     for (const AllocationPtr& row : view.allocations_of(key))
         show_briefly(*row, *out.add_allocations());

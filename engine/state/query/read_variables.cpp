@@ -1,4 +1,4 @@
-// Variables, still sealed, and the root keys.
+// Reads of variables, which stay encrypted here, and of root keys.
 #include <array>
 
 #include "engine/state/query/listing.hpp"
@@ -7,14 +7,15 @@
 namespace drover::state {
 namespace {
 
-// Whoever knows the id of a lock holds it.
+// Hides the lock from non-management callers, because knowing a lock's ID is enough to use the
+// lock.
 schema::Variable shown_to(const Asked& asked, const schema::Variable& row) {
     schema::Variable out = row;
     if (asked.sight.is_limited()) out.clear_lock();
     return out;
 }
 
-// Tokens of pages are "namespace.path".
+// Page tokens have the form "namespace.path".
 void list_variables(const Asked& asked) {
     const auto& table = asked.view.tables().of<Variables>();
     const Query& query = asked.query;

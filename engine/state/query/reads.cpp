@@ -11,7 +11,7 @@ namespace drover::state {
 
 namespace {
 
-// Null for what is asked of a server, not of the state.
+// Returns null for queries that the server answers itself, without the replicated state.
 const Read* find_read(const Query& query) {
     static const auto all = [] {
         std::map<Query::KindCase, const Read*> by_kind;
@@ -33,14 +33,14 @@ IndexSource index_of(const StateView& view, const Question& question) {
     return {std::max<std::uint64_t>(view.applied_index(), 1)};
 }
 
-// Every change of a list raises its index. Below level 2 the restore of a snapshot does not, so
-// that equal indexes prove nothing there.
+// Whether the caller's cached list is current. Every change raises a list's index, except for a
+// snapshot restore below feature level 2.
 bool is_known(const StateView& view, const Query& query, std::uint64_t index) {
     return query.known_index() != 0 && query.known_index() == index && is_list(query) &&
            view.feature_level() >= 2;
 }
 
-// None where the query has none. An error is told in the response.
+// Parses the query's filter. Returns nullopt if the query has no filter.
 Result<std::optional<Filter>> filter_of(const Read& read, const Query& query, QueryBudget& budget) {
     if (query.filter().empty()) return std::nullopt;
     if (read.listed == nullptr) {
@@ -53,7 +53,7 @@ Result<std::optional<Filter>> filter_of(const Read& read, const Query& query, Qu
     return std::move(*filter);
 }
 
-// Whoever knows a node's secret can speak as that node.
+// A node's secret would let a caller impersonate the node.
 void hide_node_secrets(schema::Response& response) {
     if (response.has_node()) response.mutable_node()->clear_secret_id();
     if (!response.has_nodes()) return;
@@ -84,7 +84,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
     QueryBudget usual;
     if (budget == nullptr) budget = &usual;
     response.set_index(watch_index(view, namespace_, query));
-    // What a caller may see changes without the list's index.
+    // A filtered list is never reported as unchanged: permissions can change without its index.
     response.set_filtered(Sight{caller, query}.is_limited());
     if (!response.filtered() && is_known(view, query, response.index()))
         return response.set_unchanged(true);
@@ -95,7 +95,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
     }
     const auto filter = filter_of(*read, query, *budget);
     if (!filter) return refuse(response, filter.error().code, filter.error().message);
-    // A turn ends at any row, and its token would name one that the caller may not see.
+    // A filtered list is built in one pass, because a continuation token could name a hidden row.
     std::optional<Query> in_one_turn;
     if (response.filtered() && query.turn_size() != 0) in_one_turn.emplace(query).clear_turn_size();
     read->answer({{namespace_, in_one_turn ? *in_one_turn : query},
@@ -110,7 +110,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
         Error error = budget->error();
         return refuse(response, error.code, std::move(error.message));
     }
-    // A server's own host checks proofs with them.
+    // The server's own host needs the node secrets to authenticate nodes.
     if (caller != nullptr && caller->kind != acl::Caller::Kind::unchecked &&
         caller->kind != acl::Caller::Kind::server)
         hide_node_secrets(response);

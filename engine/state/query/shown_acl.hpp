@@ -1,4 +1,4 @@
-// Objects of access control as they are shown, by reads and by the answers to writes alike.
+// Prepares ACL objects for the responses to both reads and writes.
 #pragma once
 
 #include <string_view>
@@ -8,15 +8,15 @@
 
 namespace drover::state {
 
-// It stands in the place of a secret of an auth method. Written back, it keeps the stored one.
+// Replaces an auth method's secret in responses. Writing it back keeps the stored secret.
 inline constexpr std::string_view redacted_text = "redacted";
 
-// Null where there is none.
+// Returns null if no role has this name.
 [[nodiscard]] AclRoles::Pointer role_by_name(const StateView& view, std::string_view name);
 
-// With the present names of its roles, and without those that were deleted.
+// Returns the token with its roles' current names, and without deleted roles.
 [[nodiscard]] schema::AclToken shown(const StateView& view, const schema::AclToken& token);
-// Without the policies that were deleted.
+// Returns the role without deleted policies.
 [[nodiscard]] schema::AclRole shown(const StateView& view, const schema::AclRole& role);
 [[nodiscard]] schema::AclAuthMethod redacted(const schema::AclAuthMethod& method);
 

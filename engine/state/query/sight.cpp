@@ -71,7 +71,7 @@ bool Sight::allows(const schema::AclToken& row) const {
     return limited_->kind == acl::Caller::Kind::token && limited_->id == to_uuid(row.accessor_id());
 }
 
-// Whoever wants to log in must know the ways; a list holds their names and types only.
+// Users need to see the auth methods to log in, and the list shows only their names and types.
 bool Sight::allows(const schema::AclAuthMethod&) { return true; }
 
 bool Sight::allows(const schema::AclBindingRule&) { return false; }

@@ -1,5 +1,6 @@
-// Which rows of a list a caller may see. Whether the list may be asked for at all is decided before
-// (engine/acl); a row that is left out here was never counted, filtered or named by a page's token.
+// The ACL filter for lists: decides which rows a caller may see. engine/acl has already authorised
+// the request itself. A hidden row is never counted, matched against a filter, or named in a page
+// token.
 #pragma once
 
 #include "engine/acl/policy/caller.hpp"
@@ -8,16 +9,16 @@
 
 namespace drover::state {
 
-// A kind of row without an overload cannot be listed: the list does not compile.
+// Listing a row type that has no allows() overload is a compile error.
 class Sight {
 public:
-    // `caller` is null where everything may be seen.
+    // A null `caller` may see everything.
     Sight(const acl::Caller* caller, const schema::Query& query)
         : limited_{caller != nullptr && !caller->sees_everything() ? caller : nullptr},
           shows_whole_jobs_{!query.has_job_stubs()} {}
 
     [[nodiscard]] bool is_limited() const { return limited_ != nullptr; }
-    // Whether it may read the jobs of the namespace, and not only list them.
+    // Whether the caller may read the namespace's jobs, and not only list them.
     [[nodiscard]] bool sees_inside(std::string_view namespace_) const {
         return limited_ == nullptr ||
                limited_->permissions->allows(namespace_, acl::NamespaceCapability::read_job);
