@@ -52,31 +52,35 @@ endif()
 # library stay direct, since nobody may put another function in the place of one of ours.
 add_compile_options(-fPIC -fno-semantic-interposition)
 
-# One precompiled header, shared by every target that compiles with the common flags.
-file(WRITE ${CMAKE_BINARY_DIR}/pch.cpp "")
-add_library(drover_pch STATIC ${CMAKE_BINARY_DIR}/pch.cpp)
-set(precompiled <algorithm> <array> <chrono> <compare> <cstdint> <functional> <map> <memory> <optional>
-  <set> <string> <string_view> <utility> <variant> <vector> <tl/expected.hpp>)
-target_precompile_headers(drover_pch PRIVATE ${precompiled})
-# All that the precompiled header follows from, for the compiler cache.
-set(precompiled_from "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_CXX_FLAGS} ${precompiled}")
-file(WRITE ${CMAKE_BINARY_DIR}/CMakeFiles/drover_pch.dir/cmake_pch.hxx.gch.sum "${precompiled_from}")
-target_link_libraries(drover_pch PRIVATE tl::expected project_warnings)
+include(tests/unity/precompiled.cmake)
 
-# Whoever links the schema, at whatever distance, begins with its messages precompiled as well: to read
-# them takes longer than to compile most files. The property goes from target to target.
-function(drover_precompiled target)
-  set(header drover_pch)
-  foreach(dependency IN LISTS ARGN)
-    if(TARGET ${dependency})
-      get_target_property(theirs ${dependency} DROVER_PCH)
-      if(theirs STREQUAL "schema_pch")
-        set(header schema_pch)
-      endif()
-    endif()
+# The dev preset optimises only the engine, the simulator and io, where tests spend their time. All other code
+# takes longer to optimise than it runs.
+set(DROVER_QUICK_OPTIONS "" CACHE STRING "Compiler options for tests, agent and drivers, after those for all code")
+
+# drover_protos(NAME FILE...): a static library of the code that protoc generates, compiled without our warnings.
+# Import paths start at the repository's root, which CMake's protobuf_generate cannot do.
+function(drover_protos name)
+  set(out ${CMAKE_BINARY_DIR}/generated)
+  set(generated)
+  foreach(proto IN LISTS ARGN)
+    cmake_path(ABSOLUTE_PATH proto)
+    cmake_path(RELATIVE_PATH proto BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE relative)
+    string(REGEX REPLACE "\\.proto$" "" stem ${out}/${relative})
+    cmake_path(GET stem PARENT_PATH folder)
+    file(MAKE_DIRECTORY ${folder})
+    add_custom_command(
+      OUTPUT ${stem}.pb.cc ${stem}.pb.h
+      COMMAND protobuf::protoc --cpp_out=${out} --dependency_out=${stem}.d -I ${PROJECT_SOURCE_DIR} ${proto}
+      DEPENDS ${proto}
+      DEPFILE ${stem}.d
+      COMMENT "protoc ${relative}"
+      VERBATIM)
+    list(APPEND generated ${stem}.pb.cc ${stem}.pb.h)
   endforeach()
-  target_precompile_headers(${target} REUSE_FROM ${header})
-  set_target_properties(${target} PROPERTIES DROVER_PCH ${header})
+  add_library(${name} STATIC ${generated})
+  target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
+  target_include_directories(${name} SYSTEM PUBLIC ${out})
 endfunction()
 
 # Finds the files that match PATTERN in this folder and below. A sub-folder with a CMakeLists.txt keeps its own.
@@ -104,7 +108,6 @@ function(drover_room name)
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PUBLIC ${ARGN} PRIVATE project_warnings)
-  drover_precompiled(${name} ${ARGN})
   set_property(GLOBAL APPEND PROPERTY DROVER_ROOMS ${name})
 endfunction()
 
@@ -132,6 +135,7 @@ enable_testing()
 add_subdirectory(engine)
 add_subdirectory(sim)
 add_subdirectory(io)
+add_compile_options(${DROVER_QUICK_OPTIONS})
 add_subdirectory(drivers)
 add_subdirectory(agent)
 add_subdirectory(docs/writer)

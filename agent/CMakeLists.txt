@@ -9,18 +9,7 @@ add_subdirectory(go_template)
 add_subdirectory(client/artifacts/getter)
 add_subdirectory(offline)
 
-set(out ${CMAKE_BINARY_DIR}/generated)
-file(MAKE_DIRECTORY ${out}/agent/streams)
-add_custom_command(
-  OUTPUT ${out}/agent/streams/node_request.pb.cc ${out}/agent/streams/node_request.pb.h
-  COMMAND protobuf::protoc --cpp_out=${out} -I ${PROJECT_SOURCE_DIR}
-          ${CMAKE_CURRENT_SOURCE_DIR}/streams/node_request.proto
-  DEPENDS streams/node_request.proto
-  COMMENT "protoc agent/streams/node_request.proto"
-  VERBATIM)
-add_library(agent_generated STATIC ${out}/agent/streams/node_request.pb.cc)
-target_link_libraries(agent_generated PUBLIC protobuf::libprotobuf)
-target_include_directories(agent_generated SYSTEM PUBLIC ${out})
+drover_protos(agent_generated streams/node_request.proto)
 
 drover_room(drover_agent drover_go_template drover_getter drover_job_functions drover_offline io drivers engine_server
             engine_client engine_membership engine_scheduler engine_storage engine_jobspec spdlog::spdlog OpenSSL::Crypto)

@@ -1,11 +1,5 @@
-pkg_check_modules(TaskRights REQUIRED IMPORTED_TARGET libseccomp libcap)
-drover_room(drivers engine_base Threads::Threads PkgConfig::TaskRights)
-
-# The registry names every driver. In a unit with other sources it would bring them all into the executor.
-set_source_files_properties(registry.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-# The APIs of container engines are HTTP.
-find_package(CURL REQUIRED)
-target_link_libraries(drivers PRIVATE CURL::libcurl)
+add_subdirectory(shared)
+drover_room(drivers drivers_shared drivers_container)
 
 # A program of a few hundred bytes that Docker's driver carries with it.
 set(join_network ${CMAKE_CURRENT_BINARY_DIR}/join_network)

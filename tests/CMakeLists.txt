@@ -1,9 +1,4 @@
-find_package(GTest REQUIRED)
-find_package(rapidcheck CONFIG REQUIRED)
 find_package(benchmark REQUIRED)
-
-# Optimising the code of a test takes longer than running it.
-set(DROVER_TEST_OPTIONS "" CACHE STRING "Compiler options for tests, after those for all code")
 
 # drover_test(NAME DEPENDS...): the folder's *_test.cpp as one GoogleTest executable and one test.
 function(drover_test name)
@@ -11,8 +6,6 @@ function(drover_test name)
   add_executable(${name} ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings GTest::gtest_main rapidcheck)
-  target_compile_options(${name} PRIVATE ${DROVER_TEST_OPTIONS})
-  drover_precompiled(${name} ${ARGN})
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
   set_tests_properties(${name} PROPERTIES ENVIRONMENT RC_PARAMS=seed=1)  # a program run by hand draws its own
   if(name IN_LIST slow_tests)
@@ -42,7 +35,6 @@ function(drover_benchmark name)
   add_executable(${name} ${sources})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings benchmark::benchmark_main)
-  drover_precompiled(${name} ${ARGN})
   add_dependencies(benchmarks ${name})
 endfunction()
 add_custom_target(benchmarks)

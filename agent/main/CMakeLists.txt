@@ -1,7 +1,7 @@
 # What tasks run under: a program of its own, which the agent carries with it.
 add_executable(drover_executor executor_program.cpp)
 target_include_directories(drover_executor PRIVATE ${PROJECT_SOURCE_DIR})
-target_link_libraries(drover_executor PRIVATE drivers project_warnings)
+target_link_libraries(drover_executor PRIVATE drivers_shared project_warnings)
 target_link_options(drover_executor PRIVATE -Wl,--as-needed -Wl,--gc-sections)
 set(carried ${CMAKE_CURRENT_BINARY_DIR}/carried_program)
 add_custom_command(

@@ -3,7 +3,6 @@ find_package(CLI11 REQUIRED)
 add_library(drover_manual STATIC drover.cpp sim.cpp text.cpp markdown.cpp man.cpp bash.cpp)
 target_include_directories(drover_manual PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(drover_manual PUBLIC drover_cli PRIVATE CLI11::CLI11 project_warnings)
-drover_precompiled(drover_manual drover_cli)
 
 add_executable(write_manual main.cpp)
 target_link_libraries(write_manual PRIVATE drover_manual project_warnings)

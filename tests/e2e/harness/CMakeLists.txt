@@ -12,8 +12,6 @@ target_link_libraries(agent_hosts PRIVATE project_warnings)
 add_library(agent_cluster STATIC api.cpp changing_jobs.cpp cluster.cpp faults.cpp fleet.cpp leader_gap.cpp machine.cpp
             process.cpp secured_cluster.cpp servers.cpp shop.cpp two_agents.cpp writers.cpp)
 target_link_libraries(agent_cluster PUBLIC agent_hosts test_ports io engine_schema PRIVATE project_warnings GTest::gtest)
-drover_precompiled(agent_cluster engine_schema)
-target_compile_options(agent_cluster PRIVATE ${DROVER_TEST_OPTIONS})
 target_compile_definitions(agent_cluster PRIVATE DROVER_SHOP="${CMAKE_CURRENT_SOURCE_DIR}/shop"
   PUBLIC DROVER_PROGRAM="$<TARGET_FILE:drover>" DROVER_BUILT_RELEASES="${CMAKE_BINARY_DIR}/engines")
 add_dependencies(agent_cluster drover)

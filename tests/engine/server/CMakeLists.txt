@@ -2,5 +2,4 @@
 add_library(server_test_cluster STATIC cluster.cpp requests.cpp)
 target_include_directories(server_test_cluster PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(server_test_cluster PUBLIC engine_server PRIVATE project_warnings)
-drover_precompiled(server_test_cluster engine_server)
 drover_test(engine_server_test server_test_cluster)
