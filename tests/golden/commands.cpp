@@ -49,7 +49,7 @@ schema::Node make_node(std::uint8_t kind, const std::string& name) {
     return node;
 }
 
-// Release 0.1.0: a server, a node, a job, its placement, and what became of it.
+// Release 0.1.0: a server, a node, and a job that is placed, runs and is stopped.
 void add_first(std::vector<schema::Entry>& log) {
     *log.emplace_back().mutable_register_server()->mutable_server() = make_server(1);
     log.emplace_back().mutable_change_feature_level()->set_level(1);
@@ -133,7 +133,7 @@ void add_jobs(std::vector<schema::Entry>& log) {
     tagging.mutable_tag()->set_name("stable");
 }
 
-// Two placements in a batch, and one with a core of its own.
+// Adds two placements in a batch, and one with a reserved core.
 void add_placements(std::vector<schema::Entry>& log) {
     schema::Plan& plan = *log.emplace_back().mutable_apply_plan()->mutable_plan();
     *plan.mutable_job() = make_api(3);
@@ -167,7 +167,7 @@ void add_placements(std::vector<schema::Entry>& log) {
     task.mutable_cpu()->add_reserved_cores(3);
 }
 
-// Release 0.2.0, whose entries are of level 2.
+// Release 0.2.0: entries of feature level 2.
 void add_second(std::vector<schema::Entry>& log) {
     *log.emplace_back().mutable_register_server()->mutable_server() = make_server(2);
     log.emplace_back().mutable_change_feature_level()->set_level(2);
@@ -282,7 +282,7 @@ void add_services(std::vector<schema::Entry>& log) {
     removal.set_id(prefix + "api-metrics");
 }
 
-// Release 0.3.0, whose entries are of level 3.
+// Release 0.3.0: entries of feature level 3.
 void add_third(std::vector<schema::Entry>& log) {
     *log.emplace_back().mutable_register_server()->mutable_server() = make_server(3);
     log.emplace_back().mutable_change_feature_level()->set_level(3);

@@ -1,5 +1,5 @@
-// The log that is recorded of a release: a short life of a cluster. What a release brings is
-// appended as a chapter of its own, so that every older one stands in the log as it was.
+// The sample Raft log that is recorded for each release. Each release appends entries for its new
+// features, so that the entries of earlier releases stay unchanged.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,6 @@ namespace drover::golden {
 
 [[nodiscard]] Uuid id_of(std::uint8_t kind);
 [[nodiscard]] schema::Job make_job();
-[[nodiscard]] schema::Allocation make_allocation();  // of that job
+[[nodiscard]] schema::Allocation make_allocation();  // of make_job()
 
 }  // namespace drover::golden

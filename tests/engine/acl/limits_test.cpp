@@ -1,4 +1,4 @@
-// Names and lifetimes, at and beyond their bounds.
+// Tests the limits on ACL names and token lifetimes, at and beyond each bound.
 #include "engine/acl/policy/limits.hpp"
 
 #include <gtest/gtest.h>
@@ -36,7 +36,7 @@ TEST(Limits, other_texts_are_only_bounded) {
               std::string::npos);
 }
 
-TEST(Limits, a_client_has_rights_to_name_and_management_has_all) {
+TEST(Limits, only_client_tokens_name_policies_or_roles) {
     EXPECT_EQ(parse_token_type("client"), TokenType::client);
     EXPECT_EQ(parse_token_type("management"), TokenType::management);
     EXPECT_FALSE(parse_token_type("Client"));

@@ -1,4 +1,4 @@
-// What the text of a policy means, and what is refused of it.
+// Tests how policy text is parsed, and which text is rejected.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -91,7 +91,7 @@ agent { policy = "write" }
         {"b": {"capabilities": ["deny"]}}],
       "agent": [{"policy": "write"}]})"),
               policy);
-    // Of members with one name, a parser of values would keep the last.
+    // Duplicate members are all kept, although a plain JSON parser would keep only the last.
     EXPECT_EQ(parsed("{\"namespace\":\n{\"a\": {\"policy\": \"read\", \"variables\":"
                      "{\"path\": {\"x/y\": {\"capabilities\": [\"list\"]}}}}}\n"
                      ",\"namespace\": {\"b\": {\"capabilities\": [\"deny\"]}}"
@@ -127,12 +127,12 @@ TEST(ParsePolicy, a_text_without_a_rule_allows_nothing) {
 
 struct Refusal {
     std::string text;
-    std::vector<std::string> told;  // the place, the value, the remedy
+    std::vector<std::string> told;  // expected in the error: position, value and remedy
 };
 
 class Refused : public ::testing::TestWithParam<Refusal> {};
 
-TEST_P(Refused, is_told_with_place_value_and_remedy) {
+TEST_P(Refused, error_has_position_value_and_remedy) {
     const std::string message = refusal(GetParam().text);
     for (const std::string& part : GetParam().told) {
         EXPECT_NE(message.find(part), std::string::npos)
@@ -183,7 +183,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"{\"agent\": {\"policy\": \"read\"}", {"policy:1,"}},
         Refusal{"namespace \"a\" {", {"policy:1,"}}));
 
-TEST(ParsePolicy, all_problems_are_told_in_the_order_of_the_text) {
+TEST(ParsePolicy, all_problems_are_reported_in_source_order) {
     const std::string message = refusal("agnet {}\nnamespace \"a\" { policy = \"x\" }\nnod {}");
     const std::size_t first = message.find("agnet"), second = message.find("\"x\""),
                       third = message.find("\"nod\"");
@@ -203,7 +203,7 @@ TEST(ParsePolicy, sizes_and_depths_are_bounded) {
     EXPECT_NE(refusal("{\"a\": " + list).find("too deeply"), std::string::npos);
 }
 
-TEST(StoredPolicy, keeps_all_that_is_known) {
+TEST(StoredPolicy, ignores_unknown_entries_and_keeps_the_rest) {
     const auto policy = parse_stored_policy(R"(
 namespace "a" {
   policy       = "read"
@@ -219,7 +219,7 @@ agent { policy = "deny" }
     ASSERT_EQ(policy->namespaces.size(), 2U);
     EXPECT_TRUE(policy->namespaces[0].capabilities.includes(
         {NamespaceCapability::list_jobs, NamespaceCapability::submit_job}));
-    // It is there and allows nothing: a pattern must not decide in its place.
+    // The rule is kept with no capabilities, so that a glob rule cannot apply in its place.
     EXPECT_EQ(policy->namespaces[1], (NamespaceRule{"b", {}, {}}));
     EXPECT_EQ(policy->level(Scope::agent), Level::deny);
 }

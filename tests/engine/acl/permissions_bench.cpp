@@ -1,4 +1,4 @@
-// What a check costs: 100 policies with ten rules each. Lists ask once for each thing on them.
+// Measures a permission check with 100 policies of ten rules each. A list makes one check per item.
 #include <benchmark/benchmark.h>
 
 #include <string>
@@ -11,7 +11,7 @@ namespace {
 
 constexpr int policy_count = 100, rules_each = 10;
 
-// The names of all rules are made from a pattern in which # is the number of the rule.
+// Builds a rule's name by replacing # in the pattern with the rule's number.
 std::string numbered(std::string pattern, int number) {
     return pattern.replace(pattern.find('#'), 1, std::to_string(number));
 }

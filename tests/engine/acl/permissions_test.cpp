@@ -1,5 +1,5 @@
-// What merged policies allow: a row for each rule of nomad-semantics 6.2, and one for each
-// published advisory about the matching of policies.
+// Tests what merged policies allow, with one case for each rule of nomad-semantics 6.2 and for each
+// published security advisory about policy matching.
 #include "engine/acl/policy/permissions.hpp"
 
 #include <gtest/gtest.h>
@@ -67,7 +67,7 @@ struct Implied {
     std::vector<NamespaceCapability> does_not_bring;
 };
 
-TEST(Permissions, capabilities_bring_others_with_them) {
+TEST(Permissions, capabilities_imply_others) {
     const std::vector<Implied> rows{
         {"submit-job",
          {register_job,       revert_job,
@@ -106,7 +106,7 @@ TEST(Permissions, capabilities_bring_others_with_them) {
     }
 }
 
-TEST(Permissions, policies_bring_together_what_neither_brings_alone) {
+TEST(Permissions, implications_apply_after_merging) {
     const std::string lists = "namespace \"a\" { capabilities = [\"list-jobs\"] }";
     const std::string reads = "namespace \"a\" { capabilities = [\"read-job\"] }";
     EXPECT_FALSE(with({lists}).allows("a", list_scaling_policies));
@@ -116,9 +116,9 @@ TEST(Permissions, policies_bring_together_what_neither_brings_alone) {
 
 struct Choice {
     std::string why;
-    std::vector<std::string> patterns;  // the rule of each allows one capability of its own
+    std::vector<std::string> patterns;  // each pattern's rule grants a different capability
     std::string name;
-    int chosen;  // -1 for none
+    int chosen;  // index of the winning pattern, or -1
 };
 
 TEST(Permissions, one_rule_decides_about_a_name) {
@@ -177,15 +177,15 @@ TEST(Permissions, a_denial_elsewhere_does_not_count) {
     EXPECT_TRUE(permissions.allows_somewhere(read_job));
 }
 
-TEST(Permissions, all_namespaces_are_asked_about_by_themselves) {
+TEST(Permissions, the_wildcard_namespace_has_its_own_check) {
     const Permissions permissions = with({"namespace \"a\" { policy = \"read\" }"});
     EXPECT_TRUE(permissions.allows_somewhere(list_jobs));
     EXPECT_FALSE(permissions.allows_somewhere(submit_job));
-    EXPECT_FALSE(permissions.allows("*", list_jobs));  // that is no namespace
+    EXPECT_FALSE(permissions.allows("*", list_jobs));  // "*" is not a namespace
     EXPECT_FALSE(permissions.allows("", list_jobs));
 }
 
-TEST(Permissions, a_namespace_is_seen_by_whoever_may_do_anything_there) {
+TEST(Permissions, any_capability_makes_a_namespace_visible) {
     const Permissions permissions =
         with({"namespace \"a\" { capabilities = [\"alloc-exec\"] }\nnamespace \"b\" {}"});
     EXPECT_TRUE(permissions.allows_anything_in("a"));
@@ -287,7 +287,7 @@ namespace "*" {
     EXPECT_TRUE(allows("prod", "system/root/password", Variable::list));
     EXPECT_FALSE(allows("prod", "system/mail", Variable::list))
         << "rights in a namespace are none on its variables";
-    // 20 characters of the path and none of the namespace, or 7 and 3: the first is closer.
+    // The "*" namespace rule has 20 literal characters and the "dev" rule 10, so the first wins.
     EXPECT_FALSE(allows("dev", "system/root/password", Variable::read));
 }
 
@@ -338,11 +338,11 @@ TEST(Permissions, management_may_do_everything) {
     EXPECT_TRUE(all.may_write(Scope::operator_));
 }
 
-// ---- the advisories
+// ---- security advisories
 
 const Workload web{"default", "shop", "front", "web"};
 
-// CVE-2023-1299: an identity without policies was management.
+// CVE-2023-1299: an identity without policies had management access.
 TEST(Advisory, a_workload_without_policies_reads_its_own_variables_and_nothing_else) {
     const Permissions permissions = with({}, web);
     EXPECT_FALSE(permissions.is_management());
@@ -364,13 +364,13 @@ TEST(Advisory, a_workload_without_policies_reads_its_own_variables_and_nothing_e
     }
 }
 
-TEST(Advisory, nobody_without_policies_may_do_anything) {
+TEST(Advisory, a_caller_without_policies_may_do_nothing) {
     const Permissions permissions = with({});
     EXPECT_FALSE(permissions.allows_somewhere(list_jobs));
     EXPECT_FALSE(permissions.allows_variable("default", "nomad/jobs", Variable::list));
 }
 
-// CVE-2023-1296: nobody could deny a workload its own variables.
+// CVE-2023-1296: a policy could not deny a workload its own variables.
 TEST(Advisory, a_workload_can_be_denied_its_own_variables) {
     const Permissions permissions = with({R"(namespace "default" {
                    variables { path "nomad/jobs/shop" { capabilities = ["deny"] } }
@@ -388,8 +388,8 @@ TEST(Advisory, a_pattern_does_not_take_away_what_every_workload_has) {
     EXPECT_TRUE(permissions.allows_variable("default", "nomad/jobs/other", Variable::write));
 }
 
-// CVE-2023-3072 and CVE-2025-4922: policies reached workloads whose labels are empty, or begin like
-// those that they were attached to.
+// CVE-2023-3072 and CVE-2025-4922: policies applied to workloads whose names were empty, or only
+// shared a prefix with the intended workload.
 TEST(Advisory, policies_are_attached_by_whole_labels) {
     struct Row {
         const char* why;
@@ -422,7 +422,7 @@ TEST(Advisory, policies_are_attached_by_whole_labels) {
     EXPECT_FALSE(is_own_variable(without_labels, "default", "nomad/jobs/shop"));
 }
 
-TEST(Advisory, a_part_is_not_named_without_its_whole) {
+TEST(Advisory, an_attachment_must_name_its_enclosing_levels) {
     EXPECT_TRUE(check_attachment({"default", "shop", "front", "web"}));
     EXPECT_TRUE(check_attachment({"default", "", "", ""}));
     EXPECT_TRUE(check_attachment({}));

@@ -13,7 +13,7 @@ Words split(const std::string& text) {
     return words;
 }
 
-// ---- what words mean
+// ---- shorthands and implied capabilities
 
 Words meant_by(const std::string& block, const std::string& policy) {
     static const std::map<std::pair<std::string, std::string>, Words> meanings{
@@ -38,7 +38,7 @@ Words meant_by(const std::string& block, const std::string& policy) {
     return found == meanings.end() ? Words{} : found->second;
 }
 
-// Any of these sets will do in place of the word.
+// Returns the sets of capabilities that each imply `word`.
 std::vector<Words> instead_of(const std::string& word) {
     static const std::map<std::string, std::vector<Words>> stand_ins{
         {"parse-job", {{"submit-job"}}},
@@ -93,7 +93,7 @@ bool allow(const Words& said, const std::string& word) {
     });
 }
 
-// ---- which rule counts
+// ---- rule matching
 
 bool match(const std::string& pattern, const std::string& name) {
     if (pattern.empty()) return name.empty();
@@ -103,7 +103,7 @@ bool match(const std::string& pattern, const std::string& name) {
     return !name.empty() && pattern[0] == name[0] && match(pattern.substr(1), name.substr(1));
 }
 
-// Characters of the name that the pattern does not have.
+// Counts the characters of `name` that the pattern's stars match.
 long distance(const std::string& pattern, const std::string& name) {
     return static_cast<long>(name.size()) - static_cast<long>(pattern.size()) +
            std::ranges::count(pattern, '*');
@@ -133,7 +133,7 @@ std::optional<std::string> closest_pattern(const std::string& name,
     return best;
 }
 
-// ---- texts
+// ---- policy text
 
 std::string quoted_list(const Words& words) {
     std::string text;
@@ -223,7 +223,7 @@ bool Twin::allows_somewhere(const std::string& word) const {
         rules, [&](const Named& rule) { return allow(said_of(rule.first, rules), word); });
 }
 
-// A variable is found by one name: its namespace, a character that is less than all others, and its
+// A variable is matched as one string: its namespace, a NUL character (which sorts first), and its
 // path.
 bool Twin::allows_variable(const std::string& space, const std::string& path,
                            const std::string& word) const {

@@ -1,6 +1,5 @@
-// Policies as a person reads them aloud: words and patterns, tried one by one in the order of the
-// rules' reference (nomad-semantics 6.2). Slow, and written without a look at engine/acl/policy:
-// what both say of the same text is right.
+// A slow reference model of ACL policies. It tries rules one by one, as nomad-semantics 6.2
+// describes, and was written independently of engine/acl/policy so that the two can be compared.
 #pragma once
 
 #include <map>
@@ -13,25 +12,25 @@
 namespace drover::acl::testing {
 
 using Words = std::set<std::string>;
-using Named = std::pair<std::string, Words>;  // a pattern, and the words of its rule
+using Named = std::pair<std::string, Words>;  // a pattern and its rule's capabilities
 
 struct SpokenRule {
     std::string block;  // namespace, node_pool or host_volume
     std::string name;
     std::string policy{};  // may be empty
     Words capabilities{};
-    std::vector<Named> variables{};  // of a namespace
+    std::vector<Named> variables{};  // only in namespace rules
 };
 
 struct SpokenPolicy {
     std::vector<SpokenRule> rules;
-    std::map<std::string, std::string> scopes;  // agent and its like, and the policy of each
+    std::map<std::string, std::string> scopes;  // scope (such as agent) -> policy
 };
 
 enum class Language { hcl, json };
 std::string text_of(const SpokenPolicy& policy, Language language);
 
-// All labels of who asks, from the namespace down to the task.
+// A workload's namespace, job, group and task.
 using Labels = std::vector<std::string>;
 
 class Twin {
@@ -39,7 +38,7 @@ public:
     Twin(std::vector<SpokenPolicy> policies, std::optional<Labels> workload)
         : policies_{std::move(policies)}, workload_{std::move(workload)} {}
 
-    // Whether the rules of these blocks allow what the word says.
+    // Whether the rules of type `block` grant the capability `word` for `name`.
     [[nodiscard]] bool allows(const std::string& block, const std::string& name,
                               const std::string& word) const;
     [[nodiscard]] bool allows_somewhere(const std::string& word) const;

@@ -1,4 +1,4 @@
-// Random policies, as text and as a person reads them (spoken.hpp), give the same answers.
+// Checks that Permissions and the reference model (spoken.hpp) agree on random policies.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -13,7 +13,7 @@
 namespace drover::acl::testing {
 namespace {
 
-// Few letters and short names: rules meet, and patterns are equally close.
+// Few letters and short names make rules overlap and patterns tie.
 std::string any_text(const std::string& letters, std::size_t size_max) {
     const auto size = *rc::gen::inRange<std::size_t>(1, size_max + 1);
     return *rc::gen::container<std::string>(size, rc::gen::elementOf(letters));
@@ -40,7 +40,7 @@ std::string any_word() {
                            .text};
 }
 
-// Denial is rare, or there would be little else.
+// `deny` is made rare, or it would override most other capabilities.
 template <class Capability>
 Words any_words() {
     Words words;
@@ -100,7 +100,7 @@ Capability meaning_of(const std::string& word) {
         ->meaning;
 }
 
-RC_GTEST_PROP(Twin, says_the_same_of_every_question, ()) {
+RC_GTEST_PROP(Twin, agrees_on_every_check, ()) {
     std::vector<SpokenPolicy> spoken;
     std::vector<Policy> policies;
     for (int i = *rc::gen::inRange(0, 4); i > 0; --i) {
@@ -149,9 +149,9 @@ RC_GTEST_PROP(Twin, says_the_same_of_every_question, ()) {
     }
 }
 
-// So few namespaces and paths that most questions meet a rule of their own, a pattern or two, and
-// what the workload may read by itself.
-RC_GTEST_PROP(Twin, says_the_same_of_variables, ()) {
+// Uses so few namespaces and paths that most checks hit an exact rule, some globs, and the
+// workload's implicit access.
+RC_GTEST_PROP(Twin, agrees_on_variables, ()) {
     const auto spaces = rc::gen::elementOf(Labels{"a", "b", "ab"});
     const auto paths = rc::gen::elementOf(
         Labels{"nomad/jobs", "nomad/jobs/a", "nomad/jobs/a/b", "nomad/jobs/a/b/a", "ab", "abb"});
@@ -183,7 +183,7 @@ RC_GTEST_PROP(Twin, says_the_same_of_variables, ()) {
     }
 }
 
-// A workload has the policies of exactly four places: its namespace, job, group and task.
+// A policy applies to a workload only if it is attached to its namespace, job, group or task.
 RC_GTEST_PROP(Twin, attaches_policies_to_the_same_workloads, ()) {
     const auto any_labels = [](const std::string& least) {
         Labels labels;

@@ -1,4 +1,4 @@
-// Which names are near enough to ask whether they were meant.
+// Tests the "did you mean" suggestions.
 #include "engine/base/near.hpp"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ TEST(Near, the_nearest_are_named_and_nothing_far) {
     EXPECT_EQ(near_names(std::string(1'000'000, 'a'), names), Names{});
 }
 
-TEST(Near, the_closest_is_never_a_mere_beginning) {
+TEST(Near, closest_ignores_prefix_matches) {
     EXPECT_EQ(closest("prioritty", {"priority"}), "priority");
     EXPECT_EQ(closest("deploy", {"deployments"}), std::nullopt);
 }

@@ -1,4 +1,4 @@
-// Text stays valid wherever it is cut, and arithmetic stops at the ends of its range.
+// Tests that truncated text stays valid UTF-8, and that saturating arithmetic clamps its results.
 #include "engine/base/text.hpp"
 
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@
 namespace drover {
 namespace {
 
-// Whole characters of every length; with `damaged` also their fragments and forbidden forms.
+// Generates characters of every length. With `damaged`, also generates fragments and invalid forms.
 std::string any_text(bool damaged) {
     std::vector<std::string> parts{"a", "12345678", "\n", "\x1b", "é", "サ", "😀", "\xc2\x9b"};
     if (damaged)

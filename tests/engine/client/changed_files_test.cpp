@@ -1,4 +1,4 @@
-// Tasks whose templates have changed while they run.
+// Tests what happens to a running task when its templates change.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -67,7 +67,7 @@ TEST(ChangedFiles, a_script_waits_for_the_splay_and_runs_once) {
     EXPECT_EQ(host.last<RunScripts>().scripts.size(), 1U);
 }
 
-TEST(ChangedFiles, a_script_that_fails_is_told_and_fails_its_task_only_if_it_says_so) {
+TEST(ChangedFiles, a_failed_script_is_reported_and_fails_its_task_only_with_fail_on_error) {
     ScriptedHost host;
     host.place_and_run(1, {});
     const TaskKey key = host.last<StartTask>().key;

@@ -1,4 +1,4 @@
-// Data that come from the node on which the allocation before ran.
+// Tests the migration of ephemeral disk data from the previous allocation's node.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"
@@ -23,7 +23,7 @@ protected:
         host.publish();
         host.advance(seconds{2});
     }
-    // Of the last event of this kind.
+    // Returns the message of the last "Data Migration" event.
     [[nodiscard]] std::string last_word() const {
         std::string text;
         const auto state = host.task_state(2, "web");
@@ -37,7 +37,7 @@ protected:
     ScriptedHost host;
 };
 
-TEST_F(DataMovesTest, come_before_the_tasks_start) {
+TEST_F(DataMovesTest, data_arrives_before_the_tasks_start) {
     place_heir();
     const auto& asked = host.last<FetchData>();
     EXPECT_EQ(asked.allocation, id_of(2));
@@ -51,13 +51,13 @@ TEST_F(DataMovesTest, come_before_the_tasks_start) {
     EXPECT_EQ(host.count<FetchData>(), 1);
 }
 
-TEST_F(DataMovesTest, are_not_asked_for_while_anything_runs_there) {
+TEST_F(DataMovesTest, waits_until_the_previous_tasks_have_ended) {
     before().set_client_status("running");
     place_heir();
     EXPECT_EQ(host.count<FetchData>(), 0);
     EXPECT_TRUE(last_word().starts_with("Waits for the end")) << last_word();
     before().set_client_status("failed");
-    before().mutable_task_states(0)->set_state("running");  // it cleans up
+    before().mutable_task_states(0)->set_state("running");  // still cleaning up
     host.advance(seconds{5});
     EXPECT_EQ(host.count<FetchData>(), 0);
     before().mutable_task_states(0)->set_state("dead");
@@ -66,7 +66,7 @@ TEST_F(DataMovesTest, are_not_asked_for_while_anything_runs_there) {
     EXPECT_TRUE(host.runs(2, "web"));
 }
 
-TEST_F(DataMovesTest, of_a_node_that_is_gone_are_not_waited_for) {
+TEST_F(DataMovesTest, does_not_wait_for_a_lost_allocation) {
     before().set_client_status("lost");
     place_heir();
     EXPECT_TRUE(host.runs(2, "web"));
@@ -74,7 +74,7 @@ TEST_F(DataMovesTest, of_a_node_that_is_gone_are_not_waited_for) {
     EXPECT_TRUE(last_word().starts_with("Starts without the data")) << last_word();
 }
 
-TEST_F(DataMovesTest, stay_where_they_are_once_that_node_is_down) {
+TEST_F(DataMovesTest, gives_up_when_the_source_node_goes_down) {
     host.transfer = ScriptedHost::Transfer::holds;
     place_heir();
     EXPECT_FALSE(host.runs(2, "web"));
@@ -87,7 +87,7 @@ TEST_F(DataMovesTest, stay_where_they_are_once_that_node_is_down) {
     EXPECT_TRUE(last_word().ends_with("its node does not answer")) << last_word();
 }
 
-TEST_F(DataMovesTest, that_do_not_move_are_given_up) {
+TEST_F(DataMovesTest, a_stalled_transfer_times_out) {
     host.transfer = ScriptedHost::Transfer::holds;
     place_heir();
     host.advance(minutes{9});
@@ -101,7 +101,7 @@ TEST_F(DataMovesTest, that_do_not_move_are_given_up) {
     EXPECT_EQ(host.count<AbandonData>(), 1);
 }
 
-TEST_F(DataMovesTest, are_fetched_again_after_a_break_but_not_after_a_refusal) {
+TEST_F(DataMovesTest, retries_after_a_broken_connection_but_not_after_a_rejection) {
     host.transfer = ScriptedHost::Transfer::breaks;
     place_heir();
     EXPECT_FALSE(host.runs(2, "web"));
@@ -112,7 +112,7 @@ TEST_F(DataMovesTest, are_fetched_again_after_a_break_but_not_after_a_refusal) {
     EXPECT_TRUE(last_word().ends_with("the line is cut")) << last_word();
 }
 
-TEST_F(DataMovesTest, begin_anew_with_the_agent) {
+TEST_F(DataMovesTest, starts_over_after_an_agent_restart) {
     host.transfer = ScriptedHost::Transfer::holds;
     place_heir();
     host.restart_agent();
@@ -122,7 +122,7 @@ TEST_F(DataMovesTest, begin_anew_with_the_agent) {
     EXPECT_TRUE(host.runs(2, "web"));
 }
 
-TEST_F(DataMovesTest, of_no_use_any_more_are_abandoned) {
+TEST_F(DataMovesTest, is_cancelled_when_the_allocation_is_stopped) {
     host.transfer = ScriptedHost::Transfer::holds;
     place_heir();
     host.want_stopped(2);

@@ -1,4 +1,4 @@
-// Ended allocations whose files go before the servers forget them.
+// Tests the client's garbage collection of ended allocations.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"
@@ -6,7 +6,7 @@
 namespace drover::client {
 namespace {
 
-// Allocations 1 to `count`, which end in this order.
+// Runs allocations 1 to `count` and ends them in that order.
 void end_some(ScriptedHost& host, int count) {
     JobSpec spec;
     spec.attempts = 0;
@@ -31,7 +31,7 @@ TEST(Garbage, a_full_disk_takes_the_oldest_ended_allocations_first) {
     EXPECT_TRUE(host.runs(5, "web"));
 }
 
-TEST(Garbage, data_that_somebody_takes_over_stay_until_then) {
+TEST(Garbage, sticky_data_stays_until_the_replacement_takes_it) {
     JobSpec spec;
     spec.sticky = true;
     spec.attempts = 0;
@@ -53,7 +53,7 @@ TEST(Garbage, data_that_somebody_takes_over_stay_until_then) {
     EXPECT_TRUE(host.runs(2, "web"));
 }
 
-TEST(Garbage, what_the_servers_do_not_know_yet_stays) {
+TEST(Garbage, an_allocation_stays_until_its_end_is_reported) {
     JobSpec spec;
     spec.attempts = 0;
     ScriptedHost host;
@@ -67,7 +67,7 @@ TEST(Garbage, what_the_servers_do_not_know_yet_stays) {
     EXPECT_EQ(host.directories, std::set<Uuid>{id_of(2)});
 }
 
-TEST(Garbage, what_runs_is_refused_by_name) {
+TEST(Garbage, a_running_allocation_cannot_be_collected) {
     ScriptedHost host;
     host.place_and_run(1, {});
     host.happened.emplace_back(GarbageAsked{AskId{3}, id_of(1)});
@@ -77,7 +77,7 @@ TEST(Garbage, what_runs_is_refused_by_name) {
     EXPECT_TRUE(host.runs(1, "web"));
 }
 
-TEST(Garbage, what_has_gone_does_not_come_back) {
+TEST(Garbage, a_collected_allocation_is_not_started_again) {
     ScriptedHost host;
     end_some(host, 1);
     host.happened.emplace_back(GarbageAsked{AskId{3}, id_of(1)});

@@ -1,4 +1,4 @@
-// Tasks that nobody wants any more while they are still being started.
+// Tests tasks that are stopped while they are still starting.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 namespace drover::client {
 namespace {
 
-TEST(GivenUpStart, a_stopped_task_has_its_start_given_up_and_ends_as_stopped) {
+TEST(GivenUpStart, stopping_a_starting_task_cancels_the_start) {
     ScriptedHost host;
     host.driver = ScriptedHost::Driver::holds;
     host.place_and_run(1, {});
@@ -28,9 +28,9 @@ TEST(GivenUpStart, a_stopped_task_has_its_start_given_up_and_ends_as_stopped) {
     EXPECT_EQ(std::ranges::count(types, "Driver Failure"), 0);
 }
 
-// The agent asks for the start again, since it may have happened; the host must not begin a
+// The agent repeats the start, since it may already have happened. The host must not begin a
 // download for it.
-TEST(GivenUpStart, so_has_a_task_that_is_stopped_while_its_agent_starts_anew) {
+TEST(GivenUpStart, the_start_is_also_cancelled_across_an_agent_restart) {
     ScriptedHost host;
     host.driver = ScriptedHost::Driver::holds;
     host.place_and_run(1, {});

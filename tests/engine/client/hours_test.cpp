@@ -1,4 +1,4 @@
-// Tasks that run at certain hours, or that somebody pauses.
+// Tests task schedules, and pausing a task.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"
@@ -43,7 +43,8 @@ TEST(Hours, AScheduleStartsAndStopsItsTask) {
     JobSpec spec;
     spec.tasks[0].hours = {"0 8 * * *", "0 18 * * *"};
     ScriptedHost host;
-    // The wall's clock stands somewhere in a day: within two of them both must have been seen.
+    // The test starts at an arbitrary time of day, so it counts the running hours over two full
+    // days.
     host.place_and_run(1, spec);
     int running = 0;
     for (int hour = 0; hour < 48; ++hour) {
@@ -55,10 +56,10 @@ TEST(Hours, AScheduleStartsAndStopsItsTask) {
     EXPECT_EQ(host.task_state(1, "web").restarts(), 0U);
 }
 
-// Such a change reaches tasks that run, and replaces none of them.
+// A schedule change is applied in place, without replacing the task.
 TEST(Hours, ATaskFollowsAScheduleThatItsJobGetsOrLosesLater) {
     JobSpec closed;
-    closed.tasks[0].hours = {"0 8 * * *", "0 8 * * *"};  // closed as soon as it opens
+    closed.tasks[0].hours = {"0 8 * * *", "0 8 * * *"};  // an empty window
     ScriptedHost host;
     host.place_and_run(1, {});
     host.place_and_run(1, closed);
@@ -70,9 +71,9 @@ TEST(Hours, ATaskFollowsAScheduleThatItsJobGetsOrLosesLater) {
     EXPECT_EQ(host.task_state(1, "web").paused(), "");
 }
 
-TEST(Hours, WhoeverLetsATaskRunOutranksItsSchedule) {
+TEST(Hours, ForceRunOverridesTheSchedule) {
     JobSpec spec;
-    spec.tasks[0].hours = {"0 8 * * *", "0 8 * * *"};  // closed as soon as it opens
+    spec.tasks[0].hours = {"0 8 * * *", "0 8 * * *"};  // an empty window
     ScriptedHost host;
     host.place_and_run(1, spec);
     ask(host, Wish::run);

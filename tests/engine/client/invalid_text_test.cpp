@@ -1,4 +1,5 @@
-// A node stores and reports only text that can be read back, and opens state that holds other text.
+// Tests that a node stores and reports only valid UTF-8, and can open state that holds invalid
+// text.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"
@@ -36,7 +37,7 @@ TEST(InvalidText, an_event_is_repaired_and_cut_between_characters) {
         schema::Allocation{}.ParseFromString(host.reports.at(id_of(1)).SerializeAsString()));
 }
 
-TEST(InvalidText, state_that_an_earlier_release_wrote_with_it_opens) {
+TEST(InvalidText, invalid_text_stored_by_an_earlier_release_can_be_opened) {
     ScriptedHost host;
     fail_start_with(host, "marker");
     std::string& record = host.durable.at(records::task_key(id_of(1), "web"));

@@ -1,5 +1,5 @@
-// A job is held once, however many allocations it has on the node: in memory, on disk, and through
-// restarts, upgrades and the way back.
+// Tests that a node keeps one copy of a job for all its allocations, in memory and on disk, across
+// restarts, upgrades and downgrades.
 #include <gtest/gtest.h>
 
 #include "engine/client/job_shelf.hpp"
@@ -8,7 +8,7 @@
 namespace drover::client {
 namespace {
 
-// A job of many groups, each with a task of its own.
+// Builds a job with many groups of one task each.
 schema::Job wide_job(int groups) {
     schema::Job job = job_of({});
     job.set_version(3);
@@ -72,7 +72,7 @@ TEST_F(Jobs, are_stored_once_and_go_with_their_last_allocation) {
     EXPECT_EQ(host_.durable.size(), 1U) << "only whose state it is";
 }
 
-TEST_F(Jobs, of_another_version_replace_those_before) {
+TEST_F(Jobs, a_new_version_replaces_the_stored_job) {
     place_all(1);
     const std::string before = host_.durable.rbegin()->first;
     auto& allocation = host_.touch(1);
@@ -85,7 +85,7 @@ TEST_F(Jobs, of_another_version_replace_those_before) {
     EXPECT_TRUE(host_.runs(1, "t0"));
 }
 
-TEST_F(Jobs, are_kept_with_their_allocations_while_the_cluster_may_go_back) {
+TEST_F(Jobs, are_stored_inline_while_a_downgrade_is_possible) {
     host_.feature_level = 2;
     place_all(5);
     EXPECT_EQ(job_records(), 0);

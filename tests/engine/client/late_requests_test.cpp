@@ -1,4 +1,5 @@
-// The order of an agent's reports, and what it does after a restart about ends and absent servers.
+// Tests the order of an agent's reports, and how a restarted agent handles ended allocations and
+// unreachable servers.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"
@@ -41,7 +42,7 @@ TEST(ReportSequence, grows_across_a_restart_with_a_lost_write_and_a_clock_that_w
     EXPECT_GT(reported_sequence(host), before);
 }
 
-TEST(ReportSequence, passes_that_of_a_restored_state_after_a_refusal) {
+TEST(ReportSequence, exceeds_a_restored_sequence_after_a_rejection) {
     ScriptedHost host;
     host.place_and_run(1, {});
     constexpr std::uint64_t restored = std::uint64_t{1} << 50;
@@ -122,7 +123,7 @@ TEST(WithoutServers, an_agent_that_returns_after_the_limit_starts_nothing) {
     ScriptedHost host;
     host.place_and_run(1, alone_after(minutes{1}));
     host.exit(1, "web", {.exit_code = 1});
-    host.settle();  // it waits for its restart delay
+    host.settle();  // the task waits for its restart delay
     host.reachable = false;
     host.move_to(host.now + minutes{5});
     host.restart_machine();

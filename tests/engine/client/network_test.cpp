@@ -1,5 +1,5 @@
-// Allocations with networks of their own: made before any task, told to everybody, found again, and
-// ended with the last task.
+// Tests allocation networks, which are created before any task, reported to tasks and servers,
+// recovered after a restart, and destroyed with the last task.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"
@@ -20,7 +20,7 @@ std::string variable(const StartTask& start, const std::string& name) {
     return "";
 }
 
-TEST(AgentNetwork, its_address_is_reported_and_told_to_the_tasks) {
+TEST(AgentNetwork, the_address_is_reported_and_passed_to_the_tasks) {
     ScriptedHost host;
     host.settle();
     auto* port =
@@ -55,7 +55,7 @@ TEST(AgentNetwork, a_failure_fails_the_allocation_with_its_reason) {
     EXPECT_EQ(last.setup_error(), "no free address");
 }
 
-TEST(AgentNetwork, a_restarted_agent_asks_whether_it_stands_and_keeps_the_tasks) {
+TEST(AgentNetwork, a_restarted_agent_recovers_the_network_and_keeps_the_tasks) {
     ScriptedHost host;
     host.place_and_run(1, bridged);
     host.place_and_run(2, {});
@@ -65,13 +65,13 @@ TEST(AgentNetwork, a_restarted_agent_asks_whether_it_stands_and_keeps_the_tasks)
     EXPECT_EQ(host.last<PrepareGround>().allocation, id_of(1));
     EXPECT_TRUE(host.runs(1, "web"));
     EXPECT_EQ(host.count<StartTask>(), 2);
-    host.touch(1);  // servers know the address, or do not: it is the node's to say
+    host.touch(1);  // an update from the servers must not clear the node's address
     host.publish();
     host.advance(seconds{2});
     EXPECT_EQ(host.reports.at(id_of(1)).network_status().address(), "172.26.64.1");
 }
 
-TEST(AgentNetwork, a_restarted_machine_makes_it_anew_before_it_starts_tasks) {
+TEST(AgentNetwork, a_reboot_recreates_the_network_before_tasks_start) {
     ScriptedHost host;
     host.place_and_run(1, bridged);
     host.subnet = "172.26.65.";
@@ -81,7 +81,7 @@ TEST(AgentNetwork, a_restarted_machine_makes_it_anew_before_it_starts_tasks) {
     EXPECT_EQ(host.reports.at(id_of(1)).network_status().address(), "172.26.65.1");
 }
 
-TEST(AgentNetwork, one_that_cannot_be_found_or_made_again_fails_what_runs_in_it) {
+TEST(AgentNetwork, an_unrecoverable_network_fails_the_allocation) {
     ScriptedHost host;
     host.place_and_run(1, bridged);
     host.networks_fail = true;
@@ -91,7 +91,7 @@ TEST(AgentNetwork, one_that_cannot_be_found_or_made_again_fails_what_runs_in_it)
     EXPECT_EQ(host.reported(1), "failed") << "it is replaced elsewhere";
 }
 
-TEST(AgentNetwork, it_ends_with_the_last_task_and_not_with_the_allocation) {
+TEST(AgentNetwork, the_network_is_destroyed_with_the_last_task) {
     ScriptedHost host;
     JobSpec spec = bridged;
     spec.tasks.push_back({.name = "clean", .hook = "poststop"});

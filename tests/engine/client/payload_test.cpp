@@ -1,4 +1,4 @@
-// The payload of a dispatched job reaches its tasks; other jobs have none.
+// Tests that only the tasks of a dispatched job receive a payload.
 #include <gtest/gtest.h>
 
 #include "tests/engine/client/scripted_host.hpp"

@@ -1,4 +1,4 @@
-// Reports that did not arrive.
+// Tests the backoff for allocation reports that fail to reach a server.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 namespace drover::client {
 namespace {
 
-TEST(ReportRetry, AServerThatIsAwayIsNotAskedInCircles) {
+TEST(ReportRetry, RetriesBackOffWhileServersAreUnreachable) {
     JobSpec spec;
     spec.attempts = 0;
     ScriptedHost host;

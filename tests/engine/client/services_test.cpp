@@ -1,4 +1,4 @@
-// Services and their checks on one node.
+// Tests services and their health checks on one node.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -144,7 +144,7 @@ TEST(Services, a_template_that_may_list_its_group_waits_for_the_registration) {
     }
 }
 
-// The agent restarts, and its host finds the task again with these variables.
+// Restarts the agent, and lets the host recover the task with these variables.
 void recover_with(Served& host, std::map<std::string, std::string> variables) {
     host.advance(seconds{2});
     const TaskKey key = host.last<StartTask>().key;
@@ -167,7 +167,7 @@ TEST(Services, the_variables_of_env_templates_reach_tags_and_checks) {
     EXPECT_EQ(host.last<RunProbe>().target->check.header(0).value(0), "Bearer s3");
 }
 
-TEST(Services, one_that_variables_make_huge_is_not_registered) {
+TEST(Services, a_service_that_interpolation_makes_huge_is_not_registered) {
     Served host{[](auto& service) { service.add_tags("${LARGE}"); }};
     recover_with(host, {{"LARGE", std::string(300UL << 10U, 'x')}});
     EXPECT_EQ(host.told().instances_size(), 0);
@@ -175,7 +175,7 @@ TEST(Services, one_that_variables_make_huge_is_not_registered) {
     EXPECT_NE(events.rbegin()->display_message().find("more than 256 KiB"), std::string::npos);
 }
 
-TEST(Services, they_are_reported_again_when_the_servers_may_have_dropped_them) {
+TEST(Services, services_are_reported_again_when_the_catalog_epoch_changes) {
     Served host;
     host.advance(minutes{1});
     const int batches = host.report_batches;
@@ -196,7 +196,7 @@ TEST(Services, a_report_passes_the_sequence_of_an_agent_whose_clock_was_ahead) {
     EXPECT_GT(host.told().sequence(), ahead);
 }
 
-TEST(Services, one_without_an_address_says_why_and_keeps_its_allocation_unhealthy) {
+TEST(Services, a_service_without_an_address_reports_why_and_blocks_health) {
     Served host{[](auto& service) { service.set_address_mode("alloc"); }};
     host.advance(minutes{6});
     EXPECT_EQ(host.told().instances_size(), 0);
@@ -204,7 +204,7 @@ TEST(Services, one_without_an_address_says_why_and_keeps_its_allocation_unhealth
     EXPECT_TRUE(host.verdict().has_healthy() && !host.verdict().healthy());
 }
 
-TEST(Services, one_that_is_taken_out_of_the_job_and_put_back_is_reported_again) {
+TEST(Services, a_service_that_is_removed_and_added_again_is_reported_again) {
     Served host{[](auto& service) { service.clear_checks(); }};
     host.advance(seconds{1});
     const std::uint64_t first = host.told().sequence();
@@ -217,7 +217,7 @@ TEST(Services, one_that_is_taken_out_of_the_job_and_put_back_is_reported_again) 
     EXPECT_GT(host.told().sequence(), first);
 }
 
-TEST(Services, one_that_waits_for_connect_does_not_fail_its_deployment) {
+TEST(Services, a_connect_service_does_not_fail_its_deployment) {
     Served host{[](auto& service) {
         service.set_port_label("of-the-sidecar");
         service.mutable_connect();
@@ -254,7 +254,7 @@ TEST(RollingRestart, the_service_of_a_group_leaves_for_the_shutdown_delay) {
     EXPECT_EQ(host.told().instances_size(), 1);
 }
 
-TEST(Services, each_address_mode_names_its_own_place) {
+TEST(Services, each_address_mode_resolves_to_its_endpoint) {
     const schema::Node node;
     schema::Allocation allocation;
     allocation.mutable_network_status()->set_address("172.26.64.2");
@@ -371,7 +371,7 @@ TEST(Checks, a_node_that_finds_consul_hands_its_services_and_checks_over) {
     EXPECT_TRUE(host.last<AnnounceServices>().instances.empty());
 }
 
-TEST(RollingRestart, a_wish_outlives_the_agent_and_ends_when_the_task_is_healthy_again) {
+TEST(RollingRestart, a_slot_request_survives_an_agent_restart_and_ends_when_healthy) {
     Served host;
     host.advance(seconds{20});
     host.happened.emplace_back(

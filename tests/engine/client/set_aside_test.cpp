@@ -1,4 +1,4 @@
-// Allocations that the agent cannot handle, and disks that are full.
+// Tests the quarantine of allocations, and the handling of a full disk.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -23,7 +23,8 @@ void run_two_jobs(ScriptedHost& host) {
     host.place_and_run(2, other);
 }
 
-// Allocation 1 has failed for that reason, keeps its files until it is collected, and 2 runs on.
+// Expects that allocation 1 has failed with `reason` and keeps its files until it is collected,
+// while allocation 2 keeps running.
 void expect_quarantined(ScriptedHost& host, const std::string& reason) {
     const int starts = host.count<StartTask>();
     for (int life = 0; life < 2; ++life) {
@@ -123,7 +124,7 @@ std::string registered_problem(const ScriptedHost& host) {
     return problem;
 }
 
-TEST(FullDisk, the_servers_hear_of_it_until_twice_the_minimum_is_free) {
+TEST(FullDisk, is_reported_until_twice_the_minimum_is_free) {
     ScriptedHost host;
     host.place_and_run(1, {});
     measure(host, 64);
@@ -141,7 +142,7 @@ TEST(FullDisk, the_servers_hear_of_it_until_twice_the_minimum_is_free) {
     EXPECT_TRUE(host.runs(1, "web"));
 }
 
-TEST(FullDisk, what_could_not_be_written_is_written_when_there_is_space) {
+TEST(FullDisk, failed_writes_are_retried_when_there_is_space) {
     ScriptedHost host;
     run_two_jobs(host);
     host.disk = ScriptedHost::Disk::fails;

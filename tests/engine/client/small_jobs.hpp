@@ -1,4 +1,4 @@
-// Jobs and ids for tests of the node agent, as small as each test needs them.
+// Minimal jobs and IDs for tests of the client engine.
 #pragma once
 
 #include <chrono>
@@ -26,13 +26,13 @@ inline Uuid id_of(int number) {
 
 struct TaskSpec {
     std::string name = "web";
-    std::string hook{};  // empty: a main task
+    std::string hook{};  // empty for a main task
     bool sidecar = false;
     bool leader = false;
     Duration shutdown_delay{};
     std::string kill_signal{};
     std::optional<Duration> kill_timeout{};
-    std::pair<std::string, std::string> hours{};  // expressions of cron; empty: always
+    std::pair<std::string, std::string> hours{};  // cron start and end; empty: no schedule
 };
 
 struct JobSpec {
@@ -48,7 +48,7 @@ struct JobSpec {
     std::optional<Duration> max_run_duration;
     std::optional<Duration> shutdown_delay;
     std::optional<Duration> stop_on_client_after;
-    std::string network{};  // its mode; empty: the group asks for none
+    std::string network{};  // network mode; empty: no network block
 };
 
 inline schema::Job job_of(const JobSpec& spec) {

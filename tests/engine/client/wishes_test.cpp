@@ -1,4 +1,4 @@
-// Restarts and signals that somebody asks for while a task runs.
+// Tests operator requests to restart or signal a running task.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ bool has(const std::string& text, const std::string& part) {
     return text.find(part) != std::string::npos;
 }
 
-TEST(AgentWishes, a_restart_that_somebody_asks_for_counts_against_no_policy) {
+TEST(AgentWishes, a_manual_restart_does_not_count_against_the_restart_policy) {
     JobSpec spec;
     spec.attempts = 0;
     ScriptedHost host;
@@ -98,7 +98,7 @@ JobSpec with_preparation() {
     return spec;
 }
 
-TEST(AgentWishes, a_restart_of_what_runs_leaves_alone_what_has_ended) {
+TEST(AgentWishes, a_restart_of_running_tasks_skips_ended_tasks) {
     ScriptedHost host;
     host.place_and_run(1, with_preparation());
     host.exit(1, "prepare");
@@ -113,7 +113,7 @@ TEST(AgentWishes, a_restart_of_what_runs_leaves_alone_what_has_ended) {
     EXPECT_TRUE(has(refusal(host), "its tasks are: log, prepare, web")) << refusal(host);
 }
 
-TEST(AgentWishes, a_restart_of_all_tasks_begins_with_those_that_prepare) {
+TEST(AgentWishes, a_restart_of_all_tasks_begins_with_prestart_tasks) {
     ScriptedHost host;
     host.place_and_run(1, with_preparation());
     host.exit(1, "prepare");
@@ -134,7 +134,7 @@ TEST(AgentWishes, a_restart_of_all_tasks_begins_with_those_that_prepare) {
     EXPECT_EQ(host.reported(1), "running");
 }
 
-TEST(AgentWishes, a_signal_goes_to_what_runs_and_is_an_event) {
+TEST(AgentWishes, a_signal_reaches_running_tasks_and_records_an_event) {
     ScriptedHost host;
     host.place_and_run(1, with_preparation());
     host.exit(1, "prepare");

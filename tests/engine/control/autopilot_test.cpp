@@ -1,5 +1,4 @@
-// Who gets a vote and who is taken for dead, as tables: what the leader sees, for how long, and
-// what follows from it.
+// Tests which servers autopilot promotes and removes, given what the leader sees over time.
 #include "engine/control/autopilot.hpp"
 
 #include <gtest/gtest.h>
@@ -22,12 +21,12 @@ SeenServer stranger(SeenServer server) {
     return server;
 }
 
-// A leader that looks as often as it wants to, and hears all but the silent.
+// A leader that polls autopilot whenever it is due, and hears from every server not in `silent`.
 struct Watch {
     explicit Watch(std::vector<SeenServer> all, AutopilotConfig config = {})
         : servers{std::move(all)}, autopilot{config, heartbeat, now} {}
 
-    // The first changes that come of it within this time.
+    // Returns the first changes that autopilot requests within `time`.
     MemberChanges wait(Duration time) {
         const Instant end = now + time;
         while (now < end) {
@@ -95,7 +94,7 @@ TEST(Autopilot, a_restart_or_a_reboot_removes_nobody) {
     EXPECT_EQ(watch.wait(62s).remove, Ids{3});
 }
 
-TEST(Autopilot, who_was_asleep_takes_nobody_for_dead) {
+TEST(Autopilot, a_suspended_leader_removes_no_server) {
     Watch watch{{voter(1), voter(2), voter(3)}};
     ASSERT_EQ(watch.wait(5s), MemberChanges{});
     watch.now += 1h;
@@ -103,7 +102,7 @@ TEST(Autopilot, who_was_asleep_takes_nobody_for_dead) {
     EXPECT_EQ(watch.wait(2min), MemberChanges{});
 }
 
-TEST(Autopilot, removes_nobody_where_it_is_told_not_to) {
+TEST(Autopilot, removes_no_server_if_cleanup_is_disabled) {
     AutopilotConfig config;
     config.cleanup_dead_servers = false;
     Watch watch{{voter(1), voter(2), voter(3)}, config};
@@ -133,7 +132,7 @@ TEST(Autopilot, the_second_of_two_servers_votes_once_it_has_stayed_for_a_moment)
     EXPECT_EQ(three.wait(150ms).promote, (Ids{2, 3}));
 }
 
-TEST(Autopilot, who_comes_back_votes_once_it_was_healthy_for_long_enough) {
+TEST(Autopilot, a_rejoining_server_votes_once_it_is_stable) {
     Watch watch{{voter(1), voter(2), returned(3)}};
     EXPECT_EQ(watch.wait(9s), MemberChanges{});
     watch.silent = {3};
@@ -143,7 +142,7 @@ TEST(Autopilot, who_comes_back_votes_once_it_was_healthy_for_long_enough) {
     EXPECT_EQ(watch.wait(3s).promote, Ids{3});
 }
 
-TEST(Autopilot, gives_votes_before_it_removes_anybody) {
+TEST(Autopilot, promotes_before_it_removes) {
     Watch watch{{voter(1), voter(2), voter(3), voter(4), learner(5)}};
     watch.servers[4].lacks = 10'000;
     watch.silent = {4};

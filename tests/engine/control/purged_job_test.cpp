@@ -1,5 +1,5 @@
-// A job that is purged and registered again owes nothing to the allocations and evaluations of its
-// predecessor, and does not keep them from garbage collection.
+// Tests that a job that is purged and registered again ignores its predecessor's allocations and
+// evaluations, and does not block their garbage collection.
 #include <gtest/gtest.h>
 
 #include "engine/control/garbage.hpp"

@@ -1,4 +1,4 @@
-// The settings and the node inputs of the boundary reach the engine.
+// Tests that settings and node inputs cross the host boundary and reach the engine.
 #include "engine/host/settings.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace {
 
 using google::protobuf::FieldDescriptor;
 
-// Gives each field a value that no default has. Booleans all get `flag`.
+// Sets each number to a non-default value, and each boolean to `flag`.
 void set_every_field(google::protobuf::Message& message, bool flag) {
     const auto& access = *message.GetReflection();
     for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
@@ -25,7 +25,7 @@ void set_every_field(google::protobuf::Message& message, bool flag) {
     }
 }
 
-// A boolean is written only where it differs from its default, so one of the two runs sets it.
+// A boolean is written only if it differs from its default, so both values are tried.
 template <class Config, class Wire>
 void expect_every_setting_to_cross() {
     Wire written;

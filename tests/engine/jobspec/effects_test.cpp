@@ -1,4 +1,4 @@
-// Nothing that a job asks for is ignored in silence.
+// Tests that every job field that has no effect causes a warning.
 #include "engine/jobspec/effects.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -56,7 +56,7 @@ TEST(Effects, a_job_that_asks_for_nothing_special_is_not_warned_of) {
     EXPECT_EQ(told("network {\n port \"http\" {}\n }", "resources {\n cpu = 20\n }"), "");
 }
 
-TEST(Effects, each_part_that_does_nothing_is_named_with_its_place) {
+TEST(Effects, each_ignored_field_is_named_with_its_path) {
     const std::string text = told(R"(
     service {
       name     = "web"

@@ -1,4 +1,4 @@
-// What people who come from a shell, from an older language or from another file are told to write.
+// Tests that errors tell users what to write when they use shell, HCL1 or other foreign syntax.
 #include <gtest/gtest.h>
 
 #include "engine/jobspec/hcl/encoding.hpp"
@@ -55,7 +55,7 @@ TEST(Help, json_that_is_no_job_of_the_api_is_named) {
     EXPECT_NE(job.error().message.find("HCL in JSON notation"), std::string::npos);
 }
 
-TEST(Help, members_of_json_that_nobody_knows_are_told) {
+TEST(Help, unknown_json_members_cause_a_warning) {
     const auto job = parse_json(R"({"Job": {"ID": "web", "TaskGroups": [{"Cuont": 3}]}})");
     ASSERT_TRUE(job) << job.error().message;
     ASSERT_EQ(job->warnings.size(), 1U);
@@ -90,7 +90,7 @@ TEST(Encoding, every_editor_s_file_is_the_same_text) {
     }
 }
 
-TEST(Encoding, a_mark_at_the_beginning_is_no_part_of_a_job) {
+TEST(Encoding, a_byte_order_mark_is_ignored) {
     EXPECT_EQ(errors_of("\xEF\xBB\xBF" + job_of("driver = \"x\"")), "");
     EXPECT_EQ(parse_json("\xEF\xBB\xBF{\"ID\": \"a\"}").value().job.id(), "a");
 }

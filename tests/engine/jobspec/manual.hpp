@@ -1,4 +1,4 @@
-// The tables of docs/reference/job-specification.md, as the tests of that page read them.
+// Reads the tables of docs/reference/job-specification.md for the tests of that page.
 #pragma once
 
 #include <string>
@@ -8,15 +8,15 @@
 namespace drover::jobspec::manual {
 
 struct Row {
-    std::string heading;            // of the section, without the number signs
+    std::string heading;            // the section's heading, without the leading #
     std::vector<std::string> head;  // the table's first row
     std::vector<std::string> cells;
 };
 
 [[nodiscard]] std::vector<Row> rows();
-// What stands between backticks.
+// Returns the words enclosed in backticks.
 [[nodiscard]] std::vector<std::string> quoted_words(std::string_view text);
-// The block that a heading such as "`update`" describes; else empty.
+// Returns the block named by a heading such as "`update`", or an empty string for other headings.
 [[nodiscard]] std::string block_of(const Row& row);
 
 }  // namespace drover::jobspec::manual

@@ -1,5 +1,5 @@
-// docs/reference/job-specification.md says of every attribute what the code does: whether it has an effect
-// (`effects.hpp`), and which value it has where a job says none (`canonicalise`).
+// Checks docs/reference/job-specification.md against the code: whether each attribute has an effect
+// (`effects.hpp`), and what its default is (`canonicalise`).
 #include "tests/engine/jobspec/manual.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -17,7 +17,7 @@
 namespace drover::jobspec {
 namespace {
 
-// "update.canary": an attribute or a block, and where it stands.
+// Attribute and block names with their parent block, such as "update.canary".
 using Names = std::set<std::string>;
 
 struct Parts {
@@ -42,7 +42,7 @@ Parts read_page() {
     return page;
 }
 
-// What can be written in a job file, as far as it is reached through blocks that do something.
+// Collects every job-file attribute and block that is reachable through blocks that have an effect.
 Parts read_code(const Names& waiting) {
     Parts code;
     const std::function<void(const std::string&, const google::protobuf::Descriptor&)> walk =
@@ -73,17 +73,19 @@ TEST(Manual, says_of_every_attribute_whether_it_has_an_effect) {
     described.insert(page.waiting.begin(), page.waiting.end());
     expect_all_in(code.working, described,
                   " has an effect: describe it in docs/reference/job-specification.md");
-    expect_all_in(described, code.working,
-                  " is described in docs/reference/job-specification.md as if it had an effect, which "
-                  "engine/jobspec/effects.cpp denies");
+    expect_all_in(
+        described, code.working,
+        " is described in docs/reference/job-specification.md as if it had an effect, which "
+        "engine/jobspec/effects.cpp denies");
     expect_all_in(code.idle, page.idle,
                   " has no effect: name it in that table of docs/reference/job-specification.md");
-    expect_all_in(page.idle, code.idle,
-                  " has no effect by docs/reference/job-specification.md, and engine/jobspec/effects.cpp "
-                  "says otherwise");
+    expect_all_in(
+        page.idle, code.idle,
+        " has no effect by docs/reference/job-specification.md, and engine/jobspec/effects.cpp "
+        "says otherwise");
 }
 
-// With a block of each kind, and a comment where its attributes can be added.
+// A job with one block of each kind. A comment in each block marks where to insert attributes.
 constexpr std::string_view empty_blocks = R"(job "j" {
   #job
   periodic {
@@ -164,7 +166,7 @@ std::string canonical(const std::string& block, const std::string& attribute,
     return schema::to_json(parsed->job);
 }
 
-// A default between backticks is what a job has that says nothing.
+// Setting an attribute to its documented default must give the same job as omitting it.
 TEST(Manual, names_the_defaults) {
     int compared = 0;
     for (const manual::Row& row : manual::rows()) {

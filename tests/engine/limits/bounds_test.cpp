@@ -1,5 +1,5 @@
-// Walks the schema of jobs and requests: every field has a bound or a reason, and every bound
-// holds.
+// Walks the schema of jobs and requests, and checks that every field has a limit or a stated
+// reason, and that every limit is enforced.
 #include "engine/jobspec/bounds.hpp"
 
 #include <gtest/gtest.h>
@@ -39,7 +39,7 @@ Bound stated_for(const FieldDescriptor& field) {
     return {};
 }
 
-// One path from the request to each field that is checked.
+// Collects one path from the request to each checked field.
 void collect_paths(const Descriptor& type, const FieldPath& above, std::set<std::string>& seen,
                    std::vector<FieldPath>& paths) {
     if (!seen.insert(type.full_name()).second) return;
@@ -75,7 +75,7 @@ void put(Message& message, const FieldDescriptor& field, std::uint64_t size) {
     }
 }
 
-// The error for a request that has nothing but `count` values of this size at the end of the path.
+// Builds a request with only `count` values of this size at `path`, and returns its error.
 std::string error_with(const FieldPath& path, std::uint64_t count, std::uint64_t size) {
     schema::Request request;
     Message* at = &request;

@@ -1,5 +1,5 @@
-// Job files that ask for far more work or memory than their size shows. Each one ends in an error;
-// without its guard it would run for minutes or take gigabytes.
+// Tests small job files that demand a huge amount of work or memory. Each must fail with an error;
+// without its guard it would run for minutes or use gigabytes.
 #include <gtest/gtest.h>
 
 #include "engine/jobspec/jobspec.hpp"
@@ -13,7 +13,8 @@ std::string times(int count, const std::string& text) {
     return all;
 }
 
-// local.text has a million letters, local.lines 40,000 line ends, and local.list 1,000 numbers.
+// local.text has a million letters, local.lines has 40,000 newlines, and local.list has 1,000
+// numbers.
 std::string first_error(const std::string& body, const FileInputs& inputs = {}) {
     const std::string text = R"(locals {
       list  = range(1000)
@@ -36,7 +37,7 @@ std::string in_many_groups(const std::string& body) {
            "\n}\n}";
 }
 
-TEST(HclBudget, work_that_leaves_no_result_is_paid_for) {
+TEST(HclBudget, work_without_a_result_is_charged) {
     const std::string bodies[]{
         in_a_loop("can(indent(1000, local.lines))"),
         in_a_loop("can(local.text + 1)"),
@@ -92,7 +93,7 @@ TEST(HclBudget, ordinary_loops_and_fallbacks_fit) {
     EXPECT_EQ(first_error(in_many_groups("meta { a = " + fallbacks + " }")), "");
 }
 
-TEST(HclBudget, an_evaluation_ends_when_its_caller_has_left) {
+TEST(HclBudget, an_evaluation_can_be_cancelled) {
     int polls = 0;
     FileInputs inputs;
     inputs.cancelled = [&polls] { return ++polls > 100; };

@@ -1,4 +1,4 @@
-// Servers with jobs at and beyond the limits, and with evaluations that have crashed them.
+// Tests servers with jobs at and beyond the limits, and with evaluations that have crashed them.
 #include <gtest/gtest.h>
 
 #include <limits>
@@ -65,7 +65,8 @@ struct LargeJobs : ::testing::Test {
         EXPECT_TRUE(mentions(response.failure().message(), words)) << response.failure().message();
     }
 
-    // The state with the job in it, as a release without limits would have registered it.
+    // Registers the job in a copy of the state without checking it, as a release without limits
+    // would.
     ComputePlan registered_unchecked(schema::Job job) {
         jobspec::canonicalise(job);
         const control::Mint mint{WallTime{1'700'000'000'000'000'000}, prng};

@@ -1,4 +1,4 @@
-// What servers say of themselves, in every order, and where that leads.
+// Tests which address the address book picks as servers advertise addresses in any order.
 #include "engine/membership/address_book.hpp"
 
 #include <gtest/gtest.h>
@@ -55,7 +55,7 @@ struct Book : testing::Test {
 
 using Addresses = std::vector<std::string>;
 
-TEST_F(Book, SendsWhereTheTableSaysAsLongAsNobodySaidMore) {
+TEST_F(Book, UsesTheServersTableByDefault) {
     EXPECT_EQ(target(), "a2:4647");
     EXPECT_EQ(book.place(2)->node, node_of(2));
     EXPECT_EQ(tried(), Addresses{"a2:4647"});
@@ -83,7 +83,7 @@ TEST_F(Book, TheNewestConnectionCountsWhileAnOlderOneIsStillThere) {
     EXPECT_EQ(status(), "alive");
 }
 
-TEST_F(Book, WithoutAConnectionEveryPlaceThatWasEverNamedIsTried) {
+TEST_F(Book, WithoutAConnectionEveryKnownAddressIsTried) {
     book.configured(now, row(2, "c2:4647"));
     book.opened(now, 2, inbound(2, "b2:4647"));
     book.closed(now, 2, inbound(2, "b2:4647"));
@@ -94,7 +94,7 @@ TEST_F(Book, WithoutAConnectionEveryPlaceThatWasEverNamedIsTried) {
     EXPECT_EQ(tried(), Addresses{"c2:4647"});
 }
 
-TEST_F(Book, APlaceWhereItWasReachedServesUntilTheNewOneDoes) {
+TEST_F(Book, AWorkingAddressIsKeptUntilTheNewOneWorks) {
     book.opened(now, 2, outbound(2, "a2:4647"));
     book.opened(now, 2, inbound(2, "b2:4647"));
     EXPECT_EQ(target(), "a2:4647");
@@ -104,7 +104,7 @@ TEST_F(Book, APlaceWhereItWasReachedServesUntilTheNewOneDoes) {
     EXPECT_EQ(tried(), Addresses{"b2:4647"});
 }
 
-TEST_F(Book, OfTwoCardsTheLaterHolds) {
+TEST_F(Book, TheNewerAdvertisementWins) {
     book.said(now, 2, "late:4647", 20);
     book.said(now, 2, "early:4647", 10);
     EXPECT_EQ(target(), "late:4647");
@@ -112,7 +112,7 @@ TEST_F(Book, OfTwoCardsTheLaterHolds) {
     EXPECT_EQ(target(), "late:4647");
 }
 
-TEST_F(Book, AThirdServerTellsWhereOneIsThatMoved) {
+TEST_F(Book, LearnsANewAddressFromAThirdServer) {
     schema::MemberList others;
     auto& one = *others.add_members();
     *one.mutable_server() = *row(2, "b2:4647");
@@ -137,7 +137,7 @@ TEST_F(Book, AliveMeansThatThereIsAConnection) {
     now += 10s;
     book.closed(now, 2, outbound(2, "a2:4647"));
     EXPECT_EQ(status(), "failed");
-    EXPECT_EQ(trouble(), "");  // it may be restarting
+    EXPECT_EQ(trouble(), "");  // the server may be restarting
     book.dial_failed(now, {"a2:4647", node_of(2)}, "Connection refused");
     now += AddressBook::patience;
     EXPECT_EQ(trouble(),
@@ -175,7 +175,7 @@ TEST_F(Book, AServerThatCannotBeDialledIsNamedOnceWithThePortToOpen) {
     EXPECT_TRUE(book.news(now).empty());
 }
 
-TEST_F(Book, AServerThatHasJustComeBackIsNoTrouble) {
+TEST_F(Book, AServerThatHasJustReconnectedIsNotReported) {
     book.dial_failed(now, {"a2:4647", node_of(2)}, "Connection refused");
     now += 1h;
     book.opened(now, 2, inbound(2, "a2:4647"));
@@ -185,7 +185,7 @@ TEST_F(Book, AServerThatHasJustComeBackIsNoTrouble) {
     EXPECT_NE(trouble(), "");
 }
 
-TEST_F(Book, WhoLeftIsNotDialledAndStillAnswered) {
+TEST_F(Book, ADepartedServerIsNotDialledButKeepsItsAddress) {
     book.opened(now, 2, inbound(2, "a2:4647"));
     book.registered(now, {row(1, "a1:4647"), row(2, "a2:4647", schema::LEFT)});
     EXPECT_EQ(status(), "leaving");
@@ -199,7 +199,7 @@ TEST_F(Book, WhoLeftIsNotDialledAndStillAnswered) {
     EXPECT_EQ(target(), "a2:4647");
 }
 
-TEST_F(Book, StrangersCannotFillIt) {
+TEST_F(Book, TheNumberOfNonMembersIsBounded) {
     std::size_t known = 0;
     for (std::uint64_t stranger = 1000; stranger < 2000; ++stranger) {
         now += 1s;
@@ -214,8 +214,8 @@ TEST_F(Book, StrangersCannotFillIt) {
     EXPECT_NE(book.place(2), nullptr);
 }
 
-// A model of one peer: it moves, connects, breaks off; rows of any age arrive at any time.
-RC_GTEST_PROP(AddressBookProperty, AnOpenConnectionOfThePeerSaysTheTruthWhateverElseIsTold, ()) {
+// Models one peer that moves, connects and disconnects, while outdated rows arrive at any time.
+RC_GTEST_PROP(AddressBookProperty, TheAddressOfAnOpenConnectionAlwaysWins, ()) {
     AddressBook book{row(1, "a1:4647")};
     Instant now{};
     book.registered(now, {row(2, "0:1")});
@@ -244,7 +244,7 @@ RC_GTEST_PROP(AddressBookProperty, AnOpenConnectionOfThePeerSaysTheTruthWhatever
         }
         RC_ASSERT(book.standing(now, 2)->alive == !open.empty());
         if (!open.empty()) RC_ASSERT(book.place(2)->address == open.back().address);
-        // Without a connection what was configured is among the places that are tried.
+        // The configured address always remains a candidate.
         const auto places = book.places();
         const bool back = std::ranges::any_of(
             places, [](const Place& place) { return place.address == "configured:1"; });

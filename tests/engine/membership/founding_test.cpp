@@ -1,5 +1,5 @@
-// Of first clusters that share a server at most one is ever formed, and once the faults end all
-// servers end in one that works.
+// Tests bootstrap: of two clusters that share a server, at most one is ever formed, and all servers
+// end up in a working cluster once the faults stop.
 #include <gtest/gtest.h>
 
 #include "tests/engine/membership/world.hpp"
@@ -51,13 +51,14 @@ TEST(Founding, overlapping_first_clusters_are_never_both_formed) {
     EXPECT_GE(formed, 200U);
 }
 
-// Runs until somebody begins a cluster, and names the one that has decided it.
+// Runs until some server forms a cluster, and returns that cluster's coordinator.
 Server* coordinator_of_first(World& world) {
     for (int i = 0; i < 60000 && world.formed.empty(); ++i) world.something_happens();
     return world.formed.empty() ? nullptr : world.find(world.formed.front().front());
 }
 
-// Its consensus had no time to write anything. The others may have heard of the cluster, or not.
+// The coordinator dies before Raft has written anything. The others may or may not have heard its
+// decision.
 TEST(Founding, a_coordinator_that_dies_after_any_step_forms_its_cluster_when_it_is_back) {
     for (std::uint64_t seed = 1; seed <= 300; ++seed) {
         World world{seed, 3, 3};
@@ -73,7 +74,7 @@ TEST(Founding, a_coordinator_that_dies_after_any_step_forms_its_cluster_when_it_
     }
 }
 
-TEST(Founding, a_coordinator_that_never_comes_back_is_not_needed_once_it_has_told_one) {
+TEST(Founding, a_coordinator_is_not_needed_once_one_server_knows_its_decision) {
     std::size_t without = 0;
     for (std::uint64_t seed = 1; seed <= 300; ++seed) {
         World world{seed, 3, 3};

@@ -1,7 +1,7 @@
-// Many servers that join each other over a network that loses, repeats and reorders; they crash and
-// come back at any moment, with what their disks had by then. What happens once a cluster is formed
-// is played as consensus does it: a majority of its servers that run, one of which knows of it,
-// take in the others, and whoever asks them.
+// Simulates servers that join over a network that drops, duplicates and reorders messages. Servers
+// crash and restart at any time with what their disks hold. Raft is modelled simply: once a
+// majority of a formed cluster runs and one of them knows the cluster, it admits the other founders
+// and any server that asks.
 #pragma once
 
 #include <algorithm>
@@ -17,14 +17,14 @@ namespace drover::membership {
 struct World {
     struct Server {
         Card card;
-        bool dated = true;  // false: it says no time with its card, as releases before 0.3.0
-        std::optional<Membership> machine;  // none: it is down
+        bool dated = true;                  // false: its card has no timestamp, as before 0.3.0
+        std::optional<Membership> machine;  // empty while the server is down
         SavedPromise disk;
         std::optional<SavedPromise> unsynced;
-        // Of this life: the voters that it was started with, or that it was started without any.
+        // Lost on restart: the voters that Raft was started with, or whether it awaits a cluster.
         std::optional<std::vector<Uuid>> formed;
         bool awaiting = false;
-        std::optional<std::vector<Uuid>> cluster;  // durable: the founders of the one it belongs to
+        std::optional<std::vector<Uuid>> cluster;  // durable: the founders of its cluster
     };
     struct Flight {
         std::string to;
@@ -53,7 +53,7 @@ struct World {
     }
 
     void start(Server& server) {
-        // Each knows two others to begin with, so that knowledge, and with it the sets, differ.
+        // Each server starts with two random addresses, so that servers propose different sets.
         Config config{server.card, {}, std::chrono::seconds{1}, 256};
         for (int i = 0; i < 2; ++i) {
             config.join_addresses.push_back(servers[prng.below(servers.size())].card.join_address);
@@ -70,7 +70,7 @@ struct World {
         server.formed.reset();
         server.awaiting = false;
     }
-    // What was not synced is lost half of the time.
+    // An unsynced write is lost half of the time.
     void crash(Server& server) {
         if (server.unsynced && prng.chance(1, 2)) server.disk = *server.unsynced;
         stop(server);
@@ -126,7 +126,7 @@ struct World {
         server.cluster = cluster;
         step(server, BecameMember{});
     }
-    // Its servers elect a leader if they can, and what they then hold is durable.
+    // Elects a leader if the cluster has a quorum, which makes its servers' membership durable.
     void let_lead(const std::vector<Uuid>& cluster) {
         std::vector<Server*> voters;
         bool known = false;
@@ -161,7 +161,7 @@ struct World {
         }
     }
 
-    // All that run belong to a cluster that works.
+    // Whether every running server belongs to a working cluster.
     [[nodiscard]] bool settled() const {
         return std::all_of(servers.begin(), servers.end(), [](const Server& server) {
             return !server.machine || server.cluster.has_value();

@@ -1,4 +1,5 @@
-// Every field of a job says what a change of it means: a new one is red until somebody decides.
+// Checks that field_changes.cpp classifies every job field. A new field fails until it is
+// classified.
 #include "engine/scheduler/reconcile/field_changes.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -27,7 +28,7 @@ void walk(const google::protobuf::Descriptor& message, std::set<std::string>& se
 TEST(FieldChanges, are_decided_for_every_field_of_a_job) {
     std::set<std::string> seen;
     walk(*schema::Job::descriptor(), seen);
-    walk(*schema::Service::descriptor(), seen);  // of those with Connect
+    walk(*schema::Service::descriptor(), seen);  // compared for Connect services
     for (const auto& field : classified_fields()) {
         EXPECT_TRUE(seen.contains(field)) << field << " is classified, and not in a job";
     }

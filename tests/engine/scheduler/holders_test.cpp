@@ -1,4 +1,5 @@
-// Who holds a name where several have it; and what follows from it for counts, limits and stops.
+// Tests which allocation holds a name that several share, and the effects on counts, limits and
+// stops.
 #include "engine/scheduler/reconcile/holders.hpp"
 
 #include <gtest/gtest.h>
@@ -10,7 +11,7 @@
 namespace drover::scheduler::testing {
 namespace {
 
-// ---- the decision
+// ---- choosing the holder
 
 struct One {
     const char* status = "running";
@@ -22,9 +23,9 @@ struct One {
 struct Duel {
     const char* why;
     One first;   // placed earlier
-    One second;  // and what took its name
+    One second;  // placed later, with the same name
     bool second_holds;
-    Lot lot;  // of the other one
+    Lot lot;  // the loser's outcome
     const char* strategy = "keep_original";
     bool batch = false;
 };
@@ -39,7 +40,7 @@ state::AllocationPtr row_for(const One& one, std::uint32_t number) {
     return row_of(std::move(allocation), make_job("api", 1));
 }
 
-TEST(Holders, of_two_with_one_name_one_holds_it) {
+TEST(Holders, exactly_one_allocation_holds_a_shared_name) {
     constexpr auto there = &Classes::untainted;
     constexpr auto cut = &Classes::disconnecting;
     constexpr auto back = &Classes::reconnecting;
@@ -89,7 +90,7 @@ TEST(Holders, of_two_with_one_name_one_holds_it) {
     }
 }
 
-TEST(Holders, canaries_on_trial_have_the_name_of_another_on_purpose) {
+TEST(Holders, an_unpromoted_canary_may_share_a_name) {
     const auto proven = row_for({}, 1), canary = row_for({"running", nullptr, 1}, 2);
     Classes classes;
     classes.untainted = {{proven->id, proven}, {canary->id, canary}};
@@ -98,7 +99,7 @@ TEST(Holders, canaries_on_trial_have_the_name_of_another_on_purpose) {
     EXPECT_EQ(classes.untainted.size(), 2U);
 }
 
-// ---- what follows from it
+// ---- effects on scheduling
 
 class NameHolders : public ::testing::Test {
 protected:
@@ -134,7 +135,7 @@ protected:
         while (node_id(number) != row->node_id) ++number;
         return number;
     }
-    // Of this version, whose clients can be reached.
+    // Returns the live allocations of this version whose clients are reachable.
     [[nodiscard]] std::vector<state::AllocationPtr> there(std::uint64_t version) const {
         auto rows = harness.live("api");
         std::erase_if(rows, [&](const auto& row) {
@@ -154,7 +155,7 @@ protected:
     Harness harness;
 };
 
-TEST_F(NameHolders, a_failure_after_a_disconnect_is_made_good_like_any_other) {
+TEST_F(NameHolders, a_failure_after_a_reconnect_is_rescheduled_as_usual) {
     begin(job(1, 1), 2);
     const auto original = harness.live("api").at(0);
     set_status(original, "disconnected");
@@ -172,7 +173,7 @@ TEST_F(NameHolders, a_failure_after_a_disconnect_is_made_good_like_any_other) {
     EXPECT_EQ(there(0)[0]->body.previous_allocation(), original->id.raw());
 }
 
-TEST_F(NameHolders, whichever_evaluation_comes_replaces_who_is_cut_off_once_it_is_due) {
+TEST_F(NameHolders, any_evaluation_replaces_a_disconnected_allocation_when_due) {
     begin(job(1, 3), 4);
     set_status(harness.named("api", "api.web[1]"), "disconnected");
     harness.evaluate("api");
@@ -184,7 +185,7 @@ TEST_F(NameHolders, whichever_evaluation_comes_replaces_who_is_cut_off_once_it_i
     EXPECT_EQ(there(0).size(), 3U) << "once is enough";
 }
 
-TEST_F(NameHolders, a_canary_that_is_cut_off_and_its_stand_in_are_one) {
+TEST_F(NameHolders, a_disconnected_canary_and_its_replacement_count_as_one) {
     begin(job(1, 3), 5);
     harness.run(job(2, 3, 1, 1));
     harness.make_healthy("api");
@@ -212,7 +213,7 @@ TEST_F(NameHolders, a_canary_that_fails_after_it_was_healthy_is_placed_anew) {
     EXPECT_EQ(there(0).size(), 3U);
 }
 
-TEST_F(NameHolders, beside_a_canary_others_stay_what_they_were_without_a_record_of_deployments) {
+TEST_F(NameHolders, a_lost_allocation_without_a_deployment_keeps_its_version) {
     auto first = job(1, 3);
     group_of(first).clear_update();
     begin(first, 5);
@@ -254,7 +255,7 @@ TEST_F(NameHolders, a_rollout_that_began_without_canaries_gets_none_later) {
     EXPECT_FALSE(placed->body.deployment_status().canary());
 }
 
-TEST_F(NameHolders, who_is_back_holds_its_name_again_once_it_runs) {
+TEST_F(NameHolders, a_reconnected_allocation_regains_its_name_once_running) {
     begin(job(1, 1), 3);
     const auto original = harness.live("api").at(0);
     harness.run_all("api");
@@ -273,7 +274,7 @@ TEST_F(NameHolders, who_is_back_holds_its_name_again_once_it_runs) {
     EXPECT_EQ(harness.live("api")[0]->id, original->id);
 }
 
-TEST_F(NameHolders, a_rollout_goes_on_with_the_stand_in) {
+TEST_F(NameHolders, a_rollout_continues_with_the_replacement) {
     begin(job(1, 3), 5);
     harness.run(job(2, 3));
     ASSERT_EQ(there(1).size(), 1U);
@@ -286,7 +287,7 @@ TEST_F(NameHolders, a_rollout_goes_on_with_the_stand_in) {
     EXPECT_EQ(harness.view().latest_deployment({"default", "api"})->status(), "successful");
 }
 
-TEST_F(NameHolders, who_fails_at_a_promotion_is_not_replaced_by_a_namesake_of_the_canary) {
+TEST_F(NameHolders, a_failure_at_promotion_does_not_duplicate_the_canary_name) {
     begin(job(1, 2, 2), 5);
     harness.run(job(2, 2, 2, 1));
     harness.make_healthy("api");
@@ -305,11 +306,11 @@ TEST_F(NameHolders, who_fails_at_a_promotion_is_not_replaced_by_a_namesake_of_th
     EXPECT_EQ(harness.live("api").size(), 2U);
 }
 
-TEST_F(NameHolders, what_was_lost_without_room_is_made_good_although_the_rollout_rests) {
+TEST_F(NameHolders, a_lost_allocation_is_replaced_later_although_the_rollout_is_paused) {
     begin(job(1, 3), 3);
     harness.run(job(2, 3));
     pause();
-    // The second client reports how the lost allocation ended before anybody looks again.
+    // In the second run, the client reports the lost allocation's end before the next evaluation.
     for (const bool reports : {false, true}) {
         const auto lost = there(0).at(0);
         set_status(lost, "down");
@@ -324,7 +325,7 @@ TEST_F(NameHolders, what_was_lost_without_room_is_made_good_although_the_rollout
     }
 }
 
-TEST_F(NameHolders, a_drain_beside_a_failed_canary_costs_nobody_its_place) {
+TEST_F(NameHolders, a_drain_beside_a_failed_canary_keeps_all_counts) {
     begin(job(1, 2), 6);
     harness.run(job(2, 2, 1, 1));
     ASSERT_EQ(there(1).size(), 1U);
@@ -340,7 +341,7 @@ TEST_F(NameHolders, a_drain_beside_a_failed_canary_costs_nobody_its_place) {
     EXPECT_EQ(there(1).size(), 1U);
 }
 
-TEST_F(NameHolders, a_client_that_returns_finds_the_last_one_that_stood_in_for_it) {
+TEST_F(NameHolders, a_reconnect_stops_the_last_replacement_in_the_chain) {
     begin(job(1, 3), 6);
     const auto original = harness.named("api", "api.web[0]");
     set_status(original, "disconnected");
@@ -367,7 +368,7 @@ TEST_F(NameHolders, a_client_that_returns_finds_the_last_one_that_stood_in_for_i
     EXPECT_FALSE(harness.view().allocation(original->id)->terminal());
 }
 
-TEST_F(NameHolders, a_canary_without_a_place_does_not_keep_the_lost_from_theirs) {
+TEST_F(NameHolders, an_unplaced_canary_does_not_block_replacing_lost_allocations) {
     begin(job(1, 3), 5);
     auto next = job(2, 3, 1, 1);
     next.set_node_pool("future");
@@ -381,9 +382,9 @@ TEST_F(NameHolders, a_canary_without_a_place_does_not_keep_the_lost_from_theirs)
     EXPECT_EQ(there(0).size(), 3U);
 }
 
-TEST_F(NameHolders, who_shares_a_name_gets_one_that_is_missing) {
+TEST_F(NameHolders, a_duplicate_name_is_replaced_by_a_missing_one) {
     begin(make_job("api", 2), 3);
-    // As an earlier release left it behind.
+    // Create a duplicate name, as an earlier release could.
     schema::Entry entry;
     auto& list = *entry.mutable_apply_plan()->mutable_plan()->add_placements();
     auto twin = harness.named("api", "api.web[1]")->body.unpack();
@@ -398,7 +399,7 @@ TEST_F(NameHolders, who_shares_a_name_gets_one_that_is_missing) {
     EXPECT_NE(harness.named("api", "api.web[1]"), nullptr);
 }
 
-TEST(FinishedWork, is_done_for_each_later_version_that_asks_for_the_same) {
+TEST(FinishedWork, is_not_repeated_for_later_versions_with_the_same_tasks) {
     Harness harness;
     harness.add_nodes(2);
     harness.run(make_job("sum", 2, "batch"));

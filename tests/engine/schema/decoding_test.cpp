@@ -1,4 +1,4 @@
-// The check and the repair of serialised messages, with Protobuf's own parser as the reference.
+// Tests the check and repair of serialised messages, with Protobuf's parser as the reference.
 #include "engine/schema/decoding.hpp"
 
 #include <google/protobuf/stubs/logging.h>
@@ -14,7 +14,7 @@
 namespace drover::schema {
 namespace {
 
-// Short texts of bytes at the borders of UTF-8's ranges, about half of them valid.
+// Generates short strings of UTF-8 boundary cases, about half of them valid.
 std::string awkward_text(Prng& prng) {
     static const std::vector<std::string> parts{"a",
                                                 "é",
@@ -51,7 +51,7 @@ Entry entry_with(const std::vector<std::string>& texts, const std::string& paylo
     entry.mutable_actor()->set_name(texts[0]);
     Job& job = *entry.mutable_register_job()->mutable_job();
     job.set_payload(payload);
-    job.add_datacenters(std::string(120, 'x'));  // the repair makes a length take another byte
+    job.add_datacenters(std::string(120, 'x'));  // the repair grows a length prefix by a byte
     job.add_datacenters(texts[1]);
     job.add_task_groups()->add_tasks()->add_config()->set_key(texts[2]);
     entry.GetReflection()->MutableUnknownFields(&entry)->AddLengthDelimited(999, payload);

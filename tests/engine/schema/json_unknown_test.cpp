@@ -21,13 +21,13 @@ TEST(JsonUnknown, members_are_named_by_their_path) {
               (Paths{"Pirority", "TaskGroups[1].Cuont", "TaskGroups[1].Volumes.data.Sorce"}));
 }
 
-TEST(JsonUnknown, members_that_ask_for_nothing_are_not_told) {
+TEST(JsonUnknown, empty_and_zero_members_are_not_reported) {
     EXPECT_TRUE(unknown(R"({"ConsulToken": "", "New": null, "Off": false, "Number": 0, "List": [],
                             "Map": {}})")
                     .empty());
 }
 
-TEST(JsonUnknown, keys_of_free_maps_are_nobodys_fields) {
+TEST(JsonUnknown, keys_of_free_form_maps_are_not_reported) {
     EXPECT_TRUE(unknown(R"({"id": "any letter case", "Meta": {"anything": "goes"},
                             "TaskGroups": [{"Tasks": [{"Config": {"args": [{"x": 1}]},
                               "Env": {"A": "b"}}]}]})")

@@ -1,4 +1,4 @@
-// Whether a server is in its group, and when it speaks to be taken in: the two parts, asked alone.
+// Unit tests for a server's own membership status and for its registration.
 #include "engine/server/belonging.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 using raft::Index;
 using raft::RaftId;
 
-TEST(Belonging, what_others_tell_counts_only_where_it_is_newer_than_the_own_log) {
+TEST(Belonging, a_removal_notice_counts_only_if_newer_than_the_local_log) {
     using News = Belonging::News;
     struct Row {
         const char* why;
@@ -44,7 +44,7 @@ TEST(Belonging, what_others_tell_counts_only_where_it_is_newer_than_the_own_log)
     }
 }
 
-TEST(Belonging, who_may_return_wants_to_until_somebody_tells_that_it_is_forgotten) {
+TEST(Belonging, a_removed_server_asks_to_rejoin_until_it_is_pruned) {
     Belonging belonging;
     belonging.take_out(true, "by a test");
     EXPECT_TRUE(belonging.wants_to_return());
@@ -58,7 +58,7 @@ TEST(Belonging, who_may_return_wants_to_until_somebody_tells_that_it_is_forgotte
     EXPECT_FALSE(belonging.outside());
 }
 
-TEST(Belonging, who_said_that_it_leaves_stays_away_unless_that_was_refused) {
+TEST(Belonging, a_leaving_server_stays_out_unless_the_leave_was_rejected) {
     Belonging belonging;
     belonging.want_to_leave(Ticket{5});
     EXPECT_FALSE(belonging.stay(Ticket{6}));
@@ -68,7 +68,7 @@ TEST(Belonging, who_said_that_it_leaves_stays_away_unless_that_was_refused) {
     EXPECT_TRUE(belonging.wants_to_return());
 }
 
-TEST(Belonging, the_operator_reads_once_why_and_what_to_do) {
+TEST(Belonging, the_reason_and_remedy_are_logged_once) {
     struct Row {
         bool leaves;
         bool may_return;
@@ -135,7 +135,7 @@ TEST(Registration, a_server_that_moves_tells_the_others) {
     EXPECT_TRUE(told);
 }
 
-TEST(Registration, who_is_outside_or_stranded_asks_one_server_after_the_other) {
+TEST(Registration, a_removed_or_stranded_server_asks_each_server_in_turn) {
     SeenGroup seen{{RaftId{2}, RaftId{3}}, {RaftId{1}}};
     for (const std::uint64_t id : {1, 2, 3}) seen.add_row(id);
     const schema::ServerInfo self = server_info(1);

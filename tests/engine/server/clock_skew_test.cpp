@@ -1,4 +1,4 @@
-// Servers report a clock that is ahead of their own, and take no slow link for one.
+// Tests that servers report a peer whose clock is ahead, and do not mistake a slow link for skew.
 #include <gtest/gtest.h>
 
 #include "engine/server/wire.hpp"

@@ -1,5 +1,4 @@
-// Servers that are taken for dead: who is removed, when, and how they come back; and what the
-// others read of it in their logs.
+// Tests when dead servers are removed, how they rejoin, and what the other servers log.
 #include <gtest/gtest.h>
 
 #include "engine/state/features.hpp"
@@ -41,8 +40,8 @@ TEST(DeadServers, a_smaller_group_survives_what_the_larger_could_not) {
     EXPECT_TRUE(cluster.digests_equal());
 }
 
-// It has shown that it can fail.
-TEST(DeadServers, who_comes_back_votes_after_its_time_to_be_stable) {
+// A server that has failed before must wait for the stabilization time.
+TEST(DeadServers, a_rejoining_server_votes_after_the_stabilization_time) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
     const std::size_t dead = (leader + 1) % 3;
@@ -57,7 +56,7 @@ TEST(DeadServers, who_comes_back_votes_after_its_time_to_be_stable) {
         << cluster.last_report(dead);
 }
 
-TEST(DeadServers, stay_where_they_could_not_come_back) {
+TEST(DeadServers, are_not_removed_below_the_level_that_allows_rejoining) {
     Cluster cluster{{.servers = 3, .configure = [](Config& config) {
                          config.supported_level = state::returns_level - 1;
                      }}};
@@ -67,7 +66,7 @@ TEST(DeadServers, stay_where_they_could_not_come_back) {
     EXPECT_EQ(voters(cluster), 3U);
 }
 
-TEST(DeadServers, without_a_majority_nobody_goes_and_the_log_names_who_is_missing) {
+TEST(DeadServers, without_a_quorum_none_is_removed_and_the_missing_are_logged) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
     const std::size_t first = (leader + 1) % 3, second = (leader + 2) % 3;

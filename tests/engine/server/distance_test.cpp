@@ -1,5 +1,5 @@
-// Servers far apart: what takes several round trips is answered after them, however often somebody
-// asked again meanwhile.
+// Tests high-latency links: an operation must finish within its round trips, however often it is
+// retried.
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"
@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 
 constexpr Duration round_trips[]{20ms, 300ms, 700ms};
 
-// A cluster that found its leader and then moved apart.
+// A cluster that elects a leader and then gets the given round-trip time.
 struct Distant {
     explicit Distant(Duration round_trip, Cluster::Options options = {})
         : cluster{std::move(options)}, leader{cluster.elect()} {
@@ -21,7 +21,7 @@ struct Distant {
         cluster.set_round_trip(round_trip);
         cluster.run_for(10 * round_trip);
     }
-    // Counts what followers ask their leader about reads.
+    // Counts the followers' read-index requests.
     void count_questions() {
         cluster.filter([this](std::size_t, const PeerMessage& message) {
             const auto* raft = std::get_if<raft::Message>(&message);
@@ -69,7 +69,7 @@ TEST(Distance, every_server_takes_a_write_within_three_round_trips) {
     }
 }
 
-TEST(Distance, a_question_that_is_lost_is_asked_again_and_any_answer_counts) {
+TEST(Distance, a_lost_read_index_request_is_retried) {
     Distant distant{700ms};
     const std::size_t follower = distant.cluster.follower();
     const Ticket ticket = distant.cluster.ask(follower, read_job("a"));
@@ -81,7 +81,7 @@ TEST(Distance, a_question_that_is_lost_is_asked_again_and_any_answer_counts) {
     EXPECT_EQ(failure_of(*distant.cluster.answer_to(ticket)), Errc::not_found);
 }
 
-TEST(Distance, many_reads_that_wait_ask_one_question_again_between_them) {
+TEST(Distance, waiting_reads_share_one_retry) {
     Distant distant{700ms};
     const std::size_t follower = distant.cluster.follower();
     distant.count_questions();

@@ -1,4 +1,4 @@
-// The event stream, the autopilot's settings and health, and purges of nodes.
+// Tests the event stream, autopilot's settings and health, and node purges.
 #include <gtest/gtest.h>
 
 #include "tests/engine/server/cluster.hpp"
@@ -100,7 +100,7 @@ TEST(Purge, what_ran_on_a_purged_node_is_replaced) {
     EXPECT_EQ(failure_of(cluster.call(leader, purge)), Errc::not_found);
 }
 
-TEST(AutopilotSettings, what_is_stored_counts_and_every_server_tells_the_leaders_view) {
+TEST(AutopilotSettings, stored_settings_apply_and_every_server_reports_the_leaders_view) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
     cluster.run_for(3s);

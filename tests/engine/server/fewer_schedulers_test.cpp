@@ -1,5 +1,5 @@
-// A server is started again with fewer scheduling workers than it had: what it once told the others
-// of itself is in the table of servers, and is true no more.
+// Tests a server that restarts with fewer scheduling workers than its row in the servers table
+// says.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 constexpr std::uint64_t own_id = 1;
 
-// Alone on its machine, with one thread for each of its workers. Time passes only while it waits.
+// A single server with a fixed number of workers. Time advances only in run_for().
 class Machine {
 public:
     void start(std::uint32_t schedulers) {
@@ -53,7 +53,7 @@ public:
         tell(RequestReceived{Ticket{++last_ticket_},
                              std::make_shared<const schema::Request>(std::move(request))});
     }
-    // And all that follows from it at once.
+    // Delivers the input and all inputs that result from it immediately.
     void tell(Input input) {
         std::vector<Input> inputs{std::move(input)};
         while (!inputs.empty()) {
@@ -64,9 +64,9 @@ public:
         }
     }
     [[nodiscard]] const Server& server() const { return *server_; }
-    // The workers that were to plan something, in this life.
+    // The workers that were given a plan since the last start.
     [[nodiscard]] const std::set<std::uint32_t>& asked() const { return asked_; }
-    bool plans = true;  // false: its workers are busy for ever
+    bool plans = true;  // false: the workers never finish
 
 private:
     void carry_out(const Effect& effect, std::vector<Input>& inputs) {
@@ -97,7 +97,7 @@ constexpr int jobs = 12;
 
 std::string name_of(int job) { return "job-" + std::to_string(job); }
 
-// Nodes for many lanes, and evaluations that nobody has planned yet when the server goes.
+// Registers enough nodes for many lanes, and leaves evaluations unplanned.
 void leave_much_to_do(Machine& machine) {
     machine.run_for(5s);
     ASSERT_TRUE(machine.server().leads());
@@ -146,7 +146,7 @@ TEST(FewerSchedulers, more_workers_than_before_are_used_at_once) {
     EXPECT_EQ(machine.asked(), (std::set<std::uint32_t>{0, 1, 2}));
 }
 
-// The leader reads it in a row that is older than the configuration.
+// The leader may read the worker count from an outdated row.
 TEST(FewerSchedulers, a_follower_plans_with_no_worker_that_it_does_not_have) {
     for (const std::uint32_t schedulers : {0U, 2U}) {
         Machine machine;

@@ -1,4 +1,4 @@
-// The lines about a server's cluster, as sentences: what it sees, step by step, and what it says.
+// Tests the log messages that a server writes as its view of the cluster changes.
 #include "engine/server/group_news.hpp"
 
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@ std::string title(std::uint64_t number) {
     return "s" + text + " (10.0.0." + text + ":4647)";
 }
 
-// Server 1 as it looks around, in a group of `voters`, all of which it has just heard.
+// Server 1's view of a group of `voters` servers, all of which it has just heard from.
 struct Onlooker {
     explicit Onlooker(std::uint64_t voters = 3) {
         sight.self = raft::RaftId{1};
@@ -41,7 +41,7 @@ struct Onlooker {
         for (const Report& line : news.look(now, sight)) lines.push_back(line.text);
         return lines;
     }
-    // As its host does: when something changed, and when it is due.
+    // Polls every 100 ms for `time`, and returns the messages.
     std::vector<std::string> wait(Duration time) {
         std::vector<std::string> lines;
         for (const Instant end = now + time; now < end; now += 100ms) {
@@ -66,7 +66,7 @@ TEST(GroupNews, a_healthy_election_is_two_lines) {
     EXPECT_EQ(server.wait(300ms),
               Lines{"the leader s2 (10.0.0.2:4647) was lost, last heard 1.5 s ago; there is "
                     "no leader until the others elect one"});
-    server.sight.term = raft::Term{8};  // votes are asked for
+    server.sight.term = raft::Term{8};  // an election starts
     EXPECT_EQ(server.wait(100ms), Lines{});
     server.led_by(1, 8);
     EXPECT_EQ(server.look(), Lines{"this server leads the cluster now: term 8, 3 voters"});
@@ -84,7 +84,7 @@ TEST(GroupNews, leadership_that_is_handed_over_is_one_line) {
     EXPECT_EQ(server.wait(1min), Lines{"s3 (10.0.0.3:4647) leads the cluster now, in term 8"});
 }
 
-TEST(GroupNews, a_leader_without_a_majority_names_who_is_missing) {
+TEST(GroupNews, a_leader_without_a_quorum_names_the_missing_servers) {
     Onlooker server;
     server.led_by(1, 7);
     server.look();
@@ -102,7 +102,7 @@ TEST(GroupNews, a_leader_without_a_majority_names_who_is_missing) {
                                        "cluster now: term 9, 3 voters"});
 }
 
-TEST(GroupNews, a_follower_says_that_nobody_leads_and_who_is_silent) {
+TEST(GroupNews, a_follower_without_a_leader_names_the_silent_servers) {
     Onlooker server{5};
     server.led_by(2, 7);
     server.look();
@@ -126,7 +126,7 @@ TEST(GroupNews, a_server_that_never_finds_a_leader_says_so) {
     EXPECT_NE(lines[0].find("2 are needed, and 1 is in reach"), std::string::npos) << lines[0];
 }
 
-TEST(GroupNews, who_comes_and_goes_is_told_once) {
+TEST(GroupNews, each_membership_change_is_logged_once) {
     struct Case {
         std::function<void(Onlooker&)> happens;
         Lines said;
@@ -166,7 +166,7 @@ TEST(GroupNews, who_comes_and_goes_is_told_once) {
     }
 }
 
-TEST(GroupNews, who_was_outside_hears_that_it_is_back) {
+TEST(GroupNews, a_rejoined_server_logs_its_return) {
     Onlooker server;
     server.led_by(2, 7);
     server.look();

@@ -1,5 +1,5 @@
-// A server's group as it sees it, and what follows from that: whom an operator means, which members
-// are to change, and how far the feature level may rise.
+// Tests decisions based on a server's view of its group: which server a removal names, which
+// membership changes are due, and how far the feature level may rise.
 #include "engine/server/group.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +16,7 @@ namespace {
 using namespace std::chrono_literals;
 using raft::RaftId;
 
-TEST(Group, whoever_is_outside_is_led_by_nobody) {
+TEST(Group, a_removed_server_has_no_leader) {
     SeenGroup seen{{RaftId{1}}};
     seen.add_row(1);
     seen.lead();
@@ -29,7 +29,7 @@ TEST(Group, whoever_is_outside_is_led_by_nobody) {
     EXPECT_EQ(raft_state(seen.look(), server_info(1)).role(), "removed");
 }
 
-TEST(KnownServers, only_what_is_new_is_news_and_a_title_names_where_it_listens) {
+TEST(KnownServers, detects_changes_and_formats_titles) {
     const auto one = [](std::uint64_t index) {
         schema::ServerInfo server = server_info(2);
         server.set_modify_index(index);
@@ -53,7 +53,7 @@ schema::Request departure(const std::string& name, schema::Departure why) {
     return request;
 }
 
-TEST(Removal, of_two_with_one_name_the_silent_one_is_meant) {
+TEST(Removal, a_shared_name_selects_the_silent_server) {
     SeenGroup seen{{RaftId{1}, RaftId{2}, RaftId{3}}};
     for (const std::uint64_t id : {1, 2}) seen.add_row(id);
     schema::ServerInfo successor = server_info(3);
@@ -74,7 +74,7 @@ TEST(Removal, of_two_with_one_name_the_silent_one_is_meant) {
     EXPECT_EQ(nobody.error().code, Errc::not_found);
 }
 
-TEST(Removal, who_leads_hands_over_and_who_is_to_be_forgotten_must_have_stopped) {
+TEST(Removal, a_leader_transfers_first_and_a_pruned_server_must_have_stopped) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
     for (const std::uint64_t id : {1, 2}) seen.add_row(id);
     const auto way = [&](const std::string& name, schema::Departure why, Instant now) {
@@ -118,7 +118,7 @@ TEST(Removal, a_peer_is_named_as_its_raft_protocol_knows_it) {
 
 Steering steering() { return {{control::AutopilotConfig{}, 100ms, Instant{}}, Instant{}}; }
 
-TEST(Steering, a_newcomer_votes_at_once_only_where_somebody_knows_no_learners) {
+TEST(Steering, a_new_server_votes_at_once_only_with_raft_protocol_2) {
     using Kind = raft::ConfChangeKind;
     for (const std::uint32_t protocol : {2, 3}) {
         SeenGroup seen{{RaftId{1}}};
@@ -138,7 +138,7 @@ TEST(Steering, a_newcomer_votes_at_once_only_where_somebody_knows_no_learners) {
     }
 }
 
-TEST(Steering, a_member_that_is_marked_goes) {
+TEST(Steering, a_member_marked_as_departed_is_removed) {
     SeenGroup seen{{RaftId{1}, RaftId{2}, RaftId{3}}};
     for (const std::uint64_t id : {1, 2, 3}) seen.add_row(id);
     seen.set_level(3);
@@ -147,7 +147,7 @@ TEST(Steering, a_member_that_is_marked_goes) {
               (MemberChange{RaftId{2}, raft::ConfChangeKind::remove, schema::LEFT}));
 }
 
-TEST(Steering, the_dead_are_removed_only_where_they_can_come_back) {
+TEST(Steering, dead_servers_are_removed_only_if_they_can_rejoin) {
     for (const std::uint32_t level : {2, 3}) {
         SeenGroup seen{{RaftId{1}}, {RaftId{2}}};
         for (const std::uint64_t id : {1, 2}) seen.add_row(id);
@@ -164,7 +164,7 @@ TEST(Steering, the_dead_are_removed_only_where_they_can_come_back) {
     }
 }
 
-TEST(FeatureLevel, it_rises_to_what_all_support_once_all_have_said_what_that_is) {
+TEST(FeatureLevel, rises_to_the_common_level_once_all_servers_have_registered) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
     seen.add_row(1);
     EXPECT_EQ(next_common_level(seen.look()), std::nullopt);

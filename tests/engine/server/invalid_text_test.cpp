@@ -1,5 +1,5 @@
-// Text that is not UTF-8 never enters the log, and what earlier releases stored or send is
-// repaired.
+// Tests that invalid UTF-8 never enters the log, and is repaired if earlier releases stored or sent
+// it.
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"
@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// What a leader of release 0.3.0 held after it had applied its own copies of such entries.
+// Builds the state that a 0.3.0 leader held after applying entries with these job IDs.
 state::State poisoned_state(const std::vector<std::string>& ids) {
     state::State state;
     for (const std::string& id : ids) {
@@ -77,7 +77,7 @@ TEST(InvalidText, the_leader_repairs_its_own_work_and_goes_on) {
                          self->set_schedulers(1);
                          config.self = self;
                      }}};
-    // The plans of the followers arrive with a text that was cut inside a character.
+    // Corrupt the followers' plans with a string that is cut inside a character.
     bool was_poisoned = false;
     const std::size_t leader = cluster.elect();
     cluster.filter([&](std::size_t from, const PeerMessage& message) {

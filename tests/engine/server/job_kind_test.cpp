@@ -1,4 +1,4 @@
-// A job that is registered again as another kind: what it has running must still find its end.
+// Tests re-registering a job as another kind, which must not strand its running allocations.
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"

@@ -1,5 +1,5 @@
-// Servers that go and may come back: in order, because an operator says that they left, or while a
-// leader dies half-way; and those that must not come back.
+// Tests servers that leave gracefully or by force-leave, also when the leader dies midway, and
+// which of them may rejoin.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -68,7 +68,7 @@ TEST(Leaving, one_of_two_goes_and_the_other_still_leads_and_writes) {
     }
 }
 
-TEST(Leaving, who_left_stays_away_until_it_starts_again) {
+TEST(Leaving, a_server_that_left_stays_out_until_it_restarts) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
     const std::size_t goes = (leader + 1) % 3;
@@ -86,8 +86,8 @@ TEST(Leaving, who_left_stays_away_until_it_starts_again) {
     EXPECT_EQ(write(cluster, goes, "back"), std::nullopt);
 }
 
-// Its own log need not tell: it may have stopped before it heard that it was let go.
-TEST(Leaving, who_starts_again_from_a_snapshot_comes_back_too) {
+// The server's own log may not show the removal, because it may have stopped before receiving it.
+TEST(Leaving, a_server_that_left_also_rejoins_from_a_snapshot) {
     Cluster cluster{{.servers = 3, .configure = [](Config& config) {
                          config.snapshot_threshold_entries = 10;
                          config.snapshot_trailing_entries = 1;
@@ -113,7 +113,7 @@ TEST(Leaving, below_its_level_a_server_stays_and_says_what_to_do) {
                      }}};
     const std::size_t leader = cluster.elect();
     const std::size_t goes = (leader + 1) % 3;
-    // A leader of an earlier release would take the wish for a removal for good.
+    // A leader of an earlier release would treat the request as a permanent removal.
     bool passed_on = false;
     cluster.filter([&](std::size_t, const PeerMessage& message) {
         const auto* const forwarded = std::get_if<ForwardedRequest>(&message);
@@ -157,10 +157,10 @@ bool changes_members(const PeerMessage& message) {
 }
 
 // The leader dies between the entry that marks the server and the one that removes it.
-TEST(Leaving, what_a_dead_leader_began_its_successor_ends) {
+TEST(Leaving, the_next_leader_finishes_an_interrupted_removal) {
     for (const bool alive : {false, true}) {
         Cluster cluster{{.servers = 5, .configure = [](Config& config) {
-                             config.raft.max_message_bytes = 1;  // one entry a message
+                             config.raft.max_message_bytes = 1;  // one entry per message
                          }}};
         const std::size_t leader = cluster.elect();
         const std::size_t goes = (leader + 1) % 5;
@@ -189,7 +189,7 @@ TEST(ForceLeave, a_dead_server_goes_and_comes_back_when_it_lives) {
     const std::size_t leader = cluster.elect();
     const std::size_t dead = (leader + 1) % 3;
     cluster.crash(dead);
-    // Whoever is asked passes it on; and twice is as once.
+    // A follower forwards the request, and repeating it changes nothing.
     for (int time = 0; time < 2; ++time) {
         const auto response =
             cluster.call((leader + 2) % 3, force_leave(name_of(dead) + ".global"));
@@ -231,18 +231,18 @@ TEST(ForceLeave, a_pruned_server_is_forgotten_and_stays_out) {
     }
 }
 
-// It had heard that it is let in again, or that it is in without a vote: nobody leads it any more.
-TEST(ForceLeave, a_server_that_is_forgotten_on_its_way_in_is_told) {
+// The server has seen its new row, or its addition as a non-voter, and then hears from no leader.
+TEST(ForceLeave, a_server_pruned_while_rejoining_learns_of_it) {
     for (const bool learns : {false, true}) {
         Cluster cluster{{.servers = 3, .configure = [](Config& config) {
-                             config.raft.max_message_bytes = 1;  // one entry a message
+                             config.raft.max_message_bytes = 1;  // one entry per message
                          }}};
         const std::size_t leader = cluster.elect();
         const std::size_t dead = (leader + 1) % 3;
         const raft::RaftId id{dead + 1};
         cluster.crash(dead);
         ASSERT_EQ(failure_of(cluster.call(leader, force_leave(name_of(dead)))), std::nullopt);
-        // Then come its row, its membership and its vote.
+        // The next three entries add the server's row, its membership and its vote.
         const std::uint64_t last = cluster.server(leader).view().applied_index() + (learns ? 2 : 1);
         bool is_tried = learns;
         cluster.filter([&](std::size_t, const PeerMessage& one) {
@@ -250,7 +250,8 @@ TEST(ForceLeave, a_server_that_is_forgotten_on_its_way_in_is_told) {
             const auto& message = std::get<raft::Message>(one);
             const auto& sent = std::get<raft::MsgApp>(message.body).entries.front();
             if (message.to != id || sent.index.value() <= last) return true;
-            // Its first one does not fit yet, and makes the leader send what is missing.
+            // Let the first append through: it is rejected, which makes the leader send the missing
+            // entries.
             return !std::exchange(is_tried, true);
         });
         cluster.restart(dead);
@@ -272,7 +273,7 @@ TEST(ForceLeave, a_server_that_is_forgotten_on_its_way_in_is_told) {
     }
 }
 
-TEST(ForceLeave, nobody_is_forgotten_while_it_runs) {
+TEST(ForceLeave, a_running_server_cannot_be_pruned) {
     Cluster cluster;
     const std::size_t leader = cluster.elect();
     auto request = force_leave(name_of((leader + 1) % 3), true);

@@ -1,4 +1,4 @@
-// Reports and registrations of a node that arrive late, and what a registration brings back.
+// Tests a node's late reports and registrations, and the evaluations that a registration triggers.
 #include <gtest/gtest.h>
 
 #include <initializer_list>
@@ -11,7 +11,7 @@
 namespace drover::server {
 namespace {
 
-// One server at that feature level, one node, and one allocation of a job of that type.
+// A cluster with one server at `level`, one node, and one allocation of a job of `type`.
 struct OneAllocation {
     explicit OneAllocation(std::uint32_t level, const char* type = "batch")
         : cluster{{1, [level](Config& config) { config.supported_level = level; }}} {
@@ -132,7 +132,7 @@ TEST(InterruptedWork, is_failed_unless_the_job_or_the_servers_ended_it) {
     }
 }
 
-TEST(RegistrationOrder, a_late_one_does_not_undo_a_later_one) {
+TEST(RegistrationOrder, a_delayed_registration_does_not_undo_a_newer_one) {
     OneAllocation world{3};
     const auto at = [](const char* address, std::uint64_t known_index) {
         schema::Request request = register_node(1);
@@ -156,7 +156,8 @@ TEST(RegistrationOrder, evaluates_the_system_jobs_that_the_node_lacks) {
         const auto evaluations = [&] {
             return world.cluster.call(0, register_node(1)).node_written().evaluation_ids_size();
         };
-        // While the deployment runs, a failure would be evaluated without a registration.
+        // Finish the deployment first. During it, a failure would be evaluated even without a
+        // registration.
         world.send(world.with("running", 0));
         world.cluster.run_for(std::chrono::seconds{5});
         EXPECT_EQ(evaluations(), 0);

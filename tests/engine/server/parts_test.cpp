@@ -1,4 +1,4 @@
-// The parts of a server that keep a state of their own, each asked alone.
+// Unit tests for the stateful parts of a server.
 #include <gtest/gtest.h>
 
 #include "engine/schema/evaluation.pb.h"
@@ -51,7 +51,7 @@ TEST(Slots, a_log_that_is_gone_proves_nothing_about_what_it_held) {
     EXPECT_EQ(slots.settle(entry(9, 2)).committed, 90U);
 }
 
-TEST(Requests, what_another_server_passes_on_twice_is_taken_up_once) {
+TEST(Requests, a_request_forwarded_twice_is_handled_once) {
     const PeerTicket passed_on{raft::RaftId{2}, Ticket{7}, raft::Term{3}};
     Requests requests{100};
     EXPECT_FALSE(requests.is_repeated(passed_on));
@@ -82,7 +82,7 @@ TEST(Requests, each_is_in_one_phase_until_it_is_answered) {
     EXPECT_EQ(requests.in_phase(Phase::parked), std::vector{second});
 }
 
-TEST(Requests, an_entry_of_a_later_term_proves_that_what_was_passed_on_never_happens) {
+TEST(Requests, a_later_term_proves_that_a_forwarded_write_never_happens) {
     Requests requests{100};
     const auto pass_on = [&](std::uint64_t term, bool fate_hidden) {
         const RequestKey key = requests.add({Ticket{term}, nullptr});
@@ -114,7 +114,7 @@ TEST(ParkedReads, a_read_is_woken_once_by_each_change_of_what_it_reads) {
     EXPECT_EQ(reads.size(), 1U);
 }
 
-TEST(AppliedState, everybody_reads_what_was_looked_at_last) {
+TEST(AppliedState, the_view_changes_only_on_refresh) {
     AppliedState state{state::State{}, {}, nullptr};
     state.apply_empty(1);
     EXPECT_EQ(state.view().applied_index(), 0U);
@@ -146,7 +146,7 @@ TEST(JobTrial, a_job_is_tried_on_a_copy_of_the_state) {
     EXPECT_FALSE(trial->purpose.previous);
 }
 
-TEST(ReadIndexes, the_reads_of_one_step_share_a_question_and_any_later_answer_serves_them) {
+TEST(ReadIndexes, reads_of_one_step_share_a_request_and_accept_any_later_response) {
     ReadIndexes reads{100};
     EXPECT_TRUE(reads.need_question());
     EXPECT_EQ(reads.join(1), 101U);
@@ -156,7 +156,7 @@ TEST(ReadIndexes, the_reads_of_one_step_share_a_question_and_any_later_answer_se
     EXPECT_TRUE(reads.need_question());
     EXPECT_EQ(reads.join(3), 102U);
 
-    EXPECT_TRUE(reads.confirm({raft::Index{7}, 103}).empty());  // of another life
+    EXPECT_TRUE(reads.confirm({raft::Index{7}, 103}).empty());  // from before a restart
     EXPECT_EQ(reads.confirm({raft::Index{7}, 102}), (std::vector<RequestKey>{1, 2, 3}));
     EXPECT_EQ(reads.take_ready(6), std::nullopt);
     reads.forget_confirmed(2, 7);
@@ -197,7 +197,7 @@ TEST(OwnSnapshots, a_snapshot_that_could_not_be_saved_is_tried_again_later) {
     EXPECT_TRUE(snapshots.due(config, 25));
 }
 
-TEST(PlanDesk, a_leaders_wish_waits_for_its_entry_and_ends_with_its_term) {
+TEST(PlanDesk, a_plan_request_waits_for_its_index_and_expires_with_its_term) {
     const auto wish = [](std::uint64_t term, std::uint64_t work, std::uint64_t index) {
         PlanRequest request;
         request.term = raft::Term{term};
@@ -207,7 +207,7 @@ TEST(PlanDesk, a_leaders_wish_waits_for_its_entry_and_ends_with_its_term) {
     };
     PlanDesk desk;
     desk.ask(raft::RaftId{1}, wish(4, 2, 30));
-    desk.ask(raft::RaftId{1}, wish(4, 1, 10));  // came late
+    desk.ask(raft::RaftId{1}, wish(4, 1, 10));  // a late, older request
     EXPECT_TRUE(desk.take_due(raft::Term{4}, 29).empty());
     const auto due = desk.take_due(raft::Term{4}, 30);
     ASSERT_EQ(due.size(), 1U);
@@ -217,7 +217,7 @@ TEST(PlanDesk, a_leaders_wish_waits_for_its_entry_and_ends_with_its_term) {
     EXPECT_TRUE(desk.take_due(raft::Term{4}, 40).empty()) << "it was forgotten with its term";
 }
 
-TEST(PlanDesk, a_leader_that_steps_down_forgets_its_lanes_and_nobody_else) {
+TEST(PlanDesk, stepping_down_drops_only_the_plans_of_lanes) {
     PlanDesk desk;
     desk.begin(WorkId{1}, PlanForLane{7});
     desk.begin(WorkId{2}, PlanForRequest{8, nullptr, "", {}});

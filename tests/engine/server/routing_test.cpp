@@ -1,4 +1,4 @@
-// Where a request goes, as the one that is asked sees its group.
+// Tests how a server routes a request, given its view of the group.
 #include "engine/server/routing.hpp"
 
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ TEST(Routing, a_leader_writes_once_it_is_ready_and_only_in_the_term_that_was_mea
     EXPECT_EQ(way(PeerTicket{RaftId{2}, Ticket{1}, raft::previous(term)}, true), Way::refuse);
 }
 
-TEST(Routing, who_does_not_lead_passes_on_what_nobody_passed_on_before) {
+TEST(Routing, a_follower_forwards_only_requests_not_yet_forwarded) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
     const auto route = [&](schema::Request request) {
         return route_of(pending(Ticket{1}, std::move(request)), seen.look(), false);
@@ -62,7 +62,7 @@ TEST(Routing, who_does_not_lead_passes_on_what_nobody_passed_on_before) {
     EXPECT_EQ(route(schema::Request{}).why->code, Errc::invalid_argument);
 }
 
-TEST(Routing, outside_the_group_only_old_news_are_given_and_the_own_wish_is_passed_on) {
+TEST(Routing, a_removed_server_serves_stale_reads_and_forwards_its_registration) {
     SeenGroup seen{{RaftId{2}}};
     seen.outside = true;
     const auto route = [&](Origin origin, schema::Request request) {

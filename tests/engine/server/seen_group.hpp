@@ -1,4 +1,4 @@
-// A group as server 1 sees it, made up for a test: who votes, who made itself known, who was heard.
+// A test fixture for server 1's view of a Raft group: voters, registered servers and last contacts.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -64,7 +64,7 @@ struct SeenGroup {
         settle();
         ASSERT_TRUE(raft.leads());
     }
-    // Whatever is written is durable at once, and applied.
+    // Completes all writes and applies all committed entries at once.
     void settle() {
         while (raft.has_ready()) {
             const raft::Ready ready = raft.drain(Instant{});

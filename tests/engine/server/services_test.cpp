@@ -1,4 +1,4 @@
-// What servers do with jobs that have services, or need Consul or Vault.
+// Tests how servers handle jobs that have services or need Consul or Vault.
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"

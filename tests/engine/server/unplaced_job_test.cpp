@@ -1,4 +1,4 @@
-// What the servers say about a job that fits nowhere: its status, its reason and its plan.
+// Tests the status, reason and plan annotations reported for a job that fits on no node.
 #include <gtest/gtest.h>
 
 #include "engine/schema/job.pb.h"

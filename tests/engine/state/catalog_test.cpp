@@ -1,4 +1,4 @@
-// The catalogue of services, and the turns of rolling restarts.
+// Tests the service catalog and the slots of rolling restarts.
 #include "engine/state/catalog.hpp"
 
 #include <gtest/gtest.h>
@@ -92,7 +92,7 @@ TEST(Catalog, the_servers_say_where_an_instance_belongs) {
     schema::ServiceReport services = Shop::offer(1);
     services.mutable_instances(0)->set_namespace_("other");
     services.mutable_instances(0)->set_job_id("other");
-    services.MergeFrom(Shop::offer(2));  // of another allocation
+    services.MergeFrom(Shop::offer(2));  // belongs to another allocation
     shop.tell(1, services);
     const auto found = shop.service().services();
     ASSERT_EQ(found.instances_size(), 1);
@@ -138,7 +138,7 @@ TEST(Catalog, a_report_that_was_overtaken_changes_nothing) {
     EXPECT_EQ(shop.count(), 0);
 }
 
-TEST(Catalog, a_cluster_that_may_still_go_back_stores_nothing_of_it) {
+TEST(Catalog, stores_nothing_below_its_feature_level) {
     Shop with{2};
     Shop without{2};
     with.tell(1, Shop::offer(1));
@@ -219,7 +219,7 @@ RC_GTEST_PROP(Catalog, NoHistoryLeavesAnInstanceOfWhatHasEnded, (std::uint64_t s
     }
 }
 
-TEST(RestartTurns, the_earliest_wishes_get_as_many_turns_as_max_parallel) {
+TEST(RestartTurns, the_earliest_requests_get_max_parallel_slots) {
     Shop shop;
     shop.wish(1, 10);
     shop.wish(2, 20);
@@ -239,7 +239,7 @@ TEST(RestartTurns, an_update_in_place_keeps_a_turn) {
     EXPECT_EQ(shop.granted(), (std::vector{1U}));
 }
 
-TEST(RestartTurns, one_that_fails_keeps_its_turn_until_its_replacement_is_healthy) {
+TEST(RestartTurns, a_failed_allocation_keeps_its_slot_until_its_replacement_is_healthy) {
     Shop shop;
     for (std::uint32_t i = 1; i <= 3; ++i) shop.wish(i, i);
     shop.wish(1, 1, "failed");

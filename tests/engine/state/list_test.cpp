@@ -1,4 +1,5 @@
-// Lists that are asked again and again, in turns, or by somebody who has the last answer.
+// Tests list queries that are repeated, answered in batches, or sent with the index of a cached
+// result.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -39,8 +40,8 @@ void raise_level(World& world) {
     world.apply(level);
 }
 
-// Who has the answer of an index is told that it still holds: so it must.
-RC_GTEST_PROP(List, WhateverChangesItRaisesItsIndex, (std::uint64_t seed)) {
+// A caller with the current index is told "unchanged", so every change must raise the index.
+RC_GTEST_PROP(List, EveryChangeRaisesTheIndex, (std::uint64_t seed)) {
     static const std::vector<schema::Query> lists = all_lists();
     Dice dice{seed};
     World world;
@@ -61,7 +62,7 @@ RC_GTEST_PROP(List, WhateverChangesItRaisesItsIndex, (std::uint64_t seed)) {
     }
 }
 
-TEST(List, is_not_made_for_whoever_has_it) {
+TEST(List, is_reported_unchanged_for_a_current_index) {
     World world;
     raise_level(world);
     world.register_job(make_job("a"));
@@ -78,7 +79,7 @@ TEST(List, is_not_made_for_whoever_has_it) {
     EXPECT_EQ(ask(world, jobs).jobs().jobs_size(), 2);
 }
 
-TEST(List, ends_its_turn_after_so_many_rows_whether_they_are_wanted_or_not) {
+TEST(List, a_batch_ends_after_turn_size_rows_whether_they_match_or_not) {
     World world;
     for (int i = 0; i < 10; ++i) world.register_job(make_job("job-" + std::to_string(i)));
     schema::Query list;
@@ -96,7 +97,7 @@ TEST(List, ends_its_turn_after_so_many_rows_whether_they_are_wanted_or_not) {
     EXPECT_EQ(found, 1);
 }
 
-TEST(List, shows_jobs_in_short) {
+TEST(List, returns_job_stubs) {
     World world;
     schema::Job job = make_job("a");
     job.add_meta()->set_key("owner");

@@ -20,7 +20,7 @@ namespace drover::state::testing {
 
 namespace {
 
-// Some of them may be stored already.
+// Adds a placement batch. Some of its allocations may already exist.
 void add_batch(Dice& dice, schema::Plan& plan, const std::string& job_id) {
     schema::PlacementBatch& batch = *plan.add_placement_batches();
     schema::Allocation& common = *batch.mutable_common();
@@ -151,7 +151,7 @@ schema::Entry random_plan(Dice& dice, const State& state) {
     return entry;
 }
 
-// Often one that somebody has registered again, or that is not over.
+// Often names a job that was registered again or is still running.
 schema::Entry reaping_of_a_job(Dice& dice, const State& state) {
     schema::Entry entry;
     const std::string id = dice.one_of({"a", "b", "a/1", "a/2", "a/3"});
@@ -167,7 +167,7 @@ std::string instance_id(std::uint32_t allocation) {
     return schema::instance_id_prefix(allocation_id(allocation)) + "1";
 }
 
-// Of an allocation that is stored, where there is one.
+// Prefers an allocation that exists.
 schema::Entry random_service_report(Dice& dice, const State& state) {
     std::uint32_t number = dice.below(12);
     for (int i = 0; i < 12 && !state.view().allocation(allocation_id(number)); ++i)
@@ -187,7 +187,7 @@ schema::Entry random_service_report(Dice& dice, const State& state) {
     return entry;
 }
 
-// With policies for its group and its task, and an event of it.
+// Adds scaling policies to the job's group and task, and a scaling event.
 void scale(Dice& dice, schema::JobRegistration& registration) {
     schema::TaskGroup& group = *registration.mutable_job()->mutable_task_groups(0);
     group.mutable_scaling()->set_type("horizontal");
@@ -230,7 +230,7 @@ schema::Entry random_entry(Dice& dice, const State& state) {
                 ->mutable_task_groups(0)
                 ->add_services()
                 ->set_provider("nomad");
-            // Who is registered again keeps its parent: drafts see to that.
+            // A child job that is registered again keeps its parent, as real drafts ensure.
             if (entry.register_job().job().id().starts_with("a/")) {
                 entry.mutable_register_job()->mutable_job()->set_parent_id("a");
             }

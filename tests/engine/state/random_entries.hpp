@@ -1,5 +1,5 @@
-// Entries as they might come: about few names, so that they meet. Many are refused, and some ask
-// for what cannot be.
+// Generates random log entries over a few names, so that they interact. Many are invalid and get
+// rejected.
 #pragma once
 
 #include <cstdint>
@@ -28,9 +28,9 @@ private:
 };
 
 [[nodiscard]] schema::Entry random_entry(Dice& dice, const State& state);
-// A node pool or a namespace is made or removed.
+// Creates or removes a node pool or a namespace.
 [[nodiscard]] schema::Entry random_name(Dice& dice);
-// Of every kind but a restored snapshot; a level changes as well, and not always upwards.
+// Generates any kind of entry except a snapshot restore. Feature level changes may also go down.
 [[nodiscard]] schema::Entry entry_of_any_kind(Dice& dice, const State& state);
 
 }  // namespace drover::state::testing

@@ -1,5 +1,5 @@
-// Whoever waits for the index of an answer to rise is woken when it does: by every kind of entry,
-// and for every question that can be asked of the state.
+// Checks, for every kind of entry and every kind of query, that a blocking query is woken whenever
+// its index rises.
 #include <google/protobuf/descriptor.h>
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -30,8 +30,8 @@ bool is_for_the_state(const FieldDescriptor& kind) {
     return response.failure().code() != static_cast<std::uint32_t>(Errc::unsupported);
 }
 
-// Names and ids of all that the random entries are about, and of what never is: which of them fits
-// the field does not matter, since any other is the name of nothing.
+// Returns all names and IDs that the random entries use, plus an unused one. Each is tried in every
+// field, because a value of the wrong kind simply matches nothing.
 std::vector<std::string> subjects() {
     std::vector<std::string> all{"a", "b", "c", "a/1", "a/2", "x", "y", "default", "all", "never"};
     for (std::uint32_t i = 0; i < 12; ++i) {
@@ -68,14 +68,14 @@ std::vector<schema::Query> all_questions() {
                 questions.push_back(query);
             } else {
                 questions.push_back(query);
-                break;  // there is but one of it
+                break;  // this kind of query has no subject
             }
         }
     }
     return questions;
 }
 
-RC_GTEST_PROP(Wake, WhateverRaisesAnIndexWakesWhoWaitsForIt, (std::uint64_t seed)) {
+RC_GTEST_PROP(Wake, EveryIndexChangeWakesTheBlockingQuery, (std::uint64_t seed)) {
     static const std::vector<schema::Query> questions = all_questions();
     Dice dice{seed};
     World world;
@@ -110,13 +110,13 @@ TEST(Wake, every_kind_of_entry_is_tried) {
     }
     const auto* kinds = schema::Entry::descriptor()->FindOneofByName("body");
     for (int i = 0; i < kinds->field_count(); ++i) {
-        // Takes the place of everything: whoever waits is answered (engine/server).
+        // A restore replaces the whole state, and engine/server then answers all blocking queries.
         if (kinds->field(i)->number() == schema::Entry::kRestoreStateFieldNumber) continue;
         EXPECT_TRUE(tried.contains(kinds->field(i)->number())) << kinds->field(i)->name();
     }
 }
 
-TEST(Wake, a_tag_of_an_older_version_is_news_of_the_versions) {
+TEST(Wake, tagging_an_older_version_wakes_the_versions_query) {
     World world;
     schema::Entry level;
     level.mutable_change_feature_level()->set_level(2);

@@ -1,7 +1,7 @@
-// A server that follows one leader after the other, and loses its power at any moment: between a
-// batch and the mark that is written for it, with a mark that is older still, in the middle of a
-// batch. What it has acknowledged is there, or it says that it is not; and a log that is merely
-// shorter than before, because a leader replaced its end, is a healthy one.
+// Tests recovery of a follower that loses power at any moment: between a batch and its durability
+// mark, with an older mark, or inside a batch. Recovery must keep every acknowledged entry or
+// report the loss. A log that is shorter only because a leader replaced its tail must count as
+// healthy.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,7 +19,7 @@ using raft::EntryId;
 using raft::Index;
 using raft::Term;
 
-// The entries 1, 2, ... of a leader, or of the follower.
+// A leader's or the follower's log, starting at index 1.
 using Entries = std::vector<Entry>;
 
 bool holds(const Entries& log, EntryId id) {
@@ -34,13 +34,13 @@ std::size_t agreement(const Entries& a, const Entries& b) {
 
 struct Batch {
     KvBatch changes;
-    std::optional<EntryId> mark;  // written when the batch is durable; none: it was a compaction
+    std::optional<EntryId> mark;  // written after the batch is durable; empty for a compaction
     bool replaces = false;
-    Entries log;            // what the follower holds from then on
-    std::size_t fresh = 0;  // so many of its last entries came with this batch
+    Entries log;            // the follower's log after this batch
+    std::size_t fresh = 0;  // how many trailing entries this batch added
 };
 
-// What a follower is told by leaders whose logs differ as far as Raft allows.
+// The batches that a follower writes under leaders whose logs differ as much as Raft allows.
 class History {
 public:
     explicit History(std::uint64_t seed) : prng_{seed}, log_{raft::DurableState{}} {
@@ -49,7 +49,8 @@ public:
     [[nodiscard]] const std::vector<Batch>& batches() const { return batches_; }
 
 private:
-    // It has all that was committed, any part of what else an earlier leader had, and its own.
+    // Builds a new leader's log: all committed entries, some uncommitted ones of an earlier leader,
+    // and its own.
     Entries elect(Term term) {
         std::vector<const Entries*> fit;
         for (const Entries& one : leaders_) {
@@ -66,7 +67,7 @@ private:
         return log;
     }
 
-    // For as long as the leader is one.
+    // Replicates from this leader until its term ends.
     void follow(const Entries& leader) {
         for (std::uint64_t turn = prng_.below(5); turn > 0; --turn) {
             const std::size_t same = agreement(leader, held_);
@@ -82,7 +83,7 @@ private:
             if (prng_.chance(2, 3)) write(leader.back().term);
         }
         write(leader.back().term);
-        // A majority has all of it; the follower commits what it has by then, and may compact.
+        // Sometimes the leader's whole log commits. The follower commits its part, and may compact.
         if (!prng_.chance(1, 4)) return;
         committed_ = leader;
         const Index known{agreement(leader, held_)};
@@ -145,10 +146,10 @@ TEST(ReplacedEnd, a_healthy_server_starts_however_old_its_mark_is) {
     EXPECT_GT(shorter, 100U) << "older entries should replace newer ones now and then";
 }
 
-// The store has lost its last batches, and the mark tells of them. Two losses cannot be seen: of an
-// entry that was there once before, and was replaced meanwhile; and of entries that replaced ones
-// of a later term, which are there again.
-TEST(ReplacedEnd, what_was_acknowledged_and_is_missing_is_noticed) {
+// The store has lost its last batches, which the mark refers to. Two losses are undetectable: an
+// entry that had been written and replaced before, and entries that had replaced those of a later
+// term, which then reappear.
+TEST(ReplacedEnd, missing_acknowledged_entries_are_detected) {
     std::size_t noticed = 0;
     for (std::uint64_t seed = 1; seed <= histories; ++seed) {
         const auto batches = History{seed}.batches();
@@ -173,7 +174,7 @@ TEST(ReplacedEnd, what_was_acknowledged_and_is_missing_is_noticed) {
     EXPECT_GT(noticed, histories);
 }
 
-// Some of its entries did not reach the disk as they were. Nobody was told of the batch.
+// Some entries of the last batch are damaged. The batch was never acknowledged.
 TEST(ReplacedEnd, a_batch_that_is_torn_inside_is_cut_and_nothing_else_is) {
     std::size_t replacing = 0;
     for (std::uint64_t seed = 1; seed <= histories; ++seed) {
@@ -189,7 +190,7 @@ TEST(ReplacedEnd, a_batch_that_is_torn_inside_is_cut_and_nothing_else_is) {
             if (!last.replaces) {
                 ASSERT_TRUE(state) << "seed " << seed << ": " << state.error().message;
             }
-            if (!state) continue;  // where it cannot be told from rot, that is a stop
+            if (!state) continue;  // recovery stops if this looks like bit rot
             replacing += last.replaces ? 1 : 0;
             expect_log(*state, {last.log.begin(), last.log.begin() + static_cast<long>(good)});
         }
@@ -197,7 +198,7 @@ TEST(ReplacedEnd, a_batch_that_is_torn_inside_is_cut_and_nothing_else_is) {
     EXPECT_GT(replacing, 100U);
 }
 
-// What a leader's snapshot replaces may have been longer too.
+// The log that a leader's snapshot replaces may have been longer than the snapshot.
 TEST(ReplacedEnd, an_installed_snapshot_may_end_before_the_mark) {
     raft::WriteLog before;
     before.hard = raft::HardState{Term{4}, std::nullopt, Index{}};

@@ -1,4 +1,4 @@
-// A store in memory, as recovery and its tests need one.
+// An in-memory key-value store for the recovery tests.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// Functions over lists and objects, with their corner cases.
+// Tests the HCL functions on lists and objects, including corner cases.
 #include "tests/engine/jobspec/hcl/evaluated.hpp"
 
 namespace drover::hcl {
@@ -21,7 +21,7 @@ TEST(Collections, members_by_position_or_name) {
     });
 }
 
-TEST(Collections, a_string_among_numbers_makes_strings) {
+TEST(Collections, a_string_among_numbers_converts_all_to_strings) {
     expect_values({
         {R"(true ? 1 : "a")", R"("1")"},
         {R"(false ? "a" : true)", R"("true")"},

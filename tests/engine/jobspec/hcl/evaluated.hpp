@@ -1,5 +1,4 @@
-// An expression as text, and what it evaluates to as JSON: the rows that tables of values are made
-// of.
+// Helpers for table-driven tests that compare an expression's value with expected JSON.
 #pragma once
 
 #include <gtest/gtest.h>

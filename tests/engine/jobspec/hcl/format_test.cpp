@@ -1,4 +1,4 @@
-// Every verb of format(), with its flags, widths and precisions.
+// Tests every verb of format(), with flags, widths and precisions.
 #include "tests/engine/jobspec/hcl/evaluated.hpp"
 
 namespace drover::hcl {

@@ -1,10 +1,10 @@
-// Indentation, strip markers and directives in heredocs: what is taken away, and what stays.
+// Tests which whitespace heredocs remove around indentation, strip markers and directives.
 #include "tests/engine/jobspec/hcl/evaluated.hpp"
 
 namespace drover::hcl {
 namespace {
 
-TEST(Heredoc, blanks_around_what_is_filled_in) {
+TEST(Heredoc, whitespace_around_interpolations) {
     struct HeredocRow {
         const char* why;
         const char* text;

@@ -1,4 +1,4 @@
-// Arithmetic that gives what people expect of it on paper.
+// Tests that HCL arithmetic gives exact decimal results.
 #include "tests/engine/jobspec/hcl/evaluated.hpp"
 
 namespace drover::hcl {
@@ -24,7 +24,7 @@ TEST(Numbers, tenths_are_tenths) {
     });
 }
 
-TEST(Numbers, what_was_divided_comes_back) {
+TEST(Numbers, division_then_multiplication_is_exact) {
     expect_values({
         {"1 / 3 * 3", "1"},
         {"2 / 3 + 1 / 3", "1"},

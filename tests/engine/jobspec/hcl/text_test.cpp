@@ -1,4 +1,4 @@
-// Functions over text, dates and notations, with their corner cases.
+// Tests the HCL functions on strings, dates and encodings, including corner cases.
 #include "tests/engine/jobspec/hcl/evaluated.hpp"
 
 namespace drover::hcl {
