@@ -1,4 +1,5 @@
-// See abandoned_tasks.hpp. Containers need none of this: their drivers sweep for dangling ones.
+// See abandoned_tasks.hpp. Containers are not handled here, because their drivers remove dangling
+// containers themselves.
 #include "agent/client/abandoned_tasks.hpp"
 
 #include "agent/log/log.hpp"
@@ -13,7 +14,8 @@ namespace {
 
 struct AbandonedAttempts {
     std::string allocation, task;
-    std::uint64_t last;  // the engine may start later ones at any moment
+    // highest attempt to stop; the engine may start a later attempt at any time
+    std::uint64_t last;
 };
 
 void end_abandoned_run(const AbandonedAttempts& attempts, const drivers::RunDirectory& run) {

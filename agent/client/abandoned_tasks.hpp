@@ -1,5 +1,6 @@
-// Ends processes of tasks that the node's state no longer counts as running. A release that lacks
-// a task's driver leaves them: it records the task as failed, and cannot stop it.
+// Stops task processes that still run although the client's state records them as ended. An earlier
+// release that lacks a task's driver leaves such processes: it marks the task as failed but cannot
+// stop it.
 #pragma once
 
 #include <string>
@@ -10,7 +11,7 @@
 
 namespace drover::agent {
 
-// `durable` is the state as the agent has found it at its start. The work is done on `threads`.
+// `durable` is the client state that the agent loaded at startup. The work runs on `threads`.
 void end_abandoned_tasks(const std::vector<std::pair<std::string, std::string>>& durable,
                          const std::string& alloc_dir, DriverThreads& threads);
 

@@ -7,14 +7,14 @@ namespace drover::agent {
 
 void CheckResults::ask(const Uuid& allocation, OnChecks on_checks) {
     const std::lock_guard lock{mutex_};
-    questions_.emplace_back(allocation, std::move(on_checks));
+    pending_.emplace_back(allocation, std::move(on_checks));
 }
 
 void CheckResults::answer(const client::Client& engine) {
     std::vector<std::pair<Uuid, OnChecks>> asked;
     {
         const std::lock_guard lock{mutex_};
-        asked.swap(questions_);
+        asked.swap(pending_);
     }
     for (const auto& [allocation, on_checks] : asked) {
         if (auto checks = engine.checks(allocation)) {

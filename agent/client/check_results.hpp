@@ -1,4 +1,5 @@
-// Answers how the checks of an allocation stand. Only the engine of its node agent knows.
+// Answers requests for the current check results of an allocation, which only the client engine
+// has.
 #pragma once
 
 #include <functional>
@@ -21,12 +22,12 @@ using OnChecks = std::function<void(Result<std::vector<client::CheckSummary>>)>;
 class CheckResults {
 public:
     void ask(const Uuid& allocation, OnChecks on_checks);
-    // After each step of the engine, on its thread.
+    // Call this on the engine's thread after each step of the engine.
     void answer(const client::Client& engine);
 
 private:
     std::mutex mutex_;
-    std::vector<std::pair<Uuid, OnChecks>> questions_;
+    std::vector<std::pair<Uuid, OnChecks>> pending_;
 };
 
 }  // namespace drover::agent

@@ -98,8 +98,8 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     });
     if (!looked) return looked;
     if (is_complete_) completed_.set_value();
-    using Which = NodeQuestions::Which;
-    NodeQuestions questions{config_.client.network.plugin_path, drivers_,
+    using Which = ParallelProbes::Which;
+    ParallelProbes questions{config_.client.network.plugin_path, drivers_,
                             is_complete_ ? Which::all : Which::quick};
     if (const auto usable = drivers::ControlGroups{config_.client.cgroup_parent}.check(); !usable) {
         log(LogLevel::warn, "client",
@@ -117,7 +117,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     for (const auto& name : drivers_.names()) drivers_.find(name)->serve_node(node_id_.text());
     prepare_prober();
     if (auto found = prepare_external(); !found) return found;
-    SetupRules rules;
+    PrestartConfig rules;
     rules.ask_server = ask_own_cluster();
     rules.external = external_.get();
     rules.alloc_dir = config_.alloc_dir();
@@ -129,9 +129,9 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     rules.host_volumes = config_.client.host_volumes;
     for (const auto& name : drivers_.names())
         rules.isolations[name] = drivers_.find(name)->capabilities().isolation;
-    setups_ = std::make_unique<TaskSetups>(
+    setups_ = std::make_unique<Prestart>(
         std::move(rules), [this] { return this->node(); }, config_.region,
-        [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); },
+        [this](const client::TaskKey& key, const ChangeAction& action) { act(key, action); },
         calls_as_node(ask_own_cluster(), *node_, config_.region));
     return {};
 }
@@ -233,24 +233,24 @@ void ClientHost::retry_network_plugins() {
 }
 
 void ClientHost::follow_engines() {
-    const EngineFacts engines = look_at_engines(drivers_);
+    const RuntimeFingerprints engines = fingerprint_runtimes(drivers_);
     const std::lock_guard lock{node_mutex_};
     auto node = std::make_shared<schema::Node>(*node_);
-    if (!renew_engines(*node, engines)) return;
+    if (!update_runtimes(*node, engines)) return;
     node_ = std::move(node);
     engine_->deliver(client::NodeChanged{node_});
 }
 
 void ClientHost::complete_node() {
-    NodeQuestions rest{config_.client.network.plugin_path, drivers_, NodeQuestions::Which::slow};
-    const EngineFacts found = rest.drivers();
+    ParallelProbes rest{config_.client.network.plugin_path, drivers_, ParallelProbes::Which::slow};
+    const RuntimeFingerprints found = rest.drivers();
     const auto plugins = rest.plugins();
     {
         const std::lock_guard lock{node_mutex_};
         auto node = std::make_shared<schema::Node>(*node_);
         set_attributes(*node, plugins);
         unanswered_plugins_ = rest.unanswered_plugins();
-        (void)renew_engines(*node, found);
+        (void)update_runtimes(*node, found);
         node_ = std::move(node);
         engine_->deliver(client::NodeChanged{node_});
     }

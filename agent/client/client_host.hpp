@@ -42,12 +42,12 @@ class Node;
 
 namespace drover::agent {
 
-class External;
+class ConsulVault;
 class NodeIdentity;
 class Prober;
-class TaskSetups;
+class Prestart;
 struct PreparedTask;
-struct TemplateWish;
+struct ChangeAction;
 
 class ClientHost {
 public:
@@ -96,10 +96,11 @@ public:
     [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
     // `on_done` is called once, from any thread, unless the agent ends before.
     using OnDone = std::function<void(std::optional<Error>)>;
-    void fulfil(const TaskWish& wish, OnDone on_done);
-    void tell_hours(const TaskWish& wish, OnHours on_hours);
+    void fulfil(const TaskWish& request, OnDone on_done);
+    void tell_hours(const TaskWish& request, OnScheduleState on_hours);
     void tell_checks(const Uuid& allocation, OnChecks on_checks);
-    [[nodiscard]] std::unique_ptr<RunningCommand> run(CommandWish wish, CommandReceiver receiver);
+    [[nodiscard]] std::unique_ptr<RunningCommand> run(CommandWish request,
+                                                      CommandReceiver receiver);
 
 private:
     using Engine = io::EngineThread<client::Client, client::Input, client::Effect>;
@@ -143,10 +144,10 @@ private:
     void stop_task(const client::StopTask& effect);
     void destroy_task(const client::DestroyTask& effect);
     void signal_tasks(const client::SignalTasks& effect);
-    void answer(client::AskId ask, std::optional<Error> refusal);
+    void answer(client::AskId ask, std::optional<Error> error);
     void exited(const client::TaskKey& key, const drivers::TaskExit& exit);
     // What a template that has changed wants of its task.
-    void act(const client::TaskKey& key, const TemplateWish& wish);
+    void act(const client::TaskKey& key, const ChangeAction& action);
     void run_scripts(const client::RunScripts& effect);
     void prepare_prober();
     [[nodiscard]] Result<void> prepare_external();
@@ -174,8 +175,8 @@ private:
     mutable std::mutex conditions_mutex_;
     client::Conditions conditions_;
     drivers::DriverRegistry drivers_;
-    std::unique_ptr<External> external_;
-    std::unique_ptr<TaskSetups> setups_;
+    std::unique_ptr<ConsulVault> external_;
+    std::unique_ptr<Prestart> setups_;
     std::unique_ptr<NodeIdentity> identity_;
     network::Networks networks_;
     std::atomic<bool> firewall_failed_{false};  // so that a lasting failure is logged once
@@ -196,7 +197,7 @@ private:
         bool open = true;
     };
     TaskEnds ends_;
-    TaskHours hours_;
+    TaskScheduleQueries hours_;
     CheckResults check_results_;
     std::unique_ptr<Prober> prober_;
     std::shared_ptr<Door> door_ = std::make_shared<Door>();
@@ -204,7 +205,7 @@ private:
     DriverThreads work_;
     std::unique_ptr<Engine> engine_;
     std::unique_ptr<DiskWatch> disk_watch_;
-    std::unique_ptr<TaskCommands> commands_ = std::make_unique<TaskCommands>();
+    std::unique_ptr<ExecSessions> commands_ = std::make_unique<ExecSessions>();
 };
 
 }  // namespace drover::agent

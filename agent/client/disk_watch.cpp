@@ -15,16 +15,18 @@ namespace fs = std::filesystem;
 
 constexpr Duration pause_when_full = std::chrono::seconds{5};
 constexpr Duration space_interval = std::chrono::seconds{5};
-// Of more allocations each look goes on where the last one left off, so that a full node rests too.
+// Each scan measures at most this many allocations, and the next scan continues with the rest. This
+// bounds the cost on a full node.
 constexpr std::size_t walked_at_once = 64;
-// Less is no news.
+// An allocation's disk usage is reported again only after it has grown by this many bytes.
 constexpr std::uint64_t step = std::uint64_t{1} << 20;
 
 std::uint32_t percent(std::uint64_t used, std::uint64_t all) {
     return all == 0 ? 0 : static_cast<std::uint32_t>(used * 100 / all);
 }
 
-// What a task puts into its folders, links not followed. What goes while we look is left out.
+// Sums the sizes of the regular files below `folder`. Symlinks are not followed, and files that are
+// deleted during the scan are skipped.
 std::uint64_t bytes_below(const fs::path& folder) {
     std::uint64_t bytes = 0;
     std::error_code error;
@@ -41,7 +43,7 @@ std::uint64_t bytes_below(const fs::path& folder) {
     return bytes;
 }
 
-// Blocks that only root may use do not count as free: tasks cannot have them.
+// Blocks that are reserved for root do not count as free, because tasks cannot use them.
 void report_space(const DiskWatch::Space& space) {
     if (!space.report) return;
     client::DiskSpaceMeasured measured;
@@ -56,10 +58,10 @@ void report_space(const DiskWatch::Space& space) {
 
 }  // namespace
 
-DiskWatch::DiskWatch(std::string directory, Duration interval, Tell tell, Space space)
+DiskWatch::DiskWatch(std::string directory, Duration interval, Notify notify, Space space)
     : directory_{std::move(directory)},
       interval_{interval},
-      tell_{std::move(tell)},
+      report_{std::move(notify)},
       space_{std::move(space)} {
     report_space(space_);
     thread_ = std::thread{[this] { run(); }};
@@ -86,7 +88,7 @@ void DiskWatch::run() {
             const bool nearly_full = measured.used_percent >= 70 || measured.inodes_percent >= 60;
             next_scan = saturating_add(
                 io::now(), nearly_full ? std::min(interval_, pause_when_full) : interval_);
-            tell_(std::move(measured));
+            report_(std::move(measured));
         }
         lock.lock();
     }
@@ -104,17 +106,17 @@ client::DisksMeasured DiskWatch::measure() {
     std::error_code error;
     for (const auto& entry : fs::directory_iterator{directory_, error}) {
         const auto id = Uuid::from_text(entry.path().filename().string());
-        if (id) held[*id] = told_[*id];
+        if (id) held[*id] = reported_[*id];
     }
     auto next = held.upper_bound(walked_last_);
     for (std::size_t i = 0; i < std::min(held.size(), walked_at_once); ++i, ++next) {
         if (next == held.end()) next = held.begin();
-        auto& [id, told] = *next;
+        auto& [id, reported] = *next;
         walked_last_ = id;
         const std::uint64_t bytes = bytes_below(fs::path{directory_} / id.text());
-        if (bytes >= told + step) measured.bytes.emplace_back(id, told = bytes);
+        if (bytes >= reported + step) measured.bytes.emplace_back(id, reported = bytes);
     }
-    told_ = std::move(held);
+    reported_ = std::move(held);
     return measured;
 }
 

@@ -1,4 +1,4 @@
-// Looks again and again how full the disk of the allocations is, and what each of them has of it.
+// Periodically measures how full the allocation disk is, and how much each allocation uses.
 #pragma once
 
 #include <condition_variable>
@@ -16,15 +16,15 @@ namespace drover::agent {
 
 class DiskWatch {
 public:
-    using Tell = std::function<void(client::DisksMeasured)>;
+    using Notify = std::function<void(client::DisksMeasured)>;
     // The file systems whose free space is reported every few seconds.
     struct Space {
         std::vector<std::string> paths;
         std::function<void(client::DiskSpaceMeasured)> report;
     };
 
-    // `directory` holds a folder for each allocation. Called on a thread of its own.
-    DiskWatch(std::string directory, Duration interval, Tell tell, Space space = {});
+    // `directory` holds one directory per allocation. `notify` is called on a separate thread.
+    DiskWatch(std::string directory, Duration interval, Notify notify, Space space = {});
     ~DiskWatch();
     DiskWatch(const DiskWatch&) = delete;
     DiskWatch& operator=(const DiskWatch&) = delete;
@@ -35,9 +35,9 @@ private:
 
     const std::string directory_;
     const Duration interval_;
-    const Tell tell_;
+    const Notify report_;
     const Space space_;
-    std::map<Uuid, std::uint64_t> told_;
+    std::map<Uuid, std::uint64_t> reported_;
     Uuid walked_last_;
     std::mutex mutex_;
     std::condition_variable over_;

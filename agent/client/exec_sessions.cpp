@@ -11,13 +11,13 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t commands_max = 256;
-constexpr std::size_t waiting_max = std::size_t{256} << 10;  // bytes, in each direction
+constexpr std::size_t waiting_max = std::size_t{256} << 10;  // buffered bytes per direction
 
 }  // namespace
 
-// What is shared between its asker, its driver's thread and its own.
-struct TaskCommands::One {
-    explicit One(CommandReceiver asker) : receiver{std::move(asker)} {}
+// The state of one session. The caller, the driver's thread and the session's thread share it.
+struct ExecSessions::Session {
+    explicit Session(CommandReceiver asker) : receiver{std::move(asker)} {}
 
     void live(const Begin& begin) {
         auto began = begin({[this](std::string_view bytes, bool is_error) {
@@ -61,7 +61,7 @@ struct TaskCommands::One {
         }
     }
 
-    // The driver's thread waits here for a slow reader.
+    // Blocks the driver's thread while the caller has too much unread output.
     void say(CommandOutput output) {
         std::unique_lock lock{mutex};
         changed.wait(lock, [this] { return over || (has_begun && unread < waiting_max); });
@@ -109,19 +109,19 @@ struct TaskCommands::One {
     bool refused = false;
     std::size_t unread = 0;
     bool has_begun = false;
-    bool over = false;  // it has ended, or nobody wants it any more
+    bool over = false;  // the command has ended, or the caller has closed the session
 };
 
-struct TaskCommands::All {
+struct ExecSessions::All {
     std::mutex mutex;
     std::condition_variable changed;
-    std::set<std::shared_ptr<One>> running;  // each has a thread
+    std::set<std::shared_ptr<Session>> running;  // each session has its own thread
     bool closed = false;
 };
 
-class TaskCommands::Handle : public RunningCommand {
+class ExecSessions::Handle : public RunningCommand {
 public:
-    explicit Handle(std::shared_ptr<One> one) : one_{std::move(one)} {}
+    explicit Handle(std::shared_ptr<Session> one) : one_{std::move(one)} {}
     ~Handle() override { one_->abandon(); }
 
     Result<void> write(const CommandInput& input) override {
@@ -147,20 +147,20 @@ public:
     }
 
 private:
-    const std::shared_ptr<One> one_;
+    const std::shared_ptr<Session> one_;
 };
 
-TaskCommands::TaskCommands() : all_{std::make_shared<All>()} {}
+ExecSessions::ExecSessions() : all_{std::make_shared<All>()} {}
 
-TaskCommands::~TaskCommands() {
+ExecSessions::~ExecSessions() {
     std::unique_lock lock{all_->mutex};
     all_->closed = true;
     for (const auto& one : all_->running) one->abandon();
     all_->changed.wait(lock, [this] { return all_->running.empty(); });
 }
 
-std::unique_ptr<RunningCommand> TaskCommands::run(Begin begin, CommandReceiver receiver) {
-    auto one = std::make_shared<One>(std::move(receiver));
+std::unique_ptr<RunningCommand> ExecSessions::run(Begin begin, CommandReceiver receiver) {
+    auto one = std::make_shared<Session>(std::move(receiver));
     {
         const std::lock_guard lock{all_->mutex};
         if (!all_->closed && all_->running.size() < commands_max) {

@@ -1,4 +1,5 @@
-// Commands that run in tasks of this node. Their drivers block, so each has a thread that feeds it.
+// Runs `alloc exec` sessions in the tasks of this node. Driver calls block, so each session has its
+// own thread, which writes the command's input.
 #pragma once
 
 #include <functional>
@@ -9,22 +10,22 @@
 
 namespace drover::agent {
 
-class TaskCommands {
+class ExecSessions {
 public:
-    // Has a driver start it; may block.
+    // Starts the command through the task's driver. The call may block.
     using Begin =
         std::function<Result<std::unique_ptr<drivers::ExecSession>>(drivers::ExecReceiver)>;
 
-    TaskCommands();
-    // Ends them all, and waits for that.
-    ~TaskCommands();
-    TaskCommands(const TaskCommands&) = delete;
-    TaskCommands& operator=(const TaskCommands&) = delete;
+    ExecSessions();
+    // Ends all sessions and waits for their threads.
+    ~ExecSessions();
+    ExecSessions(const ExecSessions&) = delete;
+    ExecSessions& operator=(const ExecSessions&) = delete;
 
     [[nodiscard]] std::unique_ptr<RunningCommand> run(Begin begin, CommandReceiver receiver);
 
 private:
-    struct One;
+    struct Session;
     struct All;
     class Handle;
     const std::shared_ptr<All> all_;

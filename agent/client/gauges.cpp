@@ -1,4 +1,4 @@
-// See node_gauges.hpp.
+// See gauges.hpp.
 #include "agent/client/gauges.hpp"
 
 #include <unistd.h>
@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::int64_t bytes_of_mb = 1 << 20;
 constexpr Duration eligibility_age_min = std::chrono::seconds{10};
-constexpr Duration eligibility_patience = std::chrono::milliseconds{200};
+constexpr Duration eligibility_timeout = std::chrono::milliseconds{200};
 
 double seconds_of_ticks(std::uint64_t ticks) {
     return static_cast<double>(ticks) / static_cast<double>(::sysconf(_SC_CLK_TCK));
@@ -39,13 +39,13 @@ LabelsPtr with_label(const LabelsPtr& labels, const std::string& key, const std:
     return more;
 }
 
-bool tells_of_oom(const schema::TaskEvent& event) {
+bool reports_oom(const schema::TaskEvent& event) {
     return std::ranges::any_of(event.details(), [](const auto& detail) {
         return detail.key() == "oom_killed" && detail.value() == "true";
     });
 }
 
-// None where the kernel does not tell: control groups v2 do from Linux 5.18 on.
+// Returns nullopt if the kernel does not report the value. With cgroups v2 it requires Linux 5.18.
 std::optional<std::int64_t> kernel_bytes_of(const drivers::ControlGroup& group) {
     if (const std::string path = group.file("memory.kmem.usage_in_bytes"); !path.empty())
         return drivers::number_in(path);
@@ -62,7 +62,8 @@ bool has_live_tasks(const client::records::StoredAllocation& stored) {
         stored.tasks, [](const auto& task) { return task.second.state().state() != "dead"; });
 }
 
-// Mbit/s by device. A network without ports has no address, and counts for the first device.
+// Returns the speed and the allocated bandwidth of each device, in Mbit/s. A network without ports
+// has no address and is counted against the first device.
 std::map<std::string, std::pair<std::int64_t, std::int64_t>> speeds_and_claims(
     const schema::Node& node, const std::map<std::string, std::int64_t>& mbits_by_address) {
     std::map<std::string, std::pair<std::int64_t, std::int64_t>> devices;
@@ -118,8 +119,8 @@ struct NodeGauges::Pass {
 
     Report& to;
     const client::records::Stored* stored{};
-    std::map<std::pair<std::string, std::string>, schema::Job> jobs;  // by record and group
-    std::map<std::string, std::int64_t> mbits;                        // by address
+    std::map<std::pair<std::string, std::string>, schema::Job> jobs;  // by job record and group
+    std::map<std::string, std::int64_t> mbits;  // allocated bandwidth, by address
     Instant now = io::now();
     LabelsPtr of_node;
     double core_mhz{}, uptime{};
@@ -139,23 +140,24 @@ NodeGauges::NodeGauges(ClientHost& client, Telemetry telemetry, AskEligibility a
       ask_eligibility_{std::move(ask_eligibility)},
       eligibility_{client.node()->scheduling_eligibility()} {}
 
-// Only the servers know it. They are asked no more often than they expect a heartbeat, and a late
-// answer serves the next gathering.
+// Refreshes the node's scheduling eligibility, which only the servers know. At most one request is
+// sent per heartbeat interval, and a late response is used by the next collection.
 void NodeGauges::learn_eligibility(Instant now) {
-    Duration patience{};
-    if (!told_eligibility_.valid() && now >= next_question_ && client_.registered()) {
-        next_question_ = now + std::max(eligibility_age_min, client_.meter().facts().heartbeat_ttl);
-        told_eligibility_ = ask_eligibility_();
-        patience = eligibility_patience;
+    Duration timeout{};
+    if (!pending_eligibility_.valid() && now >= next_request_at_ && client_.registered()) {
+        next_request_at_ =
+            now + std::max(eligibility_age_min, client_.meter().facts().heartbeat_ttl);
+        pending_eligibility_ = ask_eligibility_();
+        timeout = eligibility_timeout;
     }
-    if (!told_eligibility_.valid() ||
-        told_eligibility_.wait_for(patience) != std::future_status::ready)
+    if (!pending_eligibility_.valid() ||
+        pending_eligibility_.wait_for(timeout) != std::future_status::ready)
         return;
     try {
-        if (std::string told = told_eligibility_.get(); !told.empty())
-            eligibility_ = std::move(told);
+        if (std::string received = pending_eligibility_.get(); !received.empty())
+            eligibility_ = std::move(received);
     } catch (const std::future_error&) {
-        told_eligibility_ = {};  // the question was dropped, as when the agent ends
+        pending_eligibility_ = {};  // the request was dropped, for example at shutdown
     }
 }
 
@@ -165,7 +167,7 @@ std::pair<double, double> NodeGauges::percent(Pass& pass, const std::string& key
     const Spent before = found == older_.end() ? Spent{} : found->second;
     const double passed = now.passed - before.passed;
     if (passed <= 0) return {0, 0};
-    // A child that has ended takes its time along.
+    // The total can decrease, because the CPU time of an exited child is no longer counted.
     return {100 * std::max(now.user - before.user, 0.0) / passed,
             100 * std::max(now.system - before.system, 0.0) / passed};
 }
@@ -236,7 +238,7 @@ void NodeGauges::gather_use(Pass& pass, int pid, const LabelsPtr& labels) {
         pass.add("allocs.memory.kernel_usage", *bytes, labels);
 }
 
-// A counter is raised to what the task's state says, so no step of the engine has to count.
+// Counters are derived from the task's stored state, so the engine does not have to count events.
 void NodeGauges::count_task(Pass& pass, const schema::TaskState& state, const LabelsPtr& labels) {
     const auto raise = [&](const std::string& what, auto count) {
         const std::pair key{"client.allocs." + what, *labels};
@@ -255,10 +257,11 @@ void NodeGauges::count_task(Pass& pass, const schema::TaskState& state, const La
     raise("restart", state.restarts());
     raise("complete", is_dead && !state.failed() ? 1 : 0);
     raise("failed", is_dead && state.failed() ? 1 : 0);
-    raise("oom_killed", std::ranges::count_if(state.events(), tells_of_oom));
+    raise("oom_killed", std::ranges::count_if(state.events(), reports_oom));
 }
 
-// Of an allocation of which no task runs yet. It follows Client::Core::is_clear and has_its_data.
+// Returns the state label of an allocation that has no running task yet. The logic mirrors
+// Client::Core::is_clear and has_its_data in the engine.
 const char* NodeGauges::waiting_state(const Pass& pass,
                                       const client::records::StoredAllocation& stored) const {
     const schema::Allocation& allocation = stored.record.allocation();

@@ -1,5 +1,6 @@
-// The metrics of a node, its machine and its tasks. They come from the node's stored records and
-// from /proc, so the engine is not asked and its resting allocations stay packed.
+// Collects the metrics of a node, its host and its tasks. The values come from the stored client
+// records and from /proc, so the engine is not queried and does not have to unpack idle
+// allocations.
 #pragma once
 
 #include <functional>
@@ -21,20 +22,21 @@ class ClientHost;
 
 namespace drover::agent::metrics {
 
-// One thread at a time may use it.
+// This class is not thread-safe.
 class NodeGauges {
 public:
-    // Asks the servers whether the node is "eligible" or "ineligible". Empty where none tells.
+    // Asks the servers whether the node is "eligible" or "ineligible". The result is empty if no
+    // server answers.
     using AskEligibility = std::function<std::future<std::string>()>;
 
     NodeGauges(ClientHost& client, Telemetry telemetry, AskEligibility ask_eligibility);
 
-    // It may wait for a container engine.
+    // The call may block on a container runtime.
     void gather(Report& to);
 
 private:
     struct Pass;
-    // Seconds on a processor, and the seconds that have passed in all.
+    // User and system CPU time, and the elapsed time, all in seconds.
     struct Spent {
         double user{}, system{}, passed{};
     };
@@ -49,18 +51,19 @@ private:
     void gather_allocation(Pass& pass, const client::records::StoredAllocation& stored);
     void gather_use(Pass& pass, int pid, const LabelsPtr& labels);
     void count_task(Pass& pass, const schema::TaskState& state, const LabelsPtr& labels);
-    // Percent of user and system time since an earlier gathering, or else since the beginning.
+    // Returns the user and system CPU percentages since an earlier collection. Without an earlier
+    // sample, the percentages cover the whole lifetime.
     [[nodiscard]] std::pair<double, double> percent(Pass& pass, const std::string& key, Spent now);
 
     ClientHost& client_;
     const Telemetry telemetry_;
     const AskEligibility ask_eligibility_;
     std::string eligibility_;
-    std::future<std::string> told_eligibility_;
-    Instant next_question_;
-    std::map<std::string, Spent> older_, newer_;  // at least a second apart
+    std::future<std::string> pending_eligibility_;
+    Instant next_request_at_;
+    std::map<std::string, Spent> older_, newer_;  // two samples, at least a second apart
     Instant newer_at_;
-    std::map<std::pair<std::string, Labels>, Series> counters_;  // of the tasks that are held
+    std::map<std::pair<std::string, Labels>, Series> counters_;  // for the tasks on this node
 };
 
 }  // namespace drover::agent::metrics

@@ -1,4 +1,4 @@
-// What an allocation stands on before its tasks start: its directories and its network.
+// Creates and removes the directories and the network of an allocation.
 #include <filesystem>
 
 #include "agent/client/client_host.hpp"
@@ -22,7 +22,7 @@ void ClientHost::prepare_ground(const client::PrepareGround& effect) {
     const std::string owner = "network " + (effect.network ? effect.network->mode() : "");
     work_.deliver(DriverThreads::Lane::starts, owner, [this, effect] {
         const drivers::AllocDir directory{config_.alloc_dir(), effect.allocation.text()};
-        const WorkingOn working{effect.allocation};
+        const CrashScope working{effect.allocation};
         claim_folder(directory.path());
         auto built = directory.build();
         for (const auto& task : effect.tasks) {
@@ -36,9 +36,9 @@ void ClientHost::prepare_ground(const client::PrepareGround& effect) {
         }
         if (effect.heir_of) {
             directory.inherit({config_.alloc_dir(), effect.heir_of->text()}, effect.tasks);
-            take_arrived_data(directory, effect.tasks);
+            adopt_migrated_data(directory, effect.tasks);
         }
-        const auto made = networks_.make(network_wish(effect));
+        const auto made = networks_.make(network_spec(effect));
         if (made && !made->mended.empty()) {
             log(LogLevel::warn, "client.network",
                 effect.allocation.text() +
@@ -94,7 +94,8 @@ void ClientHost::end_forgotten_networks(const std::set<std::string>& known) {
         work_.deliver([this, allocation] { end_network(allocation); });
 }
 
-// An agent that was killed may have forgotten an allocation before its folder was gone.
+// Removes orphaned allocation directories. A killed agent may have deleted an allocation's record
+// before its directory.
 void ClientHost::end_forgotten_directories(const std::set<std::string>& known) {
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{config_.alloc_dir(), error}) {

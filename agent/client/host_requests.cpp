@@ -1,4 +1,5 @@
-// What people want of tasks that run here: the engine decides, the drivers deliver.
+// Handles restart, signal, pause and exec requests for the tasks of this node. The engine decides
+// what happens, and the drivers carry it out.
 #include <optional>
 #include <utility>
 
@@ -9,7 +10,7 @@
 namespace drover::agent {
 namespace {
 
-client::HoursAsked::Wish wish_for(TaskWish::Hours hours) {
+client::HoursAsked::Wish override_for(TaskWish::Hours hours) {
     using Wish = client::HoursAsked::Wish;
     if (hours == TaskWish::Hours::pause) return Wish::pause;
     return hours == TaskWish::Hours::run ? Wish::run : Wish::follow_schedule;
@@ -17,42 +18,45 @@ client::HoursAsked::Wish wish_for(TaskWish::Hours hours) {
 
 }  // namespace
 
-void ClientHost::fulfil(const TaskWish& wish, OnDone on_done) {
+void ClientHost::fulfil(const TaskWish& request, OnDone on_done) {
     client::AskId ask{};
     {
         const std::lock_guard lock{asked_mutex_};
         ask = client::AskId{++asks_};
         asked_.emplace(ask, std::move(on_done));
     }
-    if (wish.kind == TaskWish::Kind::collect_node) {
+    if (request.kind == TaskWish::Kind::collect_node) {
         engine_->deliver(client::GarbageAsked{ask});
-    } else if (wish.kind == TaskWish::Kind::abandon_cluster) {
+    } else if (request.kind == TaskWish::Kind::abandon_cluster) {
         engine_->deliver(client::AbandonClusterAsked{ask});
-    } else if (wish.kind == TaskWish::Kind::collect_allocation) {
-        engine_->deliver(client::GarbageAsked{ask, wish.allocation});
-    } else if (wish.kind == TaskWish::Kind::change_hours) {
-        engine_->deliver(client::HoursAsked{ask, wish.allocation, wish.task, wish_for(wish.hours)});
-    } else if (wish.kind == TaskWish::Kind::restart) {
-        engine_->deliver(client::RestartAsked{ask, wish.allocation, wish.task, wish.all_tasks});
+    } else if (request.kind == TaskWish::Kind::collect_allocation) {
+        engine_->deliver(client::GarbageAsked{ask, request.allocation});
+    } else if (request.kind == TaskWish::Kind::change_hours) {
+        engine_->deliver(
+            client::HoursAsked{ask, request.allocation, request.task, override_for(request.hours)});
+    } else if (request.kind == TaskWish::Kind::restart) {
+        engine_->deliver(
+            client::RestartAsked{ask, request.allocation, request.task, request.all_tasks});
     } else {
-        engine_->deliver(client::SignalAsked{ask, wish.allocation, wish.task, wish.signal});
+        engine_->deliver(
+            client::SignalAsked{ask, request.allocation, request.task, request.signal});
     }
 }
 
-void ClientHost::tell_hours(const TaskWish& wish, OnHours on_hours) {
-    hours_.ask(wish.allocation, wish.task, std::move(on_hours));
-    engine_->deliver(client::TimePassed{});  // its next step answers
+void ClientHost::tell_hours(const TaskWish& request, OnScheduleState on_hours) {
+    hours_.ask(request.allocation, request.task, std::move(on_hours));
+    engine_->deliver(client::TimePassed{});  // triggers an engine step, which answers
 }
 
-void ClientHost::act(const client::TaskKey& key, const TemplateWish& wish) {
+void ClientHost::act(const client::TaskKey& key, const ChangeAction& action) {
     engine_->deliver(client::TaskFilesChanged{key,
-                                              wish.splay,
-                                              wish.restart,
-                                              {wish.signals.begin(), wish.signals.end()},
-                                              wish.scripts,
-                                              wish.is_of_identity,
-                                              wish.rolling,
-                                              wish.reason});
+                                              action.splay,
+                                              action.restart,
+                                              {action.signals.begin(), action.signals.end()},
+                                              action.scripts,
+                                              action.is_of_identity,
+                                              action.rolling,
+                                              action.reason});
 }
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {
@@ -68,7 +72,7 @@ void ClientHost::run_scripts(const client::RunScripts& effect) {
     });
 }
 
-void ClientHost::answer(client::AskId ask, std::optional<Error> refusal) {
+void ClientHost::answer(client::AskId ask, std::optional<Error> error) {
     OnDone on_done;
     {
         const std::lock_guard lock{asked_mutex_};
@@ -76,19 +80,19 @@ void ClientHost::answer(client::AskId ask, std::optional<Error> refusal) {
         if (asked.empty()) return;
         on_done = std::move(asked.mapped());
     }
-    on_done(std::move(refusal));
+    on_done(std::move(error));
 }
 
 HasEnded ClientHost::watch_end(const Uuid& allocation, const std::string& task) {
     auto answer = ends_.watch(allocation, task);
-    engine_->deliver(client::TimePassed{});  // it may have ended long ago
+    engine_->deliver(client::TimePassed{});  // the task may have ended already
     return answer;
 }
 
 Result<drivers::TaskHandle> ClientHost::running_task(const Uuid& allocation,
                                                      const std::string& task) {
     const std::lock_guard lock{running_mutex_};
-    // The keys are in order: the last one is of the latest start.
+    // The keys are sorted by attempt, so the task's last key belongs to its latest start.
     auto after = running_.upper_bound({allocation, task, UINT64_MAX});
     if (after != running_.begin()) {
         const auto& [key, handle] = *std::prev(after);
@@ -117,21 +121,21 @@ drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
     return main;
 }
 
-std::unique_ptr<RunningCommand> ClientHost::run(CommandWish wish, CommandReceiver receiver) {
+std::unique_ptr<RunningCommand> ClientHost::run(CommandWish request, CommandReceiver receiver) {
     return commands_->run(
-        [this, wish = std::move(wish)](
+        [this, request = std::move(request)](
             drivers::ExecReceiver output) -> Result<std::unique_ptr<drivers::ExecSession>> {
             if (config_.client.disable_remote_exec)
                 return fail(Errc::permission_denied,
                             "node " + node_name_ +
                                 " runs no further commands in its tasks: disable_remote_exec is "
                                 "set in its agent's client block");
-            const auto task = running_task(wish.allocation, wish.task);
+            const auto task = running_task(request.allocation, request.task);
             if (!task) return tl::unexpected{task.error()};
             drivers::Driver* const driver = drivers_.find(task->driver);
             if (driver == nullptr)
                 return fail(Errc::not_found, "this node no longer has the driver " + task->driver);
-            return driver->exec(*task, {wish.arguments, wish.tty}, std::move(output));
+            return driver->exec(*task, {request.arguments, request.tty}, std::move(output));
         },
         std::move(receiver));
 }
@@ -139,15 +143,15 @@ std::unique_ptr<RunningCommand> ClientHost::run(CommandWish wish, CommandReceive
 void ClientHost::signal_tasks(const client::SignalTasks& effect) {
     const std::string owner = effect.tasks.empty() ? "" : effect.tasks.front().second.driver;
     work_.deliver(DriverThreads::Lane::urgent, owner, [this, effect] {
-        std::optional<Error> refusal;
+        std::optional<Error> error;
         for (const auto& [key, handle] : effect.tasks) {
             drivers::Driver* const driver = drivers_.find(handle.driver);
             if (driver == nullptr) continue;
             const auto sent = driver->signal({handle.driver, handle.opaque}, effect.signal);
-            if (!sent && !refusal)
-                refusal = Error{sent.error().code, key.task + ": " + sent.error().message};
+            if (!sent && !error)
+                error = Error{sent.error().code, key.task + ": " + sent.error().message};
         }
-        answer(effect.ask, std::move(refusal));
+        answer(effect.ask, std::move(error));
     });
 }
 

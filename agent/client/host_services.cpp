@@ -1,4 +1,4 @@
-// Carries out what the node agent's engine wants for services: probes, and registrations in Consul.
+// Carries out the client engine's effects for services: health probes and Consul registrations.
 #include <utility>
 
 #include "agent/client/checks/prober.hpp"
@@ -23,7 +23,7 @@ void ClientHost::prepare_prober() {
 }
 
 Result<void> ClientHost::prepare_external() {
-    auto started = External::start(config_, *node_, ask_);
+    auto started = ConsulVault::start(config_, *node_, ask_);
     if (!started) return tl::unexpected{started.error()};
     external_ = std::move(*started);
     set_attributes(*node_, external_->first_attributes());
@@ -31,7 +31,7 @@ Result<void> ClientHost::prepare_external() {
 }
 
 void ClientHost::begin_external(std::set<std::string> allocations) {
-    const auto on_attributes = [this](const External::Variables& attributes) {
+    const auto on_attributes = [this](const ConsulVault::Variables& attributes) {
         const std::lock_guard lock{node_mutex_};
         auto node = std::make_shared<schema::Node>(*node_);
         set_attributes(*node, attributes);
@@ -44,7 +44,7 @@ void ClientHost::begin_external(std::set<std::string> allocations) {
          [this](const Uuid& allocation, const std::string& task) {
              return watch_end(allocation, task);
          },
-         [this](const client::TaskKey& key, const TemplateWish& wish) { act(key, wish); }},
+         [this](const client::TaskKey& key, const ChangeAction& action) { act(key, action); }},
         std::move(allocations));
 }
 
@@ -53,7 +53,7 @@ void ClientHost::run_probe(client::RunProbe&& effect) {
     const bool is_script = target->check.type() == "script";
     auto on_result = [this, target, is_script,
                       key = std::move(effect.key)](client::ProbeResult result) {
-        if (target->consul_cluster && is_script) external_->tell_script_result(target, result);
+        if (target->consul_cluster && is_script) external_->report_script_result(target, result);
         engine_->deliver(client::ProbeEnded{key, std::move(result)});
     };
     if (target->consul_cluster && !is_script)
@@ -67,7 +67,7 @@ void ClientHost::announce_services(client::AnnounceServices&& effect) {
 
 void ClientHost::tell_checks(const Uuid& allocation, OnChecks on_checks) {
     check_results_.ask(allocation, std::move(on_checks));
-    engine_->deliver(client::TimePassed{});  // its next step answers
+    engine_->deliver(client::TimePassed{});  // triggers an engine step, which answers
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// Starts, finds again and ends tasks through their drivers.
+// Starts, recovers, stops and destroys tasks through their drivers.
 #include <algorithm>
 #include <utility>
 
@@ -55,8 +55,9 @@ drivers::TaskHandle to_driver(const client::TaskHandle& handle) {
     return {handle.driver, handle.opaque};
 }
 
-// What the scheduler granted counts: cores bring their megahertz, and memory_max holds only where
-// the cluster allows oversubscription.
+// The limits come from the resources that the scheduler allocated, not from the job. There,
+// reserved cores include their MHz, and memory_max is set only if the cluster allows
+// oversubscription.
 drivers::TaskLimits limits_of(const schema::Allocation& allocation, const schema::Task& task) {
     for (const auto& given : allocation.allocated_resources().tasks()) {
         if (given.task() != task.name()) continue;
@@ -121,12 +122,12 @@ client::DriverNetworkPtr network_of(const drivers::TaskAddress& given) {
     return network;
 }
 
-std::string user_refusal(const schema::Task& task) {
+std::string denied_user_message(const schema::Task& task) {
     return "this node runs no task of " + task.driver() + " as user \"" + task.user() +
            "\": choose another user, or change \"user.denylist\" in the client's options";
 }
 
-// The children of a periodic or parameterized job share their parent's threads.
+// The children of a periodic or parameterized job share their parent's quota of threads.
 std::string owner_of_start(const client::StartTask& start) {
     const std::string& job = start.allocation->job_id();
     return start.allocation->namespace_() + "/" + job.substr(0, job.find('/'));
@@ -156,7 +157,7 @@ void ClientHost::exited(const client::TaskKey& key, const drivers::TaskExit& exi
         client::TaskExited{key, {exit.exit_code, exit.signal, exit.oom_killed, exit.error}});
 }
 
-// An empty reason says that it was given up.
+// An empty reason tells the engine that the start was cancelled.
 void ClientHost::start_failed(const client::TaskKey& key, std::string reason, bool recoverable) {
     if (starting_.end(key)) reason.clear();
     engine_->deliver(client::TaskStartFailed{key, std::move(reason), recoverable});
@@ -171,12 +172,13 @@ drivers::TaskSpec ClientHost::spec_of(const client::StartTask& effect,
     return spec;
 }
 
-// Finds what an agent that was killed has started, before anything is fetched or written for it.
+// Reattaches to a task that a killed agent had already started. This runs before any artifact or
+// template is written for the task.
 bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& driver) {
     const drivers::TaskSpec spec = spec_of(effect, {*effect.task, {}, {}});
     const auto found = driver.attach(
         spec, [this, key = effect.key](const drivers::TaskExit& exit) { exited(key, exit); });
-    if (!found || !*found) return false;  // the start finds what is wrong
+    if (!found || !*found) return false;  // the regular start reports any error
     const drivers::TaskHandle& handle = (*found)->handle;
     starting_.end(effect.key);
     note_running(effect.key, handle);
@@ -188,22 +190,22 @@ bool ClientHost::attach_task(const client::StartTask& effect, drivers::Driver& d
         pair.set_key(name);
         pair.set_value(value);
     }
-    const client::TaskHandle told{handle.driver, handle.opaque};
-    const auto variables = setups_->recovered({effect.key, told, std::move(task)});
+    const client::TaskHandle reported{handle.driver, handle.opaque};
+    const auto variables = setups_->recovered({effect.key, reported, std::move(task)});
     engine_->deliver(
-        client::TaskStarted{effect.key, told, network_of((*found)->address), variables});
+        client::TaskStarted{effect.key, reported, network_of((*found)->address), variables});
     setups_->follow(effect.key);
     return true;
 }
 
 void ClientHost::start_task(client::StartTask&& asked) {
     const auto given_up = starting_.begin(asked.key);
-    // Held once: an environment may be large.
+    // The effect is shared rather than copied, because its environment may be large.
     const auto start = std::make_shared<const client::StartTask>(std::move(asked));
     const auto run = [this, given_up, owner = owner_of_start(*start),
                       allocation = start->key.allocation](DriverThreads::Work work) {
         auto attributed = [allocation, work = std::move(work)] {
-            const WorkingOn working{allocation};
+            const CrashScope working{allocation};
             work();
         };
         work_.deliver(DriverThreads::Lane::starts, owner, std::move(attributed), given_up);
@@ -221,9 +223,10 @@ void ClientHost::start_task(client::StartTask&& asked) {
         }
         if (config_.client.denies_user(name, effect.task->user())) {
             return start_failed(
-                effect.key, setups_->redaction_of(effect).apply(user_refusal(*effect.task)), false);
+                effect.key, setups_->redaction_of(effect).apply(denied_user_message(*effect.task)),
+                false);
         }
-        const auto launch = [this, start, driver, given_up](const TaskSetups::Outcome& prepared) {
+        const auto launch = [this, start, driver, given_up](const Prestart::Outcome& prepared) {
             if (prepared) return launch_task(*start, *prepared, *driver, given_up);
             setups_->ended(start->key);
             start_failed(start->key, prepared.error().reason, prepared.error().recoverable);
@@ -270,7 +273,7 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
 
 void ClientHost::recover_task(const client::RecoverTask& effect) {
     work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
-        const WorkingOn working{effect.key.allocation};
+        const CrashScope working{effect.key.allocation};
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) {
             engine_->deliver(client::TaskRecoveryFailed{
@@ -317,7 +320,7 @@ void ClientHost::destroy_task(const client::DestroyTask& effect) {
             const std::lock_guard lock{running_mutex_};
             running_.erase(effect.key);
         }
-        setups_->ended(effect.key);  // its exit may have been told before its start
+        setups_->ended(effect.key);  // the exit may have been reported before the start
         if (auto destroyed = driver->destroy(to_driver(effect.handle)); !destroyed) {
             log(LogLevel::warn, "client.task", effect.key.task + ": " + destroyed.error().message);
         }

@@ -1,4 +1,4 @@
-// See node_meter.hpp.
+// See meter.hpp.
 #include "agent/client/meter.hpp"
 
 #include "engine/client/records.hpp"
@@ -10,12 +10,12 @@ namespace drover::agent::metrics {
 NodeMeter::NodeMeter() { facts_.last_heartbeat = io::now(); }
 
 void NodeMeter::answered(const schema::Response& response) {
-    const schema::NodeWritten& told = response.node_written();
-    if (told.heartbeat_ttl_ns() == 0) return;
+    const schema::NodeWritten& received = response.node_written();
+    if (received.heartbeat_ttl_ns() == 0) return;
     const std::lock_guard lock{mutex_};
     facts_.last_heartbeat = io::now();
-    facts_.heartbeat_ttl = Duration{told.heartbeat_ttl_ns()};
-    if (!told.status().empty()) facts_.status = told.status();
+    facts_.heartbeat_ttl = Duration{received.heartbeat_ttl_ns()};
+    if (!received.status().empty()) facts_.status = received.status();
 }
 
 void NodeMeter::stored(std::string_view key, bool is_there) {

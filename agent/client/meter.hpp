@@ -1,5 +1,5 @@
-// What a node's host notes as it goes: its last heartbeat, how many allocations it holds, and for
-// which of them it fetches data.
+// Records values for the client's metrics: the last heartbeat, the number of allocations, and which
+// allocations are migrating data.
 #pragma once
 
 #include <mutex>
@@ -16,12 +16,12 @@ class Response;
 
 namespace drover::agent::metrics {
 
-// Any thread may use it.
+// This class is thread-safe.
 class NodeMeter {
 public:
     struct Facts {
         std::string status{"initializing"};
-        Instant last_heartbeat{};  // or the start of the agent
+        Instant last_heartbeat{};  // the agent's start, until the first heartbeat
         Duration heartbeat_ttl{};
         std::size_t allocations{};
     };
@@ -29,10 +29,10 @@ public:
     NodeMeter();
 
     void answered(const schema::Response& response);
-    // A record of the node's state was written or erased.
+    // Call this whenever a record of the client state is written or erased.
     void stored(std::string_view key, bool is_there);
     [[nodiscard]] Facts facts() const;
-    // The data of the allocation's predecessor are on their way from another node, or no longer.
+    // Records whether the allocation is fetching its predecessor's data from another node.
     void fetching(const Uuid& allocation, bool is_under_way);
     [[nodiscard]] bool is_fetching(const Uuid& allocation) const;
 

@@ -1,5 +1,5 @@
-// While they arrive the data lie in alloc/arriving, and once they are whole in alloc/arrived: no
-// task uses these folders before the allocation has started.
+// Incoming data is unpacked into alloc/arriving, which is renamed to alloc/arrived when it is
+// complete. No task can touch these directories, because the allocation has not started yet.
 #include "agent/client/migration.hpp"
 
 #include <cerrno>
@@ -28,7 +28,8 @@ std::string names_of(const std::vector<std::string>& links) {
     return "left out links that lead out of the allocation: " + links.front() + more;
 }
 
-// With access control both nodes depend on the servers, which may be between two leaders.
+// Returns true for transient errors. With ACLs, both nodes depend on the servers, which may be
+// electing a leader.
 bool may_pass(Errc code) {
     return code == Errc::no_leader || code == Errc::not_leader || code == Errc::timed_out ||
            code == Errc::overloaded || code == Errc::unknown_outcome;
@@ -36,23 +37,23 @@ bool may_pass(Errc code) {
 
 }  // namespace
 
-class DataArrivals::One {
+class DataArrivals::Migration {
 public:
-    One(drivers::AllocDir directory, const client::FetchData& wanted, const Tell& tell)
-        : directory_{std::move(directory)}, wanted_{wanted}, tell_{tell} {}
+    Migration(drivers::AllocDir directory, const client::FetchData& requested, const Notify& notify)
+        : directory_{std::move(directory)}, request_{requested}, report_{notify} {}
 
-    // Once, after `before` has ended.
-    static void start(const std::shared_ptr<One>& self, const Open& open,
-                      std::shared_ptr<One> before) {
+    // Starts the migration's thread, which first waits for `before` to end. Call this only once.
+    static void start(const std::shared_ptr<Migration>& self, const Open& open,
+                      std::shared_ptr<Migration> before) {
         self->thread_ = std::thread{[self = self.get(), open, before = std::move(before)] {
             if (before) before->join();
             self->run(open);
         }};
     }
     void cancel() {
-        const std::lock_guard lock{arriving_->mutex};
-        arriving_->cancelled = true;
-        arriving_->news.notify_all();
+        const std::lock_guard lock{inbox_->mutex};
+        inbox_->cancelled = true;
+        inbox_->changed.notify_all();
     }
     void join() {
         const std::lock_guard lock{join_mutex_};
@@ -60,26 +61,26 @@ public:
     }
 
 private:
-    // The transport's thread fills it, and may do so when all else has gone.
-    struct Arriving {
+    // The transport thread writes to the inbox, possibly after the migration has been destroyed.
+    struct Inbox {
         std::mutex mutex;
-        std::condition_variable news;
-        Pieces<schema::LogStreamPiece> pieces;
+        std::condition_variable changed;
+        DelimitedReader<schema::LogStreamPiece> frames;
         bool ended{}, cancelled{};
         std::optional<Error> end;
     };
 
     io::StreamHandlers handlers() {
-        return {[to = arriving_](const std::string& bytes) {
+        return {[to = inbox_](const std::string& bytes) {
                     const std::lock_guard lock{to->mutex};
-                    to->pieces.add(bytes);
-                    to->news.notify_all();
+                    to->frames.add(bytes);
+                    to->changed.notify_all();
                 },
-                [to = arriving_](std::optional<Error> error) {
+                [to = inbox_](std::optional<Error> error) {
                     const std::lock_guard lock{to->mutex};
                     to->end = std::move(error);
                     to->ended = true;
-                    to->news.notify_all();
+                    to->changed.notify_all();
                 },
                 [] {}};
     }
@@ -88,17 +89,18 @@ private:
         auto done = fetch(open);
         if (!done) (void)drivers::remove_tree(directory_.shared() + "/" + arriving);
         {
-            const std::lock_guard lock{arriving_->mutex};
-            if (arriving_->cancelled) return;
+            const std::lock_guard lock{inbox_->mutex};
+            if (inbox_->cancelled) return;
         }
         if (done) {
-            tell_(client::DataFetched{wanted_.allocation, bytes_, std::move(*done)});
+            report_(client::DataFetched{request_.allocation, bytes_, std::move(*done)});
         } else {
-            tell_(client::DataFetchFailed{wanted_.allocation, done.error().message, !is_broken_});
+            report_(
+                client::DataFetchFailed{request_.allocation, done.error().message, !is_broken_});
         }
     }
 
-    // Returns what is to be said of it.
+    // Returns a note about skipped symlinks, or an empty string if there were none.
     Result<std::string> fetch(const Open& open) {
         const std::string folder = directory_.shared() + "/" + arriving;
         const std::string whole = directory_.shared() + "/" + arrived;
@@ -108,9 +110,9 @@ private:
         }
         if (auto made = drivers::make_directories(folder); !made)
             return tl::unexpected{made.error()};
-        stream_.emplace(open(wanted_.node, wanted_.previous, handlers()));
+        stream_.emplace(open(request_.node, request_.previous, handlers()));
         auto unpacked = moving::unpack(folder, [this] { return next(); });
-        // The archive has an end of its own, before that of the stream.
+        // The tar archive ends before the stream does, so the rest of the stream is drained here.
         while (unpacked) {
             auto rest = next();
             if (!rest) unpacked = tl::unexpected{rest.error()};
@@ -124,93 +126,94 @@ private:
     }
 
     Result<std::string> next() {
-        std::unique_lock lock{arriving_->mutex};
+        std::unique_lock lock{inbox_->mutex};
         for (;;) {
-            if (arriving_->cancelled)
+            if (inbox_->cancelled)
                 return fail(Errc::internal, "the node agent gave up this download");
-            auto piece = arriving_->pieces.next();
-            if (!piece) return tl::unexpected{piece.error()};
-            if (!*piece && arriving_->ended) return end();
-            if (!*piece) {
-                arriving_->news.wait(lock);
+            auto frame = inbox_->frames.next();
+            if (!frame) return tl::unexpected{frame.error()};
+            if (!*frame && inbox_->ended) return end();
+            if (!*frame) {
+                inbox_->changed.wait(lock);
                 continue;
             }
-            schema::LogStreamPiece& told = (*piece)->message;
-            if (!told.failure().empty()) {
-                const auto code = static_cast<Errc>(told.failure_code());
+            schema::LogStreamPiece& received = (*frame)->message;
+            if (!received.failure().empty()) {
+                const auto code = static_cast<Errc>(received.failure_code());
                 is_broken_ = may_pass(code);
-                return fail(code, told.failure());
+                return fail(code, received.failure());
             }
-            stream_->consumed((*piece)->size);
-            is_whole_ = is_whole_ || told.event() == all_data_sent;
-            if (told.bytes().empty()) continue;
-            note(told.bytes().size());
-            return std::move(*told.mutable_bytes());
+            stream_->consumed((*frame)->size);
+            is_whole_ = is_whole_ || received.event() == all_data_sent;
+            if (received.bytes().empty()) continue;
+            note(received.bytes().size());
+            return std::move(*received.mutable_bytes());
         }
     }
 
-    // What ends without the last piece is not whole, however well it ended.
+    // A stream that closes without the final frame is incomplete, even if it closed without an
+    // error.
     Result<std::string> end() {
-        if (is_whole_ && !arriving_->end) return std::string{};
+        if (is_whole_ && !inbox_->end) return std::string{};
         is_broken_ = true;
-        return fail(Errc::internal, arriving_->end ? arriving_->end->message
-                                                   : "the other node stopped in the middle");
+        return fail(Errc::internal,
+                    inbox_->end ? inbox_->end->message : "the other node stopped in the middle");
     }
 
     void note(std::size_t bytes) {
         bytes_ += bytes;
-        if (io::now() < tell_at_) return;
-        tell_at_ = io::now() + progress_interval;
-        tell_(client::DataProgress{wanted_.allocation, bytes_});
+        if (io::now() < report_at_) return;
+        report_at_ = io::now() + progress_interval;
+        report_(client::DataProgress{request_.allocation, bytes_});
     }
 
     const drivers::AllocDir directory_;
-    const client::FetchData wanted_;
-    const Tell tell_;
-    const std::shared_ptr<Arriving> arriving_ = std::make_shared<Arriving>();
+    const client::FetchData request_;
+    const Notify report_;
+    const std::shared_ptr<Inbox> inbox_ = std::make_shared<Inbox>();
     std::optional<io::Stream> stream_;
     std::uint64_t bytes_{};
     bool is_whole_{};
-    bool is_broken_{};  // the connection or the servers; another try may do better
-    Instant tell_at_ = io::now() + progress_interval;
+    bool is_broken_{};  // the connection or the servers failed, so a retry may succeed
+    Instant report_at_ = io::now() + progress_interval;
     std::mutex join_mutex_;
     std::thread thread_;
 };
 
-DataArrivals::DataArrivals(std::string alloc_dir, Open open, Tell tell)
-    : alloc_dir_{std::move(alloc_dir)}, open_{std::move(open)}, tell_{std::move(tell)} {}
+DataArrivals::DataArrivals(std::string alloc_dir, Open open, Notify notify)
+    : alloc_dir_{std::move(alloc_dir)}, open_{std::move(open)}, report_{std::move(notify)} {}
 
 DataArrivals::~DataArrivals() { end_all(); }
 
-void DataArrivals::begin(const client::FetchData& wanted) {
-    auto one = std::make_shared<One>(drivers::AllocDir{alloc_dir_, wanted.allocation.text()},
-                                     wanted, tell_);
+void DataArrivals::begin(const client::FetchData& requested) {
+    auto one = std::make_shared<Migration>(
+        drivers::AllocDir{alloc_dir_, requested.allocation.text()}, requested, report_);
     const std::lock_guard lock{mutex_};
-    std::shared_ptr<One>& known = all_[wanted.allocation];
-    if (known) known->cancel();
-    One::start(one, open_, std::exchange(known, one));
+    std::shared_ptr<Migration>& existing = all_[requested.allocation];
+    if (existing) existing->cancel();
+    Migration::start(one, open_, std::exchange(existing, one));
 }
 
 void DataArrivals::abandon(const Uuid& allocation) {
     const std::lock_guard lock{mutex_};
-    const auto known = all_.find(allocation);
-    if (known != all_.end()) known->second->cancel();
+    const auto existing = all_.find(allocation);
+    if (existing != all_.end()) existing->second->cancel();
 }
 
 void DataArrivals::end(const Uuid& allocation) {
-    std::shared_ptr<One> one;
+    std::shared_ptr<Migration> one;
     {
         const std::lock_guard lock{mutex_};
-        const auto known = all_.extract(allocation);
-        if (known.empty()) return;
-        one = std::move(known.mapped());
+        const auto existing = all_.extract(allocation);
+        if (existing.empty()) return;
+        one = std::move(existing.mapped());
     }
     one->cancel();
     one->join();
 }
 
 void DataArrivals::end_all() {
-    std::map<Uuid, std::shared_ptr<One>> all;
+    std::map<Uuid, std::shared_ptr<Migration>> all;
     {
         const std::lock_guard lock{mutex_};
         all.swap(all_);
@@ -219,7 +222,8 @@ void DataArrivals::end_all() {
     for (const auto& [id, one] : all) one->join();
 }
 
-void take_arrived_data(const drivers::AllocDir& allocation, const std::vector<std::string>& tasks) {
+void adopt_migrated_data(const drivers::AllocDir& allocation,
+                         const std::vector<std::string>& tasks) {
     allocation.inherit({allocation.shared(), arrived}, tasks);
     for (const char* folder : {arriving, arrived})
         (void)drivers::remove_tree(allocation.shared() + "/" + folder);

@@ -1,5 +1,6 @@
-// Fetches the data of allocations that ran on other nodes, for those that replace them here. Each
-// has a thread, which unpacks what comes as fast as the disk takes it.
+// Migrates ephemeral disks: fetches the data of an allocation from another node for its replacement
+// on this node. Each migration has its own thread, which unpacks the data as fast as the disk
+// accepts it.
 #pragma once
 
 #include <functional>
@@ -17,36 +18,39 @@ namespace drover::agent {
 
 class DataArrivals {
 public:
-    // Asks the node for the data of an allocation that ended there.
+    // Opens a stream to `node` for the data of an allocation that has ended there.
     using Open = std::function<io::Stream(const Uuid& node, const Uuid& allocation,
                                           io::StreamHandlers handlers)>;
-    // DataFetched, DataFetchFailed or DataProgress; from any thread.
-    using Tell = std::function<void(client::Input)>;
+    // Receives DataFetched, DataFetchFailed or DataProgress, on any thread.
+    using Notify = std::function<void(client::Input)>;
 
-    // `alloc_dir` holds a folder for each allocation.
-    DataArrivals(std::string alloc_dir, Open open, Tell tell);
+    // `alloc_dir` holds one directory per allocation.
+    DataArrivals(std::string alloc_dir, Open open, Notify notify);
     ~DataArrivals();
     DataArrivals(const DataArrivals&) = delete;
     DataArrivals& operator=(const DataArrivals&) = delete;
 
-    // What came before for the same allocation is forgotten. It does not wait.
-    void begin(const client::FetchData& wanted);
-    // Nothing more is told of it. It does not wait.
+    // Starts a migration without blocking. An earlier migration for the same allocation is
+    // cancelled and its data discarded.
+    void begin(const client::FetchData& requested);
+    // Cancels the migration without blocking. No result is reported for it.
     void abandon(const Uuid& allocation);
-    // Returns once nothing of it is written any more.
+    // Cancels the migration, and blocks until it has stopped writing.
     void end(const Uuid& allocation);
     void end_all();
 
 private:
-    class One;
+    class Migration;
     const std::string alloc_dir_;
     const Open open_;
-    const Tell tell_;
+    const Notify report_;
     std::mutex mutex_;
-    std::map<Uuid, std::shared_ptr<One>> all_;
+    std::map<Uuid, std::shared_ptr<Migration>> all_;
 };
 
-// Puts what has arrived whole into the folders of the allocation and its tasks, which are there.
-void take_arrived_data(const drivers::AllocDir& allocation, const std::vector<std::string>& tasks);
+// Moves completely migrated data into the allocation's and the tasks' directories, which must
+// exist.
+void adopt_migrated_data(const drivers::AllocDir& allocation,
+                         const std::vector<std::string>& tasks);
 
 }  // namespace drover::agent

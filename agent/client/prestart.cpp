@@ -1,4 +1,4 @@
-// See task_setups.hpp.
+// See prestart.hpp.
 #include "agent/client/prestart.hpp"
 
 #include <algorithm>
@@ -21,8 +21,8 @@ bool names_secrets(const std::string& path) {
            path.find("NOMAD_SECRETS_DIR") != std::string::npos;
 }
 
-// Other tasks get no mount: each one slows down every later task's mount namespace, and jobs of
-// release 0.2.0 may rely on a folder without a limit.
+// Only tasks that use secrets get a tmpfs. Each mount slows down the creation of later mount
+// namespaces, and jobs from release 0.2.0 may rely on a secrets directory without a size limit.
 bool is_given_secrets(const schema::Task& task) {
     const auto as_file = [](const auto& one) { return one.file(); };
     return task.resources().secrets_mb() > 0 || task.has_vault() || task.has_consul() ||
@@ -34,7 +34,7 @@ bool is_given_secrets(const schema::Task& task) {
                                [](const auto& one) { return names_secrets(one.relative_dest()); });
 }
 
-std::shared_ptr<const lookups::ClusterAccess> cluster_access(const SetupRules& rules,
+std::shared_ptr<const lookups::ClusterAccess> cluster_access(const PrestartConfig& rules,
                                                              const schema::Node& node,
                                                              const std::string& region) {
     return std::make_shared<lookups::ClusterAccess>(
@@ -44,8 +44,8 @@ std::shared_ptr<const lookups::ClusterAccess> cluster_access(const SetupRules& r
 
 }  // namespace
 
-TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region, OnChange act,
-                       CallServer call)
+Prestart::Prestart(PrestartConfig rules, CurrentNode node, std::string region, OnChange act,
+                   CallServer call)
     : rules_{std::move(rules)},
       node_{std::move(node)},
       region_{std::move(region)},
@@ -55,8 +55,8 @@ TaskSetups::TaskSetups(SetupRules rules, CurrentNode node, std::string region, O
       watch_{act},
       identities_{rules_.alloc_dir, rules_.client_dir, std::move(call), std::move(act)} {}
 
-// One start. Only one thread at a time has it.
-struct TaskSetups::Preparing {
+// The state of one task start. Only one thread uses it at a time.
+struct Prestart::Preparing {
     Request request;
     PreparedTask prepared;
     ArtifactProgress artifacts{};
@@ -68,11 +68,12 @@ struct TaskSetups::Preparing {
             report(redaction.apply(message));
         };
     }
-    // Ends the start after a step that failed, and where its task is no longer wanted.
+    // Fails the start and returns true if `step` failed or the start was cancelled.
     [[nodiscard]] bool ends_with(const Step& step) const {
         if (step && !request.given_up.stop_requested()) return false;
         SetupFailure failure = step ? SetupFailure{"the start was given up", true} : step.error();
-        // The engine knows a failed download by its first word, which a URL may hold too.
+        // The engine recognizes a failed download by the prefix "artifact ". The prefix is exempt
+        // from redaction, because a redacted URL may contain the same word.
         const std::string kind = failure.reason.starts_with("artifact ") ? "artifact " : "";
         failure.reason = kind + prepared.redaction.apply(failure.reason.substr(kind.size()));
         request.then(tl::unexpected{std::move(failure)});
@@ -80,14 +81,14 @@ struct TaskSetups::Preparing {
     }
 };
 
-Redaction TaskSetups::redaction_of(const client::StartTask& start) const {
+Redaction Prestart::redaction_of(const client::StartTask& start) const {
     Redaction redaction;
     const auto group = start.job->group(start.allocation->task_group());
     if (!group) return redaction;
     const auto written = std::ranges::find(group->tasks(), start.key.task, &schema::Task::name);
     if (written == group->tasks().end()) return redaction;
     const auto node = node_();
-    std::optional<client::Interpolation> known;  // most tasks name no variable
+    std::optional<client::Interpolation> known;  // built lazily; most tasks use no variable
     redaction.hide_references(*written, [&](const std::string& reference) {
         if (!known) {
             known.emplace(*node, region_);
@@ -98,7 +99,7 @@ Redaction TaskSetups::redaction_of(const client::StartTask& start) const {
     return redaction;
 }
 
-void TaskSetups::prepare(Request request) {
+void Prestart::prepare(Request request) {
     const auto start = request.start;
     const schema::Task& task = *start->task;
     const auto one = std::make_shared<Preparing>(
@@ -118,45 +119,50 @@ void TaskSetups::prepare(Request request) {
     if (!one->ends_with(done)) download(one);
 }
 
-void TaskSetups::download(const PreparingPtr& one) {
+void Prestart::download(const PreparingPtr& one) {
     if (one->ends_with({})) return;
     const client::StartTask& start = *one->request.start;
-    auto wanted = advance_artifacts(*start.task, {rules_.alloc_dir, start.key.allocation.text()},
-                                    isolation_of(*start.task) == "chroot", artifacts_.rules(),
-                                    one->artifacts);
-    if (!wanted) return (void)one->ends_with(tl::unexpected{wanted.error()});
-    if (!*wanted) return log_in(one);
+    auto next_download = advance_artifacts(
+        *start.task, {rules_.alloc_dir, start.key.allocation.text()},
+        isolation_of(*start.task) == "chroot", artifacts_.rules(), one->artifacts);
+    if (!next_download) return (void)one->ends_with(tl::unexpected{next_download.error()});
+    if (!*next_download) return log_in(one);
     if (!std::exchange(one->has_downloaded, true))
         one->request.on_progress("Downloading Artifacts");
-    artifacts_.fetch(std::move(**wanted), one->request.given_up, [this, one](Fetched fetched) {
-        one->artifacts.arrived = std::move(fetched);
-        one->request.run([this, one] { download(one); });
-    });
+    artifacts_.fetch(std::move(**next_download), one->request.given_up,
+                     [this, one](Fetched fetched) {
+                         one->artifacts.arrived = std::move(fetched);
+                         one->request.run([this, one] { download(one); });
+                     });
     artifacts_.tend();
 }
 
-// Identities come after downloads, which may take longer than one lives; templates may use them.
-void TaskSetups::log_in(const PreparingPtr& one) {
+// Identities are fetched after the downloads, which may take longer than an identity's TTL, and
+// before the templates, which may use them.
+void Prestart::log_in(const PreparingPtr& one) {
     const Request& request = one->request;
     const client::StartTask& start = *request.start;
     const auto on_progress = one->redacted(request.on_progress);
     if (one->ends_with(give_identities(start, one->prepared, on_progress, request.given_up)))
         return;
-    if (rules_.external == nullptr || !rules_.external->needs_tokens(start)) return fill(one);
+    if (rules_.external == nullptr || !rules_.external->needs_tokens(start))
+        return render_templates(one);
     rules_.external->log_in(
         start, on_progress, request.given_up,
         [this, one](const std::optional<SetupFailure>& failure) {
             one->request.run([this, one, failure] {
                 if (failure) return (void)one->ends_with(tl::unexpected{*failure});
-                if (!one->ends_with(give_tokens(*one->request.start, one->prepared))) fill(one);
+                if (!one->ends_with(give_tokens(*one->request.start, one->prepared)))
+                    render_templates(one);
             });
         });
 }
 
-// Root in a container may lack the right to mount. Its tasks still start, as under another user.
-TaskSetups::Step TaskSetups::mount_secrets(const schema::Task& task,
-                                           const drivers::AllocDir& directory) {
-    // Only what is used costs memory, so this is more than Nomad's 1 MiB.
+// An agent in a container may not be permitted to mount, even as root. Its tasks then start without
+// a tmpfs, as they do under a non-root agent.
+Prestart::Step Prestart::mount_secrets(const schema::Task& task,
+                                       const drivers::AllocDir& directory) {
+    // The default exceeds Nomad's 1 MiB, because a tmpfs consumes memory only for what is stored.
     constexpr int usual_mebibytes = 16;
     if (!rules_.mounts_secrets || !is_given_secrets(task)) return {};
     const int asked = task.resources().secrets_mb();
@@ -172,7 +178,7 @@ TaskSetups::Step TaskSetups::mount_secrets(const schema::Task& task,
     return tl::unexpected{SetupFailure{forgotten.error().message, true}};
 }
 
-TaskSetups::Step TaskSetups::put_payload(const client::StartTask& start) {
+Prestart::Step Prestart::put_payload(const client::StartTask& start) {
     if (!start.payload) return {};
     const drivers::AllocDir directory{rules_.alloc_dir, start.key.allocation.text()};
     const auto written = drivers::write_task_file(
@@ -181,8 +187,8 @@ TaskSetups::Step TaskSetups::put_payload(const client::StartTask& start) {
     return tl::unexpected{SetupFailure{"the dispatch payload: " + written.error().message, true}};
 }
 
-TaskSetups::Step TaskSetups::find_volumes(const client::StartTask& start,
-                                          PreparedTask& prepared) const {
+Prestart::Step Prestart::find_volumes(const client::StartTask& start,
+                                      PreparedTask& prepared) const {
     if (start.task->volume_mounts().empty()) return {};
     const auto group = start.job->group(start.allocation->task_group());
     const auto index = prepared.environment.find("NOMAD_ALLOC_INDEX");
@@ -194,30 +200,30 @@ TaskSetups::Step TaskSetups::find_volumes(const client::StartTask& start,
     return {};
 }
 
-TaskSetups::Step TaskSetups::give_identities(const client::StartTask& start, PreparedTask& prepared,
-                                             const std::function<void(std::string)>& on_progress,
-                                             const std::stop_token& given_up) {
+Prestart::Step Prestart::give_identities(const client::StartTask& start, PreparedTask& prepared,
+                                         const std::function<void(std::string)>& on_progress,
+                                         const std::stop_token& given_up) {
     auto added = identities_.prepare(
         {start.key, *start.task, isolation_of(*start.task) == "chroot"}, on_progress, given_up);
     if (!added) return tl::unexpected{added.error()};
     return add_variables(start, std::move(*added), prepared);
 }
 
-TaskSetups::Step TaskSetups::give_tokens(const client::StartTask& start, PreparedTask& prepared) {
+Prestart::Step Prestart::give_tokens(const client::StartTask& start, PreparedTask& prepared) {
     auto added = rules_.external->give_tokens(start, isolation_of(*start.task) == "chroot");
     if (!added) return tl::unexpected{SetupFailure{added.error().message, true}};
     return add_variables(start, std::move(*added), prepared);
 }
 
-std::string_view TaskSetups::isolation_of(const schema::Task& task) const {
+std::string_view Prestart::isolation_of(const schema::Task& task) const {
     const auto found = rules_.isolations.find(task.driver());
     if (found == rules_.isolations.end()) return "none";
     return found->second;
 }
 
-// Every source of data for templates and `secret` blocks is added here.
-TemplateSources TaskSetups::sources_of(const client::TaskKey& key, const schema::Task& task,
-                                       const TaskOrigin& origin) {
+// Every data source for templates and `secret` blocks is registered here.
+TemplateSources Prestart::sources_of(const client::TaskKey& key, const schema::Task& task,
+                                     const TaskOrigin& origin) {
     TemplateSources sources;
     const auto reader = std::make_shared<lookups::ClusterReader>(
         cluster_, lookups::Workload{key.allocation.text(), origin.namespace_, origin.job,
@@ -230,10 +236,10 @@ TemplateSources TaskSetups::sources_of(const client::TaskKey& key, const schema:
     return sources;
 }
 
-TemplateTask TaskSetups::templates_of(const client::TaskKey& key, const schema::Task& task,
-                                      std::map<std::string, std::string> environment,
-                                      TaskOrigin origin) {
-    // The text comes back as it is where nobody knows the name.
+TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Task& task,
+                                    std::map<std::string, std::string> environment,
+                                    TaskOrigin origin) {
+    // Interpolation returns the text unchanged if the variable is unknown.
     const auto of_node = [current = node_,
                           region = region_](const std::string& name) -> std::optional<std::string> {
         const std::string asked = "${" + name + "}";
@@ -266,7 +272,7 @@ TemplateTask TaskSetups::templates_of(const client::TaskKey& key, const schema::
             node_()->secret_id()};
 }
 
-void TaskSetups::fill(const PreparingPtr& one) {
+void Prestart::render_templates(const PreparingPtr& one) {
     const Request& request = one->request;
     const client::StartTask& start = *request.start;
     if (start.task->templates().empty() && start.task->secrets().empty())
@@ -275,7 +281,7 @@ void TaskSetups::fill(const PreparingPtr& one) {
         templates_of(start.key, *start.task, one->prepared.environment, origin_of(start));
     task.keeps = start.keeps_templates;
     if (!task.templates.empty()) origins_.save(start.key, task.origin);
-    auto on_filled = [this, one](FilledOrNot outcome) {
+    auto on_rendered = [this, one](RenderOutcome outcome) {
         one->request.run([this, one, filled = std::move(outcome)]() mutable {
             if (one->ends_with(filled ? Step{} : tl::unexpected{filled.error()})) return;
             one->prepared.scripts = std::move(filled->scripts);
@@ -286,18 +292,19 @@ void TaskSetups::fill(const PreparingPtr& one) {
             one->request.then(std::move(one->prepared));
         });
     };
-    watch_.fill(std::move(task),
-                {one->redacted(request.on_missing), request.given_up, std::move(on_filled)});
+    watch_.render(std::move(task),
+                  {one->redacted(request.on_missing), request.given_up, std::move(on_rendered)});
 }
 
-KeptValuesFile TaskSetups::kept_file_of(const client::TaskKey& key) const {
+SavedValuesFile Prestart::kept_file_of(const client::TaskKey& key) const {
     return {{rules_.alloc_dir, key.allocation.text()}, key.task, node_()->secret_id()};
 }
 
-// A task without services needs them too: an update may add a service while it runs.
-client::VariablesPtr TaskSetups::keep_variables(const client::StartTask& start,
-                                                const FilledTask& filled) const {
-    KeptValuesFile::Variables of_templates = filled.variables, of_secrets = filled.secrets;
+// The variables are saved even for a task without services, because a job update may add a service
+// while the task runs.
+client::VariablesPtr Prestart::keep_variables(const client::StartTask& start,
+                                              const RenderedTask& filled) const {
+    SavedValuesFile::Variables of_templates = filled.variables, of_secrets = filled.secrets;
     for (const auto& [variable, names] : origin_of(start).secrets_in_env)
         of_secrets.insert(of_templates.extract(variable));
     const auto saved = kept_file_of(start.key).save_variables(of_templates, of_secrets);
@@ -307,15 +314,15 @@ client::VariablesPtr TaskSetups::keep_variables(const client::StartTask& start,
                 saved.error().message);
     }
     of_templates.merge(of_secrets);
-    return std::make_shared<const KeptValuesFile::Variables>(std::move(of_templates));
+    return std::make_shared<const SavedValuesFile::Variables>(std::move(of_templates));
 }
 
-// The config is interpolated anew from the job's own text: a template's variable wins over one of
-// the same name that the engine has put in already, and no value is expanded twice.
-TaskSetups::Step TaskSetups::add_variables(const client::StartTask& start,
-                                           std::map<std::string, std::string> added,
-                                           PreparedTask& prepared,
-                                           const SecretValues& secrets) const {
+// The driver config is interpolated again from the job's original text. A template's variable thus
+// overrides one of the same name that the engine has already substituted, and no value is expanded
+// twice.
+Prestart::Step Prestart::add_variables(const client::StartTask& start,
+                                       std::map<std::string, std::string> added,
+                                       PreparedTask& prepared, const SecretValues& secrets) const {
     if (added.empty() && secrets.empty()) return {};
     for (const auto& [name, value] : secrets) prepared.redaction.hide_variable(name, value);
     for (const auto& [name, value] : added) prepared.redaction.hide_variable(name, value);
@@ -329,7 +336,8 @@ TaskSetups::Step TaskSetups::add_variables(const client::StartTask& start,
     if (!group) return {};
     for (const schema::Task& written : group->tasks()) {
         if (written.name() != start.key.task) continue;
-        // The job names its own variables as it wrote them, with any characters.
+        // The job refers to its own variables by their original names, which may contain any
+        // character.
         for (const auto& pair : written.env()) {
             const auto given = prepared.environment.find(client::variable_name(pair.key()));
             if (given != prepared.environment.end())
@@ -345,45 +353,45 @@ TaskSetups::Step TaskSetups::add_variables(const client::StartTask& start,
     return tl::unexpected{SetupFailure{client::Interpolation::exhausted_text, false}};
 }
 
-void TaskSetups::started(const client::StartTask& start) {
+void Prestart::started(const client::StartTask& start) {
     const bool is_root = isolation_of(*start.task) == "chroot";
     identities_.runs({start.key, *start.task, is_root});
     if (rules_.external != nullptr) rules_.external->runs(start.key, *start.task, is_root);
 }
 
-client::VariablesPtr TaskSetups::recovered(const client::RecoverTask& task) {
+client::VariablesPtr Prestart::recovered(const client::RecoverTask& task) {
     const bool is_root = isolation_of(*task.task) == "chroot";
     auto environment = identities_.runs({task.key, *task.task, is_root});
     if (rules_.external != nullptr)
         environment.merge(rules_.external->runs(task.key, *task.task, is_root));
     if (task.task->templates().empty() && task.task->secrets().empty()) return nullptr;
     auto variables =
-        std::make_shared<const KeptValuesFile::Variables>(kept_file_of(task.key).load_variables());
+        std::make_shared<const SavedValuesFile::Variables>(kept_file_of(task.key).load_variables());
     if (task.task->templates().empty()) return variables;
     for (const auto& pair : task.task->env()) environment.emplace(pair.key(), pair.value());
-    watch_.find_again(
+    watch_.recover_templates(
         templates_of(task.key, *task.task, std::move(environment), origins_.load(task)));
     return variables;
 }
 
-void TaskSetups::follow(const client::TaskKey& key) {
+void Prestart::follow(const client::TaskKey& key) {
     watch_.follow(key);
     if (rules_.external != nullptr) rules_.external->follow(key);
 }
 
-void TaskSetups::ended(const client::TaskKey& key) {
+void Prestart::ended(const client::TaskKey& key) {
     if (rules_.external != nullptr) rules_.external->ended(key);
     watch_.forget(key);
     identities_.forget(key);
 }
 
-void TaskSetups::remove_allocation(const std::string& allocation) {
+void Prestart::remove_allocation(const std::string& allocation) {
     watch_.remove_allocation(allocation);
     origins_.remove_allocation(allocation);
     identities_.remove_allocation(allocation);
 }
 
-void TaskSetups::stop() {
+void Prestart::stop() {
     watch_.stop();
     identities_.stop();
     artifacts_.stop();

@@ -1,6 +1,6 @@
-// What happens before a task starts, step by step: a tmpfs for its secrets, the payload of a
-// dispatched job, volumes, artifacts, identities, tokens, secrets, templates. And after it:
-// templates whose data change are filled in again, and identities are renewed.
+// Prepares a task before its driver starts it. The steps are: secrets tmpfs, dispatch payload,
+// volumes, artifacts, identities, Consul and Vault tokens, secrets, and templates. While the task
+// runs, templates are rendered again when their data changes, and identities are renewed.
 #pragma once
 
 #include <atomic>
@@ -27,59 +27,63 @@ class Node;
 
 namespace drover::agent {
 
-class External;
+class ConsulVault;
 
-// What the steps have made of a task, for its driver.
+// The result of the prestart steps, ready for the task's driver.
 struct PreparedTask {
-    schema::Task task;  // its configuration knows the variables that templates have added
+    schema::Task task;  // its config is interpolated with the variables from templates
     std::map<std::string, std::string> environment;
     std::vector<drivers::TaskMount> mounts;
-    std::vector<client::ScriptPtr> scripts{};  // to run once it has started
-    Redaction redaction{};                     // for every message of its driver
-    client::VariablesPtr variables{};          // that templates and secrets have added
+    std::vector<client::ScriptPtr> scripts{};  // to run after the task has started
+    Redaction redaction{};                     // applied to every message of the driver
+    client::VariablesPtr variables{};          // the variables from templates and secrets
 };
 
-struct SetupRules {
+struct PrestartConfig {
     std::string alloc_dir;
     std::string client_dir;
-    std::string fetch_dir;  // for downloads; on the same file system
+    std::string fetch_dir;  // for downloads; on the same file system as alloc_dir
     TemplateRules templates;
     ArtifactRules artifacts;
     HostVolumes host_volumes;
     std::map<std::string, std::string> isolations;  // DriverCapabilities::isolation, by driver
     bool mounts_secrets{};
     lookups::AskCluster ask_server{};
-    External* external{};  // Consul and Vault; it outlives the setups. Null: there are none
+    ConsulVault* external{};  // may be null; must outlive Prestart
 };
 
-class TaskSetups {
+class Prestart {
 public:
     using CurrentNode = std::function<std::shared_ptr<const schema::Node>()>;
 
-    // `act` carries out what a changed template wants; from a thread of its own.
-    TaskSetups(SetupRules rules, CurrentNode node, std::string region, OnChange act,
-               CallServer call);
+    // `act` is called on a background thread when a changed template or identity requires a
+    // restart, signal or script.
+    Prestart(PrestartConfig rules, CurrentNode node, std::string region, OnChange act,
+             CallServer call);
 
     using Outcome = tl::expected<PreparedTask, SetupFailure>;
     struct Request {
         std::shared_ptr<const client::StartTask> start;
         std::stop_token given_up;
-        // Hands the next step to a thread that may block.
+        // Runs the next step on a thread that may block.
         std::function<void(std::function<void()>)> run;
         std::function<void(std::string)> on_progress;
-        std::function<void(std::string)> on_missing;  // what templates and secrets wait for
-        std::function<void(const Outcome&)> then;     // once, unless the agent stops before
+        std::function<void(std::string)> on_missing;  // reports the missing dependencies
+        std::function<void(const Outcome&)> then;     // called once, unless the agent stops first
     };
-    // Call it from a thread that may block; `then` comes on such a thread too. A start holds none
-    // while it waits for downloads, tokens or the data of templates.
+    // Call this from a thread that may block. `then` is called on such a thread too. A start
+    // occupies no thread while it waits for downloads, tokens or template data.
     void prepare(Request request);
-    // For messages about a task before its templates and secrets have added variables.
+    // Returns the redaction for messages that arise before templates and secrets have added
+    // variables.
     [[nodiscard]] Redaction redaction_of(const client::StartTask& start) const;
-    // The task runs: its identities are kept up to date from now on.
+    // Call this when the task has started. Its identities are renewed from then on.
     void started(const client::StartTask& start);
-    // It ran already when this agent started. Returns what PreparedTask::variables was then.
+    // Call this for a task that was already running when the agent started. Returns the
+    // PreparedTask::variables of the task's original start.
     [[nodiscard]] client::VariablesPtr recovered(const client::RecoverTask& task);
-    // The engine has been told that it runs, and so heeds what its templates want.
+    // Starts watching the task's templates and tokens. Call this after the engine has learned that
+    // the task runs, because the engine ignores change actions until then.
     void follow(const client::TaskKey& key);
     void ended(const client::TaskKey& key);
     void remove_allocation(const std::string& allocation);
@@ -90,10 +94,10 @@ private:
     struct Preparing;
     using PreparingPtr = std::shared_ptr<Preparing>;
 
-    // The stages of a start, in their order.
+    // These are the stages of a start, in order.
     void download(const PreparingPtr& one);
     void log_in(const PreparingPtr& one);
-    void fill(const PreparingPtr& one);
+    void render_templates(const PreparingPtr& one);
 
     [[nodiscard]] Step give_tokens(const client::StartTask& start, PreparedTask& prepared);
     [[nodiscard]] Step mount_secrets(const schema::Task& task, const drivers::AllocDir& directory);
@@ -111,12 +115,12 @@ private:
                                      std::map<std::string, std::string> added,
                                      PreparedTask& prepared,
                                      const SecretValues& secrets = {}) const;
-    [[nodiscard]] KeptValuesFile kept_file_of(const client::TaskKey& key) const;
+    [[nodiscard]] SavedValuesFile kept_file_of(const client::TaskKey& key) const;
     [[nodiscard]] client::VariablesPtr keep_variables(const client::StartTask& start,
-                                                      const FilledTask& filled) const;
+                                                      const RenderedTask& filled) const;
     [[nodiscard]] std::string_view isolation_of(const schema::Task& task) const;
 
-    SetupRules rules_;
+    PrestartConfig rules_;
     CurrentNode node_;
     std::string region_;
     std::shared_ptr<const lookups::ClusterAccess> cluster_;

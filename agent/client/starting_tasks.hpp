@@ -1,6 +1,7 @@
-// The tasks that the node agent is starting, which may take as long as a download does. The thread
-// that starts a task looks at the task's token, and stops when the engine has given up the start.
-// A start also waits for the cleanup of the task's earlier attempt, which could kill its processes.
+// Tracks the tasks that are being started, which can take as long as a download. The starting
+// thread polls the task's stop token and aborts when the engine cancels the start. A start also
+// waits for the cleanup of the task's previous attempt, which could otherwise kill the new
+// processes.
 #pragma once
 
 #include <functional>
@@ -21,7 +22,7 @@ public:
         const std::lock_guard lock{mutex_};
         return (all_[key] = std::stop_source{}).get_token();
     }
-    // Whether it was given up meanwhile.
+    // Returns true if the start was cancelled in the meantime.
     bool end(const client::TaskKey& key) {
         const std::lock_guard lock{mutex_};
         const auto found = all_.extract(key);
@@ -48,7 +49,7 @@ public:
         lock.unlock();
         for (const auto& then : ended.mapped().waiting) then();
     }
-    // Calls `then` once no attempt of this task is being cleaned up, which may be at once.
+    // Calls `then` as soon as no attempt of this task is being cleaned up, possibly immediately.
     void after_cleanup(const client::TaskKey& key, std::function<void()> then) {
         std::unique_lock lock{mutex_};
         const auto found = cleanups_.find({key.allocation, key.task});

@@ -8,7 +8,7 @@
 namespace drover::agent {
 namespace {
 
-// What the node no longer knows has ended, too.
+// A task that the engine no longer knows counts as ended.
 bool has_ended(const std::vector<client::AllocationSummary>& all, const Uuid& id,
                const std::string& name) {
     const auto allocation = std::ranges::find(all, id, &client::AllocationSummary::id);

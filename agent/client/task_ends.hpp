@@ -1,4 +1,5 @@
-// Whether tasks of this node have ended for good: whoever follows their output waits for no more.
+// Tracks whether tasks of this node have ended and will not restart. A stream that follows a task's
+// log closes at that point.
 #pragma once
 
 #include <atomic>
@@ -19,9 +20,10 @@ namespace drover::agent {
 
 class TaskEnds {
 public:
-    // True from the next look on that finds it so; looked for as long as somebody holds the answer.
+    // The returned function yields true once look() has seen the task's end. The task is watched
+    // for as long as a copy of the function exists.
     [[nodiscard]] HasEnded watch(const Uuid& allocation, const std::string& task);
-    // After each step of the engine, on its thread.
+    // Call this on the engine's thread after each step of the engine.
     void look(const client::Client& engine);
 
 private:

@@ -9,8 +9,8 @@
 namespace drover::agent {
 namespace {
 
-Result<std::string> find_hours(const std::vector<client::AllocationSummary>& all, const Uuid& id,
-                               const std::string& name) {
+Result<std::string> find_schedule_state(const std::vector<client::AllocationSummary>& all,
+                                        const Uuid& id, const std::string& name) {
     const auto allocation = std::ranges::find(all, id, &client::AllocationSummary::id);
     if (allocation == all.end())
         return fail(Errc::not_found, "this node no longer holds the allocation " + id.text());
@@ -29,20 +29,21 @@ Result<std::string> find_hours(const std::vector<client::AllocationSummary>& all
 
 }  // namespace
 
-void TaskHours::ask(const Uuid& allocation, const std::string& task, OnHours on_hours) {
+void TaskScheduleQueries::ask(const Uuid& allocation, const std::string& task,
+                              OnScheduleState on_hours) {
     const std::lock_guard lock{mutex_};
-    questions_.push_back({allocation, task, std::move(on_hours)});
+    pending_.push_back({allocation, task, std::move(on_hours)});
 }
 
-void TaskHours::answer(const client::Client& engine) {
-    std::vector<Question> asked;
+void TaskScheduleQueries::answer(const client::Client& engine) {
+    std::vector<PendingQuery> asked;
     {
         const std::lock_guard lock{mutex_};
-        if (questions_.empty()) return;
-        asked.swap(questions_);
+        if (pending_.empty()) return;
+        asked.swap(pending_);
     }
     const auto all = engine.allocations();
-    for (const auto& one : asked) one.on_hours(find_hours(all, one.allocation, one.task));
+    for (const auto& one : asked) one.on_hours(find_schedule_state(all, one.allocation, one.task));
 }
 
 }  // namespace drover::agent

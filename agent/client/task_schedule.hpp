@@ -1,5 +1,5 @@
-// Answers whether a task of this node is paused, and whether a user or the task's schedule has
-// paused it. The engine of the node agent knows it earlier than the servers do.
+// Answers whether a task of this node is paused, and whether a user or the task's schedule paused
+// it. The client engine knows this before the servers do.
 #pragma once
 
 #include <functional>
@@ -16,24 +16,25 @@ class Client;
 
 namespace drover::agent {
 
-// "force_pause", "force_run", "scheduled_pause", or nothing: it runs as usual.
-using OnHours = std::function<void(Result<std::string>)>;
+// Receives "force_pause", "force_run", "scheduled_pause", or an empty string if the task runs
+// normally.
+using OnScheduleState = std::function<void(Result<std::string>)>;
 
-class TaskHours {
+class TaskScheduleQueries {
 public:
-    // `task` may be empty where the allocation has only one.
-    void ask(const Uuid& allocation, const std::string& task, OnHours on_hours);
-    // After each step of the engine, on its thread.
+    // `task` may be empty if the allocation has only one task.
+    void ask(const Uuid& allocation, const std::string& task, OnScheduleState on_hours);
+    // Call this on the engine's thread after each step of the engine.
     void answer(const client::Client& engine);
 
 private:
-    struct Question {
+    struct PendingQuery {
         Uuid allocation;
         std::string task;
-        OnHours on_hours;
+        OnScheduleState on_hours;
     };
     std::mutex mutex_;
-    std::vector<Question> questions_;
+    std::vector<PendingQuery> pending_;
 };
 
 }  // namespace drover::agent

@@ -1,5 +1,6 @@
-// Folders of allocations that an agent without state has found. No cluster has ordered their
-// removal, so a mark in each keeps later starts of the agent from taking them for leftovers.
+// Protects the allocation directories that an agent finds when it starts without client state. No
+// server has requested their removal, so a marker file in each directory keeps later starts from
+// deleting it as an orphan.
 #pragma once
 
 #include <filesystem>
@@ -8,7 +9,7 @@ namespace drover::agent {
 
 void mark_unclaimed_folders(const std::filesystem::path& alloc_dir);
 [[nodiscard]] bool is_unclaimed_folder(const std::filesystem::path& folder);
-// The servers have given the node this allocation again.
+// Removes the marker. Call this when the servers assign the allocation to this node again.
 void claim_folder(const std::filesystem::path& folder);
 
 }  // namespace drover::agent

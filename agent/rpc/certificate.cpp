@@ -22,7 +22,8 @@ bool has_use(const io::Certificate& certificate, const std::string& use) {
     return certificate.uses.empty() || std::ranges::count(certificate.uses, use) != 0;
 }
 
-// Only between agents: the callers of HTTPS may believe another CA than this agent does.
+// The chain is checked only for RPC between agents. HTTPS callers may trust a different CA than
+// this agent does.
 std::string chain_warning(const TlsBlock& tls, const io::Credentials& credentials) {
     const std::string why = tls.rpc ? io::own_chain_trouble(credentials) : "";
     if (why.empty()) return {};
@@ -57,7 +58,7 @@ Result<std::unique_ptr<OwnCertificate>> OwnCertificate::load(const Config& confi
     if (const auto warning = chain_warning(config.protection.tls, *own->credentials_);
         !warning.empty())
         log(LogLevel::warn, "tls", warning);
-    own->watch_ = rounds.begin([raw = own.get()] { return std::optional{raw->warn_of_ends()}; });
+    own->watch_ = rounds.begin([raw = own.get()] { return std::optional{raw->warn_of_expiry()}; });
     return own;
 }
 
@@ -86,7 +87,7 @@ Result<std::shared_ptr<io::Credentials>> OwnCertificate::read() const {
     return loaded;
 }
 
-// The files are read twice: first to see whether they would do.
+// The files are read twice: once to validate them, and once to put them into use.
 Result<void> OwnCertificate::replace() {
     const auto candidate = read();
     if (!candidate) return tl::unexpected{candidate.error()};
@@ -115,7 +116,7 @@ void OwnCertificate::reload() {
     watch_->soon();
 }
 
-Duration OwnCertificate::warn_of_ends() const {
+Duration OwnCertificate::warn_of_expiry() const {
     constexpr Duration hour = std::chrono::hours{1}, day = std::chrono::days{1};
     const TlsBlock& tls = config_.protection.tls;
     const std::vector<io::Certificate> all = credentials_->certificates();
@@ -123,11 +124,11 @@ Duration OwnCertificate::warn_of_ends() const {
     Duration pause = day;
     for (const io::Certificate& one : all) {
         if (one.ends - now < 3 * day) pause = hour;
-        const auto trouble = validity_trouble(one, now);
-        if (!trouble) continue;
+        const auto problem = validity_trouble(one, now);
+        if (!problem) continue;
         log(is_valid_at(one, now) ? LogLevel::warn : LogLevel::error, "tls",
             "the certificate of \"" + one.name + "\" in " +
-                (&one == all.data() ? tls.cert_file : tls.ca_file) + " " + *trouble +
+                (&one == all.data() ? tls.cert_file : tls.ca_file) + " " + *problem +
                 ". New connections need a valid one: replace the file and send the agent SIGHUP");
     }
     return pause;

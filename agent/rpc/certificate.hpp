@@ -1,5 +1,5 @@
-// This agent's certificate, its key and the CA: checked when they are read, read again on SIGHUP,
-// and watched for their end.
+// Manages this agent's TLS certificate, key and CA. The files are validated on load, reloaded on
+// SIGHUP, and monitored for expiry.
 #pragma once
 
 #include <memory>
@@ -15,8 +15,9 @@ namespace drover::agent {
 
 class OwnCertificate {
 public:
-    // The arguments outlive it. A certificate that the other agents would refuse for its name is an
-    // error. An expired one is only logged: a node must still start and look after its tasks.
+    // The arguments must outlive the result. Loading fails if other agents would reject the
+    // certificate's name. An expired certificate is only logged, because a node must still start
+    // and supervise its tasks.
     [[nodiscard]] static Result<std::unique_ptr<OwnCertificate>> load(const Config& config,
                                                                       const PeerRights& rights,
                                                                       Rounds& rounds);
@@ -24,7 +25,7 @@ public:
     [[nodiscard]] std::shared_ptr<const io::Credentials> credentials() const {
         return credentials_;
     }
-    // Logs the outcome. After an error the earlier files stay in use.
+    // Reloads the files and logs the outcome. After an error the previous certificates stay in use.
     void reload();
 
 private:
@@ -32,17 +33,18 @@ private:
         : config_{config}, rights_{rights} {}
     [[nodiscard]] Result<std::shared_ptr<io::Credentials>> read() const;
     [[nodiscard]] Result<void> replace();
-    // Returns the time until the next look.
-    [[nodiscard]] Duration warn_of_ends() const;
+    // Returns the time until the next check.
+    [[nodiscard]] Duration warn_of_expiry() const;
 
     const Config& config_;
     const PeerRights& rights_;
     std::shared_ptr<io::Credentials> credentials_;
-    std::unique_ptr<Rounds::Turn> watch_;  // goes first: it uses the others
+    std::unique_ptr<Rounds::Turn> watch_;  // destroyed first, because it uses the members above
 };
 
-// What to say of a certificate that is not valid now, or ends soon: within 30 days, or within the
-// last third of a shorter life. It continues a sentence whose subject is the certificate.
+// Returns a warning if the certificate is not valid now or expires soon. "Soon" is 30 days or the
+// last third of its lifetime, whichever is shorter. The text continues a sentence whose subject is
+// the certificate.
 [[nodiscard]] std::optional<std::string> validity_trouble(const io::Certificate& certificate,
                                                           WallTime now);
 

@@ -34,7 +34,7 @@ void Contact::on_peer(const io::PeerEvent& event) {
         ++failures.count;
         failures.reason = failed->reason;
     }
-    news_.notify_all();
+    changed_.notify_all();
 }
 
 std::string Contact::reasons() const {
@@ -48,49 +48,48 @@ Result<void> Contact::wait(std::uint32_t rounds) {
     Result<void> met;
     {
         std::unique_lock lock{mutex_};
-        const auto is_vain = [&] {
+        const auto is_exhausted = [&] {
             return std::ranges::all_of(
                 failures_, [&](const auto& entry) { return entry.second.count >= rounds; });
         };
-        news_.wait(lock, [&] { return over_ || is_vain(); });
+        changed_.wait(lock, [&] { return over_ || is_exhausted(); });
         if (!over_) met = fail(Errc::not_found, reasons());
     }
-    transport_.reset();  // it would dial for ever; its handlers take the lock
+    transport_.reset();  // stops the redials; done without the lock, which its handlers take
     return met;
 }
 
 std::vector<Contact::Meeting> Contact::meet_each() {
-    std::vector<Meeting> meetings;
+    std::vector<Meeting> results;
     {
         std::unique_lock lock{mutex_};
-        news_.wait(lock, [&] {
+        changed_.wait(lock, [&] {
             return std::ranges::all_of(failures_, [&](const auto& entry) {
                 return entry.second.count != 0 || answers_.contains(entry.first);
             });
         });
         for (const auto& [address, failures] : failures_) {
             const auto answer = answers_.find(address);
-            meetings.push_back(
-                answer != answers_.end()
-                    ? Meeting{address, answer->second.node, {}, answer->second.region}
-                    : Meeting{address, {}, failures.reason});
+            results.push_back(answer != answers_.end()
+                                  ? Meeting{address, answer->second.node, {}, answer->second.region}
+                                  : Meeting{address, {}, failures.reason});
         }
     }
-    transport_.reset();  // as in wait()
-    return meetings;
+    transport_.reset();  // done without the lock, as in wait()
+    return results;
 }
 
 void Contact::give_up() {
     const std::lock_guard lock{mutex_};
     over_ = true;
-    news_.notify_all();
+    changed_.notify_all();
 }
 
 JoinLimit::JoinLimit(std::unique_ptr<Contact> contact, std::uint32_t rounds,
-                     std::function<void(const std::string& reasons)> on_vain)
+                     std::function<void(const std::string& reasons)> on_exhausted)
     : contact_{std::move(contact)} {
-    thread_ = std::thread{[this, rounds, on_vain = std::move(on_vain)] {
-        if (const auto met = contact_->wait(rounds); !met) on_vain(met.error().message);
+    thread_ = std::thread{[this, rounds, on_exhausted = std::move(on_exhausted)] {
+        if (const auto met = contact_->wait(rounds); !met) on_exhausted(met.error().message);
     }};
 }
 

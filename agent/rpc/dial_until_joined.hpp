@@ -1,5 +1,5 @@
-// Dials addresses until one of them answers: for joins that must succeed, at the start or after a
-// number of rounds.
+// Dials join addresses until a server answers. The agent uses this for joins that must succeed,
+// either at startup or within a limited number of attempts.
 #pragma once
 
 #include <condition_variable>
@@ -20,8 +20,8 @@ namespace drover::agent {
 
 class Contact {
 public:
-    // `self` is how this agent introduces itself; `interval` lies between two dials of an address.
-    // `options` bring TLS and the gossip key.
+    // `self` is this agent's handshake. `interval` is the time between two dials of one address.
+    // `options` supply the TLS settings and the gossip key.
     [[nodiscard]] static Result<std::unique_ptr<Contact>> start(
         const std::vector<std::string>& addresses, io::Handshake self, Duration interval,
         io::TransportOptions options = {});
@@ -29,15 +29,15 @@ public:
     Contact(const Contact&) = delete;
     Contact& operator=(const Contact&) = delete;
 
-    // Once, until somebody has answered. An error when every address was dialled in vain as often
-    // as `rounds` says, with the reason of each. Success too when give_up() was called.
+    // Blocks until a server has answered or give_up() is called. Fails once every address has
+    // failed `rounds` times, with the reason for each address. It may be called only once.
     [[nodiscard]] Result<void> wait(std::uint32_t rounds);
 
     struct Meeting {
         std::string address;
-        std::string node;      // who answered there; a server tells its id
-        std::string failure;   // why nobody did; empty: somebody did
-        std::string region{};  // of the server that answered
+        std::string node;      // the id of the server that answered
+        std::string failure;   // why the dial failed; empty on success
+        std::string region{};  // the region of the server that answered
     };
     // Called once, instead of wait(): dials each address once and returns all results.
     [[nodiscard]] std::vector<Meeting> meet_each();
@@ -53,19 +53,19 @@ private:
         std::string reason;
     };
     std::mutex mutex_;
-    std::condition_variable news_;
+    std::condition_variable changed_;
     std::map<std::string, Failures> failures_;      // by address
-    std::map<std::string, io::Handshake> answers_;  // by address: who it was
+    std::map<std::string, io::Handshake> answers_;  // the peer's handshake, by address
     bool over_{};  // a server answered, or the caller stopped waiting
     std::unique_ptr<io::Transport> transport_;
 };
 
-// retry_max: says so when nobody has answered in so many rounds.
+// Implements retry_max: reports a failure if no server has answered after `rounds` attempts.
 class JoinLimit {
 public:
-    // `on_vain` is called once or never, on a thread of its own, with the reasons.
+    // `on_exhausted` is called at most once, on a separate thread, with the dial errors.
     JoinLimit(std::unique_ptr<Contact> contact, std::uint32_t rounds,
-              std::function<void(const std::string& reasons)> on_vain);
+              std::function<void(const std::string& reasons)> on_exhausted);
     ~JoinLimit();
     JoinLimit(const JoinLimit&) = delete;
     JoinLimit& operator=(const JoinLimit&) = delete;

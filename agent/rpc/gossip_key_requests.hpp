@@ -1,4 +1,4 @@
-// What the HTTP API needs to list and change the gossip keys of all servers.
+// The interface through which the HTTP API lists and changes the gossip keys of all servers.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +18,9 @@ struct KeyringOrder {
 
 struct KeyringReport {
     std::uint32_t servers{};
-    // Of a list: how many servers have each key, and how many encrypt with it.
+    // For `list`: the number of servers that have each key, and that use it as their primary key.
     std::map<std::string, std::uint32_t> keys{}, primary_keys{};
-    std::map<std::string, std::string> troubles{};  // by the server's name
+    std::map<std::string, std::string> troubles{};  // errors, by server name
 };
 
 class GossipKeeper {
@@ -30,10 +30,11 @@ public:
     GossipKeeper& operator=(const GossipKeeper&) = delete;
     virtual ~GossipKeeper() = default;
 
-    // Only on a server. It blocks for some seconds where another server does not answer.
+    // Requires an agent in server mode. The call blocks for several seconds if another server does
+    // not answer.
     [[nodiscard]] virtual Result<KeyringReport> order_keyring(const KeyringOrder& order) = 0;
-    // Runs work that waits for the serf ports of other servers, on a thread that nothing else
-    // needs. False: too much waits already.
+    // Runs `work`, which may block on the serf ports of other servers, on a dedicated thread.
+    // Returns false if too much work is already queued.
     [[nodiscard]] virtual bool offer_serf_work(std::function<void()> work) = 0;
 };
 

@@ -1,20 +1,22 @@
-// The host calls about identities and keys, for their callers and the server that answers them.
+// The names of the host calls for identities and keys. Callers and servers both include this file.
 #pragma once
 
 namespace drover::agent::secrets {
 
-// Anybody, without a payload: a JWK set.
+// Returns a JWK set. The call needs no token and has no payload.
 constexpr const char* public_keys_call = "public-keys";
-// Anybody, without a payload: server.oidc_issuer, which may be empty.
+// Returns server.oidc_issuer, which may be empty. The call needs no token and has no payload.
 constexpr const char* issuer_call = "issuer";
-// The node that holds the allocation, with {Allocation, Task, Identity}, or for a service in Consul
-// with {Allocation, Task, Service, Port}: a JWT.
+// Returns a workload identity JWT to the node that holds the allocation. The payload is
+// {Allocation, Task, Identity}, or {Allocation, Task, Service, Port} for a Consul service.
 constexpr const char* workload_identity_call = "workload-identity";
-// A node, without a payload: its JWT.
+// Returns the calling node's identity JWT. The call has no payload.
 constexpr const char* node_identity_call = "node-identity";
-// Whoever has node:write, with {NodeName, NodePool, TTL in nanoseconds}: a JWT.
+// Returns a client introduction JWT. The call requires node:write, and its payload is {NodeName,
+// NodePool, TTL in nanoseconds}.
 constexpr const char* introduction_call = "introduction";
-// Anybody, without a payload: the fingerprint of this server's key file, or nothing without one.
+// Returns the fingerprint of this server's key file, or an empty answer if it has no key file. The
+// call needs no token and has no payload.
 constexpr const char* key_file_call = "key-file";
 
 }  // namespace drover::agent::secrets

@@ -9,8 +9,8 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t file_size_max = 1 << 20;
-constexpr const char* told = "told ";
-constexpr const char* known = "known ";
+constexpr const char* configured_prefix = "told ";
+constexpr const char* learned_prefix = "known ";
 
 std::string lines(const char* word, const std::vector<std::string>& addresses) {
     std::string text;
@@ -22,20 +22,21 @@ std::string lines(const char* word, const std::vector<std::string>& addresses) {
 
 std::vector<std::string> KnownServers::load() const {
     const auto text = io::read_file(file_, 0, file_size_max);
-    const std::string expected = lines(told, configured_);
+    const std::string expected = lines(configured_prefix, configured_);
     if (!text || !text->starts_with(expected)) return {};
     std::vector<std::string> servers;
     std::istringstream rest{text->substr(expected.size())};
     for (std::string line; std::getline(rest, line);) {
-        if (!line.starts_with(known)) return {};  // it was told of more servers then
-        servers.push_back(line.substr(std::string_view{known}.size()));
+        // the configured list was longer when it was saved
+        if (!line.starts_with(learned_prefix)) return {};
+        servers.push_back(line.substr(std::string_view{learned_prefix}.size()));
     }
     return servers;
 }
 
 void KnownServers::save(const std::vector<std::string>& servers) const {
-    const auto written =
-        io::write_file_durably(file_, lines(told, configured_) + lines(known, servers));
+    const auto written = io::write_file_durably(
+        file_, lines(configured_prefix, configured_) + lines(learned_prefix, servers));
     if (!written) log(LogLevel::warn, "client", written.error().message);
 }
 

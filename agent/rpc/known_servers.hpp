@@ -1,5 +1,5 @@
-// Where the servers were when a node agent last heard of them, kept in a file: they may all have
-// moved while the agent was told to join one of them, and it may be restarted after that.
+// Stores the latest server addresses that a client agent has learned. After a restart the agent can
+// then find servers that have all moved away from the addresses in its configuration.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@ namespace drover::agent {
 
 class KnownServers {
 public:
-    // What is kept counts as long as the agent is told to join the same servers.
+    // The stored addresses are used only while the configured server list stays the same.
     KnownServers(std::string file, std::vector<std::string> configured)
         : file_{std::move(file)}, configured_{std::move(configured)} {}
 

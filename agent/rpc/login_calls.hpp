@@ -1,8 +1,8 @@
-// The host calls between the login routes and a server. A payload is the request's JSON body. An
-// answer is a JSON object with one of these members:
-//   AuthURL   where the person logs in
+// The names of the host calls from the login routes to a server. The payload is the JSON body of
+// the HTTP request. The answer is a JSON object with one of these members:
+//   AuthURL   the URL at which the user logs in
 //   Token     the new schema::AclToken, with its secret
-//   Refused   why the credential is not valid; HTTP 401, for which Errc has no code
+//   Refused   why the credential is invalid; this becomes HTTP 401, for which Errc has no code
 #pragma once
 
 #include <cstddef>

@@ -13,8 +13,8 @@
 
 namespace drover::agent {
 
-// A claim is asked about until it holds or its connection ends: a new node connects before it
-// registers, and this server may lag.
+// A connection's claimed node id is checked repeatedly until it is confirmed or the connection
+// closes. A new node connects before it registers, and this server's state may lag.
 struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
     static constexpr Duration pause_min = std::chrono::milliseconds{50};
     static constexpr Duration pause_max = std::chrono::seconds{2};
@@ -27,7 +27,7 @@ struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
     Claims(io::Transport& connections, Ask asking)
         : transport{&connections}, ask{std::move(asking)} {}
 
-    Duration look() {
+    Duration tick() {
         std::vector<std::pair<std::string, Claim>> due;
         {
             const std::lock_guard lock{mutex};
@@ -39,12 +39,13 @@ struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
                 due.emplace_back(remote, claim);
             }
         }
-        for (const auto& [remote, claim] : due) question(remote, claim);
+        for (const auto& [remote, claim] : due) verify(remote, claim);
         return pause_min;
     }
 
-    // Only a registered node with the right secret gets its own record.
-    void question(const std::string& remote, const Claim& claim) {
+    // Reads the node's record as that node. The read succeeds only if the node is registered and
+    // the secret is correct.
+    void verify(const std::string& remote, const Claim& claim) {
         auto request = std::make_shared<schema::Request>();
         request->mutable_authentication()->set_node_id(claim.node.raw());
         request->mutable_authentication()->set_node_secret(claim.secret);
@@ -56,7 +57,8 @@ struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
             });
     }
 
-    void heard(const std::string& remote, const Claim& claim, const schema::Response& response) {
+    void on_response(const std::string& remote, const Claim& claim,
+                     const schema::Response& response) {
         if (response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied)) {
             refusals.warn("the connection from " + remote + " claims to be node " +
                           claim.node.text() +
@@ -70,9 +72,9 @@ struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
         if (found != open.end() && found->second.since == claim.since) open.erase(found);
     }
 
-    std::mutex mutex;                   // guards the next two
+    std::mutex mutex;                   // guards `transport` and `open`
     io::Transport* transport;           // null after stop()
-    std::map<std::string, Claim> open;  // by the remote end of the connection
+    std::map<std::string, Claim> open;  // unconfirmed claims, by remote address
     const Ask ask;
     SeldomLog refusals{"rpc"};
 };

@@ -1,6 +1,6 @@
-// A certificate proves that its owner is a node, and not which one. A stream to a node carries the
-// caller's token, so a server opens none over a connection until the secret in its handshake has
-// turned out to be the registered one of that node.
+// Verifies which node is behind a connection. A TLS certificate proves only that the peer is some
+// node, and a stream to a node carries the caller's ACL token. A server therefore opens no stream
+// over a connection until the secret in its handshake matches the node's registered secret.
 #pragma once
 
 #include <functional>
@@ -15,10 +15,10 @@ namespace drover::agent {
 
 class NodeProofs {
 public:
-    // Asks this server, and calls back exactly once, on any thread.
+    // Sends a request to this agent's server, and calls back exactly once, on any thread.
     using Ask = std::function<void(server::RequestPtr, std::function<void(server::ResponsePtr)>)>;
 
-    // It uses `transport` until stop().
+    // `transport` must stay valid until stop() is called.
     NodeProofs(Rounds& rounds, io::Transport& transport, Ask ask);
 
     void peer_event(const io::PeerEvent& event);
@@ -26,7 +26,7 @@ public:
 
 private:
     struct Claims;
-    std::shared_ptr<Claims> claims_;  // answers may come after this object has gone
+    std::shared_ptr<Claims> claims_;  // shared, because responses may outlive this object
     std::unique_ptr<Rounds::Turn> turn_;
 };
 

@@ -21,7 +21,7 @@ PeerRule rule_for(PeerAct act) {
             return {true, "open streams"};
         case PeerAct::answer_dial:
             return {false, "answer as a server"};
-        case PeerAct::pose_as_server:
+        case PeerAct::connect_as_server:
             return {false, "connect as a server"};
         case PeerAct::send_peer_message:
             return {false, "send Raft messages"};
@@ -33,10 +33,10 @@ PeerRule rule_for(PeerAct act) {
     return {false, "use the serf port"};
 }
 
-// A wildcard counts for nothing: *.global.nomad would be a server and a node at once.
-bool certificate_names(const io::Certificate& certificate, const std::string& wanted) {
+// Wildcard names never match, because *.global.nomad would be both a server and a client.
+bool certificate_names(const io::Certificate& certificate, const std::string& expected) {
     const auto is_wanted = [&](const std::string& name) {
-        return std::ranges::equal(name, wanted, [](unsigned char left, unsigned char right) {
+        return std::ranges::equal(name, expected, [](unsigned char left, unsigned char right) {
             return std::tolower(left) == std::tolower(right);
         });
     };
@@ -73,14 +73,15 @@ Result<void> PeerRights::check(const io::Peer& peer, PeerAct act) const {
 }
 
 Result<void> PeerRights::admit(const io::Peer& peer, AgentPort port, bool dialled) const {
-    // A server of another region may greet. Anything else on that port needs PeerAct::join.
+    // A server of another region may complete the handshake. Everything else on the serf port
+    // requires PeerAction::join.
     if (port == AgentPort::serf && peer.certificate && is_server_of_a_region(*peer.certificate))
         return {};
     if (dialled) return check(peer, PeerAct::answer_dial);  // only servers listen
     if (port == AgentPort::serf) return check(peer, PeerAct::join);
-    // A server takes whoever tells an address for another server (server_peers.cpp).
+    // A peer that advertises an address is treated as a server (agent/server/host_peers.cpp).
     const bool poses = !peer.address.empty() || peer.lane == io::Lane::raft;
-    return check(peer, poses ? PeerAct::pose_as_server : PeerAct::connect);
+    return check(peer, poses ? PeerAct::connect_as_server : PeerAct::connect);
 }
 
 }  // namespace drover::agent

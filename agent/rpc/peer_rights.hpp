@@ -1,6 +1,6 @@
-// What the other end of a connection between agents may do. The name in its certificate gives its
-// role and its region: server.REGION.nomad or client.REGION.nomad. Every connection and every kind
-// of message is decided here, and nowhere else.
+// Decides what the peer of a connection between agents may do. The name in the peer's certificate
+// gives its role and region: server.REGION.nomad or client.REGION.nomad. All such decisions, for
+// connections and for each kind of message, are made here.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +14,13 @@ namespace drover::agent {
 enum class AgentPort : std::uint8_t { rpc, serf };
 
 enum class PeerAct : std::uint8_t {
-    // A node or a server may do these.
+    // Clients and servers may perform these actions.
     connect,
     send_request,
     open_stream,
-    // Only a server may do these.
+    // Only servers may perform these actions.
     answer_dial,
-    pose_as_server,
+    connect_as_server,
     send_peer_message,
     name_servers,
     join,
@@ -28,13 +28,14 @@ enum class PeerAct : std::uint8_t {
 
 class PeerRights {
 public:
-    // `checks_names` is tls.verify_server_hostname; without it every certificate may do everything.
+    // `checks_names` is tls.verify_server_hostname. If it is false, every certificate may perform
+    // every action.
     PeerRights(const std::string& region, bool checks_names);
 
-    // A peer without a certificate may do everything: the transport lets one in only where TLS is
-    // off or tls.rpc_upgrade_mode is on.
+    // A peer without a certificate may perform every action. The transport admits such a peer only
+    // if TLS is off or tls.rpc_upgrade_mode is on.
     [[nodiscard]] Result<void> check(const io::Peer& peer, PeerAct act) const;
-    // At the handshake, for what the peer says of itself there.
+    // Checks at the handshake that the peer's certificate permits the role that the peer claims.
     [[nodiscard]] Result<void> admit(const io::Peer& peer, AgentPort port, bool dialled) const;
 
 private:

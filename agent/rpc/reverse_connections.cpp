@@ -1,4 +1,4 @@
-// See node_lines.hpp.
+// See reverse_connections.hpp.
 #include "agent/rpc/reverse_connections.hpp"
 
 #include <utility>
@@ -9,7 +9,8 @@ Result<std::unique_ptr<NodeLines>> NodeLines::start(io::TransportOptions options
                                                     OnStream on_stream) {
     io::TransportHandlers handlers;
     handlers.on_stream = std::move(on_stream);
-    // Servers tell their nodes where all of them are. This node asks only its own server.
+    // Servers push the server list to connected nodes. This node ignores the list, because it sends
+    // requests only to its own agent's server.
     handlers.on_request = [](const io::Peer&, const std::string&, const io::Responder& responder) {
         responder.respond({});
     };
@@ -27,14 +28,15 @@ void NodeLines::peer_event(const io::PeerEvent& event) {
         if (++dialled_[come->address] == 1) transport_->keep(io::Address{come->address});
     }
     if (const auto* gone = std::get_if<io::PeerDisconnected>(&event); gone && gone->dialled) {
-        const auto known = dialled_.find(gone->address);
-        if (known == dialled_.end() || --known->second > 0) return;
-        dialled_.erase(known);
+        const auto existing = dialled_.find(gone->address);
+        if (existing == dialled_.end() || --existing->second > 0) return;
+        dialled_.erase(existing);
         transport_->drop(io::Address{gone->address});
     }
 }
 
-// The transport waits for its thread, so it goes after the lock.
+// The transport's destructor joins its thread, so the transport is destroyed after the lock is
+// released.
 void NodeLines::stop() {
     std::unique_ptr<io::Transport> ending;
     const std::lock_guard lock{mutex_};

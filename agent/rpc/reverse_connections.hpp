@@ -1,5 +1,6 @@
-// A server reaches a node over a connection that the node has dialled. An agent that is both speaks
-// to the other servers as a server, so its node dials each of them once more, under its own id.
+// Connects the node of a combined server and client agent to the other servers. A server can reach
+// a node only over a connection that the node has dialled. The agent's existing connections
+// identify it as a server, so its node dials each server again under the node id.
 #pragma once
 
 #include <functional>
@@ -16,21 +17,22 @@ class NodeLines {
 public:
     using OnStream = std::function<void(const io::Peer&, std::string opening, io::Stream)>;
 
-    // `options` are those of a node that only dials.
+    // `options` must describe a node, which dials and does not listen.
     [[nodiscard]] static Result<std::unique_ptr<NodeLines>> start(io::TransportOptions options,
                                                                   OnStream on_stream);
 
-    // Of the server's transport: the node is connected wherever the server has dialled.
+    // Receives the events of the server's transport. The node connects to every address that the
+    // server has dialled.
     void peer_event(const io::PeerEvent& event);
-    // No stream comes after it.
+    // No stream is delivered after this call.
     void stop();
 
 private:
     NodeLines() = default;
 
-    std::mutex mutex_;                          // guards what follows
+    std::mutex mutex_;                          // guards the members below
     std::unique_ptr<io::Transport> transport_;  // null after stop()
-    std::map<std::string, int> dialled_;        // the server's connections, by address
+    std::map<std::string, int> dialled_;        // number of the server's connections, by address
 };
 
 }  // namespace drover::agent

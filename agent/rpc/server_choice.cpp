@@ -31,7 +31,7 @@ void ServerChoice::failed(const std::string& server) { failed_[server] = ++failu
 
 std::string ServerChoice::next(const std::set<std::string>& tried) const {
     enum Source { named, configured, remembered };
-    using Rank = std::tuple<std::uint64_t, Source, bool>;  // the smallest is asked
+    using Rank = std::tuple<std::uint64_t, Source, bool>;  // the lowest rank is chosen
     std::string best;
     Rank least;
     const auto consider = [&](const std::string& server, Source source) {

@@ -1,4 +1,4 @@
-// In which order a node agent turns to its servers. Pure.
+// Chooses the server to which a client agent sends its next request. This class does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,29 +12,33 @@ namespace drover::agent {
 
 class ServerChoice {
 public:
-    // `remembered`: as an earlier life heard of them; they come last.
+    // `remembered` holds the servers that were known before the agent restarted. They are tried
+    // last.
     explicit ServerChoice(std::vector<std::string> configured,
                           std::vector<std::string> remembered = {})
         : configured_{std::move(configured)}, remembered_{std::move(remembered)} {}
 
-    // The servers as the cluster names them now: they are preferred. What was configured stays a
-    // way back for ever. Returns what is not named any more; none: nothing has changed.
+    // Records the server list that the cluster reports. These servers are preferred, and the
+    // configured addresses always remain as a fallback. Returns the servers that were dropped, or
+    // nullopt if the list is unchanged.
     std::optional<std::vector<std::string>> learn(std::vector<std::string> named);
     void answered(const std::string& server);
     void failed(const std::string& server);
 
-    // The best one that is not in `tried`; empty: there is none. Of those that did not answer when
-    // they were asked last, the one that has rested longest.
+    // Returns the best server that is not in `tried`, or an empty string if there is none. Servers
+    // whose last request failed come last, with the oldest failure first.
     [[nodiscard]] std::string next(const std::set<std::string>& tried = {}) const;
-    // To which this agent keeps a connection, so that servers can reach it too.
+    // Returns the servers to which the agent keeps a connection open, so that they can reach its
+    // node.
     [[nodiscard]] std::set<std::string> kept() const;
 
 private:
     std::vector<std::string> configured_;
     std::vector<std::string> remembered_;
     std::vector<std::string> named_;
-    std::string current_;                          // which answered last
-    std::map<std::string, std::uint64_t> failed_;  // since their last answer, and in which order
+    std::string current_;  // the server that answered last
+    // failing servers, with the number of their failure
+    std::map<std::string, std::uint64_t> failed_;
     std::uint64_t failures_{};
 };
 

@@ -23,12 +23,12 @@ namespace {
 
 using drivers::UniqueFd;
 
-// Far less than a stream takes before its reader has taken anything.
-constexpr std::size_t piece_bytes = std::size_t{64} << 10;
+// A chunk is much smaller than the flow-control window of a new stream.
+constexpr std::size_t chunk_bytes = std::size_t{64} << 10;
 constexpr int steps_at_a_time = 64;
-constexpr std::size_t extents_max = 4096;  // of one file; what follows is sent as it is
+constexpr std::size_t extents_max = 4096;  // per file; later holes are sent as data
 
-// Never through a link, nor into another file system that is mounted there.
+// Opens `path` without following symlinks or crossing mount points.
 UniqueFd open_below(int root, const std::string& path, int flags) {
     return drivers::open_within(root, path, flags | O_NOFOLLOW,
                                 RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_XDEV);
@@ -43,7 +43,7 @@ std::vector<std::string> names_in(int folder) {
         if (name != "." && name != "..") names.push_back(name);
     }
     ::closedir(listing);
-    std::ranges::sort(names, std::greater{});  // the last one is taken first
+    std::ranges::sort(names, std::greater{});  // the caller takes names from the back
     return names;
 }
 
@@ -51,12 +51,13 @@ struct Extent {
     std::int64_t begin{}, end{};
 };
 
-// Where a file has data; all of it, where its file system does not say.
+// Returns the ranges of the file that hold data. If the file system cannot report holes, the whole
+// file is one range.
 std::vector<Extent> extents_of(int file, std::int64_t size) {
     std::vector<Extent> found;
     for (std::int64_t at = 0; at < size;) {
         const std::int64_t begin = ::lseek(file, at, SEEK_DATA);
-        if (begin < 0 && errno == ENXIO) break;  // a hole up to the end
+        if (begin < 0 && errno == ENXIO) break;  // the rest of the file is a hole
         const std::int64_t end = begin < 0 ? -1 : ::lseek(file, begin, SEEK_HOLE);
         if (end < 0 || found.size() + 1 == extents_max) {
             found.push_back({std::max(begin, at), size});
@@ -70,7 +71,7 @@ std::vector<Extent> extents_of(int file, std::int64_t size) {
 
 }  // namespace
 
-struct Packing::Impl {
+struct ArchivePacker::Impl {
     using Entry = std::unique_ptr<archive_entry, decltype(&archive_entry_free)>;
 
     explicit Impl(UniqueFd folder) : root{std::move(folder)} {}
@@ -85,8 +86,8 @@ struct Packing::Impl {
 
     UniqueFd root;
     std::string out;
-    std::vector<std::string> waiting;                       // paths, the next one last
-    std::map<std::pair<dev_t, ino_t>, std::string> linked;  // files with several names
+    std::vector<std::string> waiting;  // paths to pack; the next is at the back
+    std::map<std::pair<dev_t, ino_t>, std::string> linked;  // first path of each hard-linked file
     struct {
         UniqueFd fd;
         std::string path;
@@ -99,20 +100,20 @@ struct Packing::Impl {
                                                                 ::archive_write_free};
 };
 
-tl::unexpected<Error> Packing::Impl::broken() const {
+tl::unexpected<Error> ArchivePacker::Impl::broken() const {
     const char* const why = ::archive_error_string(tar.get());
     return fail(Errc::internal, std::string{"the data cannot be packed: "} +
                                     (why == nullptr ? "out of memory" : why));
 }
 
-Result<void> Packing::Impl::begin() {
+Result<void> ArchivePacker::Impl::begin() {
     const auto store = [](archive*, void* self, const void* bytes, std::size_t size) -> la_ssize_t {
         static_cast<Impl*>(self)->out.append(static_cast<const char*>(bytes), size);
         return static_cast<la_ssize_t>(size);
     };
     archive* const one = tar.get();
     ::archive_write_set_format_pax_restricted(one);
-    // Names are bytes, whatever language the machine speaks.
+    // File names are stored as raw bytes, independent of the locale.
     ::archive_write_set_options(one, "hdrcharset=BINARY");
     ::archive_write_set_bytes_per_block(one, 0);
     if (::archive_write_open(one, this, nullptr, store, nullptr) != ARCHIVE_OK) return broken();
@@ -123,7 +124,7 @@ Result<void> Packing::Impl::begin() {
     return {};
 }
 
-Result<void> Packing::Impl::step() {
+Result<void> ArchivePacker::Impl::step() {
     if (file.fd.valid()) return copy_some();
     if (!waiting.empty()) {
         const std::string path = std::move(waiting.back());
@@ -135,8 +136,8 @@ Result<void> Packing::Impl::step() {
                                                            : Result<void>{};
 }
 
-// What has gone meanwhile is left out, and so are sockets, pipes and devices.
-Result<void> Packing::Impl::add(const std::string& path) {
+// Skips sockets, pipes, devices, and files that were deleted in the meantime.
+Result<void> ArchivePacker::Impl::add(const std::string& path) {
     UniqueFd named = open_below(root.get(), path, O_PATH);
     struct stat info{};
     if (!named.valid() || ::fstat(named.get(), &info) != 0) {
@@ -166,7 +167,8 @@ Result<void> Packing::Impl::add(const std::string& path) {
                                                                          : Result<void>{};
 }
 
-void Packing::Impl::begin_file(archive_entry* entry, UniqueFd opened, const struct stat& info) {
+void ArchivePacker::Impl::begin_file(archive_entry* entry, UniqueFd opened,
+                                     const struct stat& info) {
     const std::string path = ::archive_entry_pathname(entry);
     if (info.st_nlink > 1) {
         const auto [first, fresh] = linked.try_emplace({info.st_dev, info.st_ino}, path);
@@ -190,14 +192,14 @@ void Packing::Impl::begin_file(archive_entry* entry, UniqueFd opened, const stru
     if (file.extents.empty()) ::archive_entry_sparse_add_entry(entry, 0, 0);
 }
 
-Result<void> Packing::Impl::write(const char* bytes, std::size_t size) {
+Result<void> ArchivePacker::Impl::write(const char* bytes, std::size_t size) {
     if (::archive_write_data(tar.get(), bytes, size) < 0) return broken();
     file.at += static_cast<std::int64_t>(size);
     return {};
 }
 
-// The archive wants all bytes of a file, and leaves out those of holes.
-Result<void> Packing::Impl::copy_some() {
+// libarchive must be given every byte of a file. It drops the bytes that lie in holes.
+Result<void> ArchivePacker::Impl::copy_some() {
     static const std::string nothing(std::size_t{1} << 20, '\0');
     if (file.at >= file.size) {
         file.fd.reset();
@@ -216,26 +218,26 @@ Result<void> Packing::Impl::copy_some() {
     const auto read = ::pread(file.fd.get(), bytes.data(), wanted, file.at);
     if (read < 0 && errno == EINTR) return {};
     if (read < 0) return drivers::fail_errno("packing", file.path, errno);
-    // It has become shorter.
+    // The file was truncated while it was being packed, so zeros fill the rest.
     if (read == 0) return write(nothing.data(), wanted);
     return write(bytes.data(), static_cast<std::size_t>(read));
 }
 
-Packing::Packing(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
-Packing::Packing(Packing&&) noexcept = default;
-Packing::~Packing() = default;
+ArchivePacker::ArchivePacker(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
+ArchivePacker::ArchivePacker(ArchivePacker&&) noexcept = default;
+ArchivePacker::~ArchivePacker() = default;
 
-Result<Packing> Packing::begin(const std::string& allocation_directory) {
+Result<ArchivePacker> ArchivePacker::begin(const std::string& allocation_directory) {
     UniqueFd root{::open(allocation_directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (!root.valid()) return drivers::fail_errno("packing", allocation_directory, errno);
     auto impl = std::make_unique<Impl>(std::move(root));
     if (auto begun = impl->begin(); !begun) return tl::unexpected{begun.error()};
-    return Packing{std::move(impl)};
+    return ArchivePacker{std::move(impl)};
 }
 
-Result<std::optional<std::string>> Packing::next() {
+Result<std::optional<std::string>> ArchivePacker::next() {
     if (impl_->over) return std::optional<std::string>{};
-    for (int i = 0; i < steps_at_a_time && !impl_->over && impl_->out.size() < piece_bytes; ++i) {
+    for (int i = 0; i < steps_at_a_time && !impl_->over && impl_->out.size() < chunk_bytes; ++i) {
         if (auto done = impl_->step(); !done) return tl::unexpected{done.error()};
     }
     return std::optional{std::exchange(impl_->out, {})};

@@ -1,5 +1,5 @@
-// What the tasks of an allocation have kept, alloc/data and each task's local, as a tar archive
-// that is made while it is read.
+// Packs the data that an allocation migrates (alloc/data and each task's local directory) into a
+// tar archive. The archive is produced chunk by chunk as the caller reads it.
 #pragma once
 
 #include <memory>
@@ -10,18 +10,19 @@
 
 namespace drover::agent::moving {
 
-class Packing {
+class ArchivePacker {
 public:
-    [[nodiscard]] static Result<Packing> begin(const std::string& allocation_directory);
-    Packing(Packing&&) noexcept;
-    ~Packing();
+    [[nodiscard]] static Result<ArchivePacker> begin(const std::string& allocation_directory);
+    ArchivePacker(ArchivePacker&&) noexcept;
+    ~ArchivePacker();
 
-    // The next piece, which may be empty; none after the last one. It does a bounded piece of work.
+    // Does a bounded amount of work and returns the next chunk, which may be empty. Returns nullopt
+    // after the last chunk.
     [[nodiscard]] Result<std::optional<std::string>> next();
 
 private:
     struct Impl;
-    explicit Packing(std::unique_ptr<Impl> impl);
+    explicit ArchivePacker(std::unique_ptr<Impl> impl);
     std::unique_ptr<Impl> impl_;
 };
 

@@ -20,7 +20,7 @@
 namespace drover::agent::moving {
 namespace {
 
-// Longer ones would have libarchive change the working directory of the whole agent.
+// For longer paths libarchive would change the working directory of the whole agent.
 constexpr std::size_t path_bytes_max = 4000;
 
 bool is_inside(std::string_view path) {
@@ -33,7 +33,8 @@ bool is_inside(std::string_view path) {
     return true;
 }
 
-// The folders of an allocation as its tasks see them when they have a root of their own.
+// Returns true if `target` lies in /alloc, /local or /secrets. Tasks with their own root file
+// system see the allocation's directories at these paths.
 bool is_own_root(std::string_view target) {
     constexpr std::array roots{"/alloc", "/local", "/secrets"};
     return target.find("..") == std::string_view::npos &&
@@ -50,9 +51,9 @@ bool leads_out(int root, const std::string& link) {
     return !opened.valid() && errno != ENOENT && errno != ENOTDIR;
 }
 
-class Unpacking {
+class ArchiveUnpacker {
 public:
-    Unpacking(std::string folder, const NextBytes& next)
+    ArchiveUnpacker(std::string folder, const NextBytes& next)
         : folder_{std::move(folder)}, next_{next} {}
 
     Result<std::vector<std::string>> run() {
@@ -71,7 +72,7 @@ public:
 private:
     Result<void> begin() {
         const auto more = [](archive* from, void* self, const void** bytes) -> la_ssize_t {
-            return static_cast<Unpacking*>(self)->more(from, bytes);
+            return static_cast<ArchiveUnpacker*>(self)->more(from, bytes);
         };
         ::archive_read_support_format_tar(reader_.get());
         const int owners = ::geteuid() == 0 ? ARCHIVE_EXTRACT_OWNER : 0;
@@ -87,25 +88,25 @@ private:
     la_ssize_t more(archive* from, const void** bytes) {
         auto next = next_();
         if (!next) {
-            trouble_ = next.error();
-            ::archive_set_error(from, EIO, "%s", trouble_->message.c_str());
+            source_error_ = next.error();
+            ::archive_set_error(from, EIO, "%s", source_error_->message.c_str());
             return ARCHIVE_FATAL;
         }
-        piece_ = std::move(*next);
-        *bytes = piece_.data();
-        return static_cast<la_ssize_t>(piece_.size());
+        chunk_ = std::move(*next);
+        *bytes = chunk_.data();
+        return static_cast<la_ssize_t>(chunk_.size());
     }
 
     tl::unexpected<Error> why(archive* one) const {
-        if (trouble_) return tl::unexpected{*trouble_};
+        if (source_error_) return tl::unexpected{*source_error_};
         const char* const said = ::archive_error_string(one);
         return fail(Errc::internal, std::string{"the data cannot be unpacked: "} +
                                         (said == nullptr ? "they are damaged" : said));
     }
 
     Result<void> take(archive_entry* entry) {
-        const char* const told = ::archive_entry_pathname(entry);
-        const std::string path = told == nullptr ? "" : told;
+        const char* const entry_path = ::archive_entry_pathname(entry);
+        const std::string path = entry_path == nullptr ? "" : entry_path;
         const char* const link = ::archive_entry_hardlink(entry);
         const auto type = ::archive_entry_filetype(entry);
         if (!is_inside(path) || (link != nullptr && !is_inside(link)))
@@ -138,7 +139,8 @@ private:
         }
     }
 
-    // Only now is it known where chains of them end. One that goes may have been part of another.
+    // Removes symlinks that point outside the directory. A link can point through other links, so
+    // all are resolved after unpacking and before any is removed.
     Result<std::vector<std::string>> drop_links_that_lead_out() {
         const drivers::UniqueFd root{::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
         if (!root.valid()) return drivers::fail_errno("opening", folder_, errno);
@@ -156,8 +158,8 @@ private:
 
     std::string folder_;
     const NextBytes& next_;
-    std::string piece_;
-    std::optional<Error> trouble_;
+    std::string chunk_;
+    std::optional<Error> source_error_;
     std::vector<std::string> links_;
     std::unique_ptr<archive, decltype(&archive_read_free)> reader_{::archive_read_new(),
                                                                    ::archive_read_free};
@@ -168,11 +170,11 @@ private:
 }  // namespace
 
 Result<std::vector<std::string>> unpack(const std::string& folder, const NextBytes& next) {
-    // A data_dir may be reached through a link of the operator's.
+    // The operator's data_dir path may contain a symlink, which libarchive would refuse.
     const std::unique_ptr<char, decltype(&std::free)> real{::realpath(folder.c_str(), nullptr),
                                                            std::free};
     if (!real) return drivers::fail_errno("opening", folder, errno);
-    return Unpacking{real.get(), next}.run();
+    return ArchiveUnpacker{real.get(), next}.run();
 }
 
 }  // namespace drover::agent::moving

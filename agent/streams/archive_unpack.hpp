@@ -1,4 +1,4 @@
-// Unpacks, while they arrive, the data that another node has packed.
+// Unpacks the tar archive of a migrating allocation while it arrives from another node.
 #pragma once
 
 #include <functional>
@@ -9,11 +9,11 @@
 
 namespace drover::agent::moving {
 
-// More of the archive; empty where it ends. It may wait.
+// Returns the next bytes of the archive, or an empty string at its end. The call may block.
 using NextBytes = std::function<Result<std::string>()>;
 
-// Into a folder that is there and empty. Returns the links that led out of it, and were left out.
-// A failure of `next` comes back as it is.
+// Unpacks into `folder`, which must exist and be empty. Returns the symlinks that were dropped
+// because they point outside the folder. An error of `next` is returned unchanged.
 [[nodiscard]] Result<std::vector<std::string>> unpack(const std::string& folder,
                                                       const NextBytes& next);
 

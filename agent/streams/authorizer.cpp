@@ -1,6 +1,6 @@
-// See access_checks.hpp. A watch is a blocking access check, which the servers refuse as soon as a
-// token, role or policy changes for the worse. While no server answers, a stream goes on: an outage
-// is when operators need their sessions most.
+// See authorizer.hpp. A watch is a blocking ACL query, which the servers deny as soon as a token,
+// role or policy loses the capability. Streams stay open while no server answers, because operators
+// need their sessions most during an outage.
 #include "agent/streams/authorizer.hpp"
 
 #include <algorithm>
@@ -17,7 +17,8 @@ namespace drover::agent {
 namespace {
 
 constexpr Duration watch_pause = std::chrono::milliseconds{500};
-// A token that expires changes no table, so this bounds how long its streams outlive it.
+// The expiry of a token changes no table and wakes no query. This wait therefore bounds how long a
+// stream outlives its token.
 constexpr Duration watch_wait = std::chrono::seconds{10};
 constexpr Duration until_next_watch = std::chrono::hours{1};
 
@@ -26,13 +27,13 @@ std::shared_ptr<schema::Request> check_of(const Credential& who, const std::stri
     auto request = std::make_shared<schema::Request>();
     schema::Authentication& authentication = *request->mutable_authentication();
     authentication.set_token(who.token);
-    authentication.set_node_id(who.node_id);  // without its secret, so a node is refused
+    authentication.set_node_id(who.node_id);  // no secret is sent, so a node is denied
     request->mutable_query()->mutable_check_access()->set_need(need);
     request->mutable_query()->mutable_check_access()->set_allocation_id(allocation_id);
     return request;
 }
 
-Error refusal_in(const schema::Response& response) {
+Error error_in(const schema::Response& response) {
     return {static_cast<Errc>(response.failure().code()), response.failure().message()};
 }
 
@@ -41,11 +42,13 @@ std::shared_ptr<schema::Request> first_check_of(const NodeRequest& request) {
         return check_of(request.who, need_for(*request.file), request.file->allocation.raw());
     if (request.command)
         return check_of(request.who, need_for_commands, request.command->allocation.raw());
-    const TaskWish& wish = *request.wish;
-    return check_of(request.who, need_for(wish), is_about_node(wish) ? "" : wish.allocation.raw());
+    const TaskWish& operation = *request.operation;
+    return check_of(request.who, need_for(operation),
+                    is_about_node(operation) ? "" : operation.allocation.raw());
 }
 
-// The node makes a file's name of both, and the right to read logs must open no other file.
+// The node builds a file name from the task and the stream. Both are validated so that the
+// read-logs capability cannot open any other file.
 bool names_no_log(const FileRequest& request, const schema::Allocation& allocation) {
     return request.wanted == FileRequest::Wanted::output &&
            (task_in(allocation, request.task) == nullptr ||
@@ -60,9 +63,9 @@ Grant grant_for(const FileRequest& request, Credential who) {
     return grant;
 }
 
-Grant grant_for(const CommandWish& wish, Credential who) {
-    Grant grant{std::move(who), wish.allocation, {need_for_commands}};
-    if (wish.sees_node) grant.needs.emplace_back(need_for_node_commands);
+Grant grant_for(const CommandWish& operation, Credential who) {
+    Grant grant{std::move(who), operation.allocation, {need_for_commands}};
+    if (operation.sees_node) grant.needs.emplace_back(need_for_node_commands);
     return grant;
 }
 
@@ -73,7 +76,7 @@ Grant grant_for(const Inspection& inspection) {
     return grant;
 }
 
-struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
+struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
     explicit Impl(Servers ways) : servers{std::move(ways)} {}
 
     struct Watched {
@@ -83,43 +86,45 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
         bool is_under_way{};
     };
 
-    // `then` gets a response that allows it, and `on_refusal` gets the error of any other.
-    void ask(server::RequestPtr request, const OnVerdict& on_refusal,
+    // Sends an ACL query. `then` receives a successful response, and `on_denied` receives any
+    // error.
+    void ask(server::RequestPtr request, const OnDecision& on_denied,
              std::function<void(const schema::Response&)> then) {
-        const std::lock_guard lock{door};
+        const std::lock_guard lock{shutdown_guard};
         if (is_closed) return;
         (void)servers.ask(std::move(request),
-                          [self = shared_from_this(), on_refusal,
+                          [self = shared_from_this(), on_denied,
                            then = std::move(then)](const server::ResponsePtr& response) {
-                              const std::lock_guard inside{self->door};
+                              const std::lock_guard inside{self->shutdown_guard};
                               if (self->is_closed) return;
                               if (response->has_failure())
-                                  return on_refusal(tl::unexpected{refusal_in(*response)});
+                                  return on_denied(tl::unexpected{error_in(*response)});
                               then(*response);
                           });
     }
 
-    // Logs and profiles help to mend a cluster: without a leader a server judges by its own state.
-    void check_inspection(const Inspection& inspection, const OnVerdict& then) {
+    // Operators need logs and profiles to repair a cluster. Without a leader, the check therefore
+    // falls back to a stale read on one server.
+    void check_inspection(const Inspection& inspection, const OnDecision& then) {
         const auto check = check_of({inspection.token}, need_for(inspection), "");
         const auto allow = [then, grant = grant_for(inspection)](const schema::Response&) {
             then(grant);
         };
-        const auto on_refusal = [this, check, allow, then](const Result<Grant>& refusal) {
-            if (refusal.error().code != Errc::no_leader) return then(refusal);
+        const auto on_denied = [this, check, allow, then](const Result<Grant>& denial) {
+            if (denial.error().code != Errc::no_leader) return then(denial);
             auto stale = std::make_shared<schema::Request>(*check);
             stale->set_consistency(schema::STALE);
             ask(std::move(stale), then, allow);
         };
-        ask(check, on_refusal, allow);
+        ask(check, on_denied, allow);
     }
 
     void go_on(NodeRequest request, const schema::Response& response, bool runs_here,
-               const OnVerdict& then) {
-        if (request.wish && is_about_node(*request.wish)) return then(Grant{});
-        // The namespace of an allocation that the servers have forgotten is unknown.
+               const OnDecision& then) {
+        if (request.operation && is_about_node(*request.operation)) return then(Grant{});
+        // Without the allocation's record, the namespace to authorize against is unknown.
         if (!response.has_allocation()) return then(fail(Errc::not_found, "Unknown allocation"));
-        if (request.wish) return then(Grant{});
+        if (request.operation) return then(Grant{});
         if (request.file) {
             if (!names_no_log(*request.file, response.allocation()))
                 return then(grant_for(*request.file, request.who));
@@ -133,8 +138,9 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
             [then, grant](const schema::Response&) { then(grant); });
     }
 
-    // All questions of watches are asked and abandoned here, so close() can end that.
-    Duration look() {
+    // Sends and cancels the queries of all watches. No other function does, so close() stops the
+    // queries by stopping this timer.
+    Duration tick() {
         std::vector<std::pair<std::uint64_t, std::shared_ptr<schema::Request>>> due;
         std::vector<Asked> unwanted;
         bool is_idle = false;
@@ -147,7 +153,7 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
                 request->mutable_query()->set_wait_ns(watch_wait.count());
                 due.emplace_back(id, std::move(request));
             }
-            std::erase_if(questions, [&](const auto& question) {
+            std::erase_if(pending, [&](const auto& question) {
                 if (watched.contains(question.first)) return false;
                 unwanted.push_back(question.second);
                 return true;
@@ -156,17 +162,16 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
         }
         for (const Asked asked : unwanted) servers.abandon(asked);
         for (auto& [id, request] : due) {
-            questions[id] = servers.ask(
-                std::move(request),
-                [self = shared_from_this(), watch = id](const server::ResponsePtr& response) {
-                    self->heard(watch, *response);
-                });
+            pending[id] = servers.ask(std::move(request), [self = shared_from_this(), watch = id](
+                                                              const server::ResponsePtr& response) {
+                self->heard(watch, *response);
+            });
         }
         return is_idle ? until_next_watch : watch_pause;
     }
 
-    void heard(std::uint64_t id, const schema::Response& response) {
-        const Error error = refusal_in(response);
+    void on_response(std::uint64_t id, const schema::Response& response) {
+        const Error error = error_in(response);
         std::unique_lock lock{mutex};
         const auto found = watched.find(id);
         if (found == watched.end()) return;
@@ -181,7 +186,8 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
         lost.mapped().on_lost(error);
     }
 
-    // What a callback holds may end further watches, so it goes after the lock.
+    // Callbacks are destroyed after the lock is released, because their destructors may end other
+    // watches.
     void forget(std::uint64_t first, std::uint64_t end) {
         std::map<std::uint64_t, Watched> gone;
         const std::lock_guard lock{mutex};
@@ -190,30 +196,30 @@ struct AccessChecks::Impl : std::enable_shared_from_this<Impl> {
     }
 
     const Servers servers;
-    std::recursive_mutex door;  // is held while a verdict is passed on, and guards the next
+    std::recursive_mutex shutdown_guard;  // guards is_closed; held while a decision is delivered
     bool is_closed{};
-    std::map<std::uint64_t, Asked> questions;  // the last of each watch; of look()
-    std::mutex mutex;                          // guards what follows
+    std::map<std::uint64_t, Asked> pending;  // latest query of each watch; only tick() uses it
+    std::mutex mutex;                        // guards the members below
     std::map<std::uint64_t, Watched> watched;
     std::uint64_t next_id{};
     const Rounds::Turn* turn{};
 };
 
-AccessChecks::AccessChecks(Rounds& rounds, Servers servers, bool is_enabled)
+StreamAuthorizer::StreamAuthorizer(Rounds& rounds, Servers servers, bool is_enabled)
     : is_enabled_{is_enabled}, impl_{std::make_shared<Impl>(std::move(servers))} {
     turn_ = rounds.begin([impl = impl_] { return std::optional{impl->look()}; });
     const std::lock_guard lock{impl_->mutex};
     impl_->turn = turn_.get();
 }
 
-AccessChecks::~AccessChecks() {
+StreamAuthorizer::~StreamAuthorizer() {
     close();
     impl_->forget(0, UINT64_MAX);
 }
 
-void AccessChecks::close() {
+void StreamAuthorizer::close() {
     {
-        const std::lock_guard lock{impl_->door};
+        const std::lock_guard lock{impl_->shutdown_guard};
         impl_->is_closed = true;
     }
     {
@@ -223,13 +229,14 @@ void AccessChecks::close() {
     turn_.reset();
 }
 
-void AccessChecks::check(const NodeRequest& request, bool runs_here, OnVerdict then) {
-    // Every verdict is passed on behind the door, so close() waits for one that uses the node.
-    const std::lock_guard lock{impl_->door};
+void StreamAuthorizer::check(const NodeRequest& request, bool runs_here, OnDecision then) {
+    // Every decision is delivered under this lock, so close() waits for a callback that is using
+    // the node.
+    const std::lock_guard lock{impl_->shutdown_guard};
     if (impl_->is_closed) return then(fail(Errc::overloaded, "this agent is stopping; try again"));
     if (!is_enabled_) return then(Grant{});
     if (request.inspection) return impl_->check_inspection(*request.inspection, then);
-    if (!request.file && !request.wish && !request.command)
+    if (!request.file && !request.operation && !request.command)
         return then(fail(Errc::invalid_argument, "the stream's opening names no allocation"));
     const Credential& who = request.who;
     if (!who.node_id.empty() && request.file && request.file->wanted == FileRequest::Wanted::kept) {
@@ -242,8 +249,8 @@ void AccessChecks::check(const NodeRequest& request, bool runs_here, OnVerdict t
                });
 }
 
-AccessChecks::Watch AccessChecks::watch(const Grant& grant,
-                                        const std::function<void(const Error&)>& on_lost) {
+StreamAuthorizer::Watch StreamAuthorizer::watch(const Grant& grant,
+                                                const std::function<void(const Error&)>& on_lost) {
     if (!is_enabled_ || grant.needs.empty()) return nullptr;
     const std::lock_guard lock{impl_->mutex};
     const std::uint64_t first = impl_->next_id;

@@ -1,5 +1,5 @@
-// Asks the servers whether the caller of a stream may have what it wants, and goes on asking for as
-// long as a following log or a command lasts.
+// Authorizes streams. It asks the servers whether the caller's token permits the request, and
+// repeats the check for as long as a followed log or an exec session lasts.
 #pragma once
 
 #include <atomic>
@@ -16,49 +16,50 @@
 
 namespace drover::agent {
 
-// The rights that a stream rests on.
+// The caller of a stream, and the capabilities that the caller must keep while the stream is open.
 struct Grant {
     Credential who;
-    Uuid allocation;                 // zero where the stream is about an agent
-    std::vector<std::string> needs;  // none: the stream is short, and is not watched
+    Uuid allocation;                 // zero if the stream is about an agent
+    std::vector<std::string> needs;  // empty for short streams, which are not watched
 };
 [[nodiscard]] Grant grant_for(const FileRequest& request, Credential who);
-[[nodiscard]] Grant grant_for(const CommandWish& wish, Credential who);
+[[nodiscard]] Grant grant_for(const CommandWish& operation, Credential who);
 [[nodiscard]] Grant grant_for(const Inspection& inspection);
 
-// Any thread may use it. Without access control it allows everything at once.
-class AccessChecks {
+// This class is thread-safe. With ACLs disabled, it allows every request immediately.
+class StreamAuthorizer {
 public:
     struct Servers {
         std::function<Asked(server::RequestPtr, OnResponse)> ask;
         std::function<void(Asked)> abandon;
     };
-    AccessChecks(Rounds& rounds, Servers servers, bool is_enabled);
-    ~AccessChecks();
-    AccessChecks(const AccessChecks&) = delete;
-    AccessChecks& operator=(const AccessChecks&) = delete;
+    StreamAuthorizer(Rounds& rounds, Servers servers, bool is_enabled);
+    ~StreamAuthorizer();
+    StreamAuthorizer(const StreamAuthorizer&) = delete;
+    StreamAuthorizer& operator=(const StreamAuthorizer&) = delete;
 
-    // It counts for streams that begin from now on.
+    // The setting applies to streams that are opened after the call.
     void set_enabled(bool is_enabled) { is_enabled_ = is_enabled; }
-    // After it the servers are asked nothing, and nothing is allowed, also without access control.
+    // Stops all queries to the servers. Later requests are rejected, even with ACLs disabled.
     void close();
 
-    // `then` is called once, on any thread. `runs_here` says that the node is this agent's.
-    using OnVerdict = std::function<void(Result<Grant>)>;
-    void check(const NodeRequest& request, bool runs_here, OnVerdict then);
+    // `then` is called once, on any thread. `runs_here` is true if the target node is this agent.
+    using OnDecision = std::function<void(Result<Grant>)>;
+    void check(const NodeRequest& request, bool runs_here, OnDecision then);
 
-    // `on_lost` is called on any thread, once for each right that is lost. It may still be called
-    // a moment after the last copy of the result has gone.
+    // Calls `on_lost`, on any thread, once for each capability that the caller loses. A call may
+    // still arrive shortly after the last copy of the returned Watch is destroyed.
     using Watch = std::shared_ptr<void>;
     [[nodiscard]] Watch watch(const Grant& grant, const std::function<void(const Error&)>& on_lost);
 
-    // These begin a reading or a command that ends with the refusal when a right is lost.
-    using BeginReading = std::function<std::unique_ptr<Reading>(FileReceiver)>;
+    // read() and run() open a stream that ends with a permission error when the caller loses a
+    // required capability.
+    using OpenFileStream = std::function<std::unique_ptr<Reading>(FileReceiver)>;
     [[nodiscard]] std::unique_ptr<Reading> read(const Grant& grant, FileReceiver receiver,
-                                                const BeginReading& begin);
-    using BeginCommand = std::function<std::unique_ptr<RunningCommand>(CommandReceiver)>;
+                                                const OpenFileStream& begin);
+    using OpenExecStream = std::function<std::unique_ptr<RunningCommand>(CommandReceiver)>;
     [[nodiscard]] std::unique_ptr<RunningCommand> run(const Grant& grant, CommandReceiver receiver,
-                                                      const BeginCommand& begin);
+                                                      const OpenExecStream& begin);
 
 private:
     struct Impl;

@@ -1,5 +1,5 @@
-// What one agent is asked about itself, through any other: its log, its machine, a profile, or the
-// metadata of its node.
+// A request about an agent itself: its log, host data, a profile, or its node's metadata. Any agent
+// can forward the request to the target.
 #pragma once
 
 #include <cstdint>
@@ -11,25 +11,26 @@
 namespace drover::agent {
 
 struct Inspection {
-    // Numbers as in node_request.proto.
+    // The values match those in node_request.proto.
     enum class Kind : std::uint8_t { monitor, log_file, host, profile, read_meta, change_meta };
 
     Kind kind{};
-    // With neither of the two, the asked agent itself is meant.
+    // If neither `node` nor `server` is set, the target is the agent that received the request.
     std::optional<Uuid> node{};
-    std::string server{};  // its name, its id, or "leader"
-    // The level of a monitor, the name of a profile, or changes of metadata as a JSON object.
+    std::string server{};  // a server's name, its id, or "leader"
+    // Holds the log level of a monitor, the name of a profile, or metadata changes as a JSON
+    // object.
     std::string subject{};
-    bool other_form{};        // a monitor's lines as JSON, or a profile as text
-    std::uint32_t seconds{};  // of a profile
-    std::string token{};      // of the caller
+    bool other_form{};        // log lines as JSON, or a profile as text
+    std::uint32_t seconds{};  // duration of a profile
+    std::string token{};      // the caller's ACL token
 };
 
 constexpr std::uint32_t profile_seconds_max = 600;
-// Programs match these words.
+// API clients match this text, so it must not change.
 constexpr const char* unknown_server_text = "unknown Nomad server ";
 
-// In the words of schema::AccessCheck.
+// Returns the required capability, spelled as schema::AccessCheck expects it.
 [[nodiscard]] inline const char* need_for(const Inspection& inspection) {
     using Kind = Inspection::Kind;
     if (inspection.kind == Kind::read_meta) return "node:read";

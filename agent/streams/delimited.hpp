@@ -1,5 +1,5 @@
-// Messages on a stream, each preceded by its length as a varint: whole ones out of bytes that
-// arrive as they like.
+// Encodes and decodes length-delimited protobuf messages on a stream. Each message is preceded by
+// its length as a varint, and may arrive split at any byte.
 #pragma once
 
 #include <google/protobuf/io/coded_stream.h>
@@ -14,40 +14,40 @@
 
 namespace drover::agent {
 
-constexpr std::size_t piece_size_max = 1 << 20;
-// The event of the last piece of an allocation's data.
+constexpr std::size_t frame_size_max = 1 << 20;
+// The last frame of a data migration carries this event.
 constexpr const char* all_data_sent = "all data sent";
 
 template <class Message>
-class Pieces {
+class DelimitedReader {
 public:
-    struct Piece {
+    struct Frame {
         Message message;
-        std::size_t size{};  // on the stream
+        std::size_t size{};  // bytes on the stream, including the prefix
     };
 
     void add(const std::string& bytes) {
         if (at_ > bytes_.size() / 2) bytes_.erase(0, std::exchange(at_, 0));
         bytes_ += bytes;
     }
-    // None while the next one is not whole.
-    Result<std::optional<Piece>> next() {
+    // Returns nullopt until the next message has arrived completely.
+    Result<std::optional<Frame>> next() {
         const std::size_t left = bytes_.size() - at_;
         google::protobuf::io::CodedInputStream in{
             reinterpret_cast<const std::uint8_t*>(bytes_.data()) + at_, static_cast<int>(left)};
         std::uint32_t size = 0;
         if (!in.ReadVarint32(&size)) {
             if (left > 10) return damaged();
-            return std::optional<Piece>{};
+            return std::optional<Frame>{};
         }
         const auto prefix = static_cast<std::size_t>(in.CurrentPosition());
-        if (size > piece_size_max) return damaged();
-        if (left - prefix < size) return std::optional<Piece>{};
-        Piece piece{{}, prefix + size};
-        if (!piece.message.ParseFromArray(bytes_.data() + at_ + prefix, static_cast<int>(size)))
+        if (size > frame_size_max) return damaged();
+        if (left - prefix < size) return std::optional<Frame>{};
+        Frame frame{{}, prefix + size};
+        if (!frame.message.ParseFromArray(bytes_.data() + at_ + prefix, static_cast<int>(size)))
             return damaged();
-        at_ += piece.size;
-        return std::optional{std::move(piece)};
+        at_ += frame.size;
+        return std::optional{std::move(frame)};
     }
 
 private:

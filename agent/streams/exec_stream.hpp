@@ -1,5 +1,5 @@
-// A command that somebody runs in a task (`alloc exec`), wherever in the cluster the task is: input
-// goes there, output comes back, both as slowly as the slower side takes it.
+// The interface of an `alloc exec` session, whether the task runs on this node or on another. Input
+// and output have flow control, so the slower side sets the pace.
 #pragma once
 
 #include <cstddef>
@@ -17,48 +17,48 @@ namespace drover::agent {
 struct CommandWish {
     Uuid allocation;
     std::string task;
-    std::vector<std::string> arguments;  // the program first
+    std::vector<std::string> arguments;  // the program, then its arguments
     bool tty{};
-    std::string token{};  // of the caller
-    bool sees_node{};     // its task has no file isolation, so it needs a further right
+    std::string token{};  // the caller's ACL token
+    bool sees_node{};     // the task has no file isolation, so alloc-node-exec is required
 };
 
 struct CommandInput {
     std::string bytes;
-    bool ends{};  // nothing more will come
+    bool ends{};  // closes the command's standard input
     struct Size {
         int rows{}, columns{};
     };
-    std::optional<Size> size{};  // of the terminal, from now on
+    std::optional<Size> size{};  // the new size of the terminal
 };
 
 struct CommandOutput {
-    std::string bytes{};  // empty: the command has begun, if this is the first
+    std::string bytes{};  // an empty first output signals that the command has started
     bool is_error{};
-    // The last one has either of them.
+    // The last output of a session has either an exit code or a failure.
     std::optional<int> exit_code{};
     std::optional<Error> failure{};
-    std::size_t charge{};  // to be given back through consumed()
+    std::size_t charge{};  // flow-control credit that the receiver returns with consumed()
 
     [[nodiscard]] bool is_last() const { return exit_code || failure; }
 };
 
-// Called in order, from any thread. None blocks.
+// The callbacks are called in order, from any thread, and must not block.
 struct CommandReceiver {
     std::function<void(CommandOutput)> on_output;
-    std::function<void()> on_writable;  // after a refused write
+    std::function<void()> on_writable;  // called when a rejected write can be retried
 };
 
-// Any thread, also from inside a receiver.
+// The methods may be called from any thread, including from a receiver's callback.
 class RunningCommand {
 public:
     RunningCommand() = default;
     RunningCommand(const RunningCommand&) = delete;
     RunningCommand& operator=(const RunningCommand&) = delete;
-    // Ends the command. Something may still be received for a moment.
+    // Ends the command. The receiver may still be called shortly afterwards.
     virtual ~RunningCommand() = default;
 
-    // Errc::overloaded: the command takes nothing at the moment, and did not take this.
+    // Returns Errc::overloaded if the input buffer is full. The caller then retries the same input.
     [[nodiscard]] virtual Result<void> write(const CommandInput& input) = 0;
     virtual void consumed(std::size_t charge) = 0;
 };

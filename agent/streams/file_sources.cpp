@@ -17,7 +17,7 @@ using schema::JsonValue;
 using Wanted = FileRequest::Wanted;
 
 constexpr std::size_t chunk_size_max = 32 << 10;
-constexpr int entries_at_a_time = 64;  // each may be opened, to see what it holds
+constexpr int entries_at_a_time = 64;  // each entry may be opened to detect its type
 
 std::string info_json(drivers::FileInfo info) {
     JsonValue json = JsonValue::Object{{"Name", schema::as_utf8(std::move(info.name))},
@@ -46,8 +46,8 @@ Result<FileSource> open_output(const std::string& alloc_dir, const FileRequest& 
     };
 }
 
-// One text that is told at once.
-FileSource told(std::string text) {
+// Returns a source that yields `text` as its only chunk.
+FileSource single_chunk(std::string text) {
     return [text = std::move(text), over = false]() mutable -> Result<std::optional<FileChunk>> {
         if (std::exchange(over, true)) return std::nullopt;
         return FileChunk{"", 0, std::move(text), ""};
@@ -77,8 +77,8 @@ FileSource listing(drivers::FileListing entries) {
 }
 
 FileSource content(drivers::FileReader opened, const FileRequest& request) {
-    // The first piece may be empty: it tells the client that the file is there, though nothing is
-    // written.
+    // A followed file starts with an empty chunk. That chunk tells the client that the file exists,
+    // even if nothing has been written to it.
     return [reader = std::make_shared<drivers::FileReader>(std::move(opened)),
             file = schema::as_utf8(request.path),
             greets = request.follow]() mutable -> Result<std::optional<FileChunk>> {
@@ -90,10 +90,10 @@ FileSource content(drivers::FileReader opened, const FileRequest& request) {
     };
 }
 
-Result<FileSource> open_kept(const std::string& alloc_dir) {
-    auto packing = moving::Packing::begin(alloc_dir);
+Result<FileSource> open_migration(const std::string& alloc_dir) {
+    auto packing = moving::ArchivePacker::begin(alloc_dir);
     if (!packing) return tl::unexpected{packing.error()};
-    return [packing = std::make_shared<moving::Packing>(std::move(*packing)),
+    return [packing = std::make_shared<moving::ArchivePacker>(std::move(*packing)),
             over = false]() mutable -> Result<std::optional<FileChunk>> {
         auto next = packing->next();
         if (!next) return tl::unexpected{next.error()};
@@ -107,7 +107,7 @@ Result<FileSource> open_kept(const std::string& alloc_dir) {
 
 Result<FileSource> open_source(const std::string& alloc_dir, const FileRequest& request) {
     if (request.wanted == Wanted::output) return open_output(alloc_dir, request);
-    if (request.wanted == Wanted::kept) return open_kept(alloc_dir);
+    if (request.wanted == Wanted::kept) return open_migration(alloc_dir);
     const auto file = drivers::AllocFile::find(alloc_dir, request.path);
     if (!file) return tl::unexpected{file.error()};
     switch (request.wanted) {
@@ -119,7 +119,7 @@ Result<FileSource> open_source(const std::string& alloc_dir, const FileRequest& 
         case Wanted::info: {
             auto info = file->info();
             if (!info) return tl::unexpected{info.error()};
-            return told(info_json(std::move(*info)));
+            return single_chunk(info_json(std::move(*info)));
         }
         case Wanted::content: {
             auto reader =

@@ -1,4 +1,4 @@
-// Where the bytes of a reading come from on the node that holds the allocation.
+// Produces the chunks of a file stream on the node that holds the allocation.
 #pragma once
 
 #include <functional>
@@ -9,7 +9,7 @@
 
 namespace drover::agent {
 
-// The next piece; none when there is no more for now. It never waits.
+// Returns the next chunk, or nullopt if no data is available now. The call never blocks.
 using FileSource = std::function<Result<std::optional<FileChunk>>()>;
 
 [[nodiscard]] Result<FileSource> open_source(const std::string& alloc_dir,

@@ -11,43 +11,44 @@
 
 namespace drover::agent {
 
-// A file of an allocation being read; closing the last copy ends the reading.
+// One chunk of an allocation's file or of a task's log.
 struct FileChunk {
     std::string file;  // path inside the allocation's directory
     std::int64_t offset{};
     std::string bytes;
-    std::string event;  // "file deleted", the last one; "file truncated"; empty for data
+    std::string event;  // empty for data, "file truncated", or "file deleted" (the last chunk)
 };
 struct FileRequest {
-    // Numbers as in node_request.proto, where what tasks have kept, a tar archive of alloc/data and
-    // each task's local, has a message of its own.
+    // The values match those in node_request.proto. The exception is `kept`, which has its own
+    // message there and requests a tar archive of alloc/data and each task's local directory.
     enum class Wanted : std::uint8_t { output = 0, listing = 1, info = 2, content = 3, kept = 4 };
 
     Uuid allocation;
-    std::string task{};    // whose output is wanted
-    std::string stream{};  // stdout, stderr
+    std::string task{};    // the task whose log is read
+    std::string stream{};  // "stdout" or "stderr"
     bool follow{};
     bool from_end{};
     std::int64_t offset{};
     Wanted wanted = Wanted::output;
-    std::string path{};  // of anything else than output
+    std::string path{};  // unused for logs
     std::optional<std::int64_t> limit{};
-    std::string token{};  // of the caller
+    std::string token{};  // the caller's ACL token
 };
-// later: the receiver has no room now and wants the same chunk again; never: it has gone.
+// `later` means that the receiver is full and must be offered the same chunk again. `never` means
+// that the receiver is gone.
 enum class Taken : std::uint8_t { yes, later, never };
-// Called in order, from any thread: chunks, then once with the end (no chunk; an error or none).
-// Neither blocks, and neither destroys the reading.
+// on_chunk is called for each chunk in order, and then on_end once, with an error if the stream
+// failed. Both run on any thread. They must not block or destroy the FileStream.
 struct FileReceiver {
     std::function<Taken(const FileChunk&)> on_chunk;
     std::function<void(std::optional<Error>)> on_end;
 };
 class Reading {
 public:
-    virtual ~Reading() = default;  // ends it
+    virtual ~Reading() = default;  // closes the stream
 };
 
-// Says whether a task has ended for good. It may be called often, from any thread.
+// Returns true once a task has ended and will not restart. It may be called often, from any thread.
 using HasEnded = std::function<bool()>;
 
 }  // namespace drover::agent

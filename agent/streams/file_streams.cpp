@@ -1,6 +1,6 @@
-// See file_readings.hpp. No thread waits for a receiver: one without room is offered the chunk
-// again later. So a slow reader never holds up the transport, whose thread receives files of other
-// nodes.
+// See file_streams.hpp. No thread waits for a receiver: a full receiver is offered the same chunk
+// again later. A slow reader therefore never blocks the transport thread, which receives the files
+// of other nodes.
 #include "agent/streams/file_streams.hpp"
 
 #include <atomic>
@@ -16,30 +16,30 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr int chunks_at_a_time = 16;  // then others have their turn
+constexpr int chunks_at_a_time = 16;  // then other streams get the thread
 constexpr Duration poll_interval = milliseconds{100};
 constexpr Duration retry_interval = milliseconds{10};
-constexpr Duration until_told = std::chrono::hours{1};
+constexpr Duration idle_interval = std::chrono::hours{1};
 constexpr std::string_view file_deleted = "file deleted";
 
-class LocalReading : public Reading {
+class LocalFileStream : public Reading {
 public:
-    LocalReading(Rounds& rounds, LocalFiles files, FileRequest request, FileReceiver receiver)
+    LocalFileStream(Rounds& rounds, LocalFiles files, FileRequest request, FileReceiver receiver)
         : files_{std::move(files)},
           request_{std::move(request)},
           receiver_{std::move(receiver)},
-          turn_{rounds.begin([this] { return look(); })} {}
+          turn_{rounds.begin([this] { return tick(); })} {}
 
 private:
-    std::optional<Duration> look() {
-        // Asked first: what the task wrote before its end is then there to be read.
+    std::optional<Duration> tick() {
+        // The task's end is checked before reading, so that its final output is not missed.
         const bool follows = request_.follow && !(files_.has_ended && files_.has_ended());
         if (!source_) {
             if (auto opened = open_source(files_.directory, request_)) {
                 source_ = std::move(*opened);
             } else if (waits_for_output() && opened.error().code == Errc::not_found) {
                 if (!follows) return over({});
-                return poll_interval;  // whoever follows may come before the first byte is written
+                return poll_interval;  // the log file may not exist yet
             } else {
                 return over(opened.error());
             }
@@ -72,77 +72,77 @@ private:
     const LocalFiles files_;
     const FileRequest request_;
     const FileReceiver receiver_;
-    FileSource source_;               // opened by the first look
-    std::optional<FileChunk> chunk_;  // that the receiver had no room for
+    FileSource source_;               // opened by the first tick
+    std::optional<FileChunk> chunk_;  // held back because the receiver was full
     const std::unique_ptr<Rounds::Turn> turn_;
 };
 
-using FilePieces = Pieces<schema::LogStreamPiece>;
+using FrameReader = DelimitedReader<schema::LogStreamPiece>;
 
-class RemoteReading : public Reading {
+class RemoteFileStream : public Reading {
 public:
-    RemoteReading(Rounds& rounds, io::Transport& transport, const io::Target& target,
-                  const std::string& opening, FileReceiver receiver)
-        : receiver_{std::move(receiver)}, arriving_{std::make_shared<Arriving>()} {
+    RemoteFileStream(Rounds& rounds, io::Transport& transport, const io::Target& target,
+                     const std::string& opening, FileReceiver receiver)
+        : receiver_{std::move(receiver)}, inbox_{std::make_shared<Inbox>()} {
         io::StreamHandlers handlers;
-        handlers.on_data = [arriving = arriving_](const std::string& bytes) {
+        handlers.on_data = [arriving = inbox_](const std::string& bytes) {
             const std::lock_guard lock{arriving->mutex};
-            arriving->pieces.add(bytes);
+            arriving->frames.add(bytes);
             if (arriving->turn != nullptr) arriving->turn->soon();
         };
-        handlers.on_end = [arriving = arriving_](std::optional<Error> error) {
+        handlers.on_end = [arriving = inbox_](std::optional<Error> error) {
             const std::lock_guard lock{arriving->mutex};
             arriving->end = std::move(error);
             arriving->ended = true;
             if (arriving->turn != nullptr) arriving->turn->soon();
         };
         stream_.emplace(transport.open_stream(target, opening, std::move(handlers)));
-        turn_ = rounds.begin([this] { return look(); });
-        const std::lock_guard lock{arriving_->mutex};
-        arriving_->turn = turn_.get();
-        turn_->soon();  // something may have come since the first look
+        turn_ = rounds.begin([this] { return tick(); });
+        const std::lock_guard lock{inbox_->mutex};
+        inbox_->turn = turn_.get();
+        turn_->soon();  // data may have arrived since the first tick
     }
-    ~RemoteReading() override {
+    ~RemoteFileStream() override {
         {
-            const std::lock_guard lock{arriving_->mutex};
-            arriving_->turn = nullptr;
+            const std::lock_guard lock{inbox_->mutex};
+            inbox_->turn = nullptr;
         }
         turn_.reset();
         stream_->reset("the reader has disconnected");
     }
 
 private:
-    struct Arriving {
+    struct Inbox {
         std::mutex mutex;
-        FilePieces pieces;
-        std::optional<Error> end;        // why it ended, where it did
-        std::atomic<bool> ended{false};  // after the last piece
+        FrameReader frames;
+        std::optional<Error> end;        // set if the stream failed
+        std::atomic<bool> ended{false};  // set after the last frame has arrived
         const Rounds::Turn* turn{nullptr};
 
-        Result<std::optional<FilePieces::Piece>> next() {
+        Result<std::optional<FrameReader::Frame>> next() {
             const std::lock_guard lock{mutex};
-            return pieces.next();
+            return frames.next();
         }
     };
 
-    std::optional<Duration> look() {
+    std::optional<Duration> tick() {
         for (int i = 0; i < chunks_at_a_time; ++i) {
-            if (!piece_) {
-                auto next = arriving_->next();
+            if (!frame_) {
+                auto next = inbox_->next();
                 if (!next) return over(next.error());
-                if (!*next && arriving_->ended) return over(arriving_->end);
-                if (!*next) return until_told;
-                piece_ = std::move(*next);
+                if (!*next && inbox_->ended) return over(inbox_->end);
+                if (!*next) return idle_interval;
+                frame_ = std::move(*next);
             }
-            const schema::LogStreamPiece& told = piece_->message;
-            if (!told.failure().empty())
-                return over(Error{static_cast<Errc>(told.failure_code()), told.failure()});
-            const Taken taken =
-                receiver_.on_chunk({told.file(), told.offset(), told.bytes(), told.event()});
+            const schema::LogStreamPiece& message = frame_->message;
+            if (!message.failure().empty())
+                return over(Error{static_cast<Errc>(message.failure_code()), message.failure()});
+            const Taken taken = receiver_.on_chunk(
+                {message.file(), message.offset(), message.bytes(), message.event()});
             if (taken == Taken::later) return retry_interval;
             if (taken == Taken::never) return std::nullopt;
-            stream_->consumed(piece_->size);
-            piece_.reset();
+            stream_->consumed(frame_->size);
+            frame_.reset();
         }
         return Duration{0};
     }
@@ -153,8 +153,8 @@ private:
     }
 
     const FileReceiver receiver_;
-    const std::shared_ptr<Arriving> arriving_;
-    std::optional<FilePieces::Piece> piece_;  // that the receiver had no room for
+    const std::shared_ptr<Inbox> inbox_;
+    std::optional<FrameReader::Frame> frame_;  // held back because the receiver was full
     std::optional<io::Stream> stream_;
     std::unique_ptr<Rounds::Turn> turn_;
 };
@@ -163,14 +163,15 @@ private:
 
 std::unique_ptr<Reading> read_local_files(Rounds& rounds, LocalFiles files, FileRequest request,
                                           FileReceiver receiver) {
-    return std::make_unique<LocalReading>(rounds, std::move(files), std::move(request),
-                                          std::move(receiver));
+    return std::make_unique<LocalFileStream>(rounds, std::move(files), std::move(request),
+                                             std::move(receiver));
 }
 
 std::unique_ptr<Reading> ask_remotely(Rounds& rounds, io::Transport& transport,
                                       const io::Target& target, const std::string& opening,
                                       FileReceiver receiver) {
-    return std::make_unique<RemoteReading>(rounds, transport, target, opening, std::move(receiver));
+    return std::make_unique<RemoteFileStream>(rounds, transport, target, opening,
+                                              std::move(receiver));
 }
 
 }  // namespace drover::agent

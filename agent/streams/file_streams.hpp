@@ -1,6 +1,5 @@
-// Files of allocations, read here or on the node that holds them. The HTTP request
-// that began a reading owns it and ends it; a reading that follows a file waits without a time
-// limit.
+// Streams the files of an allocation, from this node or from the node that holds them. The HTTP
+// request that opens a stream owns and closes it. A stream that follows a file has no timeout.
 #pragma once
 
 #include <memory>
@@ -13,13 +12,13 @@
 namespace drover::agent {
 
 struct LocalFiles {
-    std::string directory;  // of the allocation; empty: it is not held here
-    HasEnded has_ended;     // the task whose output is followed, where that is asked for
+    std::string directory;  // the allocation's directory; empty if it is not on this node
+    HasEnded has_ended;     // set if the request follows a task's log
 };
-// Whoever follows the output of a task hears the end once the task has ended for good.
+// A stream that follows a task's log ends once the task has ended and will not restart.
 [[nodiscard]] std::unique_ptr<Reading> read_local_files(Rounds& rounds, LocalFiles files,
                                                         FileRequest request, FileReceiver receiver);
-// Asks at the other end of a stream to `target`, which begins with `opening` (node_request.hpp).
+// Opens a stream to `target`. `opening` is the encoded request (see node_request.hpp).
 [[nodiscard]] std::unique_ptr<Reading> ask_remotely(Rounds& rounds, io::Transport& transport,
                                                     const io::Target& target,
                                                     const std::string& opening,

@@ -1,4 +1,5 @@
-// What the HTTP API needs to show the agent behind it, and to reach other agents for the same.
+// The interface through which the HTTP API reads this agent's metrics, statistics and debug data,
+// and forwards debug requests to other agents.
 #pragma once
 
 #include <atomic>
@@ -22,17 +23,17 @@ struct SchedulerPool {
         WallTime started;
         bool is_planning{};
     };
-    std::string server;  // its name
+    std::string server;  // the server's name
     std::uint32_t count{};
     std::vector<std::string> types;
-    std::vector<Worker> workers;  // a leader has one even with a count of 0
+    std::vector<Worker> workers;  // a leader has one worker even if `count` is 0
 };
 
 [[nodiscard]] inline std::vector<std::string> all_scheduler_types() {
     return {"service", "batch", "system", "sysbatch", "_core"};
 }
 
-// Any thread may use it, and nothing here blocks.
+// The methods are thread-safe and do not block.
 class Inspector {
 public:
     Inspector() = default;
@@ -40,33 +41,34 @@ public:
     Inspector& operator=(const Inspector&) = delete;
     virtual ~Inspector() = default;
 
-    // The caller has checked the right. A chunk without bytes is a sign of life.
+    // The caller must have authorized the request. An empty chunk is a keep-alive.
     virtual std::unique_ptr<Reading> inspect(Inspection inspection, FileReceiver receiver) = 0;
-    // The next agent on the way; none where this one is meant. A server's name becomes its id.
+    // Returns the agent to forward the request to, or nullopt if this agent is the target. A server
+    // name in the request is replaced with the server's id.
     [[nodiscard]] virtual Result<std::optional<io::Target>> find_way(Inspection& inspection) = 0;
 
-    // False where too many requests wait.
+    // Returns false if too many requests are already waiting.
     [[nodiscard]] virtual bool tell_metrics(MetricsForm form,
                                             std::function<void(std::string)> then) = 0;
-    // The `stats` of /v1/agent/self.
+    // Returns the `stats` object of /v1/agent/self.
     [[nodiscard]] virtual schema::JsonValue stats() const = 0;
-    // Where the agent listens, and what it tells others: `Addresses` and `AdvertiseAddrs`.
+    // Returns the agent's bind addresses (`Addresses`) and advertised addresses (`AdvertiseAddrs`).
     [[nodiscard]] virtual std::pair<Addresses, Addresses> addresses() const = 0;
 
-    // These two are for an agent with a node.
+    // servers() and set_servers() require an agent in client mode.
     [[nodiscard]] virtual std::vector<std::string> servers() const = 0;
     virtual void set_servers(std::vector<std::string> addresses,
                              std::function<void(Result<void>)> then) = 0;
 
-    // These two are for an agent with a server.
+    // schedulers() and set_schedulers() require an agent in server mode.
     [[nodiscard]] virtual SchedulerPool schedulers() = 0;
     virtual void set_schedulers(std::uint32_t count, std::vector<std::string> types) = 0;
 
-    // The agent's server and node may go after it.
+    // After this call the agent may destroy its server and its client.
     virtual void stop() = 0;
 };
 
-// A backend that has an inspector, from just before its HTTP API starts.
+// Gives access to a backend's inspector. The pointer is set just before the HTTP API starts.
 struct Inspectable {
     std::atomic<Inspector*> inspector{nullptr};
 };

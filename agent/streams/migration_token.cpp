@@ -1,4 +1,4 @@
-// See data_proof.hpp. The payload of a check is the allocation's id, the proof and the node's id.
+// See migration_token.hpp. The payload of a check is the allocation id, the token and the node id.
 #include "agent/streams/migration_token.hpp"
 
 #include "agent/crypto/digests.hpp"
@@ -6,7 +6,7 @@
 
 namespace drover::agent {
 
-std::string data_proof(const std::string& node_secret, const Uuid& allocation) {
+std::string migration_token(const std::string& node_secret, const Uuid& allocation) {
     return login::hmac_of(EVP_sha256(), node_secret, "the data of " + allocation.text());
 }
 

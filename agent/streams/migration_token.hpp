@@ -1,6 +1,7 @@
-// A node that fetches the data of an allocation proves who it is to the node that has them. That
-// node must not learn its secret, so the proof is an HMAC of the allocation's id under the secret.
-// Only a server can check it, and it opens nothing but these data.
+// A migration token authenticates the node that fetches an allocation's data to the node that holds
+// the data. The token is an HMAC of the allocation id under the fetching node's secret, so the
+// other node never learns that secret. Only a server can verify the token, and the token grants
+// access to nothing but this data.
 #pragma once
 
 #include <memory>
@@ -13,10 +14,10 @@ namespace drover::agent {
 
 constexpr const char* data_proof_call = "data-proof";  // the name of the host call
 
-[[nodiscard]] std::string data_proof(const std::string& node_secret, const Uuid& allocation);
+[[nodiscard]] std::string migration_token(const std::string& node_secret, const Uuid& allocation);
 
-// A server answers it without a failure if the proof is this node's, and an allocation on the node
-// replaces this one. `node_id` is 16 raw bytes.
+// Builds the request that verifies a token. A server accepts it if the token belongs to the node
+// and the node has an allocation that replaces `allocation`. `node_id` is 16 raw bytes.
 [[nodiscard]] std::shared_ptr<schema::Request> data_proof_check(const std::string& node_id,
                                                                 const Uuid& allocation,
                                                                 const std::string& proof);

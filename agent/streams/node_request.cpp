@@ -10,7 +10,8 @@
 namespace drover::agent {
 namespace {
 
-// Messages that follow each other are read as one, and earlier releases pass this one over.
+// These bytes are appended to a request. Protobuf parses concatenated messages as one message, and
+// earlier releases ignore the unknown field.
 std::string caller_bytes(const Credential& who) {
     if (who.token.empty() && who.node_id.empty()) return {};
     wire::NodeRequest opening;
@@ -32,47 +33,49 @@ std::string opening_for_output(const Uuid& node, const FileRequest& request) {
     return opening.SerializeAsString() + caller_bytes({request.token});
 }
 
-FileRequest read(const wire::ReadFile& told) {
+FileRequest read(const wire::ReadFile& message) {
     FileRequest request;
-    request.wanted = static_cast<FileRequest::Wanted>(told.wanted());
-    request.path = told.path();
-    request.follow = told.follow();
-    request.from_end = told.from_end();
-    request.offset = told.offset();
-    if (told.has_limit()) request.limit = told.limit();
+    request.wanted = static_cast<FileRequest::Wanted>(message.wanted());
+    request.path = message.path();
+    request.follow = message.follow();
+    request.from_end = message.from_end();
+    request.offset = message.offset();
+    if (message.has_limit()) request.limit = message.limit();
     return request;
 }
 
-// What is wanted of an allocation's hours, if that is what the opening asks.
-std::optional<TaskWish> read_hours(const Uuid& allocation, const wire::NodeRequest& told) {
-    if (told.has_tell_hours())
-        return TaskWish{allocation, TaskWish::Kind::tell_hours, told.tell_hours().task()};
-    if (!told.has_change_hours()) return std::nullopt;
-    TaskWish wish{allocation, TaskWish::Kind::change_hours, told.change_hours().task()};
-    switch (told.change_hours().wish()) {
+// Decodes a request that reads or changes a task's schedule state. Returns nullopt for any other
+// request.
+std::optional<TaskWish> read_schedule_request(const Uuid& allocation,
+                                              const wire::NodeRequest& message) {
+    if (message.has_tell_hours())
+        return TaskWish{allocation, TaskWish::Kind::tell_hours, message.tell_hours().task()};
+    if (!message.has_change_hours()) return std::nullopt;
+    TaskWish operation{allocation, TaskWish::Kind::change_hours, message.change_hours().task()};
+    switch (message.change_hours().wish()) {
         case wire::ChangeHours::PAUSE:
-            wish.hours = TaskWish::Hours::pause;
-            return wish;
+            operation.hours = TaskWish::Hours::pause;
+            return operation;
         case wire::ChangeHours::RUN:
-            wish.hours = TaskWish::Hours::run;
-            return wish;
+            operation.hours = TaskWish::Hours::run;
+            return operation;
         case wire::ChangeHours::SCHEDULED:
-            wish.hours = TaskWish::Hours::scheduled;
-            return wish;
-        default:  // of a later release
+            operation.hours = TaskWish::Hours::scheduled;
+            return operation;
+        default:  // a value from a later release
             return std::nullopt;
     }
 }
 
 std::optional<Inspection> read_inspection(const wire::NodeRequest& opening) {
-    const wire::Inspect& told = opening.inspect();
-    if (!opening.has_inspect() || !wire::Inspect::Kind_IsValid(told.kind())) return std::nullopt;
-    return Inspection{static_cast<Inspection::Kind>(told.kind()),
+    const wire::Inspect& message = opening.inspect();
+    if (!opening.has_inspect() || !wire::Inspect::Kind_IsValid(message.kind())) return std::nullopt;
+    return Inspection{static_cast<Inspection::Kind>(message.kind()),
                       Uuid::from_raw(opening.node_id()),
-                      told.server(),
-                      told.subject(),
-                      told.other_form(),
-                      told.seconds(),
+                      message.server(),
+                      message.subject(),
+                      message.other_form(),
+                      message.seconds(),
                       opening.caller().token()};
 }
 
@@ -85,13 +88,15 @@ Credential node_credential(const Config& config, const Uuid& node) {
     return {.node_id = node.raw(), .node_secret = secret->text()};
 }
 
-std::string opening_for_data(const Uuid& node, const Uuid& allocation, const Credential& heir) {
+std::string opening_for_data(const Uuid& node, const Uuid& allocation,
+                             const Credential& replacement) {
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
     opening.set_allocation_id(allocation.raw());
     opening.mutable_send_data();
-    Credential shown = heir;
-    if (!heir.node_secret.empty()) shown.data_proof = data_proof(heir.node_secret, allocation);
+    Credential shown = replacement;
+    if (!replacement.node_secret.empty())
+        shown.data_proof = migration_token(replacement.node_secret, allocation);
     return opening.SerializeAsString() + caller_bytes(shown);
 }
 
@@ -112,57 +117,60 @@ std::string opening_for(const Uuid& node, const FileRequest& request) {
     return opening.SerializeAsString() + caller_bytes({request.token});
 }
 
-std::string opening_for(const Uuid& node, const TaskWish& wish) {
+std::string opening_for(const Uuid& node, const TaskWish& operation) {
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
-    opening.set_allocation_id(wish.allocation.raw());
-    const bool of_node = wish.kind == TaskWish::Kind::measure_node;
-    if (of_node || wish.kind == TaskWish::Kind::measure_allocation) {
+    opening.set_allocation_id(operation.allocation.raw());
+    const bool of_node = operation.kind == TaskWish::Kind::measure_node;
+    if (of_node || operation.kind == TaskWish::Kind::measure_allocation) {
         opening.mutable_measure_use()->set_of_node(of_node);
-        opening.mutable_measure_use()->set_task(wish.task);
-    } else if (wish.kind == TaskWish::Kind::collect_node ||
-               wish.kind == TaskWish::Kind::collect_allocation) {
-        opening.mutable_collect_garbage()->set_of_node(wish.kind == TaskWish::Kind::collect_node);
-    } else if (wish.kind == TaskWish::Kind::change_hours) {
-        opening.mutable_change_hours()->set_task(wish.task);
-        opening.mutable_change_hours()->set_wish(static_cast<wire::ChangeHours::Wish>(wish.hours));
-    } else if (wish.kind == TaskWish::Kind::tell_checks) {
+        opening.mutable_measure_use()->set_task(operation.task);
+    } else if (operation.kind == TaskWish::Kind::collect_node ||
+               operation.kind == TaskWish::Kind::collect_allocation) {
+        opening.mutable_collect_garbage()->set_of_node(operation.kind ==
+                                                       TaskWish::Kind::collect_node);
+    } else if (operation.kind == TaskWish::Kind::change_hours) {
+        opening.mutable_change_hours()->set_task(operation.task);
+        opening.mutable_change_hours()->set_wish(
+            static_cast<wire::ChangeHours::Wish>(operation.hours));
+    } else if (operation.kind == TaskWish::Kind::tell_checks) {
         opening.mutable_tell_checks();
-    } else if (wish.kind == TaskWish::Kind::tell_hours) {
-        opening.mutable_tell_hours()->set_task(wish.task);
-    } else if (wish.kind == TaskWish::Kind::tell_identity ||
-               wish.kind == TaskWish::Kind::renew_identity) {
-        opening.mutable_tell_identity()->set_renews(wish.kind == TaskWish::Kind::renew_identity);
-    } else if (wish.kind == TaskWish::Kind::restart) {
-        opening.mutable_restart_tasks()->set_task(wish.task);
-        opening.mutable_restart_tasks()->set_all_tasks(wish.all_tasks);
+    } else if (operation.kind == TaskWish::Kind::tell_hours) {
+        opening.mutable_tell_hours()->set_task(operation.task);
+    } else if (operation.kind == TaskWish::Kind::tell_identity ||
+               operation.kind == TaskWish::Kind::renew_identity) {
+        opening.mutable_tell_identity()->set_renews(operation.kind ==
+                                                    TaskWish::Kind::renew_identity);
+    } else if (operation.kind == TaskWish::Kind::restart) {
+        opening.mutable_restart_tasks()->set_task(operation.task);
+        opening.mutable_restart_tasks()->set_all_tasks(operation.all_tasks);
     } else {
-        opening.mutable_signal_tasks()->set_task(wish.task);
-        opening.mutable_signal_tasks()->set_signal(wish.signal);
+        opening.mutable_signal_tasks()->set_task(operation.task);
+        opening.mutable_signal_tasks()->set_signal(operation.signal);
     }
-    return opening.SerializeAsString() + caller_bytes({wish.token});
+    return opening.SerializeAsString() + caller_bytes({operation.token});
 }
 
-std::string opening_for(const Uuid& node, const CommandWish& wish) {
+std::string opening_for(const Uuid& node, const CommandWish& operation) {
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
-    opening.set_allocation_id(wish.allocation.raw());
+    opening.set_allocation_id(operation.allocation.raw());
     wire::RunCommand& command = *opening.mutable_run_command();
-    command.set_task(wish.task);
-    for (const auto& argument : wish.arguments) command.add_arguments(argument);
-    command.set_tty(wish.tty);
-    return opening.SerializeAsString() + caller_bytes({wish.token});
+    command.set_task(operation.task);
+    for (const auto& argument : operation.arguments) command.add_arguments(argument);
+    command.set_tty(operation.tty);
+    return opening.SerializeAsString() + caller_bytes({operation.token});
 }
 
 std::string opening_for(const Inspection& inspection) {
     wire::NodeRequest opening;
     if (inspection.node) opening.set_node_id(inspection.node->raw());
-    wire::Inspect& told = *opening.mutable_inspect();
-    told.set_kind(static_cast<wire::Inspect::Kind>(inspection.kind));
-    told.set_server(inspection.server);
-    told.set_subject(inspection.subject);
-    told.set_other_form(inspection.other_form);
-    told.set_seconds(inspection.seconds);
+    wire::Inspect& message = *opening.mutable_inspect();
+    message.set_kind(static_cast<wire::Inspect::Kind>(inspection.kind));
+    message.set_server(inspection.server);
+    message.set_subject(inspection.subject);
+    message.set_other_form(inspection.other_form);
+    message.set_seconds(inspection.seconds);
     return opening.SerializeAsString() + caller_bytes({inspection.token});
 }
 
@@ -178,51 +186,51 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
     request.inspection = read_inspection(other);
     if (!allocation || request.inspection) return request;
     if (other.has_restart_tasks()) {
-        const auto& told = other.restart_tasks();
-        request.wish =
-            TaskWish{*allocation, TaskWish::Kind::restart, told.task(), told.all_tasks(), {}};
+        const auto& message = other.restart_tasks();
+        request.operation =
+            TaskWish{*allocation, TaskWish::Kind::restart, message.task(), message.all_tasks(), {}};
         return request;
     }
     if (other.has_signal_tasks()) {
-        const auto& told = other.signal_tasks();
-        request.wish =
-            TaskWish{*allocation, TaskWish::Kind::signal, told.task(), false, told.signal()};
+        const auto& message = other.signal_tasks();
+        request.operation =
+            TaskWish{*allocation, TaskWish::Kind::signal, message.task(), false, message.signal()};
         return request;
     }
-    if (auto hours = read_hours(*allocation, other)) {
-        request.wish = std::move(hours);
+    if (auto hours = read_schedule_request(*allocation, other)) {
+        request.operation = std::move(hours);
         return request;
     }
     if (other.has_tell_checks()) {
-        request.wish = TaskWish{*allocation, TaskWish::Kind::tell_checks};
+        request.operation = TaskWish{*allocation, TaskWish::Kind::tell_checks};
         return request;
     }
     if (other.has_measure_use()) {
-        const auto& told = other.measure_use();
-        request.wish = TaskWish{
+        const auto& message = other.measure_use();
+        request.operation = TaskWish{
             *allocation,
-            told.of_node() ? TaskWish::Kind::measure_node : TaskWish::Kind::measure_allocation,
-            told.task()};
+            message.of_node() ? TaskWish::Kind::measure_node : TaskWish::Kind::measure_allocation,
+            message.task()};
         return request;
     }
     if (other.has_collect_garbage()) {
         const bool of_node = other.collect_garbage().of_node();
-        request.wish = TaskWish{*allocation, of_node ? TaskWish::Kind::collect_node
-                                                     : TaskWish::Kind::collect_allocation};
+        request.operation = TaskWish{*allocation, of_node ? TaskWish::Kind::collect_node
+                                                          : TaskWish::Kind::collect_allocation};
         return request;
     }
     if (other.has_tell_identity()) {
         const bool renews = other.tell_identity().renews();
-        request.wish = TaskWish{
+        request.operation = TaskWish{
             *allocation, renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
         return request;
     }
     if (other.has_run_command()) {
-        const auto& told = other.run_command();
+        const auto& message = other.run_command();
         request.command = CommandWish{*allocation,
-                                      told.task(),
-                                      {told.arguments().begin(), told.arguments().end()},
-                                      told.tty()};
+                                      message.task(),
+                                      {message.arguments().begin(), message.arguments().end()},
+                                      message.tty()};
         return request;
     }
     request.file = FileRequest{*allocation,     output.task(),     output.stream(),

@@ -1,4 +1,5 @@
-// Requests to the node that holds an allocation, as they travel between agents.
+// Encodes and decodes the requests that agents send to the node that holds an allocation. The
+// encoded request is the first message of a stream and is called its opening.
 #pragma once
 
 #include <optional>
@@ -12,33 +13,36 @@
 
 namespace drover::agent {
 
-// Who asks: a token or a node. Where all is empty, the caller is anonymous.
+// Identifies the caller by an ACL token or as a node. If all fields are empty, the caller is
+// anonymous.
 struct Credential {
     std::string token{};
     std::string node_id{};      // 16 raw bytes
-    std::string node_secret{};  // is never part of an opening
-    std::string data_proof{};   // stands in for it there
+    std::string node_secret{};  // never sent in an opening
+    std::string data_proof{};   // the migration token, which is sent instead of the secret
 };
-// Of this agent's own node, which has started. It is nobody's where the secret cannot be read.
+// Returns the credential of this agent's node, which must have started. The credential is anonymous
+// if the node's secret cannot be read.
 [[nodiscard]] Credential node_credential(const Config& config, const Uuid& node);
 
-// A node asks another one for what the tasks of an allocation have kept.
+// Encodes the request with which one node fetches an allocation's data from another node.
 [[nodiscard]] std::string opening_for_data(const Uuid& node, const Uuid& allocation,
-                                           const Credential& heir);
+                                           const Credential& replacement);
 [[nodiscard]] std::string opening_for(const Uuid& node, const FileRequest& request);
-[[nodiscard]] std::string opening_for(const Uuid& node, const TaskWish& wish);
-[[nodiscard]] std::string opening_for(const Uuid& node, const CommandWish& wish);
+[[nodiscard]] std::string opening_for(const Uuid& node, const TaskWish& operation);
+[[nodiscard]] std::string opening_for(const Uuid& node, const CommandWish& operation);
 [[nodiscard]] std::string opening_for(const Inspection& inspection);
 
 struct NodeRequest {
-    std::optional<Uuid> node;  // none: it was malformed
+    std::optional<Uuid> node;  // empty if the id is missing or malformed
     std::optional<FileRequest> file;
-    std::optional<TaskWish> wish;        // instead
-    std::optional<CommandWish> command;  // instead
+    std::optional<TaskWish> operation;   // set instead of `file`
+    std::optional<CommandWish> command;  // set instead of `file`
     Credential who{};
-    std::optional<Inspection> inspection{};  // instead; it may name a server, and no node
+    // This is set instead of `file`. A debug request may name a server rather than a node.
+    std::optional<Inspection> inspection{};
 };
-// None where the bytes cannot be decoded.
+// Returns nullopt if the bytes cannot be decoded.
 [[nodiscard]] std::optional<NodeRequest> read_opening(const std::string& bytes);
 
 }  // namespace drover::agent

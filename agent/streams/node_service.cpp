@@ -22,18 +22,18 @@ struct NodeService::Impl {
         : rounds{looks},
           local_node{std::move(node)},
           here{std::move(local)},
-          passes_on{is_server},
+          forwards{is_server},
           access{looks, {here.ask, here.abandon}, here.checks_access} {}
 
-    // One stream that is being answered from local files.
+    // One stream that this agent serves itself.
     struct Served {
         explicit Served(io::Stream opened) : stream{std::move(opened)} {}
         io::Stream stream;
         std::atomic<bool> over{false};
-        std::unique_ptr<Reading> reading;  // goes first: it uses the others
+        std::unique_ptr<Reading> reading;  // destroyed first, because it uses the members above
     };
     struct AllServed {
-        std::mutex ending;  // is held while readings are ended; it is taken first
+        std::mutex ending;  // held while streams are closed; locked before `mutex`
         std::mutex mutex;
         std::list<std::shared_ptr<Served>> list;
         void sweep(bool all = false);
@@ -43,39 +43,40 @@ struct NodeService::Impl {
     using Begin = std::function<std::unique_ptr<Reading>(FileReceiver receiver)>;
     void serve_here(const io::Stream& stream, const Begin& begin);
     void serve_file(FileRequest request, const Grant& grant, const io::Stream& stream);
-    void fulfil_here(const TaskWish& wish, const io::Stream& stream);
+    void execute_locally(const TaskWish& operation, const io::Stream& stream);
     void serve_allowed(const NodeRequest& request, const Grant& grant, const io::Stream& stream);
     void serve_inspection(io::Transport& transport, Inspection inspection, const Grant& grant,
                           const io::Stream& stream);
-    void pass_on(io::Transport& transport, const io::Target& next, const std::string& opening,
-                 const Grant& grant, const io::Stream& stream);
+    void proxy_to(io::Transport& transport, const io::Target& next, const std::string& opening,
+                  const Grant& grant, const io::Stream& stream);
 
     Rounds& rounds;
     std::string local_node;
     Local here;
-    bool passes_on{};
-    AccessChecks access;
+    bool forwards{};
+    StreamAuthorizer access;
     const std::shared_ptr<AllServed> served = std::make_shared<AllServed>();
 };
 
 namespace {
 
 void end_with(const io::Stream& stream, const std::optional<Error>& error) {
-    schema::LogStreamPiece piece;
-    if (error) piece.set_failure(schema::as_utf8(error->message));
-    if (error) piece.set_failure_code(static_cast<std::uint32_t>(error->code));
-    if (error && !stream.write(delimited(piece))) stream.reset(error->message);
+    schema::LogStreamPiece frame;
+    if (error) frame.set_failure(schema::as_utf8(error->message));
+    if (error) frame.set_failure_code(static_cast<std::uint32_t>(error->code));
+    if (error && !stream.write(delimited(frame))) stream.reset(error->message);
     stream.end();
 }
 
-// The reader gives the stream room only for whole pieces, so a long result is cut.
-std::string in_pieces(const std::string& bytes) {
-    constexpr std::size_t piece_bytes = std::size_t{32} << 10;
+// The reader returns flow-control credit only for complete frames, so a long result is split into
+// several frames.
+std::string in_frames(const std::string& bytes) {
+    constexpr std::size_t chunk_bytes = std::size_t{32} << 10;
     std::string all;
-    for (std::size_t at = 0; at < bytes.size(); at += piece_bytes) {
-        schema::LogStreamPiece piece;
-        piece.set_bytes(bytes.substr(at, piece_bytes));
-        all += delimited(piece);
+    for (std::size_t at = 0; at < bytes.size(); at += chunk_bytes) {
+        schema::LogStreamPiece frame;
+        frame.set_bytes(bytes.substr(at, chunk_bytes));
+        all += delimited(frame);
     }
     return all;
 }
@@ -85,10 +86,10 @@ void refuse(const io::Stream& stream, Errc code, const std::string& message) {
     end_with(stream, Error{code, message});
 }
 
-// Two streams joined back to back. Room is given to one side only for what the other has taken, so
-// a slow reader slows the node down and nothing piles up here.
-struct Joined {
-    struct Way {
+// Forwards bytes between two streams. A side gets credit only for bytes that the other side has
+// accepted, so a slow reader slows the node down and this agent buffers little.
+struct Proxy {
+    struct Direction {
         std::optional<io::Stream>& from;
         std::optional<io::Stream>& to;
         std::string waiting{};
@@ -103,12 +104,12 @@ struct Joined {
             if (from) from->consumed(size);
             if (ends) to->end();
         }
-        bool ends{};  // after what waits
+        bool ends{};  // close `to` once `waiting` has been sent
     };
-    std::mutex mutex;  // guards all of it: the servers' verdicts come on any thread
-    AccessChecks::Watch watch;
+    std::mutex mutex;  // guards all members; ACL decisions arrive on any thread
+    StreamAuthorizer::Watch watch;
     std::optional<io::Stream> near, far;
-    Way back{far, near}, forth{near, far};
+    Direction back{far, near}, forth{near, far};
 
     void far_ended(const std::optional<Error>& error) {
         far.reset();
@@ -128,9 +129,9 @@ struct Joined {
         if (far) far->reset("the reader has disconnected");
         far.reset();
     }
-    void cut(const Error& refusal) {
+    void cut(const Error& denial) {
         for (std::optional<io::Stream>* side : {&near, &far}) {
-            if (*side) (*side)->reset(refusal.message);
+            if (*side) (*side)->reset(denial.message);
             side->reset();
         }
     }
@@ -149,8 +150,8 @@ void NodeService::Impl::AllServed::sweep(bool all) {
     }
 }
 
-// A reading must not be destroyed by its own thread, and the transport's thread must not wait for
-// it.
+// Destroys finished streams on a new thread. A FileStream must not be destroyed from its own
+// callback, and the transport thread must not wait for the destructor.
 void NodeService::Impl::sweep_soon(const std::shared_ptr<AllServed>& served) {
     std::thread{[served] { served->sweep(); }}.detach();
 }
@@ -182,12 +183,12 @@ void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin)
                   [] {}});
     FileReceiver receiver;
     receiver.on_chunk = [raw = one.get()](const FileChunk& chunk) {
-        schema::LogStreamPiece piece;
-        piece.set_file(chunk.file);
-        piece.set_offset(chunk.offset);
-        piece.set_bytes(chunk.bytes);
-        piece.set_event(chunk.event);
-        const auto written = raw->stream.write(delimited(piece));
+        schema::LogStreamPiece frame;
+        frame.set_file(chunk.file);
+        frame.set_offset(chunk.offset);
+        frame.set_bytes(chunk.bytes);
+        frame.set_event(chunk.event);
+        const auto written = raw->stream.write(delimited(frame));
         if (written) return Taken::yes;
         return written.error().code == Errc::overloaded ? Taken::later : Taken::never;
     };
@@ -203,20 +204,21 @@ void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin)
     if (one->over) sweep_soon(served);
 }
 
-void NodeService::Impl::fulfil_here(const TaskWish& wish, const io::Stream& stream) {
+void NodeService::Impl::execute_locally(const TaskWish& operation, const io::Stream& stream) {
     stream.start({[](const std::string&) {}, [](std::optional<Error>) {}, [] {}});
-    here.fulfil(wish, {[stream](const FileChunk& chunk) {
-                           return stream.write(in_pieces(chunk.bytes)) ? Taken::yes : Taken::never;
-                       },
-                       [stream](const std::optional<Error>& error) { end_with(stream, error); }});
+    here.fulfil(operation,
+                {[stream](const FileChunk& chunk) {
+                     return stream.write(in_frames(chunk.bytes)) ? Taken::yes : Taken::never;
+                 },
+                 [stream](const std::optional<Error>& error) { end_with(stream, error); }});
 }
 
 void NodeService::Impl::serve_allowed(const NodeRequest& request, const Grant& grant,
                                       const io::Stream& stream) {
-    if (request.wish) {
-        fulfil_here(*request.wish, stream);
+    if (request.operation) {
+        execute_locally(*request.operation, stream);
     } else if (request.command) {
-        answer_with_command(stream, [&](CommandReceiver receiver) {
+        serve_exec(stream, [&](CommandReceiver receiver) {
             return access.run(grant, std::move(receiver), [&](CommandReceiver watched) {
                 return here.run(*request.command, std::move(watched));
             });
@@ -235,21 +237,21 @@ void NodeService::Impl::serve_inspection(io::Transport& transport, Inspection in
         return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
     const auto way = inspector->find_way(inspection);
     if (!way) return refuse(stream, way.error().code, way.error().message);
-    if (*way && !passes_on) return refuse(stream, Errc::not_found, "this agent is not a server");
-    if (*way) return pass_on(transport, **way, opening_for(inspection), grant, stream);
+    if (*way && !forwards) return refuse(stream, Errc::not_found, "this agent is not a server");
+    if (*way) return proxy_to(transport, **way, opening_for(inspection), grant, stream);
     serve_here(stream, [&](FileReceiver receiver) {
         return inspector->inspect(std::move(inspection), std::move(receiver));
     });
 }
 
-void NodeService::Impl::pass_on(io::Transport& transport, const io::Target& next,
-                                const std::string& opening, const Grant& grant,
-                                const io::Stream& stream) {
-    const auto joined = std::make_shared<Joined>();
+void NodeService::Impl::proxy_to(io::Transport& transport, const io::Target& next,
+                                 const std::string& opening, const Grant& grant,
+                                 const io::Stream& stream) {
+    const auto joined = std::make_shared<Proxy>();
     const auto locked = [joined](auto handler) {
-        return [joined, handler](auto&&... told) {
+        return [joined, handler](auto&&... arguments) {
             const std::lock_guard lock{joined->mutex};
-            handler(*joined, told...);
+            handler(*joined, arguments...);
         };
     };
     using End = std::optional<Error>;
@@ -257,27 +259,27 @@ void NodeService::Impl::pass_on(io::Transport& transport, const io::Target& next
     joined->near = stream;
     joined->far = transport.open_stream(
         next, opening,
-        {locked([](Joined& both, std::string& bytes) { both.back.forward(std::move(bytes)); }),
-         locked([](Joined& both, const End& error) { both.far_ended(error); }),
-         locked([](Joined& both) { both.forth.forward({}); })});
+        {locked([](Proxy& both, std::string& bytes) { both.back.forward(std::move(bytes)); }),
+         locked([](Proxy& both, const End& error) { both.far_ended(error); }),
+         locked([](Proxy& both) { both.forth.forward({}); })});
     stream.start(
-        {locked([](Joined& both, std::string& bytes) { both.forth.forward(std::move(bytes)); }),
-         locked([](Joined& both, const End&) { both.near_ended(); }),
-         locked([](Joined& both) { both.back.forward({}); })});
-    joined->watch = access.watch(grant, [weak = std::weak_ptr{joined}](const Error& refusal) {
+        {locked([](Proxy& both, std::string& bytes) { both.forth.forward(std::move(bytes)); }),
+         locked([](Proxy& both, const End&) { both.near_ended(); }),
+         locked([](Proxy& both) { both.back.forward({}); })});
+    joined->watch = access.watch(grant, [weak = std::weak_ptr{joined}](const Error& denial) {
         const auto both = weak.lock();
         if (!both) return;
         const std::lock_guard inside{both->mutex};
-        both->cut(refusal);
+        both->cut(denial);
     });
 }
 
-NodeService::NodeService(Rounds& rounds, std::string local_node, Local here, bool passes_on)
-    : impl_{std::make_unique<Impl>(rounds, std::move(local_node), std::move(here), passes_on)} {}
+NodeService::NodeService(Rounds& rounds, std::string local_node, Local here, bool forwards)
+    : impl_{std::make_unique<Impl>(rounds, std::move(local_node), std::move(here), forwards)} {}
 
 NodeService::~NodeService() { close(); }
 
-AccessChecks& NodeService::access() { return impl_->access; }
+StreamAuthorizer& NodeService::access() { return impl_->access; }
 
 void NodeService::close() {
     impl_->access.close();
@@ -289,9 +291,10 @@ void NodeService::serve(io::Transport& transport, const std::string& bytes, io::
     if (!request)
         return refuse(stream, Errc::invalid_argument, "the stream's opening cannot be decoded");
     const bool is_here = request->node && request->node->text() == impl_->local_node;
-    if (!request->inspection && (!request->node || (!is_here && !impl_->passes_on)))
+    if (!request->inspection && (!request->node || (!is_here && !impl_->forwards)))
         return refuse(stream, Errc::not_found, "this agent does not know the node");
-    // The inspector is published after the node, so a thread that sees it may use the node.
+    // The inspector is published after the node has started, so a thread that sees the inspector
+    // may use the node.
     if (is_here && impl_->here.inspector->load() == nullptr)
         return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
     impl_->access.check(
@@ -302,7 +305,7 @@ void NodeService::serve(io::Transport& transport, const std::string& bytes, io::
             if (wanted.inspection)
                 return impl->serve_inspection(transport, *wanted.inspection, *grant, opened);
             if (is_here) return impl->serve_allowed(wanted, *grant, opened);
-            impl->pass_on(transport, io::Node{wanted.node->text()}, bytes, *grant, opened);
+            impl->proxy_to(transport, io::Node{wanted.node->text()}, bytes, *grant, opened);
         });
 }
 

@@ -1,5 +1,6 @@
-// Answers other agents that read files of allocations, or want something of their tasks, here or
-// through this server on their node. Inspections of an agent (inspection/) travel the same way.
+// Serves the streams that other agents open for files, exec sessions, task requests and debug
+// requests. A request for this agent is served locally. A server forwards any other request to its
+// target.
 #pragma once
 
 #include <atomic>
@@ -16,38 +17,41 @@
 
 namespace drover::agent {
 
-class AccessChecks;
+class StreamAuthorizer;
 class Inspector;
 
-// The other end of ask_remotely (file_readings.hpp).
+// This class serves the streams that open_remote_stream() (file_streams.hpp) opens.
 class NodeService {
 public:
-    // What this agent's own node does.
+    // The callbacks that serve a request on this agent's node.
     struct Local {
         std::function<LocalFiles(const FileRequest& request)> find_files;
-        std::function<void(const TaskWish& wish, FileReceiver receiver)> fulfil;
-        std::function<std::unique_ptr<RunningCommand>(CommandWish wish, CommandReceiver receiver)>
+        std::function<void(const TaskWish& operation, FileReceiver receiver)> fulfil;
+        std::function<std::unique_ptr<RunningCommand>(CommandWish operation,
+                                                      CommandReceiver receiver)>
             run;
-        // As Backend's: the servers say who may use a stream.
+        // ask and abandon work as in Backend. They send the ACL queries to the servers.
         std::function<Asked(server::RequestPtr, OnResponse)> ask;
         std::function<void(Asked)> abandon;
         bool checks_access{};
-        const std::atomic<Inspector*>* inspector{};  // it holds null while the agent starts
+        const std::atomic<Inspector*>* inspector{};  // holds null while the agent starts
     };
 
-    // `local_node` is this agent's node, if it is one. Streams for other nodes are passed on to
-    // them, over the connections that they have dialled.
-    NodeService(Rounds& rounds, std::string local_node, Local here, bool passes_on);
+    // `local_node` is this agent's node id, if the agent is a client. If `forwards` is set, streams
+    // for other nodes are forwarded over the connections that those nodes have dialled.
+    NodeService(Rounds& rounds, std::string local_node, Local here, bool forwards);
     ~NodeService();
     NodeService(const NodeService&) = delete;
     NodeService& operator=(const NodeService&) = delete;
 
-    // With access control it asks the servers first, also for a stream that it only passes on.
+    // With ACLs enabled, the servers authorize every stream first, including one that this agent
+    // only forwards.
     void serve(io::Transport& transport, const std::string& opening, io::Stream stream);
 
-    // The agent's own readings and commands are watched by the same checks.
-    [[nodiscard]] AccessChecks& access();
-    // After it no stream uses the node or asks the servers, so the node and the transport may go.
+    // The agent uses the same authorizer for the streams of its own HTTP API.
+    [[nodiscard]] StreamAuthorizer& access();
+    // After this call no stream uses the node or queries the servers, so the agent may destroy the
+    // node and the transport.
     void close();
 
 private:

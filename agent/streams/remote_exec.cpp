@@ -11,45 +11,45 @@
 namespace drover::agent {
 namespace {
 
-CommandOutput read(wire::CommandOutput& told, std::size_t size) {
-    CommandOutput output{std::move(*told.mutable_bytes()), told.is_error(), {}, {}, size};
-    if (told.has_exit_code()) output.exit_code = told.exit_code();
-    if (!told.failure().empty())
-        output.failure = Error{static_cast<Errc>(told.failure_code()), told.failure()};
+CommandOutput read(wire::CommandOutput& message, std::size_t size) {
+    CommandOutput output{std::move(*message.mutable_bytes()), message.is_error(), {}, {}, size};
+    if (message.has_exit_code()) output.exit_code = message.exit_code();
+    if (!message.failure().empty())
+        output.failure = Error{static_cast<Errc>(message.failure_code()), message.failure()};
     return output;
 }
 
 std::string bytes_of(const CommandOutput& output) {
-    wire::CommandOutput told;
-    told.set_bytes(output.bytes);
-    told.set_is_error(output.is_error);
-    if (output.exit_code) told.set_exit_code(*output.exit_code);
+    wire::CommandOutput message;
+    message.set_bytes(output.bytes);
+    message.set_is_error(output.is_error);
+    if (output.exit_code) message.set_exit_code(*output.exit_code);
     if (output.failure) {
-        told.set_failure(schema::as_utf8(output.failure->message));
-        told.set_failure_code(static_cast<std::uint32_t>(output.failure->code));
+        message.set_failure(schema::as_utf8(output.failure->message));
+        message.set_failure_code(static_cast<std::uint32_t>(output.failure->code));
     }
-    return delimited(told);
+    return delimited(message);
 }
 
-CommandInput read(wire::CommandInput& told) {
-    CommandInput input{std::move(*told.mutable_bytes()), told.ends(), {}};
-    if (told.rows() > 0) input.size = CommandInput::Size{told.rows(), told.columns()};
+CommandInput read(wire::CommandInput& message) {
+    CommandInput input{std::move(*message.mutable_bytes()), message.ends(), {}};
+    if (message.rows() > 0) input.size = CommandInput::Size{message.rows(), message.columns()};
     return input;
 }
 
 std::string bytes_of(const CommandInput& input) {
-    wire::CommandInput told;
-    told.set_bytes(input.bytes);
-    told.set_ends(input.ends);
-    if (input.size) told.set_rows(input.size->rows);
-    if (input.size) told.set_columns(input.size->columns);
-    return delimited(told);
+    wire::CommandInput message;
+    message.set_bytes(input.bytes);
+    message.set_ends(input.ends);
+    if (input.size) message.set_rows(input.size->rows);
+    if (input.size) message.set_columns(input.size->columns);
+    return delimited(message);
 }
 
-class RemoteCommand : public RunningCommand {
+class RemoteExecStream : public RunningCommand {
 public:
-    explicit RemoteCommand(io::Stream stream) : stream_{std::move(stream)} {}
-    ~RemoteCommand() override { stream_.reset("nobody wants the command any more"); }
+    explicit RemoteExecStream(io::Stream stream) : stream_{std::move(stream)} {}
+    ~RemoteExecStream() override { stream_.reset("nobody wants the command any more"); }
 
     Result<void> write(const CommandInput& input) override {
         return stream_.write(bytes_of(input));
@@ -60,15 +60,15 @@ private:
     io::Stream stream_;
 };
 
-// What arrives from the node; on the transport's thread.
-class Arriving {
+// Decodes the output that arrives from the task's node. It runs on the transport thread.
+class OutputDecoder {
 public:
-    explicit Arriving(CommandReceiver receiver) : receiver_{std::move(receiver)} {}
+    explicit OutputDecoder(CommandReceiver receiver) : receiver_{std::move(receiver)} {}
 
     void add(const std::string& bytes) {
-        pieces_.add(bytes);
+        frames_.add(bytes);
         while (!ended_) {
-            auto next = pieces_.next();
+            auto next = frames_.next();
             if (!next) return end(next.error());
             if (!*next) return;
             CommandOutput output = read((*next)->message, (*next)->size);
@@ -87,18 +87,18 @@ public:
 
 private:
     const CommandReceiver receiver_;
-    Pieces<wire::CommandOutput> pieces_;
+    DelimitedReader<wire::CommandOutput> frames_;
     bool ended_ = false;
 };
 
-// A stream and a command of this node, back to back.
-class Answer : public std::enable_shared_from_this<Answer> {
+// Connects an incoming stream to a command that runs on this node.
+class ExecBridge : public std::enable_shared_from_this<ExecBridge> {
 public:
-    explicit Answer(io::Stream stream) : stream_{std::move(stream)} {}
+    explicit ExecBridge(io::Stream stream) : stream_{std::move(stream)} {}
 
     void start(const RunHere& run) {
-        const auto self = shared_from_this();  // until the stream ends
-        stream_.start({[self](const std::string& bytes) { self->heard(bytes); },
+        const auto self = shared_from_this();  // the handlers keep this object alive
+        stream_.start({[self](const std::string& bytes) { self->on_input(bytes); },
                        [self](const std::optional<Error>&) { self->leave(); },
                        [self] { self->output_.go_on(); }});
         CommandReceiver receiver;
@@ -115,10 +115,10 @@ public:
     }
 
 private:
-    void heard(const std::string& bytes) {
-        pieces_.add(bytes);
+    void on_input(const std::string& bytes) {
+        frames_.add(bytes);
         while (true) {
-            auto next = pieces_.next();
+            auto next = frames_.next();
             if (!next) return stream_.reset(next.error().message);
             if (!*next) return;
             input_.add({read((*next)->message), (*next)->size});
@@ -139,7 +139,7 @@ private:
     bool give_input(const Input& one) {
         const std::lock_guard lock{mutex_};
         if (!has_begun_) return false;
-        if (!command_) return true;  // nobody takes it any more
+        if (!command_) return true;  // the session is over, so the input is dropped
         const auto written = command_->write(one.input);
         if (!written && written.error().code == Errc::overloaded) return false;
         stream_.consumed(one.size);
@@ -156,7 +156,7 @@ private:
     }
 
     const io::Stream stream_;
-    Pieces<wire::CommandInput> pieces_;
+    DelimitedReader<wire::CommandInput> frames_;
     QueueOf<Input> input_{[this](const Input& one) { return give_input(one); }};
     QueueOf<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
     std::mutex mutex_;
@@ -169,16 +169,16 @@ private:
 
 std::unique_ptr<RunningCommand> run_remotely(io::Transport& transport, const io::Target& target,
                                              const std::string& opening, CommandReceiver receiver) {
-    const auto arriving = std::make_shared<Arriving>(std::move(receiver));
-    return std::make_unique<RemoteCommand>(transport.open_stream(
+    const auto arriving = std::make_shared<OutputDecoder>(std::move(receiver));
+    return std::make_unique<RemoteExecStream>(transport.open_stream(
         target, opening,
         {[arriving](const std::string& bytes) { arriving->add(bytes); },
          [arriving](const std::optional<Error>& error) { arriving->end(error); },
          [arriving] { arriving->has_room(); }}));
 }
 
-void answer_with_command(const io::Stream& stream, const RunHere& run) {
-    std::make_shared<Answer>(stream)->start(run);
+void serve_exec(const io::Stream& stream, const RunHere& run) {
+    std::make_shared<ExecBridge>(stream)->start(run);
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// Commands in tasks of other nodes, over a stream between the agents.
+// Runs `alloc exec` sessions in tasks on other nodes, over a stream between the agents.
 #pragma once
 
 #include <memory>
@@ -9,14 +9,14 @@
 
 namespace drover::agent {
 
-// The asker's end. `opening` says what is wanted (node_request.hpp).
+// Opens the caller's end of a session. `opening` is the encoded request (see node_request.hpp).
 [[nodiscard]] std::unique_ptr<RunningCommand> run_remotely(io::Transport& transport,
                                                            const io::Target& target,
                                                            const std::string& opening,
                                                            CommandReceiver receiver);
 
-// The node's end: answers with a command that `run` begins here.
+// serve_exec() is the node's end of a session. It calls `run` to start the command locally.
 using RunHere = std::function<std::unique_ptr<RunningCommand>(CommandReceiver receiver)>;
-void answer_with_command(const io::Stream& stream, const RunHere& run);
+void serve_exec(const io::Stream& stream, const RunHere& run);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See needs.hpp.
+// See required_capabilities.hpp.
 #include "agent/streams/required_capabilities.hpp"
 
 #include "drivers/shared/isolation/isolation.hpp"
@@ -11,8 +11,8 @@ const char* need_for(const FileRequest& request) {
     return request.wanted == FileRequest::Wanted::kept ? need_for_kept_data : "read-fs";
 }
 
-const char* need_for(const TaskWish& wish) {
-    switch (wish.kind) {
+const char* need_for(const TaskWish& operation) {
+    switch (operation.kind) {
         case TaskWish::Kind::restart:
         case TaskWish::Kind::signal:
             return "alloc-lifecycle";
@@ -35,11 +35,12 @@ const char* need_for(const TaskWish& wish) {
     return "management";
 }
 
-bool is_about_node(const TaskWish& wish) {
-    return wish.kind == TaskWish::Kind::measure_node || wish.kind == TaskWish::Kind::collect_node ||
-           wish.kind == TaskWish::Kind::tell_identity ||
-           wish.kind == TaskWish::Kind::renew_identity ||
-           wish.kind == TaskWish::Kind::abandon_cluster;
+bool is_about_node(const TaskWish& operation) {
+    return operation.kind == TaskWish::Kind::measure_node ||
+           operation.kind == TaskWish::Kind::collect_node ||
+           operation.kind == TaskWish::Kind::tell_identity ||
+           operation.kind == TaskWish::Kind::renew_identity ||
+           operation.kind == TaskWish::Kind::abandon_cluster;
 }
 
 const schema::Task* task_in(const schema::Allocation& allocation, const std::string& name) {
@@ -52,7 +53,7 @@ const schema::Task* task_in(const schema::Allocation& allocation, const std::str
     return nullptr;
 }
 
-// A driver that is not named here counts as one without isolation.
+// A driver that is not listed here is assumed to have no file isolation.
 bool sees_node(const schema::Allocation& allocation, const std::string& task, bool runs_here) {
     const schema::Task* const found = task_in(allocation, task);
     if (found == nullptr) return true;

@@ -1,5 +1,5 @@
-// The right that each piece of work on a node needs, in the words of schema::AccessCheck. The HTTP
-// API and the streams between agents both take it from here.
+// Maps each request to a node to the ACL capability that it requires, spelled as
+// schema::AccessCheck expects. The HTTP API and the streams between agents both use this mapping.
 #pragma once
 
 #include <string>
@@ -15,19 +15,20 @@ class Task;
 namespace drover::agent {
 
 constexpr const char* need_for_commands = "alloc-exec";
-constexpr const char* need_for_node_commands = "alloc-node-exec";  // besides the first
+// required in addition to alloc-exec
+constexpr const char* need_for_node_commands = "alloc-node-exec";
 constexpr const char* need_for_kept_data = "take-data";
 
 [[nodiscard]] const char* need_for(const FileRequest& request);
-[[nodiscard]] const char* need_for(const TaskWish& wish);
-// The wish is about the whole node, whatever allocation it names.
-[[nodiscard]] bool is_about_node(const TaskWish& wish);
+[[nodiscard]] const char* need_for(const TaskWish& operation);
+// Returns true if the request applies to the whole node. Its allocation id is then ignored.
+[[nodiscard]] bool is_about_node(const TaskWish& operation);
 
-// Null where the allocation's group has no such task.
+// Returns null if the allocation's group has no such task.
 [[nodiscard]] const schema::Task* task_in(const schema::Allocation& allocation,
                                           const std::string& name);
-// A command in this task sees the files of the node. `runs_here` says that the node is this
-// agent's, which alone knows whether it can isolate Java.
+// Returns true if a command in this task can see the host's file system. `runs_here` is true on the
+// task's own node, which alone knows whether the java driver can isolate tasks.
 [[nodiscard]] bool sees_node(const schema::Allocation& allocation, const std::string& task,
                              bool runs_here);
 

@@ -1,4 +1,4 @@
-// Readings and commands that end when their caller loses a right. See access_checks.hpp.
+// Ends file streams and exec sessions when their caller loses a capability. See authorizer.hpp.
 #include <atomic>
 #include <mutex>
 #include <optional>
@@ -9,20 +9,21 @@
 namespace drover::agent {
 namespace {
 
-// The reading and the watch have threads of their own, and the receiver expects one end.
-class OneEnd {
+// Ensures that on_end is called only once, although the stream and the ACL watch can each end the
+// receiver from their own threads.
+class EndOnceReceiver {
 public:
-    explicit OneEnd(FileReceiver receiver) : receiver_{std::move(receiver)} {}
+    explicit EndOnceReceiver(FileReceiver receiver) : receiver_{std::move(receiver)} {}
 
-    Taken chunk(const FileChunk& piece) {
+    Taken chunk(const FileChunk& data) {
         const std::lock_guard lock{mutex_};
-        return is_over_ ? Taken::never : receiver_.on_chunk(piece);
+        return is_over_ ? Taken::never : receiver_.on_chunk(data);
     }
     void end(std::optional<Error> error) {
         const std::lock_guard lock{mutex_};
         if (!std::exchange(is_over_, true)) receiver_.on_end(std::move(error));
     }
-    void fall_silent() {
+    void mute() {
         const std::lock_guard lock{mutex_};
         is_over_ = true;
     }
@@ -33,12 +34,12 @@ private:
     bool is_over_{};
 };
 
-struct WatchedReading : Reading {
-    ~WatchedReading() override { receiver->fall_silent(); }
+struct RevocableFileStream : Reading {
+    ~RevocableFileStream() override { receiver->mute(); }
 
-    std::shared_ptr<OneEnd> receiver;
+    std::shared_ptr<EndOnceReceiver> receiver;
     std::unique_ptr<Reading> reading;
-    AccessChecks::Watch watch;
+    StreamAuthorizer::Watch watch;
 };
 
 class HeldCommand {
@@ -49,7 +50,7 @@ public:
         const std::lock_guard lock{mutex_};
         return command_;
     }
-    // False where it was ended before.
+    // Returns false if the command had already ended.
     bool end() {
         std::shared_ptr<RunningCommand> ended;
         const std::lock_guard lock{mutex_};
@@ -62,11 +63,11 @@ private:
     std::shared_ptr<RunningCommand> command_;
 };
 
-class WatchedCommand : public RunningCommand {
+class RevocableExecStream : public RunningCommand {
 public:
-    WatchedCommand(std::shared_ptr<HeldCommand> held, AccessChecks::Watch watch)
+    RevocableExecStream(std::shared_ptr<HeldCommand> held, StreamAuthorizer::Watch watch)
         : held_{std::move(held)}, watch_{std::move(watch)} {}
-    ~WatchedCommand() override { held_->end(); }
+    ~RevocableExecStream() override { held_->end(); }
 
     Result<void> write(const CommandInput& input) override {
         const auto command = held_->get();
@@ -79,26 +80,26 @@ public:
 
 private:
     const std::shared_ptr<HeldCommand> held_;
-    const AccessChecks::Watch watch_;
+    const StreamAuthorizer::Watch watch_;
 };
 
 }  // namespace
 
-std::unique_ptr<Reading> AccessChecks::read(const Grant& grant, FileReceiver receiver,
-                                            const BeginReading& begin) {
+std::unique_ptr<Reading> StreamAuthorizer::read(const Grant& grant, FileReceiver receiver,
+                                                const OpenFileStream& begin) {
     if (!is_enabled_ || grant.needs.empty()) return begin(std::move(receiver));
-    auto watched = std::make_unique<WatchedReading>();
-    const auto to = watched->receiver = std::make_shared<OneEnd>(std::move(receiver));
+    auto watched = std::make_unique<RevocableFileStream>();
+    const auto to = watched->receiver = std::make_shared<EndOnceReceiver>(std::move(receiver));
     watched->reading = begin({[to](const FileChunk& chunk) { return to->chunk(chunk); },
                               [to](std::optional<Error> error) { to->end(std::move(error)); }});
-    watched->watch = watch(grant, [to](const Error& refusal) { to->end(refusal); });
+    watched->watch = watch(grant, [to](const Error& denial) { to->end(denial); });
     return watched;
 }
 
-// The command is ended first: a caller who reads nothing would never get to the refusal, and could
-// go on typing.
-std::unique_ptr<RunningCommand> AccessChecks::run(const Grant& grant, CommandReceiver receiver,
-                                                  const BeginCommand& begin) {
+// The command is ended before the error is sent. Otherwise a caller that reads no output would
+// never reach the error and could keep sending input.
+std::unique_ptr<RunningCommand> StreamAuthorizer::run(const Grant& grant, CommandReceiver receiver,
+                                                      const OpenExecStream& begin) {
     if (!is_enabled_) return begin(std::move(receiver));
     const auto on_output = receiver.on_output;
     const auto is_lost = std::make_shared<std::atomic<bool>>(false);
@@ -106,11 +107,11 @@ std::unique_ptr<RunningCommand> AccessChecks::run(const Grant& grant, CommandRec
         if (!*is_lost) on_output(std::move(output));
     };
     const auto held = std::make_shared<HeldCommand>(begin(std::move(receiver)));
-    auto watching = watch(grant, [on_output, is_lost, held](const Error& refusal) {
+    auto watching = watch(grant, [on_output, is_lost, held](const Error& denial) {
         *is_lost = true;
-        if (held->end()) on_output(CommandOutput{.failure = refusal});
+        if (held->end()) on_output(CommandOutput{.failure = denial});
     });
-    return std::make_unique<WatchedCommand>(held, std::move(watching));
+    return std::make_unique<RevocableExecStream>(held, std::move(watching));
 }
 
 }  // namespace drover::agent

@@ -1,5 +1,5 @@
-// Hands on items in order, and keeps those for which there is no room at the moment. Whoever
-// produces them must not do so without bound.
+// Delivers items in order, and queues them while the consumer is full. The queue has no size limit,
+// so the producer needs its own flow control.
 #pragma once
 
 #include <deque>
@@ -12,7 +12,8 @@ namespace drover::agent {
 template <class Item>
 class QueueOf {
 public:
-    // False: no room; go_on() is called when there is some. It must not call back.
+    // Returns false if the consumer is full; the consumer calls resume() once it has capacity. The
+    // function must not call back into the queue.
     using Give = std::function<bool(Item&)>;
     explicit QueueOf(Give give) : give_{std::move(give)} {}
 

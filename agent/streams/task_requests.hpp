@@ -1,5 +1,5 @@
-// What people want of tasks that run: that they begin anew, get a signal or pause; and to know what
-// they use, and that the files of those go that have ended.
+// Requests that users send to a node about its tasks: restart, signal, pause, resource usage, check
+// results, garbage collection, and the node's identity.
 #pragma once
 
 #include <cstdint>
@@ -21,25 +21,26 @@ struct TaskWish {
         measure_allocation,
         collect_node,
         collect_allocation,
-        tell_identity,  // of the node
+        tell_identity,  // reads the node's identity
         renew_identity,
         tell_checks,
-        abandon_cluster  // only of the agent's own node
+        abandon_cluster  // accepted only for the agent's own node
     };
 
-    // Of change_hours: whatever its schedule says, or as that says.
+    // For change_hours: `pause` and `run` override the task's schedule, and `scheduled` returns to
+    // it.
     enum class Hours : std::uint8_t { pause, run, scheduled };
 
     Uuid allocation;
     Kind kind{};
-    std::string task{};  // empty: all that run
-    bool all_tasks{};    // of a restart: also those that have ended
+    std::string task{};  // empty means all running tasks
+    bool all_tasks{};    // a restart includes tasks that have ended
     std::string signal{};
     Hours hours{};
-    std::string token{};  // of the caller
+    std::string token{};  // the caller's ACL token
 };
 
-// A backend that reaches the tasks of the cluster.
+// The part of the backend that sends task requests and exec sessions to any node of the cluster.
 class TaskKeeper {
 public:
     TaskKeeper() = default;
@@ -47,11 +48,11 @@ public:
     TaskKeeper& operator=(const TaskKeeper&) = delete;
     virtual ~TaskKeeper() = default;
 
-    // Here, or on `node`, which holds the allocation. The receiver gets the end, and before it only
-    // what was measured, as JSON.
-    virtual std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish wish,
+    // Executes the request on `node`, which holds the allocation and may be this agent. The
+    // receiver gets the JSON result, if the request has one, and then on_end.
+    virtual std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish request,
                                             FileReceiver receiver) = 0;
-    virtual std::unique_ptr<RunningCommand> run(const Uuid& node, CommandWish wish,
+    virtual std::unique_ptr<RunningCommand> run(const Uuid& node, CommandWish request,
                                                 CommandReceiver receiver) = 0;
 };
 

@@ -16,8 +16,8 @@
 namespace drover::agent {
 namespace {
 
-fetch::Order order_of(const schema::TaskArtifact& artifact, const ArtifactRules& rules) {
-    fetch::Order order;
+fetch::FetchRequest request_of(const schema::TaskArtifact& artifact, const ArtifactRules& rules) {
+    fetch::FetchRequest order;
     order.source = artifact.getter_source();
     for (const auto& pair : artifact.getter_options()) order.options[pair.key()] = pair.value();
     for (const auto& pair : artifact.getter_headers()) order.headers[pair.key()] = pair.value();
@@ -32,12 +32,13 @@ fetch::Order order_of(const schema::TaskArtifact& artifact, const ArtifactRules&
     return order;
 }
 
-// What was fetched for a task is noted where only the agent writes.
-Place notes_of(const drivers::AllocDir& directory, const std::string& task) {
+// Returns the path of the file that lists the task's completed artifacts. Only the agent writes
+// there.
+SafePath notes_of(const drivers::AllocDir& directory, const std::string& task) {
     return {directory.shared(), ".artifacts/" + task};
 }
 
-std::string mark_of(const fetch::Order& order, const std::string& destination) {
+std::string mark_of(const fetch::FetchRequest& order, const std::string& destination) {
     const std::string sum = hcl::sha256(to_text(order) + "\n" + destination);
     std::string text;
     for (const char c : sum) {
@@ -48,19 +49,20 @@ std::string mark_of(const fetch::Order& order, const std::string& destination) {
     return text + "\n";
 }
 
-// Files of the machine are none of a job's, unless they lie in its allocation.
+// A job may use a local file as a source only if the file lies in its own allocation.
 Result<drivers::UniqueFd> open_local(const fetch::Source& source,
                                      const drivers::AllocDir& directory, const std::string& task,
                                      bool is_root) {
-    const auto place = find_place(directory, task, source.url, is_root);
-    if (!place)
+    const auto target = resolve_safe_path(directory, task, source.url, is_root);
+    if (!target)
         return fail(
             Errc::invalid_argument,
-            place.error().message + "; a job gets files over HTTP, from git, or by a template");
-    return open_file(*place);
+            target.error().message + "; a job gets files over HTTP, from git, or by a template");
+    return open_file(*target);
 }
 
-// A container's user may be "1000:1000". The result is none for a name that the host does not know.
+// Resolves the task's user, which may be numeric, as in "1000:1000". Returns nullopt for a name
+// that the host does not know.
 std::optional<Owner> user_of(const schema::Task& task, bool is_root) {
     const std::string name = task.user().empty() && is_root ? "nobody" : task.user();
     if (const auto ids = drivers::resolve_user(name)) return Owner{ids->user, ids->group};
@@ -72,14 +74,15 @@ std::optional<Owner> user_of(const schema::Task& task, bool is_root) {
     return owner;
 }
 
-Result<void> put(const schema::TaskArtifact& artifact, const Place& place, const Fetched& fetched,
-                 bool moves, std::optional<Owner> owner) {
+Result<void> put(const schema::TaskArtifact& artifact, const SafePath& target,
+                 const Fetched& fetched, bool moves, std::optional<Owner> owner) {
     if (artifact.getter_mode() == "file")
-        return put_only_file(fetched->content(), place, moves, owner);
-    return put_tree(fetched->content(), place, moves, owner);
+        return put_only_file(fetched->content(), target, moves, owner);
+    return put_tree(fetched->content(), target, moves, owner);
 }
 
-// An archive that is unpacked into the task's directory itself could bring a driver's records.
+// Returns the name of a reserved driver directory that the download contains. Unpacked into the
+// task directory, such an archive could forge a driver's records.
 std::optional<std::string> forged_folder(const Fetched& fetched) {
     for (const char* name : drivers::driver_folders) {
         struct stat info{};
@@ -101,12 +104,12 @@ tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
     const schema::Task& task, const drivers::AllocDir& directory, bool is_root,
     const ArtifactRules& rules, ArtifactProgress& progress) {
     if (task.artifacts().empty()) return std::nullopt;
-    const Place notes = notes_of(directory, task.name());
-    std::string done = read_place(notes).value_or("");
+    const SafePath notes = notes_of(directory, task.name());
+    std::string done = read_safe_path(notes).value_or("");
     for (; progress.next < task.artifacts_size(); ++progress.next) {
         const schema::TaskArtifact& artifact = task.artifacts(progress.next);
         const Fetched fetched = std::exchange(progress.arrived, nullptr);
-        fetch::Order order = order_of(artifact, rules);
+        fetch::FetchRequest order = request_of(artifact, rules);
         const std::string mark = mark_of(order, artifact.relative_dest());
         if (done.find(mark) != std::string::npos) continue;
         const auto source = fetch::parse_source(order.source, order.options);
@@ -116,8 +119,9 @@ tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
             return tl::unexpected{SetupFailure{name + why, recoverable}};
         };
         if (!source) return refuse(source.error().message, false);
-        const auto place = find_place(directory, task.name(), artifact.relative_dest(), is_root);
-        if (!place) return refuse("destination " + place.error().message, false);
+        const auto target =
+            resolve_safe_path(directory, task.name(), artifact.relative_dest(), is_root);
+        if (!target) return refuse("destination " + target.error().message, false);
         if (!fetched) {
             order.seconds = seconds_for(*source, rules);
             drivers::UniqueFd file;
@@ -130,17 +134,17 @@ tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
         }
         if (!fetched->outcome.error.empty())
             return refuse(fetched->outcome.error, fetched->outcome.recoverable);
-        const bool at_top = place->whole() == directory.task(task.name());
+        const bool at_top = target->whole() == directory.task(task.name());
         if (const auto forged = at_top ? forged_folder(fetched) : std::nullopt)
             return refuse(
                 "it holds \"" + *forged +
                     "\", a folder that the agent reserves; choose a destination below local",
                 false);
         const auto owner = artifact.chown() ? user_of(task, is_root) : std::nullopt;
-        if (auto there = put(artifact, *place, fetched, fetched.use_count() == 1, owner); !there)
+        if (auto there = put(artifact, *target, fetched, fetched.use_count() == 1, owner); !there)
             return refuse(there.error().message, true);
         done += mark;
-        if (auto noted = write_place(notes, done, {}); !noted)
+        if (auto noted = write_safe_path(notes, done, {}); !noted)
             return refuse(noted.error().message, true);
     }
     return std::nullopt;
@@ -150,17 +154,18 @@ Result<void> forget_artifacts_in_secrets(const schema::Task& task,
                                          const drivers::AllocDir& directory, bool is_root,
                                          const ArtifactRules& rules) {
     if (task.artifacts().empty()) return {};
-    const Place notes = notes_of(directory, task.name());
-    std::string done = read_place(notes).value_or("");
+    const SafePath notes = notes_of(directory, task.name());
+    std::string done = read_safe_path(notes).value_or("");
     const std::size_t before = done.size();
     for (const schema::TaskArtifact& artifact : task.artifacts()) {
-        const auto place = find_place(directory, task.name(), artifact.relative_dest(), is_root);
-        if (!place || !(place->whole() + "/").starts_with(directory.secrets(task.name()) + "/"))
+        const auto target =
+            resolve_safe_path(directory, task.name(), artifact.relative_dest(), is_root);
+        if (!target || !(target->whole() + "/").starts_with(directory.secrets(task.name()) + "/"))
             continue;
-        const std::string mark = mark_of(order_of(artifact, rules), artifact.relative_dest());
+        const std::string mark = mark_of(request_of(artifact, rules), artifact.relative_dest());
         if (const auto at = done.find(mark); at != std::string::npos) done.erase(at, mark.size());
     }
-    return done.size() == before ? Result<void>{} : write_place(notes, done, {});
+    return done.size() == before ? Result<void>{} : write_safe_path(notes, done, {});
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,5 @@
-// The `artifact` blocks of a task: fetched once for an allocation, however often its task starts.
+// Implements a task's `artifact` blocks. Each artifact is downloaded once per allocation, however
+// often the task restarts.
 #pragma once
 
 #include <map>
@@ -13,20 +14,20 @@
 
 namespace drover::agent {
 
-// How far a start has come with the artifacts of its task.
+// Tracks which artifact a task start is processing.
 struct ArtifactProgress {
     int next = 0;
-    Fetched arrived{};  // the download of that one
+    Fetched arrived{};  // the finished download of artifact `next`
 };
 
-// Puts what has arrived in its place, and returns the next download that the task needs, if any.
-// `is_root` as for find_place().
+// Moves the finished download to its destination, and returns the next download that the task
+// needs, if any. For `is_root`, see resolve_safe_path().
 [[nodiscard]] tl::expected<std::optional<DownloadRequest>, SetupFailure> advance_artifacts(
     const schema::Task& task, const drivers::AllocDir& directory, bool is_root,
     const ArtifactRules& rules, ArtifactProgress& progress);
 
-// The task's secrets are a new tmpfs, as after a reboot: what was fetched into them is fetched
-// again.
+// Marks the artifacts in the task's secrets directory as not downloaded. Call this after mounting a
+// new tmpfs there, as after a reboot.
 [[nodiscard]] Result<void> forget_artifacts_in_secrets(const schema::Task& task,
                                                        const drivers::AllocDir& directory,
                                                        bool is_root, const ArtifactRules& rules);

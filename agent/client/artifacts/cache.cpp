@@ -1,4 +1,4 @@
-// See artifact_store.hpp.
+// See cache.hpp.
 #include "agent/client/artifacts/cache.hpp"
 
 #include <poll.h>
@@ -13,8 +13,8 @@
 namespace drover::agent {
 namespace {
 
-constexpr std::size_t fetchers_max = 256;  // further downloads wait for their turn
-constexpr int tending_pause_ms = 50;       // until new and abandoned downloads are noticed
+constexpr std::size_t fetchers_max = 256;  // further downloads are queued
+constexpr int tending_pause_ms = 50;       // poll interval for new and cancelled downloads
 
 }  // namespace
 
@@ -24,12 +24,13 @@ struct ArtifactStore::Download {
         OnFetched then;
     };
 
-    std::string key;  // empty: it is not shared
+    std::string key;  // empty if the download cannot be shared
     DownloadRequest request;
     Fetched folder;
     std::vector<Waiter> waiters{};
-    // Only the thread in tend() uses these. The process ends before its folder is removed.
-    std::unique_ptr<ArtifactFetcher> fetcher{};
+    // Only the thread in tend() uses these members. They are declared last, so that the process is
+    // killed before its directory is removed.
+    std::unique_ptr<GetterProcess> fetcher{};
     bool is_done{};
 };
 
@@ -72,7 +73,8 @@ void ArtifactStore::tend() {
     }
 }
 
-// A download that has ended is forgotten: the next task fetches anew, since the source may change.
+// Finished downloads are not cached. The next task downloads again, because the source may have
+// changed.
 std::vector<ArtifactStore::Download*> ArtifactStore::settle() {
     std::vector<Download*> active;
     std::vector<std::pair<OnFetched, Fetched>> answers;
@@ -112,8 +114,8 @@ void ArtifactStore::work_on(const std::vector<Download*>& downloads) const {
                 finish(*one, {made.error().message, true});
                 continue;
             }
-            one->fetcher = std::make_unique<ArtifactFetcher>(
-                one->request.order, one->folder->path(), rules_.environment, one->request.file);
+            one->fetcher = std::make_unique<GetterProcess>(one->request.order, one->folder->path(),
+                                                           rules_.environment, one->request.file);
         }
         answers.push_back({one->fetcher->descriptor(), POLLIN, 0});
     }

@@ -1,6 +1,6 @@
-// Fetches artifacts, each by a process of its own. Tasks of this node that want the same at the
-// same time share one download, which goes on for as long as one of them wants it. A task that
-// waits holds no thread: one caller of tend() looks after all downloads.
+// Runs artifact downloads, each in its own process. Tasks that request the same artifact at the
+// same time share one download, which continues while any of them needs it. A waiting task occupies
+// no thread: one caller of tend() drives all downloads.
 #pragma once
 
 #include <atomic>
@@ -18,7 +18,7 @@
 
 namespace drover::agent {
 
-// The folder that a fetcher worked in; it goes with its last owner.
+// The working directory of one download. The destructor removes it.
 class FetchedFolder {
 public:
     explicit FetchedFolder(std::string path) : path_{std::move(path)} {}
@@ -34,45 +34,48 @@ public:
 private:
     std::string path_;
 };
-// Its last owner may move the files away instead of copying them.
+// The last owner may move the files out instead of copying them.
 using Fetched = std::shared_ptr<FetchedFolder>;
 
 struct DownloadRequest {
-    fetch::Order order;
-    drivers::UniqueFd file;  // the source, where it is a local one
+    fetch::FetchRequest order;
+    drivers::UniqueFd file;  // open if the source is a local file
 };
 
 class ArtifactStore {
 public:
-    // What an earlier agent left in `folder` is removed. The program is this one.
+    // The constructor removes anything that an earlier agent left in `folder`.
     ArtifactStore(ArtifactRules rules, std::string folder);
     ~ArtifactStore();
     ArtifactStore(const ArtifactStore&) = delete;
     ArtifactStore& operator=(const ArtifactStore&) = delete;
 
     [[nodiscard]] const ArtifactRules& rules() const { return rules_; }
-    // Returns at once, and the caller must then call tend(). `then` is called once from there, with
-    // null where the task has given up, and must not block. After stop() it is never called.
+    // fetch() returns immediately, and the caller must then call tend(). tend() calls `then` once,
+    // with null if the start was cancelled. `then` must not block, and is never called after
+    // stop().
     using OnFetched = std::function<void(Fetched)>;
     void fetch(DownloadRequest request, std::stop_token given_up, OnFetched then);
-    // Runs until no download is left. It returns at once where another thread does so already.
+    // Drives the downloads until none is left. Returns immediately if another thread is already
+    // doing so.
     void tend();
-    // Ends what is being fetched, and all that follows.
+    // Abandons the running downloads and all later ones.
     void stop() { stopping_ = true; }
 
 private:
     struct Download;
     using Downloads = std::list<Download>;
 
-    // Answers the tasks that wait no longer. Returns the downloads that may have a process.
+    // Calls back the tasks whose download has finished or whose start was cancelled. Returns the
+    // downloads that may run now.
     [[nodiscard]] std::vector<Download*> settle();
     void work_on(const std::vector<Download*>& downloads) const;
 
     ArtifactRules rules_;
     std::string folder_;
     std::atomic<bool> stopping_{false};
-    std::mutex mutex_;     // guards what follows, and the waiters of each download
-    Downloads downloads_;  // in the order of their requests
+    std::mutex mutex_;     // guards the members below, and each download's waiters
+    Downloads downloads_;  // in request order
     std::uint64_t count_{};
     bool is_tended_{};
 };

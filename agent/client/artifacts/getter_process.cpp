@@ -1,4 +1,4 @@
-// See artifact_fetcher.hpp.
+// See getter_process.hpp.
 #include "agent/client/artifacts/getter_process.hpp"
 
 #include <fcntl.h>
@@ -33,14 +33,14 @@ std::vector<std::string> environment_of(const std::vector<std::string>& variable
     std::vector<std::string> all{"PATH=/usr/local/bin:/usr/bin:/bin", "HOME=" + folder,
                                  "LANG=C.UTF-8"};
     for (const std::string& name : variables) {
-        // Read while no thread changes the environment: the agent never does.
+        // getenv() is safe here, because the agent never modifies its environment.
         const char* const value = std::getenv(name.c_str());  // NOLINT(concurrency-mt-unsafe)
         if (value != nullptr) all.push_back(name + "=" + value);
     }
     return all;
 }
 
-// The process, or -1.
+// Returns the child's pid, or -1 on failure.
 pid_t spawn(const std::string& folder, std::vector<std::string> environment, const Pipe& in,
             const Pipe& out, const UniqueFd& file) {
     posix_spawn_file_actions_t files;
@@ -72,25 +72,26 @@ pid_t spawn(const std::string& folder, std::vector<std::string> environment, con
 
 }  // namespace
 
-ArtifactFetcher::ArtifactFetcher(const fetch::Order& order, const std::string& folder,
-                                 const std::vector<std::string>& variables, const UniqueFd& file)
-    : seconds_{order.seconds}, deadline_{Clock::now() + std::chrono::seconds{order.seconds + 10}} {
+GetterProcess::GetterProcess(const fetch::FetchRequest& request, const std::string& folder,
+                             const std::vector<std::string>& variables, const UniqueFd& file)
+    : seconds_{request.seconds},
+      deadline_{Clock::now() + std::chrono::seconds{request.seconds + 10}} {
     Pipe in = make_pipe(), out = make_pipe();
     if (!in.reads.valid() || !out.reads.valid()) return;
     process_ = spawn(folder, environment_of(variables, folder), in, out, file);
     in.reads.reset();
     answers_ = std::move(out.reads);
-    if (process_ > 0) (void)drivers::write_fully(in.writes.get(), to_text(order), "the fetcher");
+    if (process_ > 0) (void)drivers::write_fully(in.writes.get(), to_text(request), "the fetcher");
 }
 
-ArtifactFetcher::~ArtifactFetcher() {
+GetterProcess::~GetterProcess() {
     if (process_ <= 0) return;
     (void)::kill(-process_, SIGKILL);
     while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
     }
 }
 
-std::optional<fetch::Outcome> ArtifactFetcher::wait(std::chrono::milliseconds moment) {
+std::optional<fetch::Outcome> GetterProcess::wait(std::chrono::milliseconds moment) {
     if (process_ <= 0) return fetch::Outcome{"the fetcher could not be started", true};
     pollfd waited{answers_.get(), POLLIN, 0};
     if (::poll(&waited, 1, static_cast<int>(moment.count())) <= 0) {

@@ -1,4 +1,5 @@
-// One process that fetches an artifact (agent/fetch), looked after by one thread at a time.
+// Manages one getter process, which downloads an artifact (see getter/). This class is not
+// thread-safe.
 #pragma once
 
 #include <sys/types.h>
@@ -13,20 +14,21 @@
 
 namespace drover::agent {
 
-class ArtifactFetcher {
+class GetterProcess {
 public:
-    // Works in `folder`, and sees these variables of the agent's. `file`: the source, where it is a
-    // local one.
-    ArtifactFetcher(const fetch::Order& order, const std::string& folder,
-                    const std::vector<std::string>& variables, const drivers::UniqueFd& file);
-    // Ends it, and whatever it has started.
-    ~ArtifactFetcher();
-    ArtifactFetcher(const ArtifactFetcher&) = delete;
-    ArtifactFetcher& operator=(const ArtifactFetcher&) = delete;
+    // Starts the process in `folder`, and passes on the agent's environment variables that are
+    // named in `variables`. `file` is open if the source is a local file.
+    GetterProcess(const fetch::FetchRequest& request, const std::string& folder,
+                  const std::vector<std::string>& variables, const drivers::UniqueFd& file);
+    // Kills the process and its children.
+    ~GetterProcess();
+    GetterProcess(const GetterProcess&) = delete;
+    GetterProcess& operator=(const GetterProcess&) = delete;
 
-    // Readable when wait() has something to do; negative where no process could be started.
+    // Returns a descriptor that becomes readable when wait() can make progress, or -1 if the
+    // process could not be started.
     [[nodiscard]] int descriptor() const { return answers_.get(); }
-    // How it went; none where it still works after a moment.
+    // Returns the outcome, or nullopt if the process is still running after `moment`.
     [[nodiscard]] std::optional<fetch::Outcome> wait(std::chrono::milliseconds moment);
 
 private:

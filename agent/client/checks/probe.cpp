@@ -13,9 +13,9 @@
 
 namespace drover::agent {
 
-Duration ProbeOrder::timeout() const {
-    const Duration told{target->check.timeout()};
-    return told > Duration{} ? told : std::chrono::seconds{10};
+Duration ProbeRequest::timeout() const {
+    const Duration received{target->check.timeout()};
+    return received > Duration{} ? received : std::chrono::seconds{10};
 }
 
 std::string endpoint_of(const client::CheckTarget& target) {

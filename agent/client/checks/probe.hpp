@@ -1,4 +1,4 @@
-// What the kinds of probes have in common.
+// The types and helpers that all kinds of health probes share.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@ namespace drover::agent {
 
 inline constexpr std::size_t probe_output_bytes_max = std::size_t{3} << 10;
 
-// A probe in flight. It lives on the loop's thread, and destroying it ends it.
+// A probe in flight. It is used only on the loop's thread, and destroying it cancels the probe.
 class Probe {
 public:
     Probe() = default;
@@ -23,26 +23,26 @@ public:
     virtual ~Probe() = default;
 };
 
-struct ProbeOrder {
+struct ProbeRequest {
     client::CheckTargetPtr target;
-    // The target gets so many connections that they must not stay in TIME_WAIT.
+    // The target is probed so often that its connections must skip TIME_WAIT.
     bool is_crowded{};
-    // The first call counts. The probe is destroyed later, never inside the call.
+    // Only the first call has an effect. The probe is destroyed later, never inside this call.
     std::function<void(client::ProbeResult)> done;
 
     [[nodiscard]] Duration timeout() const;
 };
 
-// "10.0.0.1:80", "[fd00::1]:80".
+// Returns an address such as "10.0.0.1:80" or "[fd00::1]:80".
 [[nodiscard]] std::string endpoint_of(const client::CheckTarget& target);
-// Valid UTF-8 of at most 3 KiB.
+// Returns `text` as valid UTF-8, truncated to 3 KiB.
 [[nodiscard]] std::string as_probe_output(std::string text);
-// In Nomad's words: "dial tcp 10.0.0.1:80: connect: connection refused".
+// The output matches Nomad's, for example "dial tcp 10.0.0.1:80: connect: connection refused".
 [[nodiscard]] client::ProbeResult failed_connection(const client::CheckTarget& target, int error);
-// After close() the socket sends its FIN, and goes as soon as that is acknowledged.
+// After close(), the socket sends its FIN and is released as soon as the FIN is acknowledged.
 void skip_time_wait(int socket);
 
 [[nodiscard]] std::unique_ptr<Probe> start_tcp_probe(SocketLoop& loop, const io::Ip& address,
-                                                     ProbeOrder order);
+                                                     ProbeRequest request);
 
 }  // namespace drover::agent

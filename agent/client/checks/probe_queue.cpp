@@ -4,7 +4,7 @@
 namespace drover::agent {
 namespace {
 
-constexpr Duration longest_wait = std::chrono::seconds{30};  // engine/client/check.cpp
+constexpr Duration longest_wait = std::chrono::seconds{30};  // as in engine/client/check.cpp
 
 }  // namespace
 

@@ -1,4 +1,5 @@
-// Probes that wait for their turn. Each target has a lane, and the lanes take turns.
+// Queues probes until they may start. Each target has its own lane, and the lanes are served
+// round-robin.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +15,7 @@ namespace drover::agent {
 
 class ProbeQueue {
 public:
-    struct Limits {  // of the probes in flight
+    struct Limits {  // limits on the probes in flight
         std::size_t all;
         std::size_t per_lane;
     };
@@ -27,10 +28,10 @@ public:
 
     explicit ProbeQueue(Limits limits) : limits_{limits} {}
 
-    // Returns the oldest probe of the lane where that has waited so long that its check has given
-    // it up. So the queue holds about one probe for each check.
+    // Queues the probe. If the lane's oldest probe has waited so long that the engine has given up
+    // on it, that probe is removed and returned. The queue thus holds about one probe per check.
     [[nodiscard]] std::optional<Waiting> add(Waiting probe);
-    // The next one that may start. It holds a place until release().
+    // Returns the next probe that may start. The probe counts against the limits until release().
     [[nodiscard]] std::optional<Waiting> take();
     void release(const std::string& lane);
 
@@ -38,7 +39,7 @@ private:
     struct Lane {
         std::deque<Waiting> waiting;
         std::size_t in_flight{};
-        bool has_turn{};  // it is in `turns_`
+        bool has_turn{};  // the lane is in `turns_`
     };
     void line_up(Lane& lane);
 

@@ -14,11 +14,12 @@
 namespace drover::agent {
 namespace {
 
-// Waking this thread and the engine's for each probe costs more than the probe.
+// Probes are batched, because waking this thread and the engine's thread costs more than a probe.
 constexpr Duration rest_between_probes = std::chrono::milliseconds{4};
-// Sockets that are ready are served between two batches of starts.
+// After this many starts, the loop serves ready sockets before it starts more probes.
 constexpr int probe_starts_per_turn = 32;
-// A closed connection keeps its port for a minute, and the kernel searches slowly among many.
+// A closed connection holds its port for a minute, and the kernel is slow to find a free port when
+// many are held.
 constexpr Duration time_wait_span = std::chrono::minutes{1};
 constexpr int connections_of_crowded_target = 2000;
 
@@ -33,21 +34,21 @@ ProbeQueue::Limits limits_of_connections() {
     return {all, std::clamp<std::size_t>(all / 4, 1, 64)};
 }
 
-// A script holds five descriptors, a process and a thread of its driver.
+// A running script uses five descriptors, a process and a driver thread.
 ProbeQueue::Limits limits_of_scripts() { return {share_of_open_files(40, 128), 4}; }
 
 }  // namespace
 
-// All but run() happens on the loop's thread.
+// Everything except Prober::run() executes on the loop's thread.
 struct Prober::Parts {
     struct Flight {
         ProbeQueue* queue;
         std::string lane;
-        OnResult on_result;  // empty once it is called
+        OnResult on_result;  // empty after it has been called
         std::unique_ptr<Probe> probe{};
     };
 
-    explicit Parts(Exec told) : exec{std::move(told)} {}
+    explicit Parts(Exec received) : exec{std::move(received)} {}
     ~Parts() { loop.stop(); }
     Parts(const Parts&) = delete;
     Parts& operator=(const Parts&) = delete;
@@ -56,14 +57,14 @@ struct Prober::Parts {
     void plan_turn();
     void turn();
     void launch(ProbeQueue& queue, ProbeQueue::Waiting next);
-    [[nodiscard]] std::unique_ptr<Probe> start(ProbeOrder order);
+    [[nodiscard]] std::unique_ptr<Probe> start(ProbeRequest request);
     [[nodiscard]] bool count_connection(const std::string& endpoint);
     void finish(std::uint64_t number, client::ProbeResult result);
 
     const Exec exec;
     SocketLoop loop{rest_between_probes};
     ProbeQueue connections{limits_of_connections()}, scripts{limits_of_scripts()};
-    std::optional<WebProbes> web_probes;  // both are made when they are first needed
+    std::optional<WebProbes> web_probes;  // both are created on first use
     std::optional<ScriptProbes> script_probes;
     std::unordered_map<std::uint64_t, Flight> flights;
     std::vector<std::uint64_t> finished;
@@ -122,16 +123,16 @@ void Prober::Parts::launch(ProbeQueue& queue, ProbeQueue::Waiting next) {
                           [this, number](auto result) { finish(number, std::move(result)); }});
 }
 
-std::unique_ptr<Probe> Prober::Parts::start(ProbeOrder order) {
-    const std::string& type = order.target->check.type();
+std::unique_ptr<Probe> Prober::Parts::start(ProbeRequest request) {
+    const std::string& type = request.target->check.type();
     if (type == "script") {
         if (!script_probes) script_probes.emplace(loop, exec);
-        return script_probes->start(std::move(order));
+        return script_probes->start(std::move(request));
     }
-    if (const auto ip = type == "tcp" ? io::Ip::parse(order.target->address) : std::nullopt)
-        return start_tcp_probe(loop, *ip, std::move(order));
+    if (const auto ip = type == "tcp" ? io::Ip::parse(request.target->address) : std::nullopt)
+        return start_tcp_probe(loop, *ip, std::move(request));
     if (!web_probes) web_probes.emplace(loop);
-    return web_probes->start(std::move(order));
+    return web_probes->start(std::move(request));
 }
 
 void Prober::Parts::finish(std::uint64_t number, client::ProbeResult result) {

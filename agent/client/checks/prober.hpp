@@ -1,4 +1,4 @@
-// Runs probes of checks: http, tcp, grpc and script. One thread serves all of them.
+// Runs the probes of http, tcp, grpc and script checks. One thread serves all probes.
 #pragma once
 
 #include <functional>
@@ -12,17 +12,18 @@ namespace drover::agent {
 
 class Prober {
 public:
-    // Begins a command in a task that runs. It may wait for a container engine.
+    // Starts a command in a running task. The call may block on a container runtime.
     using Exec = std::function<Result<std::unique_ptr<drivers::ExecSession>>(
         const Uuid& allocation, const std::string& task, const drivers::ExecCommand& command,
         drivers::ExecReceiver receiver)>;
     using OnResult = std::function<void(client::ProbeResult)>;
 
     explicit Prober(Exec exec);
-    // Ends the probes in flight without an answer.
+    // Cancels the probes in flight without reporting their results.
     ~Prober();
 
-    // From any thread; it never blocks. `on_result` is called once, from another thread.
+    // This may be called from any thread and never blocks. `on_result` is called once, on the
+    // prober's thread.
     void run(client::CheckTargetPtr target, OnResult on_result);
 
 private:

@@ -11,11 +11,11 @@ constexpr unsigned script_helper_threads = 8;
 
 }  // namespace
 
-// What the loop, a helper and the driver's thread share.
+// The state of one script, shared by the loop's thread, a helper thread and the driver's thread.
 struct ScriptProbes::Run {
     using Outcome = client::ProbeResult::Outcome;
 
-    explicit Run(ProbeOrder told) : order{std::move(told)} {}
+    explicit Run(ProbeRequest received) : request{std::move(received)} {}
 
     void take_output(std::string_view more) {
         const std::lock_guard lock{mutex};
@@ -26,16 +26,17 @@ struct ScriptProbes::Run {
         return output;
     }
     void end(const Result<int>& code) {
-        if (!code) return order.done({Outcome::critical, 0, code.error().message});
-        std::string told = output_so_far();
-        if (told.empty() && *code != 0) told = "the script exited with " + std::to_string(*code);
+        if (!code) return request.done({Outcome::critical, 0, code.error().message});
+        std::string received = output_so_far();
+        if (received.empty() && *code != 0)
+            received = "the script exited with " + std::to_string(*code);
         const Outcome failure = *code == 1 ? Outcome::warning : Outcome::critical;
-        order.done({*code == 0 ? Outcome::passing : failure, 0, std::move(told)});
+        request.done({*code == 0 ? Outcome::passing : failure, 0, std::move(received)});
     }
 
-    const ProbeOrder order;
-    SocketLoop::Timer timer{};  // of the loop's thread
-    std::mutex mutex;           // guards the three below
+    const ProbeRequest request;
+    SocketLoop::Timer timer{};  // used only on the loop's thread
+    std::mutex mutex;           // guards the three members below
     std::string output;
     std::shared_ptr<drivers::ExecSession> session;
     bool is_over{};
@@ -43,12 +44,13 @@ struct ScriptProbes::Run {
 
 class ScriptProbes::Script : public Probe {
 public:
-    Script(ScriptProbes& all, ProbeOrder order)
-        : all_{all}, run_{std::make_shared<Run>(std::move(order))} {
+    Script(ScriptProbes& all, ProbeRequest request)
+        : all_{all}, run_{std::make_shared<Run>(std::move(request))} {
         all_.helpers_.deliver([&all, run = run_] { all.begin(run); });
     }
 
-    // Destroying a session kills its command, and waits for that.
+    // The session is destroyed on a helper thread, because its destructor kills the command and
+    // waits for it.
     ~Script() override {
         all_.loop_.cancel(run_->timer);
         std::shared_ptr<drivers::ExecSession> session;
@@ -68,21 +70,21 @@ private:
 ScriptProbes::ScriptProbes(SocketLoop& loop, Prober::Exec exec)
     : loop_{loop}, exec_{std::move(exec)}, helpers_{{.threads = script_helper_threads}} {}
 
-std::unique_ptr<Probe> ScriptProbes::start(ProbeOrder order) {
-    return std::make_unique<Script>(*this, std::move(order));
+std::unique_ptr<Probe> ScriptProbes::start(ProbeRequest request) {
+    return std::make_unique<Script>(*this, std::move(request));
 }
 
-// On a helper's thread.
+// This runs on a helper thread.
 void ScriptProbes::begin(const std::shared_ptr<Run>& run) {
     loop_.post([this, run] {
-        run->timer = loop_.after(run->order.timeout(), [run] {
+        run->timer = loop_.after(run->request.timeout(), [run] {
             run->end(fail(Errc::timed_out, "the script timed out\n" + run->output_so_far()));
         });
     });
     const auto on_end = [this, run](const Result<int>& code) {
         loop_.post([run, code] { run->end(code); });
     };
-    const client::CheckTarget& target = *run->order.target;
+    const client::CheckTarget& target = *run->request.target;
     drivers::ExecCommand command{{target.check.command()}};
     command.arguments.insert(command.arguments.end(), target.check.args().begin(),
                              target.check.args().end());

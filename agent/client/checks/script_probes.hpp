@@ -1,4 +1,5 @@
-// Probes that run a command in a task. Exit code 0 passes, 1 warns, and all else is critical.
+// Runs script checks inside their tasks. Exit code 0 is passing, 1 is warning, and any other result
+// is critical.
 #pragma once
 
 #include <memory>
@@ -9,12 +10,12 @@
 
 namespace drover::agent {
 
-// It outlives its probes, and the loop outlives it.
+// This object must outlive its probes, and the loop must outlive this object.
 class ScriptProbes {
 public:
     ScriptProbes(SocketLoop& loop, Prober::Exec exec);
 
-    [[nodiscard]] std::unique_ptr<Probe> start(ProbeOrder order);
+    [[nodiscard]] std::unique_ptr<Probe> start(ProbeRequest request);
 
 private:
     struct Run;

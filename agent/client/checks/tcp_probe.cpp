@@ -1,4 +1,4 @@
-// A tcp probe of an IP address: it passes when the connection is accepted.
+// Probes a tcp check whose target is an IP address. The probe passes if the connection is accepted.
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
@@ -14,21 +14,22 @@ namespace {
 
 class TcpProbe : public Probe {
 public:
-    TcpProbe(SocketLoop& loop, const io::Ip& address, ProbeOrder order)
+    TcpProbe(SocketLoop& loop, const io::Ip& address, ProbeRequest request)
         : loop_{loop},
-          order_{std::move(order)},
-          peer_{address, static_cast<std::uint16_t>(order_.target->port)},
+          request_{std::move(request)},
+          peer_{address, static_cast<std::uint16_t>(request_.target->port)},
           socket_{::socket(peer_.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)} {
         if (!socket_.valid()) {
             end(errno);
             return;
         }
-        if (order_.is_crowded) skip_time_wait(socket_.get());
-        // On this machine the handshake is over when the first call returns.
+        if (request_.is_crowded) skip_time_wait(socket_.get());
+        // For a local target, the handshake is complete when the first connect() returns. The
+        // second call detects that without polling.
         int error = connect();
         if (error == EINPROGRESS) error = connect();
         if (error == EALREADY) {
-            timer_ = loop_.after(order_.timeout(), [this] { end(ETIMEDOUT); });
+            timer_ = loop_.after(request_.timeout(), [this] { end(ETIMEDOUT); });
             if (loop_.watch(socket_.get(), EPOLLOUT, [this](std::uint32_t) { end(connect()); }))
                 return;
             error = errno;
@@ -42,7 +43,8 @@ private:
         return ::connect(socket_.get(), peer_.raw(), peer_.size) == 0 ? 0 : errno;
     }
 
-    // Where nothing listens, the kernel may pick the target's own port as the source.
+    // If nothing listens on a local port, the kernel may pick that port as the source, and the
+    // socket connects to itself.
     [[nodiscard]] bool has_reached_itself() const {
         SocketAddress own;
         return ::getsockname(socket_.get(), own.raw(), &own.size) == 0 && own.size == peer_.size &&
@@ -55,8 +57,8 @@ private:
             error = ECONNREFUSED;
         }
         close();
-        if (error != 0) return order_.done(failed_connection(*order_.target, error));
-        order_.done({client::ProbeResult::Outcome::passing, 0, "nomad: tcp ok"});
+        if (error != 0) return request_.done(failed_connection(*request_.target, error));
+        request_.done({client::ProbeResult::Outcome::passing, 0, "nomad: tcp ok"});
     }
 
     void close() {
@@ -66,7 +68,7 @@ private:
     }
 
     SocketLoop& loop_;
-    const ProbeOrder order_;
+    const ProbeRequest request_;
     const SocketAddress peer_;
     drivers::UniqueFd socket_;
     SocketLoop::Timer timer_{};
@@ -74,8 +76,9 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Probe> start_tcp_probe(SocketLoop& loop, const io::Ip& address, ProbeOrder order) {
-    return std::make_unique<TcpProbe>(loop, address, std::move(order));
+std::unique_ptr<Probe> start_tcp_probe(SocketLoop& loop, const io::Ip& address,
+                                       ProbeRequest request) {
+    return std::make_unique<TcpProbe>(loop, address, std::move(request));
 }
 
 }  // namespace drover::agent

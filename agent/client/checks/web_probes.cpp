@@ -9,16 +9,16 @@ namespace drover::agent {
 
 class WebProbes::Transfer : public Probe {
 public:
-    Transfer(WebProbes& all, ProbeOrder order) : all_{all}, order_{std::move(order)} {
+    Transfer(WebProbes& all, ProbeRequest probe) : all_{all}, probe_{std::move(probe)} {
         request_.handle = ::curl_easy_init();
         ::curl_easy_setopt(request_.handle, CURLOPT_PRIVATE, this);
-        const auto made = prepare_web_request(request_, order_);
+        const auto made = prepare_web_request(request_, probe_);
         if (!made) {
-            order_.done({client::ProbeResult::Outcome::critical, 0, made.error().message});
+            probe_.done({client::ProbeResult::Outcome::critical, 0, made.error().message});
         } else if (::curl_multi_add_handle(all_.multi_, request_.handle) != CURLM_OK) {
             end(CURLE_FAILED_INIT);
         } else {
-            timer_ = all_.loop_.after(order_.timeout(), [this] { end(CURLE_OPERATION_TIMEDOUT); });
+            timer_ = all_.loop_.after(probe_.timeout(), [this] { end(CURLE_OPERATION_TIMEDOUT); });
         }
     }
     ~Transfer() override {
@@ -27,22 +27,22 @@ public:
         ::curl_easy_cleanup(request_.handle);
     }
 
-    void end(CURLcode code) { order_.done(judge_web_request(request_, *order_.target, code)); }
+    void end(CURLcode code) { probe_.done(result_of_web_request(request_, *probe_.target, code)); }
 
 private:
     WebProbes& all_;
-    const ProbeOrder order_;
+    const ProbeRequest probe_;
     WebRequest request_;
     SocketLoop::Timer timer_{};
 };
 
 WebProbes::WebProbes(SocketLoop& loop) : loop_{loop} {
     static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
-    (void)prepared;  // where it has failed, every probe does
+    (void)prepared;  // if this failed, every probe fails with its own error
     multi_ = ::curl_multi_init();
-    const curl_socket_callback on_socket = [](CURL*, curl_socket_t socket, int wanted, void* own,
+    const curl_socket_callback on_socket = [](CURL*, curl_socket_t socket, int requested, void* own,
                                               void*) {
-        static_cast<WebProbes*>(own)->follow_socket(socket, wanted);
+        static_cast<WebProbes*>(own)->follow_socket(socket, requested);
         return 0;
     };
     const curl_multi_timer_callback on_timer = [](CURLM*, long milliseconds, void* own) {
@@ -61,15 +61,15 @@ WebProbes::~WebProbes() {
     loop_.cancel(timer_);
 }
 
-std::unique_ptr<Probe> WebProbes::start(ProbeOrder order) {
-    return std::make_unique<Transfer>(*this, std::move(order));
+std::unique_ptr<Probe> WebProbes::start(ProbeRequest probe) {
+    return std::make_unique<Transfer>(*this, std::move(probe));
 }
 
-// A transfer whose socket cannot be watched ends at its timeout.
-void WebProbes::follow_socket(int socket, int wanted) {
-    if (wanted == CURL_POLL_REMOVE) return loop_.forget(socket);
-    const std::uint32_t events = ((wanted & CURL_POLL_IN) != 0 ? std::uint32_t{EPOLLIN} : 0U) |
-                                 ((wanted & CURL_POLL_OUT) != 0 ? std::uint32_t{EPOLLOUT} : 0U);
+// If a socket cannot be watched, its transfer ends at the probe's timeout.
+void WebProbes::follow_socket(int socket, int requested) {
+    if (requested == CURL_POLL_REMOVE) return loop_.forget(socket);
+    const std::uint32_t events = ((requested & CURL_POLL_IN) != 0 ? std::uint32_t{EPOLLIN} : 0U) |
+                                 ((requested & CURL_POLL_OUT) != 0 ? std::uint32_t{EPOLLOUT} : 0U);
     loop_.watch(socket, events, [this, socket](std::uint32_t ready) {
         act(socket, ((ready & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0 ? CURL_CSELECT_IN : 0) |
                         ((ready & EPOLLOUT) != 0 ? CURL_CSELECT_OUT : 0));
@@ -91,7 +91,8 @@ void WebProbes::act(int socket, int events) {
         ::curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
         static_cast<Transfer*>(transfer)->end(message->data.result);
     }
-    // libcurl does not repeat a time that it has told, even where its timer came too early.
+    // The timer is set again here, because libcurl does not repeat a timeout if the timer fired too
+    // early.
     long milliseconds = -1;
     if (socket == CURL_SOCKET_TIMEOUT && ::curl_multi_timeout(multi_, &milliseconds) == CURLM_OK)
         follow_timer(milliseconds);

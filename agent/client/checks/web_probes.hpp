@@ -1,4 +1,4 @@
-// The probes that libcurl runs on the loop's thread: http, grpc, and tcp of a host name.
+// Runs the probes that use libcurl, on the loop's thread: http, grpc, and tcp with a host name.
 #pragma once
 
 #include <memory>
@@ -7,7 +7,7 @@
 
 namespace drover::agent {
 
-// It outlives its probes.
+// This object must outlive its probes.
 class WebProbes {
 public:
     explicit WebProbes(SocketLoop& loop);
@@ -15,12 +15,12 @@ public:
     WebProbes(const WebProbes&) = delete;
     WebProbes& operator=(const WebProbes&) = delete;
 
-    [[nodiscard]] std::unique_ptr<Probe> start(ProbeOrder order);
+    [[nodiscard]] std::unique_ptr<Probe> start(ProbeRequest probe);
 
 private:
     class Transfer;
 
-    void follow_socket(int socket, int wanted);
+    void follow_socket(int socket, int requested);
     void follow_timer(long milliseconds);
     void act(int socket, int events);
 

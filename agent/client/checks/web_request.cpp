@@ -1,4 +1,4 @@
-// How a probe is asked for. See web_request.hpp.
+// Builds the libcurl request of a probe. See web_request.hpp.
 #include "agent/client/checks/web_request.hpp"
 
 #include <google/protobuf/unknown_field_set.h>
@@ -17,7 +17,8 @@ namespace drover::agent {
 namespace {
 
 constexpr long redirects_max = 10;
-// A body is read to its end so that the server sees no reset, but not beyond this.
+// A response body is read to its end, up to this limit, so that the server sees no connection
+// reset.
 constexpr std::size_t body_bytes_read_max = std::size_t{64} << 10;
 
 bool consists_of(std::string_view text, std::string_view beside_letters_and_digits) {
@@ -71,11 +72,11 @@ int prepare_crowded_socket(void*, curl_socket_t socket, curlsocktype) {
     return CURL_SOCKOPT_OK;
 }
 
-void set_common_options(WebRequest& request, const ProbeOrder& order) {
+void set_common_options(WebRequest& request, const ProbeRequest& probe) {
     CURL* const handle = request.handle;
     ::curl_easy_setopt(handle, CURLOPT_PROXY, "");
     ::curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(handle, CURLOPT_QUICK_EXIT, 1L);  // it never waits for a resolver's thread
+    ::curl_easy_setopt(handle, CURLOPT_QUICK_EXIT, 1L);  // cancelling does not wait for DNS
     ::curl_easy_setopt(handle, CURLOPT_FRESH_CONNECT, 1L);
     ::curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, 1L);
     ::curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
@@ -85,15 +86,16 @@ void set_common_options(WebRequest& request, const ProbeOrder& order) {
     ::curl_easy_setopt(handle, CURLOPT_HEADERDATA, &request);
     ::curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, take_probe_body);
     ::curl_easy_setopt(handle, CURLOPT_WRITEDATA, &request);
-    if (order.is_crowded)
+    if (probe.is_crowded)
         ::curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, prepare_crowded_socket);
-    // libcurl keeps the system's authorities between connections only where it reads no folder.
+    // libcurl caches the system's CA certificates between connections only if no CA directory is
+    // set.
     ::curl_easy_setopt(handle, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-    // As in Nomad, and in every other program written in Go.
+    // SSL_CERT_FILE overrides the CA file, as it does in Nomad and other Go programs.
     static const char* const authorities = std::getenv("SSL_CERT_FILE");
     if (authorities != nullptr && *authorities != '\0')
         ::curl_easy_setopt(handle, CURLOPT_CAINFO, authorities);
-    if (order.target->check.tls_skip_verify()) {
+    if (probe.target->check.tls_skip_verify()) {
         ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
         ::curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
     }
@@ -102,7 +104,8 @@ void set_common_options(WebRequest& request, const ProbeOrder& order) {
     ::curl_easy_setopt(handle, CURLOPT_USERAGENT, user_agent.c_str());
 }
 
-// libcurl takes the name for TLS from the URL, so tls_server_name stands there, with a route.
+// libcurl takes the TLS server name from the URL. tls_server_name therefore goes into the URL, and
+// CURLOPT_CONNECT_TO routes the connection to the real target.
 Result<void> set_url(WebRequest& request, const client::CheckTarget& target, bool has_tls,
                      const std::string& path) {
     if (!is_host(target.address))
@@ -158,14 +161,14 @@ Result<void> set_headers(WebRequest& request, const client::CheckTarget& target)
     };
     unless_written("Connection", " close");
     if (request.route) unless_written("Host", " " + endpoint_of(target));
-    // Without a value libcurl leaves out a header that it would add by itself.
+    // A header without a value stops libcurl from adding its default for that header.
     unless_written("Content-Type", "");
     unless_written("Expect", "");
     return {};
 }
 
-// A message of gRPC: a byte that says it is not compressed, its length, and the message.
-std::string health_question(const std::string& service) {
+// Encodes a gRPC frame: a zero byte for "not compressed", the length, and the message.
+std::string health_request(const std::string& service) {
     google::protobuf::UnknownFieldSet fields;
     if (!service.empty()) fields.AddLengthDelimited(1, service);
     std::string message;
@@ -177,11 +180,11 @@ std::string health_question(const std::string& service) {
 
 }  // namespace
 
-Result<void> prepare_web_request(WebRequest& request, const ProbeOrder& order) {
-    const client::CheckTarget& target = *order.target;
+Result<void> prepare_web_request(WebRequest& request, const ProbeRequest& probe) {
+    const client::CheckTarget& target = *probe.target;
     const schema::ServiceCheck& check = target.check;
     CURL* const handle = request.handle;
-    set_common_options(request, order);
+    set_common_options(request, probe);
     Result<void> made;
     if (check.type() == "tcp") {
         ::curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, 1L);
@@ -192,7 +195,7 @@ Result<void> prepare_web_request(WebRequest& request, const ProbeOrder& order) {
                                                      : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE});
         append_line(request.headers, "content-type: application/grpc");
         append_line(request.headers, "te: trailers");
-        set_body(handle, health_question(check.grpc_service()));
+        set_body(handle, health_request(check.grpc_service()));
         made = set_url(request, target, check.grpc_use_tls(), "/grpc.health.v1.Health/Check");
     } else {
         ::curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});

@@ -1,4 +1,4 @@
-// One transfer of libcurl for a probe: how it is asked for, and what its end means.
+// One libcurl transfer of a probe: builds the request and interprets the outcome.
 #pragma once
 
 #include <curl/curl.h>
@@ -20,22 +20,22 @@ struct WebRequest {
 
     CURL* handle{};
     List headers, route;
-    std::string shown;  // for messages; without the query, which may hold a secret
+    std::string shown;  // the URL for messages, without the query, which may hold a secret
 
-    // ---- what has come
+    // ---- the response
 
-    bool is_answered{};  // by any byte
-    std::string body;    // its beginning
+    bool is_answered{};  // at least one byte has arrived
+    std::string body;    // only the start of the body
     std::size_t body_bytes{};
     std::string grpc_status, grpc_message;
     std::array<char, CURL_ERROR_SIZE> error{};
 };
 
-// Sets the options of the request's handle. The error names what cannot be sent.
-[[nodiscard]] Result<void> prepare_web_request(WebRequest& request, const ProbeOrder& order);
+// Sets the options on the request's handle. An error names the check's field that cannot be sent.
+[[nodiscard]] Result<void> prepare_web_request(WebRequest& request, const ProbeRequest& probe);
 
-[[nodiscard]] client::ProbeResult judge_web_request(const WebRequest& request,
-                                                    const client::CheckTarget& target,
-                                                    CURLcode end);
+[[nodiscard]] client::ProbeResult result_of_web_request(const WebRequest& request,
+                                                        const client::CheckTarget& target,
+                                                        CURLcode end);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// What the end of a transfer means for its check. See web_request.hpp.
+// Converts the outcome of a libcurl transfer to a check result. See web_request.hpp.
 #include <google/protobuf/unknown_field_set.h>
 
 #include <cerrno>
@@ -19,7 +19,8 @@ long transfer_number(const WebRequest& request, CURLINFO what) {
     return number;
 }
 
-// A proxy in front of a container accepts a connection, and closes it if nothing listens behind.
+// A connection that closes without a response counts as refused. A container's port proxy accepts
+// connections and closes them if nothing listens in the container.
 bool was_turned_away(const WebRequest& request, CURLcode end) {
     if (request.is_answered) return false;
     if (end == CURLE_GOT_NOTHING || end == CURLE_RECV_ERROR || end == CURLE_SEND_ERROR) return true;
@@ -42,10 +43,11 @@ ProbeResult failed_transfer(const WebRequest& request, const client::CheckTarget
             request.error[0] != '\0' ? request.error.data() : ::curl_easy_strerror(end)};
 }
 
-ProbeResult judge_http(const WebRequest& request, const client::CheckTarget& target, CURLcode end) {
+ProbeResult result_of_http(const WebRequest& request, const client::CheckTarget& target,
+                           CURLcode end) {
     const auto status = static_cast<int>(transfer_number(request, CURLINFO_RESPONSE_CODE));
-    // The status decides, whatever becomes of the body. That of a redirect which led nowhere does
-    // not.
+    // The status code decides the result even if reading the body fails. The exception is a
+    // redirect whose target could not be fetched.
     const bool is_final = status / 100 != 3 || end == CURLE_OK || request.body_bytes > 0;
     if (status == 200) return {Verdict::passing, status, "nomad: http ok"};
     if (status > 200 && is_final)
@@ -69,7 +71,8 @@ std::string serving_status(const std::string& body) {
     return status < names.size() ? names[status] : std::to_string(status);
 }
 
-ProbeResult judge_grpc(const WebRequest& request, const client::CheckTarget& target, CURLcode end) {
+ProbeResult result_of_grpc(const WebRequest& request, const client::CheckTarget& target,
+                           CURLcode end) {
     ProbeResult result{Verdict::critical, 0, {}};
     if (request.grpc_status == "0") {
         const std::string status = serving_status(request.body);
@@ -90,10 +93,10 @@ ProbeResult judge_grpc(const WebRequest& request, const client::CheckTarget& tar
 
 }  // namespace
 
-ProbeResult judge_web_request(const WebRequest& request, const client::CheckTarget& target,
-                              CURLcode end) {
-    if (target.check.type() == "grpc") return judge_grpc(request, target, end);
-    if (target.check.type() != "tcp") return judge_http(request, target, end);
+ProbeResult result_of_web_request(const WebRequest& request, const client::CheckTarget& target,
+                                  CURLcode end) {
+    if (target.check.type() == "grpc") return result_of_grpc(request, target, end);
+    if (target.check.type() != "tcp") return result_of_http(request, target, end);
     if (end != CURLE_OK) return failed_transfer(request, target, end);
     return {Verdict::passing, 0, "nomad: tcp ok"};
 }

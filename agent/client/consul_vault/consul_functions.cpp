@@ -15,24 +15,25 @@ namespace drover::agent::external {
 namespace {
 
 using go_template::Arguments;
-// Makes what templates see of an answer, which is null for a 404. None: the template waits.
+// Converts Consul's response, which is null for a 404, to the value that templates see. A result of
+// nullopt makes the template wait.
 using Shape = std::function<std::optional<Json>(const Json& answer)>;
 
 constexpr Duration unindexed_pause = std::chrono::seconds{15};
 
 struct ConsulRead {
-    std::string name;  // it tells the shapes of one path apart
+    std::string name;  // distinguishes different conversions of the same path
     std::string path;
     ConsulQuery query;
     Shape shape;
-    bool is_list{true};  // else the answer is an object
+    bool is_list{true};  // false if the response is a JSON object
 };
 
 Json map_in(const Json& object, const char* name) {
     return go_template::sorted(members_of(member(object, name)));
 }
 
-// A member that it lacks is an empty string.
+// Returns a map in which a missing key reads as an empty string.
 Json strings_in(const Json& object, const char* name) {
     return go_template::string_map(map_in(object, name));
 }
@@ -167,10 +168,10 @@ bool is_too_stale(const Answer& answer, Duration max_stale) {
            std::cmp_greater(answer.last_contact_ms, max_stale / std::chrono::milliseconds{1});
 }
 
-// Only on the loop.
+// Call this only on the HTTP loop's thread.
 void send_until_cancelled(const ConsulAccess& access, const Call& call,
                           const std::stop_token& cancelled, const HttpLoop::OnAnswer& then) {
-    // The call owns this, so that it ends with the call.
+    // The response callback owns the stop callback, so both end with the request.
     const auto on_cancel = std::make_shared<std::optional<std::stop_callback<HttpLoop::Work>>>();
     const HttpLoop::Ticket ticket = access.loop->send(
         access.cluster->endpoint, call, [then, on_cancel](const Answer& answer) { then(answer); });
@@ -202,7 +203,7 @@ lookups::Lookup lookup_in_consul(const ConsulAccess& access, const ConsulRead& r
         access.post([=] {
             send_until_cancelled(access, stale, cancelled, [=](const Answer& answer) {
                 if (!is_too_stale(answer, access.max_stale)) return finish(answer);
-                // Without `stale` the leader answers, and without an index it does so at once.
+                // The retry omits `stale` and the index, so the leader answers it immediately.
                 send_until_cancelled(access, call, cancelled, finish);
             });
         });
@@ -212,7 +213,7 @@ lookups::Lookup lookup_in_consul(const ConsulAccess& access, const ConsulRead& r
             read.name, access.retry, fetch, false};
 }
 
-// Null while there is no value.
+// Returns null if the lookup has no value yet.
 using AskConsul = std::function<Json(const ConsulRead&)>;
 
 std::string first_text(const Arguments& arguments) {
@@ -317,9 +318,9 @@ Json ask_for_nodes(const AskConsul& ask, const Arguments& arguments) {
 }  // namespace
 
 void add_consul_functions(const ConsulAccess& access, go_template::Functions& all,
-                          lookups::Asker& asker) {
-    const AskConsul ask = [access, &asker](const ConsulRead& read) {
-        const Json* const value = asker.ask(lookup_in_consul(access, read));
+                          lookups::LookupResolver& resolver) {
+    const AskConsul ask = [access, &resolver](const ConsulRead& read) {
+        const Json* const value = resolver.ask(lookup_in_consul(access, read));
         return value == nullptr ? Json{} : *value;
     };
     add_key_functions(ask, all);

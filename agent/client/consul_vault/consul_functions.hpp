@@ -1,4 +1,4 @@
-// The template functions that read Consul's catalogue and key-value store, by blocking queries.
+// Implements the template functions that read Consul's catalog and KV store with blocking queries.
 #pragma once
 
 #include "agent/client/consul_vault/http_loop.hpp"
@@ -8,7 +8,7 @@ namespace drover::agent::external {
 
 struct ConsulAccess {
     std::function<void(HttpLoop::Work)> post;
-    HttpLoop* loop;  // for work on it
+    HttpLoop* loop;  // to be used only inside posted work
     const ConsulCluster* cluster;
     std::string token, space;
     Duration wait;
@@ -17,6 +17,6 @@ struct ConsulAccess {
 };
 
 void add_consul_functions(const ConsulAccess& access, go_template::Functions& all,
-                          lookups::Asker& asker);
+                          lookups::LookupResolver& resolver);
 
 }  // namespace drover::agent::external

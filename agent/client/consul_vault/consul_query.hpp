@@ -1,4 +1,4 @@
-// What a template writes to name something in Consul: SUBJECT?ns=NAMESPACE@DATACENTER~NEAR|FILTER.
+// Parses the argument of a Consul template function: SUBJECT?ns=NAMESPACE@DATACENTER~NEAR|FILTER.
 #pragma once
 
 #include <string>
@@ -15,18 +15,18 @@ struct ConsulQuery {
     std::string subject;
     std::string space{};
     std::vector<std::pair<std::string, std::string>> parameters{};  // dc, near, partition, peer
-    std::vector<std::string> statuses{};                            // after the bar
+    std::vector<std::string> statuses{};                            // the FILTER part
 };
 
-// A key may hold ~ and |, so only `has_suffixes` reads these.
+// ~NEAR and |FILTER are parsed only if `has_suffixes` is set, because a KV key may contain ~ and |.
 [[nodiscard]] Result<ConsulQuery> parse_consul_query(std::string text, bool has_suffixes);
 
-// Removes the first `mark` and all after it from the text, and returns what came after it.
+// Cuts `text` at the first `mark`, and returns the part after the mark.
 [[nodiscard]] std::string cut_off(std::string& text, char mark);
 [[nodiscard]] std::string trimmed_text(const std::string& text);
-// Of "a=1&b=2".
+// Splits a query such as "a=1&b=2" into pairs.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> query_pairs(std::string text);
-// The strings of a list, in order.
+// Returns the strings of a JSON array, sorted.
 [[nodiscard]] schema::JsonValue sorted_texts(const schema::JsonValue& list);
 
 }  // namespace drover::agent::external

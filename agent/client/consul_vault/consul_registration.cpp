@@ -13,8 +13,8 @@ namespace {
 
 using Outcome = client::ProbeResult::Outcome;
 
-// A script's result counts for its interval and this much, so that it outlasts a restart of the
-// agent.
+// The TTL of a script check is its interval plus this margin, so that the check survives an agent
+// restart.
 constexpr Duration script_ttl_margin = std::chrono::seconds{31};
 constexpr std::size_t check_output_max = 3072;
 
@@ -26,9 +26,9 @@ void set_unless_empty(Json& object, const char* name, const std::string& text) {
     if (!text.empty()) object.set(name, text);
 }
 
-void add_http_check(const schema::ServiceCheck& check, const std::string& place, Json& json) {
+void add_http_check(const schema::ServiceCheck& check, const std::string& endpoint, Json& json) {
     const std::string& path = check.path();
-    json.set("HTTP", (check.protocol().empty() ? "http" : check.protocol()) + "://" + place +
+    json.set("HTTP", (check.protocol().empty() ? "http" : check.protocol()) + "://" + endpoint +
                          (path.starts_with('/') ? "" : "/") + path);
     set_unless_empty(json, "Method", check.method());
     set_unless_empty(json, "Body", check.body());
@@ -58,24 +58,24 @@ Json check_registration(const client::CheckTarget& target) {
     }
     json.set("Interval", duration_text(Duration{check.interval()}));
     const bool is_ipv6 = target.address.find(':') != std::string::npos;
-    const std::string place =
+    const std::string endpoint =
         (is_ipv6 ? "[" + target.address + "]" : target.address) + ":" + std::to_string(target.port);
     if (check.type() == "tcp") {
-        json.set("TCP", place);
+        json.set("TCP", endpoint);
         return json;
     }
     if (check.type() == "grpc") {
-        json.set("GRPC", place + "/" + check.grpc_service());
+        json.set("GRPC", endpoint + "/" + check.grpc_service());
         if (check.grpc_use_tls()) json.set("GRPCUseTLS", true);
     } else {
-        add_http_check(check, place, json);
+        add_http_check(check, endpoint, json);
     }
     set_unless_empty(json, "TLSServerName", check.tls_server_name());
     if (check.tls_skip_verify()) json.set("TLSSkipVerify", true);
     return json;
 }
 
-// "host", "host:port" or "[host]:port".
+// Parses "host", "host:port" or "[host]:port".
 Json tagged_address(std::string text, int port) {
     const std::size_t colon = text.rfind(':');
     if (colon != std::string::npos && (text.find(':') == colon || text[colon - 1] == ']')) {
@@ -86,10 +86,11 @@ Json tagged_address(std::string text, int port) {
     return Json::Object{{"Address", text}, {"Port", port}};
 }
 
-// Objects in `listed` may have further members, in any order.
-bool includes_json(const Json& listed, const Json& wanted) {
-    if (wanted.object() == nullptr) return listed == wanted;
-    return std::ranges::all_of(*wanted.object(), [&](const Json::Member& one) {
+// Returns true if `listed` contains `expected`. Objects in `listed` may have extra members, in any
+// order.
+bool includes_json(const Json& listed, const Json& expected) {
+    if (expected.object() == nullptr) return listed == expected;
+    return std::ranges::all_of(*expected.object(), [&](const Json::Member& one) {
         return includes_json(member(listed, one.first), one.second);
     });
 }
@@ -129,8 +130,8 @@ Json registration_of(const client::ServiceInstance& instance) {
 bool is_registered_as(const Json& listed, const Json& registration) {
     const bool may_differ_in_tags = truth_in(registration, "EnableTagOverride");
     const auto has_same = [&](const char* name) {
-        const Json& wanted = member(registration, name);
-        return wanted.is_null() || includes_json(member(listed, name), wanted);
+        const Json& expected = member(registration, name);
+        return expected.is_null() || includes_json(member(listed, name), expected);
     };
     const Json& weights = member(listed, "Weights");
     const bool has_usual_weights =

@@ -11,19 +11,20 @@
 namespace drover::agent::external {
 namespace {
 
-// A Consul agent that has lost its state is repaired after this time at the latest.
+// Services are reconciled at least this often, which repairs a Consul agent that has lost its
+// state.
 constexpr Duration audit_pause = std::chrono::seconds{10};
 constexpr Duration status_pause = std::chrono::seconds{1};
 constexpr int forbidden = 403;
 constexpr int no_such_entry = 404;
 
-// A JSON object finds its members one by one.
+// The members are copied into a map, because a lookup in a JSON object is a linear search.
 std::map<std::string, Json> by_id(const Json& listing) {
     return {members_of(listing).begin(), members_of(listing).end()};
 }
 
-std::string trouble_with_listing(const Answer& answer) {
-    if (!answer.ok() || answer.json.is_null() || answer.json.object()) return answer.trouble;
+std::string listing_error(const Answer& answer) {
+    if (!answer.ok() || answer.json.is_null() || answer.json.object()) return answer.error;
     return "Consul's list is no JSON object";
 }
 
@@ -31,7 +32,7 @@ std::string trouble_with_listing(const Answer& answer) {
 
 ConsulServices::ConsulServices(const Surroundings& around, Logins& logins,
                                const ConsulCluster& cluster, std::string space)
-    : around_{around},
+    : context_{around},
       logins_{logins},
       cluster_{cluster},
       space_{std::move(space)},
@@ -52,8 +53,8 @@ void ConsulServices::restore(const Json& record) {
 }
 
 void ConsulServices::withdraw(Entry& entry) {
-    if (std::exchange(entry.wish, Entry::Wish::absent) == Entry::Wish::absent) return;
-    entry.is_in_place = false;
+    if (std::exchange(entry.desired, Entry::Desired::absent) == Entry::Desired::absent) return;
+    entry.is_synced = false;
     entry.not_before = {};
     pass_within({});
 }
@@ -61,34 +62,34 @@ void ConsulServices::withdraw(Entry& entry) {
 void ConsulServices::announce(const Uuid& allocation,
                               const std::vector<client::ServiceInstancePtr>& instances) {
     const std::string allocation_id = allocation.text();
-    std::set<std::string> wanted;
+    std::set<std::string> desired_ids;
     for (const client::ServiceInstancePtr& instance : instances) {
-        if (!wanted.insert(instance->id).second) continue;
+        if (!desired_ids.insert(instance->id).second) continue;
         Entry& entry = entries_[instance->id];
         Json registration = registration_of(*instance);
         const bool is_declared = instance->service.has_identity();
         if (is_declared && entry.token && entry.token->secret.empty()) {
-            entry.token.reset();  // an update of the job has given it an identity
-        } else if (entry.wish == Entry::Wish::present && entry.registration == registration) {
+            entry.token.reset();  // a job update has added an identity
+        } else if (entry.desired == Entry::Desired::present && entry.registration == registration) {
             continue;
         }
-        entry.has_changed = entry.wish != Entry::Wish::undecided;
+        entry.has_changed = entry.desired != Entry::Desired::undecided;
         entry.allocation = allocation_id;
-        entry.wish = Entry::Wish::present;
+        entry.desired = Entry::Desired::present;
         entry.registration = std::move(registration);
         entry.workload = Json::Object{{"Allocation", allocation_id},
                                       {"Task", instance->owner},
                                       {"Service", instance->service.name()},
                                       {"Port", instance->service.port_label()},
                                       {"Declared", is_declared}};
-        entry.is_in_place = false;
+        entry.is_synced = false;
         entry.not_before = {};
-        entry.untold_results.clear();
+        entry.unsent_results.clear();
         if (entry.token) pass_within({});
         if (!entry.token) log_in(instance->id, entry);
     }
     for (auto& [id, entry] : entries_) {
-        if (entry.allocation == allocation_id && !wanted.contains(id)) withdraw(entry);
+        if (entry.allocation == allocation_id && !desired_ids.contains(id)) withdraw(entry);
     }
 }
 
@@ -100,7 +101,7 @@ void ConsulServices::withdraw_all_but(const std::set<std::string>& allocations) 
 
 bool ConsulServices::wants(const std::string& instance_id) const {
     const auto found = entries_.find(instance_id);
-    return found != entries_.end() && found->second.wish == Entry::Wish::present;
+    return found != entries_.end() && found->second.desired == Entry::Desired::present;
 }
 
 Call ConsulServices::call_for(const Entry& entry, std::string target, Json body) const {
@@ -109,7 +110,8 @@ Call ConsulServices::call_for(const Entry& entry, std::string target, Json body)
             std::move(body)};
 }
 
-// The record comes before the registration: an agent that is killed in between leaves nothing.
+// The record is saved before the service is registered, so a killed agent never leaves an untracked
+// service in Consul.
 void ConsulServices::log_in(const std::string& id, Entry& entry) {
     if (std::exchange(entry.is_logging_in, true)) return;
     logins_.log_in(cluster_, space_, entry.workload, [this, id](const Result<Token>& token) {
@@ -129,22 +131,22 @@ void ConsulServices::log_in(const std::string& id, Entry& entry) {
     });
 }
 
-void ConsulServices::note_failure(const std::string& id, Entry& entry, const std::string& trouble) {
-    const bool is_wanted = entry.wish == Entry::Wish::present;
-    around_.warnings.warn("service " + id + " is not " + (is_wanted ? "registered" : "removed") +
-                          " yet: " + trouble);
+void ConsulServices::note_failure(const std::string& id, Entry& entry, const std::string& error) {
+    const bool is_wanted = entry.desired == Entry::Desired::present;
+    context_.warnings.warn("service " + id + " is not " + (is_wanted ? "registered" : "removed") +
+                           " yet: " + error);
     const Duration pause = pause_after(++entry.failures, audit_pause);
     entry.not_before = io::now() + pause;
-    entry.is_in_place = false;
+    entry.is_synced = false;
     pass_within(pause);
 }
 
 void ConsulServices::pass_within(Duration pause) {
     const Instant now = io::now();
     pass_due_ = std::min(pass_due_, now + pause);
-    if (open_steps_ != 0) return;  // its end sets the timer
-    around_.loop.cancel(pass_timer_);
-    pass_timer_ = around_.loop.after(pass_due_ - now, [this] { begin_pass(); });
+    if (open_steps_ != 0) return;  // the running pass sets the timer when it ends
+    context_.loop.cancel(pass_timer_);
+    pass_timer_ = context_.loop.after(pass_due_ - now, [this] { begin_pass(); });
 }
 
 void ConsulServices::end_step() {
@@ -155,14 +157,14 @@ void ConsulServices::begin_pass() {
     pass_due_ = Instant::max();
     open_steps_ = 1;
     const auto read = [this](const char* target, std::function<void(const Json&)> then) {
-        around_.loop.send(cluster_.endpoint, {"GET", target, cluster_.token, space_},
-                          [this, then](const Answer& answer) {
-                              const std::string trouble = trouble_with_listing(answer);
-                              if (trouble.empty()) return then(answer.json);
-                              around_.warnings.warn("services are not up to date: " + trouble);
-                              pass_within(pause_after(++failed_passes_, audit_pause / 2));
-                              end_step();
-                          });
+        context_.loop.send(cluster_.endpoint, {"GET", target, cluster_.token, space_},
+                           [this, then](const Answer& answer) {
+                               const std::string error = listing_error(answer);
+                               if (error.empty()) return then(answer.json);
+                               context_.warnings.warn("services are not up to date: " + error);
+                               pass_within(pause_after(++failed_passes_, audit_pause / 2));
+                               end_step();
+                           });
     };
     read("/v1/agent/services", [this, read](const Json& services) {
         read("/v1/agent/checks", [this, services](const Json& checks) {
@@ -181,13 +183,13 @@ void ConsulServices::compare(const Json& services, const Json& checks) {
     }
     const Instant now = io::now();
     std::erase_if(entries_, [](const auto& one) {
-        return one.second.wish == Entry::Wish::absent && !one.second.is_recorded;
+        return one.second.desired == Entry::Desired::absent && !one.second.is_recorded;
     });
     for (auto& [id, entry] : entries_) {
-        if (entry.wish == Entry::Wish::undecided) continue;
+        if (entry.desired == Entry::Desired::undecided) continue;
         if (entry.not_before > now) {
             pass_within(entry.not_before - now);
-        } else if (entry.wish == Entry::Wish::absent) {
+        } else if (entry.desired == Entry::Desired::absent) {
             remove(id, entry, listed.contains(id));
         } else if (!entry.token) {
             log_in(id, entry);
@@ -200,19 +202,20 @@ void ConsulServices::compare(const Json& services, const Json& checks) {
 void ConsulServices::write(const std::string& id, Call call,
                            std::function<void(Entry&)> on_written) {
     ++open_steps_;
-    around_.loop.send(cluster_.endpoint, std::move(call), [=, this](const Answer& answer) {
+    context_.loop.send(cluster_.endpoint, std::move(call), [=, this](const Answer& answer) {
         Entry& entry = entries_.at(id);
         if (answer.ok()) {
             entry.failures = 0;
             if (on_written) on_written(entry);
         } else {
-            // Consul has lost the token, unless it is too new to have reached every server.
+            // "Not found" means that Consul has lost the token, or that the token has not reached
+            // every server yet. The token is therefore replaced only after repeated failures.
             const bool is_lost =
-                answer.status == forbidden && answer.trouble.find("not found") != std::string::npos;
+                answer.status == forbidden && answer.error.find("not found") != std::string::npos;
             if (is_lost && entry.failures > 1 && entry.token)
                 logins_.retire(*std::exchange(entry.token, {}));
             entry.has_changed = true;
-            note_failure(id, entry, answer.trouble);
+            note_failure(id, entry, answer.error);
         }
         end_step();
     });
@@ -227,11 +230,11 @@ void ConsulServices::put(const std::string& id, Entry& entry, const Json& listed
     for (const std::string& check : listed_checks)
         write(id, call_for(entry, "/v1/agent/check/deregister/" + escaped(check)));
     const auto on_written = [this](Entry& same) {
-        same.is_in_place = same.wish == Entry::Wish::present && !same.has_changed;
-        tell_results(same);
+        same.is_synced = same.desired == Entry::Desired::present && !same.has_changed;
+        send_results(same);
     };
     if (std::exchange(entry.has_changed, false) || !is_registered_as(listed, entry.registration)) {
-        entry.is_in_place = false;
+        entry.is_synced = false;
         return write(id, call_for(entry, "/v1/agent/service/register", entry.registration),
                      on_written);
     }
@@ -244,19 +247,20 @@ void ConsulServices::put(const std::string& id, Entry& entry, const Json& listed
     if (missing.empty()) on_written(entry);
 }
 
-// It is removed although it is not listed: the agent's token may not see it.
+// The service is deregistered even if it is not listed, because the agent's token may lack
+// permission to see it.
 void ConsulServices::remove(const std::string& id, Entry& entry, bool is_listed) {
     Call call = call_for(entry, "/v1/agent/service/deregister/" + escaped(id));
-    // The service's own token may have ended.
+    // Every second attempt uses the agent's token, because the service's token may have expired.
     if (entry.failures % 2 == 1) call.token = cluster_.token;
     ++open_steps_;
-    around_.loop.send(cluster_.endpoint, std::move(call), [=, this](const Answer& answer) {
+    context_.loop.send(cluster_.endpoint, std::move(call), [=, this](const Answer& answer) {
         Entry& same = entries_.at(id);
-        const bool is_unknown = answer.trouble.find("Unknown service") != std::string::npos ||
+        const bool is_unknown = answer.error.find("Unknown service") != std::string::npos ||
                                 answer.status == no_such_entry || answer.is_refusal();
         if (!answer.ok() && (is_listed || !is_unknown)) {
-            note_failure(id, same, answer.trouble);
-        } else if (same.wish == Entry::Wish::absent) {
+            note_failure(id, same, answer.error);
+        } else if (same.desired == Entry::Desired::absent) {
             if (same.token) logins_.retire(*same.token);
             records_.remove(record_key(id));
             entries_.erase(id);
@@ -265,55 +269,55 @@ void ConsulServices::remove(const std::string& id, Entry& entry, bool is_listed)
     });
 }
 
-void ConsulServices::tell_script_result(const client::CheckTarget& target,
-                                        const client::ProbeResult& result) {
+void ConsulServices::report_script_result(const client::CheckTarget& target,
+                                          const client::ProbeResult& result) {
     Entry& entry = entries_.at(target.instance_id);
-    entry.untold_results[consul_check_id(target)] = check_update(result);
-    tell_results(entry);
+    entry.unsent_results[consul_check_id(target)] = check_update(result);
+    send_results(entry);
 }
 
-void ConsulServices::tell_results(Entry& entry) {
-    if (!entry.is_in_place) return;
-    for (const auto& [check, update] : std::exchange(entry.untold_results, {})) {
+void ConsulServices::send_results(Entry& entry) {
+    if (!entry.is_synced) return;
+    for (const auto& [check, update] : std::exchange(entry.unsent_results, {})) {
         const Call call = call_for(entry, "/v1/agent/check/update/" + escaped(check), update);
-        around_.loop.send(
+        context_.loop.send(
             cluster_.endpoint, call,
             [this, id = text_in(entry.registration, "ID"),
              untold = std::pair{check, update}](const Answer& answer) {
                 if (answer.ok() || !wants(id)) return;
-                around_.warnings.warn("a script's result is not told yet: " + answer.trouble);
-                entries_.at(id).untold_results.insert(untold);
-                entries_.at(id).is_in_place = false;
+                context_.warnings.warn("a script's result is not told yet: " + answer.error);
+                entries_.at(id).unsent_results.insert(untold);
+                entries_.at(id).is_synced = false;
                 pass_within(status_pause);
             });
     }
 }
 
 void ConsulServices::ask_status(const client::CheckTarget& target, OnResult then) {
-    questions_.push_back({target.instance_id, consul_check_id(target), std::move(then)});
+    status_requests_.push_back({target.instance_id, consul_check_id(target), std::move(then)});
     if (std::exchange(is_reading_, true)) return;
-    around_.loop.after(read_at_ + status_pause - io::now(), [this] { read_statuses(); });
+    context_.loop.after(read_at_ + status_pause - io::now(), [this] { read_statuses(); });
 }
 
 void ConsulServices::read_statuses() {
-    // The engine counts a probe as failed that is not answered within half a minute.
+    // The engine counts a probe as failed if it has no result within 30 seconds.
     constexpr Duration status_timeout_max = std::chrono::seconds{10};
     Endpoint endpoint = cluster_.endpoint;
     endpoint.timeout = std::min(endpoint.timeout, status_timeout_max);
     read_at_ = io::now();
     const Call call{"GET", "/v1/agent/checks", cluster_.token, space_};
-    around_.loop.send(endpoint, call, [this](const Answer& answer) {
+    context_.loop.send(endpoint, call, [this](const Answer& answer) {
         is_reading_ = false;
-        const std::string trouble = trouble_with_listing(answer);
+        const std::string error = listing_error(answer);
         Listing listed = by_id(answer.json);
-        for (const Question& question : std::exchange(questions_, {})) {
-            if (!trouble.empty()) {
-                question.then({client::ProbeResult::Outcome::unknown, 0, trouble});
+        for (const StatusRequest& question : std::exchange(status_requests_, {})) {
+            if (!error.empty()) {
+                question.then({client::ProbeResult::Outcome::unknown, 0, error});
                 continue;
             }
             const Json& check = listed[question.check_id];
             if (check.is_null() && wants(question.instance_id) &&
-                entries_.at(question.instance_id).is_in_place)
+                entries_.at(question.instance_id).is_synced)
                 pass_within({});
             question.then(result_of_check(check));
         }

@@ -1,6 +1,6 @@
-// Keeps what one Consul agent has of this node's services, in one namespace, equal to what is
-// wanted. A pass reads what Consul has and writes the difference. It touches only ids that the node
-// has a record of, since other agents may share the Consul agent. It lives on the loop.
+// Reconciles this node's services in one namespace of one Consul agent. Each pass lists Consul's
+// services and writes the difference. Only service ids that this node has recorded are touched,
+// because other clients may share the Consul agent. Use this class only on the HTTP loop's thread.
 #pragma once
 
 #include <map>
@@ -20,34 +20,35 @@ public:
                    std::string space);
 
     [[nodiscard]] static Records records_in(const Surroundings& around);
-    // What an earlier life of the agent has registered stays until its allocation is announced.
+    // Restores a service that was registered before the agent restarted. The service stays
+    // untouched until its allocation is announced.
     void restore(const Json& record);
-    // All that the allocation has here from now on.
+    // Sets the complete list of the allocation's services in this namespace.
     void announce(const Uuid& allocation, const std::vector<client::ServiceInstancePtr>& instances);
     void withdraw_all_but(const std::set<std::string>& allocations);
     [[nodiscard]] bool wants(const std::string& instance_id) const;
     [[nodiscard]] bool is_empty() const { return entries_.empty(); }
 
-    // Answers with the next reading of Consul's checks.
+    // Calls `then` with the check's status from the next poll of Consul's checks.
     void ask_status(const client::CheckTarget& target, OnResult then);
-    void tell_script_result(const client::CheckTarget& target, const client::ProbeResult& result);
+    void report_script_result(const client::CheckTarget& target, const client::ProbeResult& result);
 
 private:
     struct Entry {
         std::string allocation;
-        enum class Wish : std::uint8_t { undecided, present, absent } wish{};
+        enum class Desired : std::uint8_t { undecided, present, absent } desired{};
         Json registration{};
         Json workload{};
-        std::optional<Token> token{};  // none: not logged in yet
+        std::optional<Token> token{};  // empty until the login has succeeded
         bool is_logging_in{};
         bool is_recorded{};
-        bool has_changed{};  // since it was written last, which Consul's list may not show
-        bool is_in_place{};
+        bool has_changed{};  // changed since the last write; Consul's list may not reveal that
+        bool is_synced{};
         unsigned failures{};
         Instant not_before{};
-        std::map<std::string, Json> untold_results{};  // of scripts, by check
+        std::map<std::string, Json> unsent_results{};  // script results, by check id
     };
-    struct Question {
+    struct StatusRequest {
         std::string instance_id, check_id;
         OnResult then;
     };
@@ -65,21 +66,21 @@ private:
              std::set<std::string> listed_checks);
     void remove(const std::string& id, Entry& entry, bool is_listed);
     void write(const std::string& id, Call call, std::function<void(Entry&)> on_written = {});
-    void note_failure(const std::string& id, Entry& entry, const std::string& trouble);
-    void tell_results(Entry& entry);
+    void note_failure(const std::string& id, Entry& entry, const std::string& error);
+    void send_results(Entry& entry);
     void read_statuses();
 
-    const Surroundings& around_;
+    const Surroundings& context_;
     Logins& logins_;
     const ConsulCluster& cluster_;
     const std::string space_;
     Records records_;
-    std::map<std::string, Entry> entries_;  // by the service's id; only a pass erases
+    std::map<std::string, Entry> entries_;  // by service id; only a pass erases entries
     HttpLoop::Ticket pass_timer_{};
     Instant pass_due_{Instant::max()};
-    std::size_t open_steps_{};  // of the pass that is under way
+    std::size_t open_steps_{};  // pending requests of the current pass
     unsigned failed_passes_{};
-    std::vector<Question> questions_;
+    std::vector<StatusRequest> status_requests_;
     bool is_reading_{};
     Instant read_at_{};
 };

@@ -1,4 +1,4 @@
-// See external.hpp: its life, and services.
+// See consul_vault.hpp. This file holds startup, shutdown and service registration.
 #include "agent/client/consul_vault/consul_vault.hpp"
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace drover::agent {
 namespace {
 
 constexpr Duration signing_timeout = std::chrono::seconds{15};
-constexpr Duration external_patience = std::chrono::seconds{2};
+constexpr Duration external_timeout = std::chrono::seconds{2};
 
 external::SignIdentity signing_as(const schema::Node& node, const std::string& region,
                                   AskServer ask) {
@@ -46,7 +46,8 @@ void call_once_true(external::HttpLoop& loop, const std::function<bool()>& is_tr
 
 }  // namespace
 
-External::Parts::Parts(const Config& config, ExternalClusters usable, external::SignIdentity sign)
+ConsulVault::Parts::Parts(const Config& config, ExternalClusters usable,
+                          external::SignIdentity sign)
     : clusters{std::move(usable)},
       alloc_dir{config.alloc_dir()},
       templates{config.client.templates},
@@ -55,35 +56,36 @@ External::Parts::Parts(const Config& config, ExternalClusters usable, external::
     for (const external::Json& record : external::ConsulServices::records_in(around).load_all()) {
         const auto token = external::Token::of(external::member(record, "Token"));
         if (!token) continue;
-        // In a record, no namespace means Consul's default and not the agent's.
+        // In a record, an empty namespace means Consul's default namespace, not the one in the
+        // agent's configuration.
         const std::string space = token->space.empty() ? "default" : token->space;
         if (auto* const found = services_in(token->cluster, space)) found->restore(record);
     }
 }
 
-external::ConsulServices* External::Parts::services_in(const std::string& cluster,
-                                                       std::string space) {
+external::ConsulServices* ConsulVault::Parts::services_in(const std::string& cluster,
+                                                          std::string space) {
     const auto found = clusters.consul.find(cluster);
     if (found == clusters.consul.end()) return nullptr;
     if (space.empty()) space = found->second.space;
-    // Consul's community edition refuses every call that names a namespace.
+    // Consul's community edition rejects every request that names a namespace.
     if (space == "default") space.clear();
     return &services.try_emplace({cluster, space}, around, logins, found->second, space)
                 .first->second;
 }
 
-external::ConsulServices* External::Parts::services_of(const client::CheckTarget& target) {
+external::ConsulServices* ConsulVault::Parts::services_of(const client::CheckTarget& target) {
     for (auto& [place, one] : services) {
         if (place.first == target.consul_cluster && one.wants(target.instance_id)) return &one;
     }
     return nullptr;
 }
 
-External::External(std::unique_ptr<Parts> parts) : parts_{std::move(parts)} {}
-External::~External() = default;
+ConsulVault::ConsulVault(std::unique_ptr<Parts> parts) : parts_{std::move(parts)} {}
+ConsulVault::~ConsulVault() = default;
 
-Result<std::unique_ptr<External>> External::start(const Config& config, const schema::Node& node,
-                                                  AskServer ask) {
+Result<std::unique_ptr<ConsulVault>> ConsulVault::start(const Config& config,
+                                                        const schema::Node& node, AskServer ask) {
     auto clusters = external::usable_clusters(config);
     if (!clusters) return tl::unexpected{clusters.error()};
     if (config.external) {
@@ -96,18 +98,18 @@ Result<std::unique_ptr<External>> External::start(const Config& config, const sc
     auto parts = std::make_unique<Parts>(config, std::move(*clusters),
                                          signing_as(node, config.region, std::move(ask)));
     if (parts->has_clusters()) parts->loop.start();
-    return std::unique_ptr<External>{new External{std::move(parts)}};
+    return std::unique_ptr<ConsulVault>{new ConsulVault{std::move(parts)}};
 }
 
-External::Variables External::first_attributes() {
+ConsulVault::Variables ConsulVault::first_attributes() {
     if (!parts_->has_clusters()) return {};
     const auto ask = [this](std::function<void(Variables)> then) {
-        parts_->finder.when_known(external_patience, std::move(then));
+        parts_->finder.when_known(external_timeout, std::move(then));
     };
     return parts_->loop.await<Variables>(ask, {}).value_or(Variables{});
 }
 
-void External::begin(Hooks hooks, std::set<std::string> allocations) {
+void ConsulVault::begin(Hooks hooks, std::set<std::string> allocations) {
     parts_->loop.post([&parts = *parts_, hooks = std::move(hooks), known = std::move(allocations)] {
         parts.hooks = hooks;
         parts.finder.follow(hooks.on_attributes);
@@ -118,7 +120,7 @@ void External::begin(Hooks hooks, std::set<std::string> allocations) {
     });
 }
 
-void External::leave() {
+void ConsulVault::leave() {
     if (!parts_->has_clusters()) return;
     const auto begin_leaving = [&parts = *parts_](const std::function<void(bool)>& then) {
         parts.tokens.release_all();
@@ -130,12 +132,12 @@ void External::leave() {
         };
         call_once_true(parts.loop, has_left, then);
     };
-    (void)parts_->loop.await<bool>(begin_leaving, {}, external_patience);
+    (void)parts_->loop.await<bool>(begin_leaving, {}, external_timeout);
 }
 
-void External::stop() { parts_->loop.stop(); }
+void ConsulVault::stop() { parts_->loop.stop(); }
 
-void External::announce(client::AnnounceServices services) {
+void ConsulVault::announce(client::AnnounceServices services) {
     parts_->loop.post([&parts = *parts_, all = std::move(services)] {
         std::map<external::ConsulServices*, std::vector<client::ServiceInstancePtr>> wanted;
         for (const client::ServiceInstancePtr& one : all.instances)
@@ -146,7 +148,7 @@ void External::announce(client::AnnounceServices services) {
     });
 }
 
-void External::ask_status(client::CheckTargetPtr target, OnResult then) {
+void ConsulVault::ask_status(client::CheckTargetPtr target, OnResult then) {
     parts_->loop.post([&parts = *parts_, target = std::move(target), then = std::move(then)] {
         if (auto* const services = parts.services_of(*target))
             return services->ask_status(*target, then);
@@ -154,10 +156,10 @@ void External::ask_status(client::CheckTargetPtr target, OnResult then) {
     });
 }
 
-void External::tell_script_result(client::CheckTargetPtr target, client::ProbeResult result) {
+void ConsulVault::report_script_result(client::CheckTargetPtr target, client::ProbeResult result) {
     parts_->loop.post([&parts = *parts_, target = std::move(target), result = std::move(result)] {
         if (auto* const services = parts.services_of(*target))
-            services->tell_script_result(*target, result);
+            services->report_script_result(*target, result);
     });
 }
 

@@ -1,5 +1,5 @@
-// Consul and Vault, as the rest of a node's agent sees them. All functions may be called from any
-// thread. A node without a cluster starts no thread and makes no call.
+// The client's interface to Consul and Vault. All methods are thread-safe. If no cluster is
+// configured, the class starts no thread and sends no request.
 #pragma once
 
 #include <functional>
@@ -19,48 +19,49 @@ namespace drover::agent {
 
 struct SetupFailure;
 struct TemplateSources;
-struct TemplateWish;
+struct ChangeAction;
 
-class External {
+class ConsulVault {
 public:
     using Variables = std::map<std::string, std::string>;
     using OnResult = std::function<void(client::ProbeResult)>;
-    // They are called from a thread of External's own, until stop().
+    // The hooks are called on the HTTP loop's thread, until stop().
     struct Hooks {
         std::function<void(const Variables& attributes)> on_attributes;
         std::function<HasEnded(const Uuid& allocation, const std::string& task)> watch_end;
-        std::function<void(const client::TaskKey&, const TemplateWish&)> act;
+        std::function<void(const client::TaskKey&, const ChangeAction&)> act;
     };
 
-    [[nodiscard]] static Result<std::unique_ptr<External>> start(const Config& config,
-                                                                 const schema::Node& node,
-                                                                 AskServer ask);
-    ~External();
+    [[nodiscard]] static Result<std::unique_ptr<ConsulVault>> start(const Config& config,
+                                                                    const schema::Node& node,
+                                                                    AskServer ask);
+    ~ConsulVault();
 
-    // The node's attributes, as far as they are known within a moment.
+    // Returns the node attributes that can be fingerprinted within two seconds.
     [[nodiscard]] Variables first_attributes();
-    // Once the node's engine exists. What other allocations than these have left is removed.
+    // Call this once the client engine exists. Leftovers of allocations that are not in
+    // `allocations` are removed.
     void begin(Hooks hooks, std::set<std::string> allocations);
-    // Removes every service and revokes every token, as far as that is done within a moment.
+    // Deregisters all services and revokes all tokens, waiting at most two seconds.
     void leave();
     void stop();
 
     void announce(client::AnnounceServices services);
     void ask_status(client::CheckTargetPtr target, OnResult then);
-    void tell_script_result(client::CheckTargetPtr target, client::ProbeResult result);
+    void report_script_result(client::CheckTargetPtr target, client::ProbeResult result);
 
     [[nodiscard]] bool needs_tokens(const client::StartTask& start) const;
-    // It returns at once, and goes on while Consul or Vault is away. `then` is called once, from
-    // any thread, unless External stops before; it must not block.
+    // log_in() returns immediately, and retries while Consul or Vault is unreachable. `then` is
+    // called once, from any thread, unless stop() comes first. It must not block.
     using OnLoggedIn = std::function<void(const std::optional<SetupFailure>&)>;
     void log_in(const client::StartTask& start, std::function<void(std::string)> on_progress,
                 const std::stop_token& given_up, OnLoggedIn then);
-    // After log_in(): writes the task's token files and returns its variables. `is_root` as for
-    // find_place().
+    // Writes the task's token files and returns its environment variables. Call this after
+    // log_in(). For `is_root`, see resolve_safe_path().
     [[nodiscard]] Result<Variables> give_tokens(const client::StartTask& start, bool is_root);
-    // Returns the variables that give_tokens() gave.
+    // Records that the task runs, and returns the same variables as give_tokens().
     Variables runs(const client::TaskKey& key, const schema::Task& task, bool is_root);
-    // The engine has been told that it runs.
+    // Call this once the engine knows that the task runs.
     void follow(const client::TaskKey& key);
     void ended(const client::TaskKey& key);
     void add_sources(const client::TaskKey& key, const schema::Task& task,
@@ -68,7 +69,7 @@ public:
 
 private:
     struct Parts;
-    explicit External(std::unique_ptr<Parts> parts);
+    explicit ConsulVault(std::unique_ptr<Parts> parts);
 
     std::unique_ptr<Parts> parts_;
 };

@@ -1,4 +1,4 @@
-// See cluster_finder.hpp.
+// See fingerprint.hpp.
 #include "agent/client/consul_vault/fingerprint.hpp"
 
 #include <utility>
@@ -10,12 +10,13 @@ namespace {
 
 constexpr Duration search_pause_max = std::chrono::seconds{5};
 constexpr Duration found_pause = std::chrono::minutes{1};
-// A standby and a sealed server tell their versions too.
+// These parameters make standby and sealed servers answer with success, so that they report their
+// version too.
 constexpr const char* vault_health =
     "/v1/sys/health?drsecondarycode=299&performancestandbycode=299&sealedcode=299&standbycode=299&"
     "uninitcode=299";
 
-// Null where the answer is not Consul's.
+// Returns null if the response did not come from Consul.
 Json consul_attributes(const Json& self, const std::string& prefix) {
     const Json& config = member(self, "Config");
     const Json& details = member(self, "DebugConfig");
@@ -52,8 +53,8 @@ Json vault_attributes(const Json& health, const std::string& prefix) {
     return found;
 }
 
-// True where it changes anything.
-bool merge_attributes(const Json& found, ClusterFinder::Attributes& all) {
+// Returns true if any attribute changed.
+bool merge_attributes(const Json& found, ClusterFingerprinter::Attributes& all) {
     constexpr std::size_t value_size_max = 256;
     bool has_changed = false;
     for (const auto& one : members_of(found)) {
@@ -65,14 +66,14 @@ bool merge_attributes(const Json& found, ClusterFinder::Attributes& all) {
 
 }  // namespace
 
-std::string ClusterFinder::Sought::key() const {
+std::string ClusterFingerprinter::Target::key() const {
     return (endpoint->product == Product::vault ? "vault." : "consul.") +
            (cluster == "default" ? "" : cluster + ".");
 }
 
-ClusterFinder::ClusterFinder(const Surroundings& around)
-    : around_{around}, records_{around.folder / "attributes"} {
-    const auto begin = [&](const Sought& sought) {
+ClusterFingerprinter::ClusterFingerprinter(const Surroundings& around)
+    : context_{around}, records_{around.folder / "attributes"} {
+    const auto begin = [&](const Target& sought) {
         if (!merge_attributes(records_.load(sought.key()), attributes_))
             unasked_.insert(sought.key());
         look(sought, 0);
@@ -81,24 +82,24 @@ ClusterFinder::ClusterFinder(const Surroundings& around)
     for (const auto& [name, one] : around.clusters.vault) begin({&one.endpoint, name, ""});
 }
 
-void ClusterFinder::when_known(Duration patience, OnAttributes then) {
+void ClusterFingerprinter::when_known(Duration timeout, OnAttributes then) {
     on_known_ = std::move(then);
-    around_.loop.after(unasked_.empty() ? Duration{} : patience, [this] { tell_first(); });
+    context_.loop.after(unasked_.empty() ? Duration{} : timeout, [this] { report_initial(); });
 }
 
-void ClusterFinder::tell_first() {
+void ClusterFingerprinter::report_initial() {
     if (const auto then = std::exchange(on_known_, {})) then(attributes_);
 }
 
-void ClusterFinder::follow(OnAttributes on_change) {
+void ClusterFingerprinter::follow(OnAttributes on_change) {
     on_change_ = std::move(on_change);
     on_change_(attributes_);
 }
 
-void ClusterFinder::look(const Sought& sought, unsigned failures) {
+void ClusterFingerprinter::look(const Target& sought, unsigned failures) {
     const bool is_vault = sought.endpoint->product == Product::vault;
     const Call call{"GET", is_vault ? vault_health : "/v1/agent/self", sought.token};
-    around_.loop.send(*sought.endpoint, call, [=, this](const Answer& answer) {
+    context_.loop.send(*sought.endpoint, call, [=, this](const Answer& answer) {
         const Json found = is_vault ? vault_attributes(answer.json, sought.key())
                                     : consul_attributes(answer.json, sought.key());
         if (merge_attributes(found, attributes_)) {
@@ -106,15 +107,15 @@ void ClusterFinder::look(const Sought& sought, unsigned failures) {
             if (on_change_) on_change_(attributes_);
         }
         if (found.is_null() && failures == 0) {
-            around_.warnings.warn(
-                (answer.ok() ? sought.endpoint->address + " tells no version" : answer.trouble) +
+            context_.warnings.warn(
+                (answer.ok() ? sought.endpoint->address + " tells no version" : answer.error) +
                 "; the agent keeps asking");
         }
         unasked_.erase(sought.key());
-        if (unasked_.empty()) tell_first();
+        if (unasked_.empty()) report_initial();
         const unsigned failed = found.is_null() ? failures + 1 : 0;
-        around_.loop.after(failed == 0 ? found_pause : pause_after(failed, search_pause_max),
-                           [=, this] { look(sought, failed); });
+        context_.loop.after(failed == 0 ? found_pause : pause_after(failed, search_pause_max),
+                            [=, this] { look(sought, failed); });
     });
 }
 

@@ -1,6 +1,6 @@
-// The attributes that a node has because it reaches Consul and Vault. What was found once stays
-// while a server is away, and across restarts: without consul.version the node would withdraw its
-// services. It lives on the loop.
+// Fingerprints Consul and Vault to produce node attributes. Attributes are kept during outages and
+// across restarts, because a node without consul.version would deregister its services. Use this
+// class only on the HTTP loop's thread.
 #pragma once
 
 #include <map>
@@ -10,30 +10,31 @@
 
 namespace drover::agent::external {
 
-class ClusterFinder {
+class ClusterFingerprinter {
 public:
     using Attributes = std::map<std::string, std::string>;
     using OnAttributes = std::function<void(Attributes)>;
 
-    explicit ClusterFinder(const Surroundings& around);
+    explicit ClusterFingerprinter(const Surroundings& around);
 
-    // Calls back once, when every cluster is known or has been asked, or after `patience`.
-    void when_known(Duration patience, OnAttributes then);
-    // Calls back at once, and with every change.
+    // Calls `then` once, when every cluster has saved attributes or has been queried, or after
+    // `timeout`.
+    void when_known(Duration timeout, OnAttributes then);
+    // Calls `on_change` immediately, and again after every change.
     void follow(OnAttributes on_change);
 
 private:
-    struct Sought {
+    struct Target {
         const Endpoint* endpoint;
         std::string cluster, token;
 
         [[nodiscard]] std::string key() const;
     };
 
-    void look(const Sought& sought, unsigned failures);
-    void tell_first();
+    void look(const Target& sought, unsigned failures);
+    void report_initial();
 
-    const Surroundings& around_;
+    const Surroundings& context_;
     Records records_;
     Attributes attributes_;
     std::set<std::string> unasked_;

@@ -21,9 +21,10 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t answer_bytes_max = std::size_t{32} << 20U;
 constexpr std::size_t calls_max = 50'000;
-// Of one server, blocking queries aside. A Consul agent takes 200 connections from one address.
+// The limit of concurrent requests per server, not counting blocking queries. A Consul agent
+// accepts 200 connections from one address.
 constexpr std::size_t calls_at_once = 16;
-constexpr std::size_t complaint_size_max = 300;
+constexpr std::size_t error_text_size_max = 300;
 constexpr int temporary_redirect = 307;
 
 struct Url {
@@ -54,7 +55,7 @@ struct Exchange {
     HttpLoop::OnAnswer on_answer;
     std::string lane{};  // empty for a blocking query
     bool is_redirected{};
-    HttpLoop::Ticket inquiry{};  // which asks a standby for the active server
+    HttpLoop::Ticket inquiry{};  // the request that asks a standby for the active server
     std::string sent{}, received{};
     std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{nullptr,
                                                                         ::curl_slist_free_all};
@@ -88,7 +89,7 @@ void set_tls_options(CURL* curl, const Endpoint& endpoint) {
     const auto or_null = [](const std::string& text) {
         return text.empty() ? nullptr : text.c_str();
     };
-    if (!endpoint.ca_file.empty() || !endpoint.ca_path.empty()) {  // they replace the system's
+    if (!endpoint.ca_file.empty() || !endpoint.ca_path.empty()) {  // these replace the system's CAs
         ::curl_easy_setopt(curl, CURLOPT_CAINFO, or_null(endpoint.ca_file));
         ::curl_easy_setopt(curl, CURLOPT_CAPATH, or_null(endpoint.ca_path));
     }
@@ -140,7 +141,7 @@ void set_request(Exchange& one) {
     }
     if (!one.endpoint.auth.empty())
         ::curl_easy_setopt(curl, CURLOPT_USERPWD, one.endpoint.auth.c_str());
-    // Consul adds up to a sixteenth to the wait.
+    // Consul adds up to 1/16 of the wait as jitter.
     const Duration limit = one.endpoint.timeout + call.wait + call.wait / 16;
     const auto in_milliseconds = [](Duration time) {
         return static_cast<long>(std::chrono::ceil<milliseconds>(time).count());
@@ -150,26 +151,27 @@ void set_request(Exchange& one) {
     ::curl_easy_setopt(curl, CURLOPT_HTTPHEADER, one.headers.get());
     ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
     ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    ::curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);  // a cancelled call waits for no name server
+    ::curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);  // cancelling does not wait for DNS
     ::curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
     ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep_answer);
     ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &one);
     ::curl_easy_setopt(curl, CURLOPT_PRIVATE, &one);
 }
 
-// Vault lists its errors in JSON, and Consul writes a line of text.
-std::string complaint_in(const Exchange& one, const Json& json) {
+// Extracts the error text of a response. Vault returns a JSON list of errors, and Consul a line of
+// text.
+std::string error_text_in(const Exchange& one, const Json& json) {
     std::string text = json.is_null() ? one.received : "";
     for (const Json& error : items_of(member(json, "errors"))) {
         if (error.text() != nullptr) text += *error.text() + ' ';
     }
     for (const std::string* const secret : {&one.call.token, &one.call.hidden}) {
-        for (std::size_t at = 0; !secret->empty() && at < complaint_size_max; ++at) {
+        for (std::size_t at = 0; !secret->empty() && at < error_text_size_max; ++at) {
             if (at < text.size() && text.compare(at, secret->size(), *secret) == 0)
                 text.replace(at, secret->size(), "*");
         }
     }
-    text = clean_text(text, complaint_size_max);
+    text = clean_text(text, error_text_size_max);
     std::ranges::replace_if(text, [](unsigned char c) { return std::iscntrl(c) != 0; }, ' ');
     while (text.ends_with(' ')) text.pop_back();
     return text.empty() ? text : ": " + text;
@@ -186,9 +188,9 @@ std::uint64_t number_in_header(const Exchange& one, const char* name) {
 }
 
 Answer answer_of(const Exchange& one, CURLcode code) {
-    if (code == CURLE_WRITE_ERROR) return {.trouble = one.server() + " sent more than 32 MiB"};
+    if (code == CURLE_WRITE_ERROR) return {.error = one.server() + " sent more than 32 MiB"};
     if (code != CURLE_OK)
-        return {.trouble = one.server() + " gave no answer: " + ::curl_easy_strerror(code)};
+        return {.error = one.server() + " gave no answer: " + ::curl_easy_strerror(code)};
     long status = 0;
     ::curl_easy_getinfo(one.curl.get(), CURLINFO_RESPONSE_CODE, &status);
     Answer answer{static_cast<int>(status)};
@@ -198,19 +200,19 @@ Answer answer_of(const Exchange& one, CURLcode code) {
     answer.index = number_in_header(one, "X-Consul-Index");
     answer.last_contact_ms = number_in_header(one, "X-Consul-LastContact");
     if (status / 100 != 2) {
-        answer.trouble =
-            one.server() + " answered " + std::to_string(status) + complaint_in(one, answer.json);
+        answer.error =
+            one.server() + " answered " + std::to_string(status) + error_text_in(one, answer.json);
     } else if (is_garbage) {
-        return {.trouble = one.server() + " answered with something other than JSON"};
+        return {.error = one.server() + " answered with something other than JSON"};
     }
     return answer;
 }
 
-// Other threads reach the loop only through this.
+// The inbox is the only part of the loop that other threads access.
 struct Inbox {
     std::mutex mutex;
     std::vector<HttpLoop::Work> work;
-    CURLM* multi{};  // null: closed
+    CURLM* multi{};  // null while the loop is not running
 
     void add(HttpLoop::Work one) {
         const std::lock_guard lock{mutex};
@@ -228,7 +230,7 @@ public:
 
     void start() {
         static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
-        (void)prepared;  // every call fails then, and says why
+        (void)prepared;  // if this failed, every request fails with its own error
         multi_ = inbox->multi = ::curl_multi_init();
         if (multi_ != nullptr) thread_ = std::thread{[this] { run(); }};
     }
@@ -257,7 +259,7 @@ public:
 
     Ticket send(const Endpoint& endpoint, Call call, OnAnswer on_answer) {
         const auto refuse = [&](const char* why) {
-            return after({}, [on_answer, why] { on_answer({.trouble = why}); });
+            return after({}, [on_answer, why] { on_answer({.error = why}); });
         };
         if (has_control_character(call.token) || has_control_character(call.space))
             return refuse("a token or a namespace holds a control character");
@@ -313,11 +315,12 @@ private:
         if (auto one = exchanges_.extract(ticket)) one.mapped().on_answer(answer);
     }
 
-    // A standby of Vault sends callers to the active server. The token follows to another host only
-    // where the standby names that host as its leader, and never out of TLS.
-    void redirect(Exchange& one, const Url& to, const Answer& refusal) {
+    // Follows a Vault standby's redirect to the active server. The token is sent to another host
+    // only if the standby names that host as its leader, and never from HTTPS to plain HTTP.
+    void redirect(Exchange& one, const Url& to, const Answer& redirect_answer) {
         const Url from = one.base();
-        if (to.scheme != "https" && to.scheme != from.scheme) return finish(one.ticket, refusal);
+        if (to.scheme != "https" && to.scheme != from.scheme)
+            return finish(one.ticket, redirect_answer);
         const auto follow = [this, &one, to] {
             one.endpoint.address = to.origin();
             one.received.clear();
@@ -326,10 +329,10 @@ private:
         };
         if (to.host == from.host) return follow();
         one.inquiry = send(one.endpoint, {"GET", "/v1/sys/leader"},
-                           [this, &one, follow, to, refusal](const Answer& leader) {
+                           [this, &one, follow, to, redirect_answer](const Answer& leader) {
                                const Url named = split_url(text_in(leader.json, "leader_address"));
                                if (named.origin() == to.origin()) return follow();
-                               finish(one.ticket, refusal);
+                               finish(one.ticket, redirect_answer);
                            });
         if (const auto asked = exchanges_.find(one.inquiry); asked != exchanges_.end())
             asked->second.is_redirected = true;

@@ -12,7 +12,7 @@ constexpr unsigned revocation_attempts_max = 3000;  // about a day
 tl::unexpected<Error> failed_login(const Answer& answer, const std::string& how) {
     return fail(answer.is_refusal() ? Errc::permission_denied : Errc::timed_out,
                 "the login " + how +
-                    " failed: " + (answer.ok() ? "the answer holds no token" : answer.trouble));
+                    " failed: " + (answer.ok() ? "the answer holds no token" : answer.error));
 }
 
 }  // namespace
@@ -39,7 +39,7 @@ std::optional<Token> Token::of(const Json& record) {
 }
 
 Logins::Logins(const Surroundings& around, SignIdentity sign)
-    : around_{around}, sign_{std::move(sign)}, retired_{around.folder / "retired"} {
+    : context_{around}, sign_{std::move(sign)}, retired_{around.folder / "retired"} {
     for (const Json& record : retired_.load_all()) {
         ++retiring_;
         revoke(*Token::of(record), 0);
@@ -48,7 +48,7 @@ Logins::Logins(const Surroundings& around, SignIdentity sign)
 
 void Logins::sign(const Json& workload, std::function<void(Result<std::string>)> then) {
     sign_(workload,
-          [post = around_.loop.poster(), then = std::move(then)](Result<std::string> jwt) {
+          [post = context_.loop.poster(), then = std::move(then)](Result<std::string> jwt) {
               post([then, jwt = std::move(jwt)] { then(jwt); });
           });
 }
@@ -58,8 +58,9 @@ void Logins::log_in(const ConsulCluster& cluster, const std::string& space, cons
     sign(workload, [=, this, &cluster](const Result<std::string>& jwt) {
         const Token none{Product::consul, cluster.name, space};
         if (!jwt) {
-            // The servers give it no identity, or sign none yet. The agent's token may have more
-            // rights than an identity that the job declares, and never stands in for that.
+            // The servers have no identity for this workload, or cannot sign yet. The agent's token
+            // is the fallback, except if the job declares an identity, because the agent's token
+            // may have more permissions.
             const Errc code = jwt.error().code;
             const bool has_none = code == Errc::not_found || code == Errc::unsupported ||
                                   code == Errc::invalid_argument;
@@ -70,18 +71,18 @@ void Logins::log_in(const ConsulCluster& cluster, const std::string& space, cons
         const std::string service = text_in(workload, "Service");
         const std::string method =
             service.empty() ? cluster.task_auth_method : cluster.service_auth_method;
-        const std::string asker = service.empty() ? "nomad_task_" + text_in(workload, "Task")
-                                                  : "nomad_service_" + service;
+        const std::string resolver = service.empty() ? "nomad_task_" + text_in(workload, "Task")
+                                                     : "nomad_service_" + service;
         const Json body = Json::Object{{"AuthMethod", method},
                                        {"BearerToken", *jwt},
-                                       {"Meta", Json::Object{{"requested_by", asker}}}};
-        around_.loop.send(cluster.endpoint, {"POST", "/v1/acl/login", "", space, body, {}, *jwt},
-                          [=](const Answer& answer) {
-                              Token token = none;
-                              token.secret = text_in(answer.json, "SecretID");
-                              if (answer.ok() && !token.secret.empty()) return then(token);
-                              then(failed_login(answer, "with the auth method " + method));
-                          });
+                                       {"Meta", Json::Object{{"requested_by", resolver}}}};
+        context_.loop.send(cluster.endpoint, {"POST", "/v1/acl/login", "", space, body, {}, *jwt},
+                           [=](const Answer& answer) {
+                               Token token = none;
+                               token.secret = text_in(answer.json, "SecretID");
+                               if (answer.ok() && !token.secret.empty()) return then(token);
+                               then(failed_login(answer, "with the auth method " + method));
+                           });
     });
 }
 
@@ -93,7 +94,7 @@ void Logins::log_in(const VaultCluster& cluster, const std::string& space, const
                 fail(Errc::timed_out, "no server signs its identity: " + jwt.error().message));
         const std::string path = "auth/" + escaped_path(cluster.auth_path) + "/login";
         const Json body = Json::Object{{"role", role}, {"jwt", *jwt}};
-        around_.loop.send(
+        context_.loop.send(
             cluster.endpoint, {"PUT", "/v1/" + path, "", space, body, {}, *jwt},
             [=, &cluster, asked = io::wall_now()](const Answer& answer) {
                 const Json& auth = member(answer.json, "auth");
@@ -116,8 +117,8 @@ const Endpoint* Logins::endpoint_of(const Token& token) const {
         const auto found = all.find(token.cluster);
         return found == all.end() ? nullptr : &found->second.endpoint;
     };
-    return token.product == Product::vault ? find_in(around_.clusters.vault)
-                                           : find_in(around_.clusters.consul);
+    return token.product == Product::vault ? find_in(context_.clusters.vault)
+                                           : find_in(context_.clusters.consul);
 }
 
 void Logins::retire(const Token& token) {
@@ -137,12 +138,13 @@ void Logins::revoke(const Token& token, unsigned failures) {
     const Call call = token.product == Product::vault
                           ? Call{"PUT", "/v1/auth/token/revoke-self", token.secret, token.space}
                           : Call{"POST", "/v1/acl/logout", token.secret, token.space};
-    around_.loop.send(*endpoint, call, [=, this](const Answer& answer) {
-        // A token that has ended already is refused.
+    context_.loop.send(*endpoint, call, [=, this](const Answer& answer) {
+        // The server rejects the request if the token has already expired, which also ends the
+        // retries.
         if (answer.ok() || answer.is_refusal() || failures >= revocation_attempts_max) return end();
-        around_.warnings.warn("a token is not revoked yet: " + answer.trouble);
-        around_.loop.after(pause_after(failures + 1, revocation_pause_max),
-                           [=, this] { revoke(token, failures + 1); });
+        context_.warnings.warn("a token is not revoked yet: " + answer.error);
+        context_.loop.after(pause_after(failures + 1, revocation_pause_max),
+                            [=, this] { revoke(token, failures + 1); });
     });
 }
 

@@ -1,5 +1,5 @@
-// Exchanges workload identities for tokens of Consul and Vault, and gives the tokens back in the
-// end. It lives on the loop.
+// Exchanges workload identities for Consul and Vault tokens, and revokes the tokens after use. Use
+// this class only on the HTTP loop's thread.
 #pragma once
 
 #include "agent/client/consul_vault/http_loop.hpp"
@@ -8,16 +8,17 @@
 
 namespace drover::agent::external {
 
-// Has a server sign what the payload of secrets::workload_identity_call names. It does not block,
-// and `then` is called from any thread.
+// Asks a server to sign a workload identity. `workload` is the payload of
+// secrets::workload_identity_call. The function does not block, and `then` is called from any
+// thread.
 using SignIdentity =
     std::function<void(const Json& workload, std::function<void(Result<std::string>)> then)>;
 
-// What all parts of this folder work with.
+// The dependencies that all classes in this directory share.
 struct Surroundings {
     HttpLoop& loop;
     const ExternalClusters& clusters;
-    std::filesystem::path folder;  // for records
+    std::filesystem::path folder;  // the directory of the saved records
     SeldomLog& warnings;
 };
 
@@ -25,8 +26,8 @@ struct Token {
     Product product{};
     std::string cluster{};
     std::string space{};
-    std::string secret{};  // empty: the workload has no identity for Consul
-    Duration ttl{};        // as first granted; 0: it does not end
+    std::string secret{};  // empty if the workload has no Consul identity
+    Duration ttl{};        // the initial TTL; 0 means no expiry
     WallTime ends{};
     bool is_renewable{};
 
@@ -36,27 +37,28 @@ struct Token {
 
 class Logins {
 public:
-    // Errc::permission_denied: another attempt would end alike.
+    // Errc::permission_denied means that a retry would fail too.
     using OnToken = std::function<void(Result<Token>)>;
 
     Logins(const Surroundings& around, SignIdentity sign);
 
-    // The workload has "Declared": true where its job has an `identity` block for Consul.
+    // `workload` must have "Declared": true if the job has an `identity` block for Consul.
     void log_in(const ConsulCluster& cluster, const std::string& space, const Json& workload,
                 OnToken then);
     void log_in(const VaultCluster& cluster, const std::string& space, const std::string& role,
                 const Json& workload, OnToken then);
-    // Revokes it, also after a restart of the agent if the server is away until then.
+    // Revokes the token. If the server is unreachable, the retries continue across agent restarts.
     void retire(const Token& token);
     [[nodiscard]] bool is_idle() const { return retiring_ == 0; }
-    // From any thread. Null where the configuration no longer has its cluster.
+    // Returns null if the token's cluster is no longer configured. This may be called from any
+    // thread.
     [[nodiscard]] const Endpoint* endpoint_of(const Token& token) const;
 
 private:
     void sign(const Json& workload, std::function<void(Result<std::string>)> then);
     void revoke(const Token& token, unsigned failures);
 
-    const Surroundings& around_;
+    const Surroundings& context_;
     SignIdentity sign_;
     Records retired_;
     std::size_t retiring_{};

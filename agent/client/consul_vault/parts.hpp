@@ -1,4 +1,4 @@
-// What External is made of. Only external.cpp and external_tasks.cpp include this.
+// The private state of ConsulVault. Only consul_vault.cpp and tasks.cpp include this file.
 #pragma once
 
 #include "agent/client/consul_vault/consul_services.hpp"
@@ -8,14 +8,14 @@
 
 namespace drover::agent {
 
-struct External::Parts {
+struct ConsulVault::Parts {
     Parts(const Config& config, ExternalClusters usable, external::SignIdentity sign);
     ~Parts() { loop.stop(); }
 
     [[nodiscard]] bool has_clusters() const {
         return !clusters.consul.empty() || !clusters.vault.empty();
     }
-    // Null for a cluster that the node does not have.
+    // Returns null if the cluster is not configured on this node.
     [[nodiscard]] external::ConsulServices* services_in(const std::string& cluster,
                                                         std::string space);
     [[nodiscard]] external::ConsulServices* services_of(const client::CheckTarget& target);
@@ -25,13 +25,13 @@ struct External::Parts {
     const TemplateRules templates;
     SeldomLog warnings{"client.external"};
     external::HttpLoop loop;
-    // What follows lives on the loop.
+    // The members below are used only on the loop's thread.
     const external::Surroundings around;
     external::Logins logins;
-    external::ClusterFinder finder{around};
+    external::ClusterFingerprinter finder{around};
     external::TaskTokens tokens{around, logins};
     external::VaultSecrets secrets{around, logins, tokens};
-    // By cluster and namespace.
+    // The key is the cluster and the namespace.
     std::map<std::pair<std::string, std::string>, external::ConsulServices> services;
     Hooks hooks;
 };

@@ -34,7 +34,7 @@ void Records::save(const std::string& key, const schema::JsonValue& record) cons
 }
 
 void Records::remove(const std::string& key) const {
-    std::error_code ignored;  // it may never have been saved
+    std::error_code ignored;  // the record may never have been saved
     std::filesystem::remove(file_of(key), ignored);
 }
 
@@ -42,7 +42,7 @@ schema::JsonValue Records::load(const std::string& key) const { return record_in
 
 std::vector<schema::JsonValue> Records::load_all() const {
     std::vector<schema::JsonValue> all;
-    std::error_code ignored;  // the first record makes the folder
+    std::error_code ignored;  // the directory exists only after the first save
     for (const auto& entry : std::filesystem::directory_iterator{folder_, ignored}) {
         if (entry.path().extension() != ".json") continue;
         if (auto record = record_in(entry.path()); record.object())

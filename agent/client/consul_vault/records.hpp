@@ -1,4 +1,5 @@
-// What a restarted agent must still know of Consul and Vault: private JSON files in one folder.
+// Stores the Consul and Vault state that must survive an agent restart, as private JSON files in
+// one directory.
 #pragma once
 
 #include <filesystem>
@@ -9,15 +10,15 @@
 
 namespace drover::agent::external {
 
-// A disk that fails is logged, and the agent goes on with what it has in memory.
+// Write errors are only logged, and the agent continues with its state in memory.
 class Records {
 public:
     explicit Records(std::filesystem::path folder) : folder_{std::move(folder)} {}
 
-    // `key` is any text.
+    // `key` may be any string, because the file name is a hash of it.
     void save(const std::string& key, const schema::JsonValue& record) const;
     void remove(const std::string& key) const;
-    // Null where there is none.
+    // Returns a JSON null if there is no such record.
     [[nodiscard]] schema::JsonValue load(const std::string& key) const;
     [[nodiscard]] std::vector<schema::JsonValue> load_all() const;
 

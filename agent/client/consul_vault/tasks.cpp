@@ -1,4 +1,5 @@
-// See external.hpp: what tasks get of Consul and Vault.
+// See consul_vault.hpp. This file provides tasks with tokens and template data from Consul and
+// Vault.
 #include <algorithm>
 #include <deque>
 #include <utility>
@@ -22,18 +23,19 @@ using external::Token;
 
 constexpr Duration login_pause_max = std::chrono::seconds{15};
 
-struct TokenPlace {
+struct TokenFiles {
     drivers::AllocDir directory;
     std::string task;
     bool is_root;
 
-    // As for identities: a container's user may be any, and the folder keeps others out.
+    // The file is world-readable, because a container may run as any user. The permissions of the
+    // parent directories keep other users out.
     [[nodiscard]] Result<void> put(const Token& token) const {
         const char* const path =
             token.product == Product::vault ? "secrets/vault_token" : "secrets/consul_token";
-        const auto place = find_place(directory, task, path, is_root);
+        const auto place = resolve_safe_path(directory, task, path, is_root);
         if (!place) return tl::unexpected{place.error()};
-        return write_place(*place, token.secret, {.mode = 0644});
+        return write_safe_path(*place, token.secret, {.mode = 0644});
     }
 };
 
@@ -43,7 +45,7 @@ schema::Vault vault_block_of(const schema::Task& task) {
     return block;
 }
 
-// A guess that errs towards yes: a needless login costs little.
+// This heuristic prefers false positives, because an unnecessary login costs little.
 bool may_read_consul(const schema::Template& block) {
     const std::string& text = block.embedded_tmpl();
     return text.empty() ||
@@ -66,14 +68,15 @@ struct Login {
     std::function<void(external::Logins::OnToken)> obtain;
 };
 
-// The logins of one start, one after the other. Each is tried until there is a token, a refusal, or
-// no further need. It lives on the loop.
+// Performs the logins of one task start in sequence, on the HTTP loop's thread. Each login is
+// retried until it succeeds, is rejected, or the start is cancelled.
 struct LoginRun : std::enable_shared_from_this<LoginRun> {
     external::HttpLoop* loop{};
     std::deque<Login> open;
     std::function<void(std::string)> on_progress;
-    External::OnLoggedIn then;  // empty once it was called
-    // It keeps the run alive until end(): a login that is overtaken never answers.
+    ConsulVault::OnLoggedIn then;  // empty after it has been called
+    // This callback keeps the object alive until end(), because a superseded login never calls
+    // back.
     std::optional<std::stop_callback<std::function<void()>>> on_given_up;
 
     void begin(const std::stop_token& given_up) {
@@ -90,17 +93,18 @@ struct LoginRun : std::enable_shared_from_this<LoginRun> {
 
     void attempt(unsigned failures) {
         if (!then || open.empty()) return end(std::nullopt);
-        // The answer may come from within the call, and removes the login.
+        // The function is copied, because its callback may run synchronously and remove it from
+        // `open`.
         const auto obtain = open.front().obtain;
         obtain([self = shared_from_this(), failures](const Result<Token>& token) {
             if (!self->then) return;
-            if (!token) return self->suffer(token.error(), failures + 1);
+            if (!token) return self->on_failure(token.error(), failures + 1);
             self->open.pop_front();
             self->attempt(0);
         });
     }
 
-    void suffer(const Error& error, unsigned failures) {
+    void on_failure(const Error& error, unsigned failures) {
         const std::string& product = open.front().product;
         if (error.code == Errc::permission_denied)
             return end(SetupFailure{product + ": " + error.message, false});
@@ -139,12 +143,13 @@ std::optional<ConsulUse> consul_use_of(const client::StartTask& start,
     return ConsulUse{&found->second, std::move(space)};
 }
 
-// `has` tells which variables the task has already: an address of its own stays.
-External::Variables token_variables(const external::TaskTokens& tokens,
-                                    const external::Logins& logins, const client::TaskKey& key,
-                                    const schema::Task& task,
-                                    const std::function<bool(const char*)>& has) {
-    External::Variables variables;
+// `has` returns true for variables that the task already sets. An address that the task sets is not
+// overridden.
+ConsulVault::Variables token_variables(const external::TaskTokens& tokens,
+                                       const external::Logins& logins, const client::TaskKey& key,
+                                       const schema::Task& task,
+                                       const std::function<bool(const char*)>& has) {
+    ConsulVault::Variables variables;
     const auto add_address = [&](const char* name, const Token& token) {
         const external::Endpoint* const endpoint = logins.endpoint_of(token);
         if (endpoint != nullptr && !has(name)) variables[name] = endpoint->address;
@@ -165,19 +170,20 @@ External::Variables token_variables(const external::TaskTokens& tokens,
 
 void refuse_functions(std::vector<const char*> names, std::string why, TemplateSources& sources) {
     sources.functions.emplace_back([names = std::move(names), why = std::move(why)](
-                                       go_template::Functions& all, lookups::Asker&) {
+                                       go_template::Functions& all, lookups::LookupResolver&) {
         for (const char* const name : names) all[name].refusal = why;
     });
 }
 
 }  // namespace
 
-bool External::needs_tokens(const client::StartTask& start) const {
+bool ConsulVault::needs_tokens(const client::StartTask& start) const {
     return start.task->has_vault() || consul_use_of(start, parts_->clusters).has_value();
 }
 
-void External::log_in(const client::StartTask& start, std::function<void(std::string)> on_progress,
-                      const std::stop_token& given_up, OnLoggedIn then) {
+void ConsulVault::log_in(const client::StartTask& start,
+                         std::function<void(std::string)> on_progress,
+                         const std::stop_token& given_up, OnLoggedIn then) {
     const schema::Task& task = *start.task;
     Parts& parts = *parts_;
     const external::TaskName name = external::name_of_task(start.key);
@@ -204,11 +210,12 @@ void External::log_in(const client::StartTask& start, std::function<void(std::st
     parts.loop.post([run, given_up] { run->begin(given_up); });
 }
 
-Result<External::Variables> External::give_tokens(const client::StartTask& start, bool is_root) {
+Result<ConsulVault::Variables> ConsulVault::give_tokens(const client::StartTask& start,
+                                                        bool is_root) {
     const schema::Task& task = *start.task;
     const Parts& parts = *parts_;
     const external::TaskName name = external::name_of_task(start.key);
-    const TokenPlace place{{parts.alloc_dir, name.first}, name.second, is_root};
+    const TokenFiles place{{parts.alloc_dir, name.first}, name.second, is_root};
     for (const Product product : {Product::consul, Product::vault}) {
         const auto token = parts.tokens.token_of(name, product);
         if (!token || token->secret.empty()) continue;
@@ -221,18 +228,18 @@ Result<External::Variables> External::give_tokens(const client::StartTask& start
     });
 }
 
-External::Variables External::runs(const client::TaskKey& key, const schema::Task& task,
-                                   bool is_root) {
+ConsulVault::Variables ConsulVault::runs(const client::TaskKey& key, const schema::Task& task,
+                                         bool is_root) {
     if (!parts_->has_clusters()) return {};
     Parts& parts = *parts_;
     const schema::Vault block = vault_block_of(task);
-    const TokenPlace place{{parts.alloc_dir, key.allocation.text()}, key.task, is_root};
+    const TokenFiles place{{parts.alloc_dir, key.allocation.text()}, key.task, is_root};
     const auto hand_over = [=, &parts](const Token& token) -> Result<void> {
         if (auto put = block.disable_file() ? Result<void>{} : place.put(token); !put) return put;
-        TemplateWish wish{.restart = block.change_mode() == "restart",
-                          .reason = "Vault: new Vault token acquired"};
-        if (block.change_mode() == "signal") wish.signals.insert(block.change_signal());
-        if (!wish.empty()) parts.hooks.act(key, wish);
+        ChangeAction action{.restart = block.change_mode() == "restart",
+                            .reason = "Vault: new Vault token acquired"};
+        if (block.change_mode() == "signal") action.signals.insert(block.change_signal());
+        if (!action.empty()) parts.hooks.act(key, action);
         return {};
     };
     parts.loop.post([=, &parts] { parts.tokens.runs(key, block, hand_over); });
@@ -241,16 +248,16 @@ External::Variables External::runs(const client::TaskKey& key, const schema::Tas
     });
 }
 
-void External::follow(const client::TaskKey& key) {
+void ConsulVault::follow(const client::TaskKey& key) {
     parts_->loop.post([&parts = *parts_, key] { parts.tokens.follow(key); });
 }
 
-void External::ended(const client::TaskKey& key) {
+void ConsulVault::ended(const client::TaskKey& key) {
     parts_->loop.post([&parts = *parts_, key] { parts.tokens.ended(key); });
 }
 
-void External::add_sources(const client::TaskKey& key, const schema::Task& task,
-                           TemplateSources& sources) const {
+void ConsulVault::add_sources(const client::TaskKey& key, const schema::Task& task,
+                              TemplateSources& sources) const {
     Parts& parts = *parts_;
     const external::TaskName name = external::name_of_task(key);
     if (task.has_vault()) {
@@ -260,7 +267,7 @@ void External::add_sources(const client::TaskKey& key, const schema::Task& task,
         refuse_functions({"secret", "secrets", "pkiCert"},
                          "needs a Vault token: give the task a vault block", sources);
     }
-    // log_in() has left a token, which may be empty, for every task that reads a cluster.
+    // log_in() has stored a token, possibly an empty one, for every task that reads from Consul.
     const auto token = parts.tokens.token_of(name, Product::consul);
     const auto cluster = parts.clusters.consul.find(token ? token->cluster : "");
     if (cluster == parts.clusters.consul.end()) return;
@@ -273,9 +280,10 @@ void External::add_sources(const client::TaskKey& key, const schema::Task& task,
         parts.templates.block_query_wait,
         parts.templates.consul_retry,
         parts.clusters.max_stale};
-    sources.functions.emplace_back([access](go_template::Functions& all, lookups::Asker& asker) {
-        external::add_consul_functions(access, all, asker);
-    });
+    sources.functions.emplace_back(
+        [access](go_template::Functions& all, lookups::LookupResolver& resolver) {
+            external::add_consul_functions(access, all, resolver);
+        });
 }
 
 }  // namespace drover::agent

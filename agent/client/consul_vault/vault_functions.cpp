@@ -23,14 +23,14 @@ Json versioned_data_of_secret(const Json& answer) { return data_of_secret(member
 
 Json whole_secret(const Json& answer) {
     Json auth;
-    if (const Json& told = member(answer, "auth"); told.object() != nullptr) {
+    if (const Json& received = member(answer, "auth"); received.object() != nullptr) {
         auth = Json::Object{
-            {"ClientToken", text_in(told, "client_token")},
-            {"Accessor", text_in(told, "accessor")},
-            {"Policies", items_of(member(told, "policies"))},
-            {"Metadata", go_template::string_map(members_of(member(told, "metadata")))},
-            {"LeaseDuration", number_in(told, "lease_duration")},
-            {"Renewable", truth_in(told, "renewable")}};
+            {"ClientToken", text_in(received, "client_token")},
+            {"Accessor", text_in(received, "accessor")},
+            {"Policies", items_of(member(received, "policies"))},
+            {"Metadata", go_template::string_map(members_of(member(received, "metadata")))},
+            {"LeaseDuration", number_in(received, "lease_duration")},
+            {"Renewable", truth_in(received, "renewable")}};
     }
     return Json::Object{{"RequestID", text_in(answer, "request_id")},
                         {"LeaseID", text_in(answer, "lease_id")},
@@ -63,74 +63,79 @@ Json certificate_of_secret(const Json& answer) {
     return parts;
 }
 
-SecretWish wish_for_secret(SecretWish::Kind kind, std::string text) {
-    SecretWish wish{kind, {}};
+SecretRequest request_for_secret(SecretRequest::Kind kind, std::string text) {
+    SecretRequest request{kind, {}};
     for (const auto& [name, value] : query_pairs(cut_off(text, '?')))
-        wish.query += (wish.query.empty() ? "" : "&") + escaped(name) + '=' + escaped(value);
-    if (kind == SecretWish::Kind::list) wish.query = "list=true";
+        request.query += (request.query.empty() ? "" : "&") + escaped(name) + '=' + escaped(value);
+    if (kind == SecretRequest::Kind::list) request.query = "list=true";
     const std::size_t first = text.find_first_not_of("/ ");
     if (first != std::string::npos)
-        wish.path = text.substr(first, text.find_last_not_of("/ ") + 1 - first);
-    return wish;
+        request.path = text.substr(first, text.find_last_not_of("/ ") + 1 - first);
+    return request;
 }
 
-// Further arguments are the KEY=VALUE of a write.
-SecretWish wish_of_arguments(const go_template::Arguments& arguments) {
+// Arguments after the path are KEY=VALUE pairs and make the request a write.
+SecretRequest request_of_arguments(const go_template::Arguments& arguments) {
     const bool is_write = arguments.size() > 1;
-    SecretWish wish = wish_for_secret(is_write ? SecretWish::Kind::write : SecretWish::Kind::read,
-                                      go_template::text_in(arguments[0]));
-    if (is_write) wish.data = Json::Object{};
+    SecretRequest request =
+        request_for_secret(is_write ? SecretRequest::Kind::write : SecretRequest::Kind::read,
+                           go_template::text_in(arguments[0]));
+    if (is_write) request.data = Json::Object{};
     for (std::size_t i = 1; i < arguments.size(); ++i) {
         const std::string pair = go_template::text_in(arguments[i]);
         if (pair.empty()) continue;
         const std::size_t equals = pair.find('=');
         if (equals == std::string::npos)
             go_template::refuse("argument " + std::to_string(i + 1) + " must be KEY=VALUE");
-        wish.data.set(trimmed_text(pair.substr(0, equals)), trimmed_text(pair.substr(equals + 1)));
+        request.data.set(trimmed_text(pair.substr(0, equals)),
+                         trimmed_text(pair.substr(equals + 1)));
     }
-    return wish;
+    return request;
 }
 
-lookups::Lookup lookup_of_secret(const VaultAccess& access, const SecretWish& wish,
+lookups::Lookup lookup_of_secret(const VaultAccess& access, const SecretRequest& request,
                                  const char* purpose, ShapeSecret shape) {
     constexpr std::array verbs{"read", "write", "list"};
     const auto fetch = [=](std::uint64_t after, const std::stop_token&, lookups::OnFetched done) {
-        // It is not cancelled: a secret that Vault has made is kept for the next to ask.
+        // The request is never cancelled, so that a secret that Vault has generated is cached for
+        // the next caller.
         access.post([=, done = std::move(done)] {
-            access.secrets->fetch(access.task, wish, after == 0, [=](Result<lookups::Fetched> got) {
-                if (got && got->value) got->value = shape(*got->value);
-                done(std::move(got));
-            });
+            access.secrets->fetch(access.task, request, after == 0,
+                                  [=](Result<lookups::Fetched> got) {
+                                      if (got && got->value) got->value = shape(*got->value);
+                                      done(std::move(got));
+                                  });
         });
     };
-    return {schema::print_json(
-                Json::Array{"vault", access.task.first, access.task.second, purpose, wish.key()}),
-            std::string{"vault."} + verbs.at(static_cast<std::size_t>(wish.kind)) + '(' +
-                wish.path + ')',
+    return {schema::print_json(Json::Array{"vault", access.task.first, access.task.second, purpose,
+                                           request.key()}),
+            std::string{"vault."} + verbs.at(static_cast<std::size_t>(request.kind)) + '(' +
+                request.path + ')',
             access.retry, fetch};
 }
 
 void add_vault_functions(const VaultAccess& access, go_template::Functions& all,
-                         lookups::Asker& asker) {
+                         lookups::LookupResolver& resolver) {
     using go_template::Arguments;
-    const auto ask = [access, &asker](const SecretWish& wish, const char* purpose,
-                                      ShapeSecret shape) {
-        if (wish.path.empty()) return Json{};
-        const Json* const value = asker.ask(lookup_of_secret(access, wish, purpose, shape));
+    const auto ask = [access, &resolver](const SecretRequest& request, const char* purpose,
+                                         ShapeSecret shape) {
+        if (request.path.empty()) return Json{};
+        const Json* const value = resolver.ask(lookup_of_secret(access, request, purpose, shape));
         return value == nullptr ? Json{} : *value;
     };
     all["secret"] = {1, go_template::Function::any, [ask](const Arguments& arguments) {
-                         return ask(wish_of_arguments(arguments), "secret", whole_secret);
+                         return ask(request_of_arguments(arguments), "secret", whole_secret);
                      }};
-    all["secrets"] = {1, 1, [ask](const Arguments& arguments) {
-                          const std::string path = go_template::text_in(arguments[0]);
-                          return Json{items_of(ask(wish_for_secret(SecretWish::Kind::list, path),
-                                                   "secrets", names_of_secrets))};
-                      }};
+    all["secrets"] = {
+        1, 1, [ask](const Arguments& arguments) {
+            const std::string path = go_template::text_in(arguments[0]);
+            return Json{items_of(ask(request_for_secret(SecretRequest::Kind::list, path), "secrets",
+                                     names_of_secrets))};
+        }};
     all["pkiCert"] = {1, go_template::Function::any, [ask](const Arguments& arguments) {
-                          SecretWish wish = wish_of_arguments(arguments);
-                          wish.kind = SecretWish::Kind::write;
-                          return ask(wish, "pkiCert", certificate_of_secret);
+                          SecretRequest request = request_of_arguments(arguments);
+                          request.kind = SecretRequest::Kind::write;
+                          return ask(request, "pkiCert", certificate_of_secret);
                       }};
 }
 
@@ -147,7 +152,7 @@ Result<lookups::Lookup> lookup_of_block(const VaultAccess& access, const schema:
         return fail(Errc::invalid_argument,
                     "config.engine " + drover::quoted(engine) + " must be kv or kv_v2");
     }
-    return lookup_of_secret(access, wish_for_secret(SecretWish::Kind::read, block.path()),
+    return lookup_of_secret(access, request_for_secret(SecretRequest::Kind::read, block.path()),
                             engine.c_str(),
                             engine == "kv" ? data_of_secret : versioned_data_of_secret);
 }
@@ -155,9 +160,10 @@ Result<lookups::Lookup> lookup_of_block(const VaultAccess& access, const schema:
 }  // namespace
 
 void add_vault_sources(const VaultAccess& access, TemplateSources& sources) {
-    sources.functions.emplace_back([access](go_template::Functions& all, lookups::Asker& asker) {
-        add_vault_functions(access, all, asker);
-    });
+    sources.functions.emplace_back(
+        [access](go_template::Functions& all, lookups::LookupResolver& resolver) {
+            add_vault_functions(access, all, resolver);
+        });
     sources.secret_providers["vault"] = [access](const schema::Secret& block) {
         return lookup_of_block(access, block);
     };

@@ -1,4 +1,5 @@
-// The template functions secret, secrets and pkiCert, and `secret` blocks with provider "vault".
+// Implements the template functions secret, secrets and pkiCert, and `secret` blocks with the
+// provider "vault".
 #pragma once
 
 #include "agent/client/consul_vault/vault_secrets.hpp"
@@ -8,7 +9,7 @@ namespace drover::agent::external {
 
 struct VaultAccess {
     std::function<void(HttpLoop::Work)> post;
-    VaultSecrets* secrets;  // for work on the loop
+    VaultSecrets* secrets;  // to be used only inside posted work
     TaskName task;
     TemplateRetry retry;
 };

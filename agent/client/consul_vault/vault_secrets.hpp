@@ -1,6 +1,6 @@
-// The secrets that tasks have read from Vault. A secret with a lease belongs to one task and to its
-// token; it is renewed, and kept across restarts of the task and of the agent. It lives on the
-// loop.
+// Caches the secrets that tasks read from Vault. A leased secret belongs to one task and its token.
+// Its lease is renewed, and it survives task restarts and agent restarts. Use this class only on
+// the HTTP loop's thread.
 #pragma once
 
 #include "agent/client/consul_vault/task_tokens.hpp"
@@ -8,12 +8,12 @@
 
 namespace drover::agent::external {
 
-struct SecretWish {
+struct SecretRequest {
     enum class Kind : std::uint8_t { read, write, list };
     Kind kind{};
-    std::string path;     // without slashes at its ends
-    std::string query{};  // escaped
-    Json data{};          // of a write
+    std::string path;     // without leading or trailing slashes
+    std::string query{};  // URL-encoded
+    Json data{};          // the body of a write
 
     [[nodiscard]] std::string key() const;
 };
@@ -22,38 +22,39 @@ class VaultSecrets {
 public:
     VaultSecrets(const Surroundings& around, const Logins& logins, const TaskTokens& tokens);
 
-    // The value is Vault's whole answer. `is_first`: the task's templates begin.
-    void fetch(const TaskName& task, const SecretWish& wish, bool is_first,
+    // The fetched value is Vault's complete response. `is_first` marks the first fetch of a lookup,
+    // which reads a static secret again instead of using the cache.
+    void fetch(const TaskName& task, const SecretRequest& request, bool is_first,
                const lookups::OnFetched& done);
     void forget(const TaskName& task);
 
 private:
-    struct Held {
+    struct CachedSecret {
         std::string token;
-        Json answer{};  // null: there is no such secret
+        Json answer{};  // null if the secret does not exist
         bool is_dynamic{};
         bool is_renewable{};
         WallTime due{}, ends{};
     };
-    struct Reading {
+    struct SecretFetch {
         TaskName task;
-        SecretWish wish;
+        SecretRequest request;
         Token token;
         const Endpoint* endpoint;
         lookups::OnFetched done;
     };
 
-    void find_mount(const Reading& reading);
-    void read(const Reading& reading, const Json& mount);
-    void renew(const Reading& reading, const Held& held);
-    void keep(const Reading& reading, const Held& held);
-    static void answer(const Reading& reading, const Held& held);
+    void find_mount(const SecretFetch& pending);
+    void read(const SecretFetch& pending, const Json& mount);
+    void renew(const SecretFetch& pending, const CachedSecret& held);
+    void keep(const SecretFetch& pending, const CachedSecret& held);
+    static void answer(const SecretFetch& pending, const CachedSecret& held);
 
-    const Surroundings& around_;
+    const Surroundings& context_;
     const Logins& logins_;
     const TaskTokens& tokens_;
     Records records_;
-    std::map<TaskName, std::map<std::string, Held>> held_;
+    std::map<TaskName, std::map<std::string, CachedSecret>> held_;
 };
 
 }  // namespace drover::agent::external

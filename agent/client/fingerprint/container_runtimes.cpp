@@ -11,16 +11,17 @@ namespace {
 
 using Health = drivers::DriverFingerprint::Health;
 
-// What the node tells of the driver, replaced by what was found of it now.
+// Replaces the node's attributes for `driver` with those in `found`.
 void renew_attributes(schema::Node& node, const std::string& driver,
                       const std::map<std::string, std::string>& found) {
     const std::string name = "driver." + driver;
-    auto& told = *node.mutable_attributes();
-    told.erase(std::remove_if(told.begin(), told.end(),
-                              [&](const schema::StringPair& pair) {
-                                  return pair.key() == name || pair.key().starts_with(name + ".");
-                              }),
-               told.end());
+    auto& reported = *node.mutable_attributes();
+    reported.erase(std::remove_if(reported.begin(), reported.end(),
+                                  [&](const schema::StringPair& pair) {
+                                      return pair.key() == name ||
+                                             pair.key().starts_with(name + ".");
+                                  }),
+                   reported.end());
     set_attributes(node, found);
 }
 
@@ -37,8 +38,8 @@ void set_attributes(schema::Node& node, const std::map<std::string, std::string>
     }
 }
 
-EngineFacts look_at_engines(const drivers::DriverRegistry& registry) {
-    EngineFacts found;
+RuntimeFingerprints fingerprint_runtimes(const drivers::DriverRegistry& registry) {
+    RuntimeFingerprints found;
     for (const auto& name : registry.names()) {
         drivers::Driver& driver = *registry.find(name);
         if (!registry.is_offered(name)) continue;
@@ -47,30 +48,30 @@ EngineFacts look_at_engines(const drivers::DriverRegistry& registry) {
     return found;
 }
 
-bool renew_engines(schema::Node& node, const EngineFacts& engines) {
-    bool news = false;
-    for (auto& told : *node.mutable_drivers()) {
-        const auto engine = engines.find(told.name());
+bool update_runtimes(schema::Node& node, const RuntimeFingerprints& engines) {
+    bool has_changed = false;
+    for (auto& reported : *node.mutable_drivers()) {
+        const auto engine = engines.find(reported.name());
         if (engine == engines.end()) continue;
         const drivers::DriverFingerprint& now = engine->second;
         const bool detected = now.health != Health::undetected;
         const bool healthy = now.health == Health::healthy;
-        const bool was_asked = !NodeQuestions::is_left_out(told.health_description());
-        if (was_asked && told.detected() == detected && told.healthy() == healthy) continue;
-        news = true;
-        told.set_detected(detected);
-        told.set_healthy(healthy);
-        told.set_health_description(now.description);
-        told.set_update_time(io::wall_now().value());
-        told.clear_attributes();
+        const bool was_asked = !ParallelProbes::is_left_out(reported.health_description());
+        if (was_asked && reported.detected() == detected && reported.healthy() == healthy) continue;
+        has_changed = true;
+        reported.set_detected(detected);
+        reported.set_healthy(healthy);
+        reported.set_health_description(now.description);
+        reported.set_update_time(io::wall_now().value());
+        reported.clear_attributes();
         for (const auto& [key, value] : now.attributes) {
-            auto& pair = *told.add_attributes();
+            auto& pair = *reported.add_attributes();
             pair.set_key(key);
             pair.set_value(value);
         }
-        renew_attributes(node, told.name(), now.attributes);
+        renew_attributes(node, reported.name(), now.attributes);
     }
-    return news;
+    return has_changed;
 }
 
 }  // namespace drover::agent

@@ -1,5 +1,5 @@
-// Container engines may start after the agent, end, and come back: what a node tells of them is
-// looked at again now and then.
+// Fingerprints container runtimes again periodically, because a runtime may start, stop or restart
+// while the agent runs.
 #pragma once
 
 #include <map>
@@ -13,13 +13,13 @@ class Node;
 
 namespace drover::agent {
 
-using EngineFacts = std::map<std::string, drivers::DriverFingerprint>;  // by driver
+using RuntimeFingerprints = std::map<std::string, drivers::DriverFingerprint>;  // by driver
 
-// Asks each engine, which may take seconds.
-[[nodiscard]] EngineFacts look_at_engines(const drivers::DriverRegistry& registry);
-// False where the node tells all of it already.
-[[nodiscard]] bool renew_engines(schema::Node& node, const EngineFacts& engines);
-// Replaces what the node tells under these names.
+// Queries each container runtime, which may take several seconds.
+[[nodiscard]] RuntimeFingerprints fingerprint_runtimes(const drivers::DriverRegistry& registry);
+// Updates the node's driver information. Returns false if no driver's health has changed.
+[[nodiscard]] bool update_runtimes(schema::Node& node, const RuntimeFingerprints& engines);
+// Sets these attributes on the node, and keeps all others.
 void set_attributes(schema::Node& node, const std::map<std::string, std::string>& attributes);
 
 }  // namespace drover::agent

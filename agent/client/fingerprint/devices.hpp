@@ -1,4 +1,4 @@
-// Devices, between what this machine has and what servers and jobs say of them.
+// Registers the machine's devices in the node, and passes allocated devices to tasks.
 #pragma once
 
 #include "drivers/shared/plugin/driver.hpp"
@@ -11,7 +11,7 @@ class Node;
 namespace drover::agent {
 
 void fill_devices(schema::Node& node);
-// Variables by which the task finds the devices that it was given.
+// Adds the environment variables through which the task finds its allocated devices.
 void add_devices(const schema::Allocation& allocation, drivers::TaskSpec& spec);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See node_meta.hpp.
+// See meta.hpp.
 #include "agent/client/fingerprint/meta.hpp"
 
 #include <cctype>
@@ -13,7 +13,7 @@ using schema::JsonValue;
 
 constexpr std::size_t dynamic_meta_bytes_max = std::size_t{256} << 10;
 
-// Every node of Nomad has these. Job files interpolate them, and its clients expect them.
+// Every Nomad node has these keys. Job files interpolate them, and Nomad's API clients expect them.
 std::map<std::string, std::string> usual_meta() {
     const std::string envoy = "docker.io/envoyproxy/envoy:v${NOMAD_envoy_version}";
     return {{"connect.gateway_image", envoy},
@@ -39,8 +39,8 @@ bool is_dotted_identifier(const std::string& key) {
 template <class Pairs>
 JsonValue meta_json(const Pairs& pairs) {
     JsonValue::Object members;
-    for (const auto& [key, told] : pairs) {
-        const std::optional<std::string> value = told;
+    for (const auto& [key, received] : pairs) {
+        const std::optional<std::string> value = received;
         members.emplace_back(key, value ? JsonValue{*value} : JsonValue{});
     }
     return members;
@@ -82,7 +82,8 @@ Result<void> NodeMeta::load(const Config& config) {
     const auto text = io::read_file(file_, 0, dynamic_meta_bytes_max);
     if (text ? *text == "{}" : text.error().code == Errc::not_found) return {};
     auto dynamic = text ? changed(*text) : Result<Dynamic>{tl::unexpected{text.error()}};
-    // Constraints rest on it, so the node must not register without it unnoticed.
+    // An unreadable file is fatal, because constraints depend on the metadata and the node must not
+    // silently register without it.
     if (!dynamic) {
         return fail(Errc::corrupt, file_ + " cannot be read (" + dynamic.error().message +
                                        "); remove it, and apply the node's metadata again");

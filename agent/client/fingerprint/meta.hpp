@@ -1,5 +1,5 @@
-// The metadata of a node: what its configuration says, and what operators have changed since. The
-// changes lie in a file of their own, which earlier releases leave alone.
+// Holds a node's metadata: the static keys from the configuration, and the dynamic keys that
+// operators have set. Dynamic keys are stored in a separate file, which earlier releases ignore.
 #pragma once
 
 #include <map>
@@ -16,15 +16,16 @@ class Node;
 
 namespace drover::agent {
 
-// Any thread may use it.
+// This class is thread-safe.
 class NodeMeta {
 public:
     [[nodiscard]] Result<void> load(const Config& config);
-    // `changes` is a JSON object, in which null unsets a key. They are durable when it returns.
+    // `changes` is a JSON object, in which null unsets a key. The changes are durable when the call
+    // returns.
     [[nodiscard]] Result<void> change(const std::string& changes);
 
     void fill(schema::Node& node) const;
-    // With the members Meta, Dynamic and Static.
+    // Returns an object with the members Meta, Dynamic and Static.
     [[nodiscard]] schema::JsonValue json() const;
 
 private:
@@ -35,7 +36,7 @@ private:
     mutable std::mutex mutex_;
     std::string file_;
     std::map<std::string, std::string> static_;
-    Dynamic dynamic_;  // a key without a value hides the static one
+    Dynamic dynamic_;  // a key without a value hides the static key
 };
 
 }  // namespace drover::agent

@@ -14,7 +14,7 @@ using schema::NodeNetworkResource;
 
 bool is_host(const auto& network) { return network.mode() == "host"; }
 
-// Those of allocations stay, behind the host's own.
+// Returns the bridge and CNI networks, which are appended again after the host's networks.
 template <class List>
 List without_host(const List& list) {
     List others;
@@ -101,7 +101,8 @@ void fill_host_networks(schema::Node& node, const network::NetworkOptions& optio
 }
 
 void fill_offered_networks(schema::Node& node, const network::NetworkOptions& options,
-                           network::Offers offers, std::map<std::string, std::string>& attributes) {
+                           network::AvailableNetworks offers,
+                           std::map<std::string, std::string>& attributes) {
     for (const auto& problem : offers.problems) log(LogLevel::warn, "client.network", problem);
     attributes.merge(offers.attributes);
     for (const auto& mode : offers.modes) {

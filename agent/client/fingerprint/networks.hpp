@@ -1,5 +1,5 @@
-// The networks that a node tells of: its own addresses, parts of them that have a name, and what it
-// can give to allocations.
+// Fingerprints a node's networks: its addresses, its named host networks, and the network modes
+// that it can provide to allocations.
 #pragma once
 
 #include <map>
@@ -16,10 +16,11 @@ class Node;
 
 namespace drover::agent {
 
-// Its addresses as they are now; those that were told before are forgotten.
+// Replaces the node's host networks with the machine's current addresses.
 void fill_host_networks(schema::Node& node, const network::NetworkOptions& options,
                         const drivers::NetworkInterface& main);
 void fill_offered_networks(schema::Node& node, const network::NetworkOptions& options,
-                           network::Offers offers, std::map<std::string, std::string>& attributes);
+                           network::AvailableNetworks offers,
+                           std::map<std::string, std::string>& attributes);
 
 }  // namespace drover::agent

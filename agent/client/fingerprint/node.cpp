@@ -191,7 +191,7 @@ void renew_network(schema::Node& node, const Config& config, const std::string& 
 
 Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
                                                     const std::string& http_address,
-                                                    NodeQuestions& questions) {
+                                                    ParallelProbes& questions) {
     const auto id = load_node_identity(config);
     const auto secret = load_identity(fs::path{config.client_dir()} / "secret-id",
                                       "restore it, or remove it to register a new node");
@@ -215,7 +215,8 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     fill_cpu(*node, facts);
     fill_resources(*node, config, facts);
     fill_host_networks(*node, config.client.network, facts.network);
-    fill_offered_networks(*node, config.client.network, network::find_offers(config.client.network),
+    fill_offered_networks(*node, config.client.network,
+                          network::find_available_networks(config.client.network),
                           facts.attributes);
     fill_devices(*node);
     fill_volumes(*node, config);

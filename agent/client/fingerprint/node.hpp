@@ -14,14 +14,14 @@ class Node;
 
 namespace drover::agent {
 
-class NodeQuestions;
+class ParallelProbes;
 
 [[nodiscard]] Result<Uuid> load_node_identity(const Config& config);
 
 // Identity and secret are read from the client's directory, or minted there once.
 [[nodiscard]] Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
                                                                   const std::string& http_address,
-                                                                  NodeQuestions& questions);
+                                                                  ParallelProbes& questions);
 
 // The node with this machine's addresses as they are now, and nothing else changed.
 void renew_network(schema::Node& node, const Config& config, const std::string& http_address);

@@ -19,8 +19,8 @@ drivers::DriverFingerprint not_asked() {
 
 }  // namespace
 
-NodeQuestions::NodeQuestions(const std::string& plugin_path, const drivers::DriverRegistry& drivers,
-                             Which which) {
+ParallelProbes::ParallelProbes(const std::string& plugin_path,
+                               const drivers::DriverRegistry& drivers, Which which) {
     if (which != Which::quick) {
         plugins_ = std::async(std::launch::async,
                               [plugin_path] { return network::ask_plugins(plugin_path); });
@@ -35,13 +35,13 @@ NodeQuestions::NodeQuestions(const std::string& plugin_path, const drivers::Driv
     }
 }
 
-std::map<std::string, drivers::DriverFingerprint> NodeQuestions::drivers() {
+std::map<std::string, drivers::DriverFingerprint> ParallelProbes::drivers() {
     std::map<std::string, drivers::DriverFingerprint> found;
     for (auto& [name, answer] : drivers_) found.emplace(name, answer.get());
     return found;
 }
 
-std::map<std::string, std::string> NodeQuestions::plugins() {
+std::map<std::string, std::string> ParallelProbes::plugins() {
     if (!plugins_.valid()) return {};
     network::PluginVersions found = plugins_.get();
     for (const auto& [name, error] : found.unanswered) {
@@ -53,7 +53,7 @@ std::map<std::string, std::string> NodeQuestions::plugins() {
     return std::move(found.attributes);
 }
 
-bool NodeQuestions::is_left_out(const std::string& health_description) {
+bool ParallelProbes::is_left_out(const std::string& health_description) {
     return health_description == left_out;
 }
 

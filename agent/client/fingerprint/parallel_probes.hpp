@@ -1,5 +1,6 @@
-// What a node can only learn by asking others: drivers ask container engines and run programs,
-// network plugins are run one by one. All are asked at once, while the agent goes on.
+// Runs the fingerprints that depend on other processes: drivers query container runtimes or run
+// programs, and each CNI plugin is run for its version. All probes run concurrently, while the
+// agent continues to start.
 #pragma once
 
 #include <cstdint>
@@ -13,20 +14,20 @@
 
 namespace drover::agent {
 
-class NodeQuestions {
+class ParallelProbes {
 public:
-    // Running programs takes longer than all the rest of an agent's start.
+    // The slow probes run programs, which takes longer than the whole rest of the agent's startup.
     enum class Which : std::uint8_t { all, quick, slow };
 
-    // The drivers must outlive it.
-    NodeQuestions(const std::string& plugin_path, const drivers::DriverRegistry& drivers,
-                  Which which);
+    // `drivers` must outlive this object.
+    ParallelProbes(const std::string& plugin_path, const drivers::DriverRegistry& drivers,
+                   Which which);
 
-    // Each waits for its answers, and may be called once. Drivers that are not asked count as
-    // undetected, which is_left_out() tells from an answer.
+    // drivers() and plugins() block until their probes finish, and each may be called once. A
+    // driver that was not probed is reported as undetected; is_left_out() recognizes that case.
     [[nodiscard]] std::map<std::string, drivers::DriverFingerprint> drivers();
-    [[nodiscard]] std::map<std::string, std::string> plugins();  // attributes
-    // After plugins(): the names of those that gave no answer in time. plugins() has logged them.
+    [[nodiscard]] std::map<std::string, std::string> plugins();  // node attributes
+    // Returns the plugins that did not answer in time. Call this after plugins(), which logs them.
     [[nodiscard]] const std::set<std::string>& unanswered_plugins() const { return unanswered_; }
 
     [[nodiscard]] static bool is_left_out(const std::string& health_description);

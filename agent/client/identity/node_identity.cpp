@@ -1,4 +1,4 @@
-// See client_identity.hpp.
+// See node_identity.hpp.
 #include "agent/client/identity/node_identity.hpp"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace {
 
 constexpr Duration host_call_timeout = std::chrono::seconds{15};
 constexpr std::size_t introduction_bytes_max = 16384;
-constexpr std::size_t identity_questions_max = 256;
+constexpr std::size_t identity_requests_max = 256;
 constexpr Duration node_identity_pause_min = std::chrono::milliseconds{100};
 constexpr Duration node_identity_pause_max = std::chrono::minutes{1};
 
@@ -48,8 +48,9 @@ std::string introduction_in(const std::string& file) {
     return text.value_or("");
 }
 
-// A twentieth of its life, so that a failed renewal is tried several times before the end.
-Duration pause_between_looks(const Result<HeldIdentity>& held) {
+// The interval is 1/20 of the TTL, so that a failed renewal is retried several times before the
+// identity expires.
+Duration poll_interval_of(const Result<HeldIdentity>& held) {
     if (!held || !held->lifetime) return node_identity_pause_max;
     return std::clamp(*held->lifetime / 20, node_identity_pause_min, node_identity_pause_max);
 }
@@ -86,8 +87,9 @@ CallServer calls_as_node(AskServer ask, const schema::Node& node, std::string re
 client::RequestPtr with_introduction(client::RequestPtr request, const Config& config) {
     if (!request->has_register_node()) return request;
     std::string token = config.protection.identity.introduction_token;
-    if (const char* const told = std::getenv("NOMAD_CLIENT_INTRO_TOKEN"); told && token.empty())
-        token = told;
+    if (const char* const received = std::getenv("NOMAD_CLIENT_INTRO_TOKEN");
+        received && token.empty())
+        token = received;
     if (token.empty()) token = introduction_in(config.client_dir() + "/intro_token.jwt");
     std::erase_if(token, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
     if (token.empty()) return request;
@@ -105,7 +107,7 @@ void NodeIdentity::ask(bool renews, OnIdentity then) {
     {
         const std::lock_guard lock{mutex_};
         if (stopping_.stop_requested()) return;
-        if (asked_.size() < identity_questions_max) {
+        if (asked_.size() < identity_requests_max) {
             asked_.push_back({renews, std::move(then)});
             if (!thread_.joinable()) thread_ = std::jthread{[this] { run(); }};
             return woken_.notify_all();
@@ -135,28 +137,28 @@ Result<HeldIdentity> NodeIdentity::fetch() const {
 void NodeIdentity::run() {
     const std::stop_token stop = stopping_.get_token();
     Result<HeldIdentity> held = HeldIdentity::load(file_);
-    std::string last_trouble;
-    for (Duration pause{}; !stop.stop_requested(); pause = pause_between_looks(held)) {
-        std::vector<Asked> asked;
+    std::string last_error;
+    for (Duration pause{}; !stop.stop_requested(); pause = poll_interval_of(held)) {
+        std::vector<PendingRequest> asked;
         {
             std::unique_lock lock{mutex_};
             (void)woken_.wait_for(lock, stop, pause, [this] { return !asked_.empty(); });
             asked.swap(asked_);
         }
         const bool is_due = held ? held->is_due(io::wall_now()) : !asked.empty();
-        const bool renews = is_due || std::ranges::any_of(asked, &Asked::renews);
+        const bool renews = is_due || std::ranges::any_of(asked, &PendingRequest::renews);
         const Result<HeldIdentity> fresh = renews ? fetch() : held;
         if (stop.stop_requested()) return;
         if (fresh) {
             held = fresh;
-            last_trouble.clear();
+            last_error.clear();
         } else if (held &&
-                   std::exchange(last_trouble, fresh.error().message) != fresh.error().message) {
+                   std::exchange(last_error, fresh.error().message) != fresh.error().message) {
             log(LogLevel::warn, "client.identity",
-                "the node's identity is not renewed yet: " + last_trouble);
+                "the node's identity is not renewed yet: " + last_error);
         }
         const bool is_valid = held && !held->has_expired(io::wall_now());
-        for (const Asked& one : asked) one.then(is_valid && !one.renews ? held : fresh);
+        for (const PendingRequest& one : asked) one.then(is_valid && !one.renews ? held : fresh);
     }
 }
 

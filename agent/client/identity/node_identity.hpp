@@ -1,4 +1,4 @@
-// How a node's agent proves itself to servers, and asks them for signatures.
+// Authenticates a client agent to the servers, and manages the node's identity JWT.
 #pragma once
 
 #include "agent/client/identity/task_identities.hpp"
@@ -8,16 +8,18 @@
 
 namespace drover::agent {
 
-// The node's id and secret never change.
+// Returns a function that makes host calls as this node. It copies the node's id and secret, which
+// never change.
 [[nodiscard]] CallServer calls_as_node(AskServer ask, const schema::Node& node, std::string region);
 
-// A registration gets the node's introduction token, where there is one; any other request stays.
-// The file is read each time, so that a node that was refused needs no restart for a new token.
+// Adds the introduction token, if there is one, to a node registration. Other requests are returned
+// unchanged. The token file is read on every call, so a rejected node picks up a new token without
+// a restart.
 [[nodiscard]] client::RequestPtr with_introduction(client::RequestPtr request,
                                                    const Config& config);
 
-// The node's own JWT, kept in a file and renewed at half of its life. A node has none until it is
-// first asked for, so that a cluster without identities needs no root key.
+// Stores the node's identity JWT in a file, and renews it at half of its TTL. The JWT is first
+// fetched on demand, so that a cluster that uses no identities needs no root key.
 class NodeIdentity {
 public:
     using OnIdentity = std::function<void(const Result<HeldIdentity>&)>;
@@ -25,12 +27,12 @@ public:
     NodeIdentity(std::filesystem::path file, CallServer call);
     ~NodeIdentity() { stop(); }
 
-    // `then` is called once, from any thread, unless the agent stops before.
+    // `then` is called once, from any thread, unless the agent stops first.
     void ask(bool renews, OnIdentity then);
     void stop();
 
 private:
-    struct Asked {
+    struct PendingRequest {
         bool renews{};
         OnIdentity then;
     };
@@ -40,10 +42,10 @@ private:
     const std::filesystem::path file_;
     const CallServer call_;
     std::stop_source stopping_;
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::condition_variable_any woken_;
-    std::vector<Asked> asked_;
-    std::jthread thread_;  // runs once there is an identity or a question
+    std::vector<PendingRequest> asked_;
+    std::jthread thread_;  // started by a stored identity or by the first request
 };
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See held_identity.hpp.
+// See stored_jwt.hpp.
 #include "agent/client/identity/stored_jwt.hpp"
 
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
-// A JWT that a node's agent keeps in a file: what it says, and when it is renewed. The agent got it
-// from a server, so it does not verify it.
+// A JWT that a client agent stores in a file, with its claims and its renewal time. The signature
+// is not verified, because the agent received the token from a server.
 #pragma once
 
 #include <filesystem>
@@ -14,8 +14,9 @@ namespace drover::agent {
 struct HeldIdentity {
     std::string token;
     schema::JsonValue claims;
-    std::optional<Duration> lifetime;  // none: it does not end
-    // By this machine's clock, so that a server's clock does not change the pace of renewals.
+    std::optional<Duration> lifetime;  // empty if the token never expires
+    // This time comes from the local clock, so that clock skew on a server does not affect
+    // renewals.
     WallTime received;
 
     [[nodiscard]] static Result<HeldIdentity> of(std::string token, WallTime received);

@@ -14,11 +14,12 @@
 namespace drover::agent {
 namespace {
 
-// The wall clock is looked at this often, since it may jump and the machine may sleep.
-constexpr Duration identity_look_interval = std::chrono::milliseconds{500};
+// The wall clock is polled this often, because it may jump and the machine may be suspended.
+constexpr Duration identity_poll_interval = std::chrono::milliseconds{500};
 constexpr Duration identity_retry_min = std::chrono::seconds{1};
 constexpr Duration identity_retry_max = std::chrono::minutes{1};
-// As for templates: a container's user may be anybody, and the folders keep others out.
+// The file is world-readable, because a container may run as any user. The permissions of the
+// parent directories keep other users out.
 constexpr unsigned identity_file_mode = 0644;
 
 bool is_default_identity(const schema::WorkloadIdentity& block) {
@@ -39,7 +40,7 @@ std::string identity_label(const schema::WorkloadIdentity& block) {
     return "identity " + drover::quoted(block.name());
 }
 
-// The cluster is below feature level 3, or a server of release 0.2.0 has answered.
+// Returns true if the cluster is below feature level 3, or if a server of release 0.2.0 answered.
 bool cluster_cannot_sign(const Error& error) {
     return error.code == Errc::unsupported || error.code == Errc::invalid_argument;
 }
@@ -53,14 +54,14 @@ TaskIdentities::TaskIdentities(std::string alloc_dir, std::filesystem::path clie
       call_{std::move(call)},
       act_{std::move(act)} {}
 
-std::vector<TaskIdentities::Identity> TaskIdentities::wanted_by(const Task& task) {
-    std::vector<Identity> wanted;
+std::vector<TaskIdentities::Identity> TaskIdentities::identities_of(const Task& task) {
+    std::vector<Identity> requested;
     const auto add = [&](const schema::WorkloadIdentity& block) {
-        if (block.env() || block.file()) wanted.push_back({task.key, block, task.is_root});
+        if (block.env() || block.file()) requested.push_back({task.key, block, task.is_root});
     };
     add(task.task.identity());
     for (const schema::WorkloadIdentity& block : task.task.identities()) add(block);
-    return wanted;
+    return requested;
 }
 
 std::filesystem::path TaskIdentities::copy_of(const Identity& identity) const {
@@ -70,11 +71,11 @@ std::filesystem::path TaskIdentities::copy_of(const Identity& identity) const {
 
 Result<HeldIdentity> TaskIdentities::fetch(const Identity& identity,
                                            const std::stop_token& stop) const {
-    const schema::JsonValue wanted =
+    const schema::JsonValue requested =
         schema::JsonValue::Object{{"Allocation", identity.key.allocation.text()},
                                   {"Task", identity.key.task},
                                   {"Identity", identity.block.name()}};
-    auto token = call_(secrets::workload_identity_call, schema::print_json(wanted), stop);
+    auto token = call_(secrets::workload_identity_call, schema::print_json(requested), stop);
     if (!token) return tl::unexpected{token.error()};
     return HeldIdentity::of(std::move(*token), io::wall_now());
 }
@@ -99,17 +100,18 @@ Result<HeldIdentity> TaskIdentities::obtain(const Identity& identity,
     }
 }
 
-// The task's file comes first: an agent that is killed in between renews once more.
+// The task's file is written before the agent's copy. If the agent is killed in between, it merely
+// renews once more.
 Result<void> TaskIdentities::hand_over(const Identity& identity, const HeldIdentity& held) const {
     if (identity.block.file()) {
-        const auto place =
-            find_place(drivers::AllocDir{alloc_dir_, identity.key.allocation.text()},
-                       identity.key.task, identity_path(identity.block), identity.is_root);
-        if (!place) return tl::unexpected{place.error()};
-        if (auto put = write_place(*place, held.token, {.mode = identity_file_mode}); !put)
+        const auto target =
+            resolve_safe_path(drivers::AllocDir{alloc_dir_, identity.key.allocation.text()},
+                              identity.key.task, identity_path(identity.block), identity.is_root);
+        if (!target) return tl::unexpected{target.error()};
+        if (auto put = write_safe_path(*target, held.token, {.mode = identity_file_mode}); !put)
             return put;
     }
-    // Saving the same token again would make it look younger.
+    // An unchanged token is not saved again, because the file's modification time records its age.
     const auto kept = HeldIdentity::load(copy_of(identity));
     return kept && kept->token == held.token ? Result<void>{} : held.save(copy_of(identity));
 }
@@ -118,10 +120,11 @@ tl::expected<TaskIdentities::Environment, SetupFailure> TaskIdentities::prepare(
     const Task& task, const std::function<void(std::string)>& on_progress,
     const std::stop_token& given_up) {
     Environment environment;
-    for (const Identity& identity : wanted_by(task)) {
+    for (const Identity& identity : identities_of(task)) {
         const std::string label = identity_label(identity.block);
         const auto held = obtain(identity, on_progress, given_up);
-        // Release 0.2.0 ran such a task without the identity, and an upgrade must not stop it.
+        // Release 0.2.0 ran such a task without the identity, and an upgrade must not break the
+        // task.
         if (!held && cluster_cannot_sign(held.error())) {
             on_progress("The task starts without " + label +
                         ": the servers sign identities after `drover operator upgrade finalize`");
@@ -139,7 +142,7 @@ tl::expected<TaskIdentities::Environment, SetupFailure> TaskIdentities::prepare(
 
 TaskIdentities::Environment TaskIdentities::runs(const Task& task) {
     Environment environment;
-    for (Identity& identity : wanted_by(task)) {
+    for (Identity& identity : identities_of(task)) {
         const auto held = HeldIdentity::load(copy_of(identity));
         if (!held) continue;
         if (identity.block.env()) environment[identity_variable(identity.block)] = held->token;
@@ -159,7 +162,7 @@ void TaskIdentities::forget(const client::TaskKey& key) {
 }
 
 void TaskIdentities::remove_allocation(const std::string& allocation) const {
-    std::error_code ignored;  // most allocations have none
+    std::error_code ignored;  // most allocations have no such directory
     std::filesystem::remove_all(client_dir_ / "identities" / allocation, ignored);
 }
 
@@ -177,7 +180,7 @@ void TaskIdentities::run() {
     while (!stop.stop_requested()) {
         const auto first = std::ranges::min_element(renewed_, {}, &Identity::due);
         if (first == renewed_.end() || first->due > io::wall_now()) {
-            (void)woken_.wait_for(lock, stop, identity_look_interval, [] { return false; });
+            (void)woken_.wait_for(lock, stop, identity_poll_interval, [] { return false; });
             continue;
         }
         const Identity identity = *first;  // NOLINT: the list may change once it is unlocked
@@ -205,13 +208,13 @@ WallTime TaskIdentities::renew(const Identity& identity) {
         }
         return io::wall_now() + pause;
     }
-    TemplateWish wish{.restart = block.change_mode() == "restart", .is_of_identity = true};
+    ChangeAction action{.restart = block.change_mode() == "restart", .is_of_identity = true};
     if (block.change_mode() == "signal") {
         std::string signal = block.change_signal();
         for (char& c : signal) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-        wish.signals.insert(signal);
+        action.signals.insert(signal);
     }
-    if (!wish.empty()) act_(identity.key, wish);
+    if (!action.empty()) act_(identity.key, action);
     return held->received + held->lifetime.value_or(identity_retry_max) / 2;
 }
 

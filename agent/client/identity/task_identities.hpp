@@ -1,5 +1,6 @@
-// The `identity` blocks of tasks: signed by a server before a task starts, given to it as files and
-// environment variables, and renewed at half of their lives. One thread serves all tasks.
+// Implements the `identity` blocks of tasks. A server signs each identity before the task starts.
+// The task receives it as a file or an environment variable, and it is renewed at half of its TTL.
+// One thread renews the identities of all tasks.
 #pragma once
 
 #include <condition_variable>
@@ -19,7 +20,7 @@
 
 namespace drover::agent {
 
-// Makes a host call as this node, and waits for the answer or the stop.
+// Makes a host call as this node, and blocks until the answer arrives or `stop` is requested.
 using CallServer = std::function<Result<std::string>(
     const std::string& name, const std::string& payload, const std::stop_token& stop)>;
 
@@ -29,20 +30,22 @@ public:
     struct Task {
         client::TaskKey key;
         const schema::Task& task;
-        bool is_root;  // as for find_place()
+        bool is_root;  // see resolve_safe_path()
     };
 
-    // The agent keeps its own copies below `client_dir`, since a task can change its files.
+    // The agent keeps its own copies below `client_dir`, because a task can modify its files.
     TaskIdentities(std::string alloc_dir, std::filesystem::path client_dir, CallServer call,
                    OnChange act);
     ~TaskIdentities() { stop(); }
 
-    // Writes the files, and returns the variables. While no server answers it takes the last
-    // identity that is still valid, or else waits until it is `given_up`.
+    // Writes the identity files and returns the environment variables. If no server answers, it
+    // uses the stored identity while that is valid, and otherwise retries until `given_up` is
+    // requested.
     [[nodiscard]] tl::expected<Environment, SetupFailure> prepare(
         const Task& task, const std::function<void(std::string)>& on_progress,
         const std::stop_token& given_up);
-    // Renewals begin. Returns the variables, as far as the agent has kept their identities.
+    // Starts renewing the task's identities. Returns the environment variables of those that the
+    // agent has stored.
     Environment runs(const Task& task);
     void forget(const client::TaskKey& key);
     void remove_allocation(const std::string& allocation) const;
@@ -56,7 +59,7 @@ private:
         WallTime due{};
     };
 
-    [[nodiscard]] static std::vector<Identity> wanted_by(const Task& task);
+    [[nodiscard]] static std::vector<Identity> identities_of(const Task& task);
     [[nodiscard]] std::filesystem::path copy_of(const Identity& identity) const;
     [[nodiscard]] Result<HeldIdentity> fetch(const Identity& identity,
                                              const std::stop_token& stop) const;
@@ -65,7 +68,7 @@ private:
                                               const std::stop_token& given_up);
     [[nodiscard]] Result<void> hand_over(const Identity& identity, const HeldIdentity& held) const;
     void run();
-    // Returns when the next renewal is due.
+    // Returns the time at which the next renewal is due.
     [[nodiscard]] WallTime renew(const Identity& identity);
 
     const std::string alloc_dir_;
@@ -73,10 +76,10 @@ private:
     const CallServer call_;
     const OnChange act_;
     std::stop_source stopping_;
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::condition_variable_any woken_;
     std::vector<Identity> renewed_;
-    std::jthread thread_;  // begins with the first identity that has a TTL
+    std::jthread thread_;  // started by the first identity that has a TTL
 };
 
 }  // namespace drover::agent

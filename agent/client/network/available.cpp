@@ -13,7 +13,7 @@
 namespace drover::network {
 namespace {
 
-// Files by the plugin's name; of two the first folder's counts.
+// Maps each plugin name to its file. If a name occurs twice, the earlier directory wins.
 std::map<std::string, std::string> plugin_files(const std::string& path) {
     std::map<std::string, std::string> files;
     for (const auto& folder : folders_in(path)) {
@@ -29,13 +29,14 @@ std::map<std::string, std::string> plugin_files(const std::string& path) {
 
 bool has_iptables() { return find_plugin(folders_in(system_folders), "iptables").has_value(); }
 
-bool can_bridge(const std::string& plugin_path, Offers& offers) {
+bool can_bridge(const std::string& plugin_path, AvailableNetworks& offers) {
     const auto plugins = plugin_files(plugin_path);
     std::string missing;
     for (const char* const name : {"bridge", "firewall", "host-local", "portmap"}) {
         if (!plugins.contains(name)) missing += std::string{missing.empty() ? "" : ", "} + name;
     }
-    // Without any of them nobody expects a bridge here.
+    // Without the bridge plugin the operator does not expect bridge networking, so no problem is
+    // reported.
     if (!plugins.contains("bridge")) return false;
     if (!missing.empty()) offers.problems.push_back("network plugins are missing: " + missing);
     if (missing.empty() && !has_iptables())
@@ -67,8 +68,8 @@ std::string version_in(std::string_view description) {
     return newest;
 }
 
-Offers find_offers(const NetworkOptions& options) {
-    Offers offers;
+AvailableNetworks find_available_networks(const NetworkOptions& options) {
+    AvailableNetworks offers;
     auto lists = read_lists(options.list_folder);
     offers.problems = std::move(lists.problems);
     if (::geteuid() != 0) return offers;
@@ -82,7 +83,7 @@ Offers find_offers(const NetworkOptions& options) {
 
 PluginVersions ask_plugins(const std::string& plugin_path, const std::set<std::string>& only,
                            Duration timeout) {
-    // All at once: there may be a score of them.
+    // The plugins run concurrently, because there may be about twenty of them.
     std::map<std::string, std::future<Result<std::string>>> asked;
     for (const auto& [name, file] : plugin_files(plugin_path)) {
         if (!only.empty() && !only.contains(name)) continue;

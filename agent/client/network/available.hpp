@@ -1,4 +1,5 @@
-// What networks this node can give to allocations, read from its folders of plugins and lists.
+// Determines which network modes this node can provide, from its CNI plugins and configuration
+// files.
 #pragma once
 
 #include <map>
@@ -12,13 +13,13 @@
 
 namespace drover::network {
 
-struct Offers {
+struct AvailableNetworks {
     std::map<std::string, std::string> attributes;
-    std::vector<std::string> modes;     // bridge, cni/NAME
-    std::vector<std::string> problems;  // why something is not offered that might be
+    std::vector<std::string> modes;     // "bridge" or "cni/NAME"
+    std::vector<std::string> problems;  // why an expected mode is unavailable
 };
 
-[[nodiscard]] Offers find_offers(const NetworkOptions& options);
+[[nodiscard]] AvailableNetworks find_available_networks(const NetworkOptions& options);
 
 struct PluginVersions {
     std::map<std::string, std::string> attributes;  // "plugins.cni.version.bridge": "1.1.1", ...
@@ -31,8 +32,8 @@ struct PluginVersions {
                                          const std::set<std::string>& only = {},
                                          Duration timeout = std::chrono::seconds{5});
 
-// In what a plugin says of itself. Distributions build some that do not know their version: then
-// the newest protocol that it speaks.
+// Extracts the version from a plugin's self-description. Some distributions build plugins without a
+// version; the newest supported CNI protocol version is then returned.
 [[nodiscard]] std::string version_in(std::string_view description);
 
 }  // namespace drover::network

@@ -27,7 +27,7 @@ const JsonValue::Array& plugins_of(const Chain& chain) {
     return array == nullptr ? none : *array;
 }
 
-// Before 0.4.0 nothing can be checked, and a removal is not told what was made.
+// CNI versions before 0.4.0 have no CHECK command, and pass no prevResult to DEL.
 bool is_old(const Chain& chain) {
     const std::string version = text_in(chain.list, "cniVersion");
     return version.empty() || version.starts_with("0.1") || version.starts_with("0.2") ||
@@ -38,14 +38,14 @@ JsonValue configuration(const Chain& chain, const JsonValue& plugin, bool with_r
     JsonValue made = plugin;
     made.set("name", text_in(chain.list, "name"));
     made.set("cniVersion", text_in(chain.list, "cniVersion"));
-    JsonValue::Object told;
+    JsonValue::Object runtime_config;
     const JsonValue* const capabilities = plugin.find("capabilities");
     if (capabilities != nullptr && chain.runtime.object() != nullptr) {
         for (const auto& [name, value] : *chain.runtime.object()) {
-            if (is_set(*capabilities, name)) told.emplace_back(name, value);
+            if (is_set(*capabilities, name)) runtime_config.emplace_back(name, value);
         }
     }
-    if (!told.empty()) made.set("runtimeConfig", std::move(told));
+    if (!runtime_config.empty()) made.set("runtimeConfig", std::move(runtime_config));
     if (with_result && !chain.result.is_null()) made.set("prevResult", chain.result);
     return made;
 }
@@ -58,8 +58,8 @@ bool has_ipv6(const JsonValue& result) {
     });
 }
 
-// portmap looks for rules of IPv6 as well where it had no reason to make any. Those of IPv4 it has
-// found by then.
+// The portmap plugin's CHECK looks for IPv6 rules even if the network has no IPv6 address. That
+// error is harmless, because the plugin has already verified the IPv4 rules.
 bool is_false_alarm(const Chain& chain, const JsonValue& plugin, const Error& error) {
     return text_in(plugin, "type") == "portmap" && !has_ipv6(chain.result) &&
            error.message.find("ipv6") != std::string::npos;

@@ -1,5 +1,5 @@
-// A list of plugins that together make one network, called one after the other. What has been begun
-// is known at every moment, so that it can be taken back from wherever it was left.
+// Calls the CNI plugins of one network in order. The chain records which plugins have been called,
+// so that a partial setup can be undone from any point.
 #pragma once
 
 #include <cstddef>
@@ -14,25 +14,27 @@
 namespace drover::network {
 
 struct Chain {
-    schema::JsonValue list;     // as a .conflist file holds it
-    schema::JsonValue runtime;  // what plugins with such a capability are told: "portMappings", ...
-    std::size_t begun{};        // plugins that may have done something
-    schema::JsonValue result;   // of the last one that has answered
+    schema::JsonValue list;     // the content of a .conflist file
+    schema::JsonValue runtime;  // runtimeConfig by capability, such as "portMappings"
+    std::size_t begun{};        // number of plugins that may have changed something
+    schema::JsonValue result;   // the result of the last plugin that answered
 };
 
-// Of a .conflist file, or of a .conf file with a single plugin. Errors say what is wrong.
+// Parses and validates a .conflist file, or a .conf file with a single plugin.
 [[nodiscard]] Result<schema::JsonValue> read_plugin_list(std::string_view text);
 
-// `on_step` is told before each plugin is called, and may refuse.
+// Calls ADD on each plugin. `on_step` runs before each plugin and at the end, and its error aborts
+// the chain.
 [[nodiscard]] Result<void> add(Chain& chain, const Folders& folders, const Call& call,
                                const std::function<Result<void>()>& on_step);
 // Calls ADD again for the plugins after the first, which must be idempotent. The interface that the
-// first plugin has made stays as it is.
+// first plugin created is unchanged.
 [[nodiscard]] Result<void> add_rules_again(const Chain& chain, const Folders& folders,
                                            const Call& call);
-// Every plugin is called, whatever fails; the first failure is the answer.
+// Calls DEL on every plugin that was begun, even after a failure, and returns the first error.
 [[nodiscard]] Result<void> remove(Chain& chain, const Folders& folders, const Call& call);
-// Whether all that was made is still there. Lists of protocols without that question say yes.
+// Calls CHECK to verify that the network is intact. The check succeeds if the CNI version has no
+// CHECK command.
 [[nodiscard]] Result<void> check(const Chain& chain, const Folders& folders, const Call& call);
 
 }  // namespace drover::network

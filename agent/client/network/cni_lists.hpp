@@ -1,4 +1,4 @@
-// The plugin lists that operators put into cni_config_dir: each is the network of a mode cni/NAME.
+// Reads the CNI configuration files in cni_config_dir. Each file defines a network mode cni/NAME.
 #pragma once
 
 #include <map>
@@ -10,12 +10,12 @@
 namespace drover::network {
 
 struct Lists {
-    std::map<std::string, schema::JsonValue> sound;  // by name
-    std::vector<std::string> problems;               // files that cannot be used, and why
+    std::map<std::string, schema::JsonValue> sound;  // the valid lists, by network name
+    std::vector<std::string> problems;               // one error per invalid file
 };
 
-// Files that end in .conflist, .conf or .json. Of two with one name the first counts. A folder that
-// is not there holds none.
+// Reads the files that end in .conflist, .conf or .json. If two files define the same network name,
+// the first wins. A missing directory yields no lists.
 [[nodiscard]] Lists read_lists(const std::string& folder);
 
 }  // namespace drover::network

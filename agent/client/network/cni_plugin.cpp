@@ -25,11 +25,12 @@ std::string text_in(const schema::JsonValue* object, std::string_view name) {
     return text == nullptr ? std::string{} : *text;
 }
 
-// A plugin tells its errors as JSON on its output; what fails earlier is text.
-std::string reason_of(const Printed& printed) {
-    const auto told = schema::parse_json(printed.output);
-    if (told && told->object() != nullptr) {
-        const std::string message = text_in(&*told, "msg"), details = text_in(&*told, "details");
+// A plugin reports errors as JSON on stdout. A failure before that point produces plain text.
+std::string reason_of(const ProgramOutput& printed) {
+    const auto received = schema::parse_json(printed.output);
+    if (received && received->object() != nullptr) {
+        const std::string message = text_in(&*received, "msg"),
+                          details = text_in(&*received, "details");
         if (!message.empty()) return message + (details.empty() ? "" : ": " + details);
     }
     std::string text = printed.errors.empty() ? printed.output : printed.errors;
@@ -67,13 +68,13 @@ Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string&
     if (!call.arguments.empty()) environment.push_back("CNI_ARGS=" + call.arguments);
     const auto printed =
         run_program(*file, schema::print_json(configuration), environment, time_to_answer);
-    const std::string place = "network plugin \"" + type + "\": ";
-    if (!printed) return fail(printed.error().code, place + printed.error().message);
-    if (printed->status != 0) return fail(Errc::internal, place + reason_of(*printed));
+    const std::string prefix = "network plugin \"" + type + "\": ";
+    if (!printed) return fail(printed.error().code, prefix + printed.error().message);
+    if (printed->status != 0) return fail(Errc::internal, prefix + reason_of(*printed));
     if (printed->output.find_first_not_of(" \t\r\n") == std::string::npos)
         return schema::JsonValue{};
     auto answer = schema::parse_json(printed->output);
-    if (!answer) return fail(Errc::corrupt, place + "its answer: " + answer.error().message);
+    if (!answer) return fail(Errc::corrupt, prefix + "its answer: " + answer.error().message);
     return answer;
 }
 

@@ -1,5 +1,5 @@
-// Calls one network plugin by the Container Network Interface: its order in the environment and on
-// its input, its answer on its output.
+// Calls one Container Network Interface (CNI) plugin. The request goes into the plugin's
+// environment and stdin, and the result comes from its stdout.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ using Folders = std::vector<std::string>;
 
 struct Call {
     std::string container;       // the allocation's id
-    std::string namespace_path;  // empty: it is gone, and only what lies outside is to end
+    std::string namespace_path;  // empty if the namespace is gone and only the host needs cleanup
     std::string interface = "eth0";
     std::string arguments;  // "KEY=value;KEY=value"
 };
@@ -25,13 +25,14 @@ struct Call {
 [[nodiscard]] std::optional<std::string> find_plugin(const Folders& folders,
                                                      const std::string& type);
 
-// `command` is ADD, DEL or CHECK. Null where the plugin has nothing to say. Errors name the plugin
-// and its reason.
+// `command` is ADD, DEL or CHECK. Returns a JSON null if the plugin prints nothing. Errors include
+// the plugin's name and message.
 [[nodiscard]] Result<schema::JsonValue> call_plugin(const Folders& folders, const std::string& type,
                                                     std::string_view command, const Call& call,
                                                     const schema::JsonValue& configuration);
 
-// What it says of itself without an order: its name, its version, the protocols that it speaks.
+// Runs the plugin without a command, which makes it print its name, version and supported
+// protocols.
 [[nodiscard]] Result<std::string> describe_plugin(const std::string& file, Duration timeout);
 
 }  // namespace drover::network

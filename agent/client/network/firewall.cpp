@@ -11,8 +11,8 @@ using Words = std::vector<std::string>;
 
 constexpr Duration iptables_timeout = std::chrono::seconds{30};
 
-Result<Printed> run_iptables(bool ipv6, const char* table, const char* verb, const char* chain,
-                             const Words& rule = {}) {
+Result<ProgramOutput> run_iptables(bool ipv6, const char* table, const char* verb,
+                                   const char* chain, const Words& rule = {}) {
     const std::string name = ipv6 ? "ip6tables" : "iptables";
     const auto file = find_plugin(folders_in(system_folders), name);
     if (!file) return fail(Errc::not_found, name + " is missing; install the package iptables");

@@ -1,5 +1,5 @@
-// The rules of the node's firewall that all allocations of the bridge share, and a check of the
-// rules that plugins have added for each allocation.
+// Manages the iptables rules that all allocations on the bridge share, and verifies the rules that
+// CNI plugins have added for each allocation.
 #pragma once
 
 #include <string>

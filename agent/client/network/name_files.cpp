@@ -19,7 +19,7 @@ Dns parse(std::string_view text) {
         std::vector<std::string> values;
         while (words >> word) values.push_back(word);
         if (key == "nameserver" && !values.empty()) dns.servers.push_back(values.front());
-        // The last one counts.
+        // The last "search" or "domain" line wins.
         if (key == "search" || key == "domain") dns.searches = values;
         if (key == "options") dns.options.insert(dns.options.end(), values.begin(), values.end());
     }
@@ -39,16 +39,16 @@ bool is_loopback(const std::string& address) {
 
 }  // namespace
 
-std::string resolv_conf(const Dns& wanted, std::string_view of_host) {
+std::string resolv_conf(const Dns& requested, std::string_view of_host) {
     const Dns host = parse(of_host);
     const auto or_host = [](const auto& own, const auto& otherwise) {
         return own.empty() ? otherwise : own;
     };
     std::string text;
-    add_line(text, "search", or_host(wanted.searches, host.searches));
-    for (const auto& server : or_host(wanted.servers, host.servers))
+    add_line(text, "search", or_host(requested.searches, host.searches));
+    for (const auto& server : or_host(requested.servers, host.servers))
         text += "nameserver " + server + "\n";
-    add_line(text, "options", or_host(wanted.options, host.options));
+    add_line(text, "options", or_host(requested.options, host.options));
     return text;
 }
 
@@ -57,7 +57,7 @@ std::string resolv_conf_of_host() {
     for (const auto& server : parse(text).servers) {
         if (!is_loopback(server)) return text;
     }
-    // systemd-resolved keeps the servers that it asks itself there.
+    // systemd-resolved lists its upstream servers in this file.
     return drivers::read_file("/run/systemd/resolve/resolv.conf", size_max).value_or(text);
 }
 

@@ -1,4 +1,4 @@
-// The files by which the tasks of an allocation find names: /etc/hosts and /etc/resolv.conf.
+// Generates the /etc/hosts and /etc/resolv.conf files for the tasks of an allocation.
 #pragma once
 
 #include <string>
@@ -14,9 +14,10 @@ struct Dns {
     }
 };
 
-// What is not given is taken from the host's own file.
-[[nodiscard]] std::string resolv_conf(const Dns& wanted, std::string_view of_host);
-// The host's, as it holds outside of the host: not one that names a resolver on its loopback.
+// Settings that are empty in `requested` are taken from the host's resolv.conf.
+[[nodiscard]] std::string resolv_conf(const Dns& requested, std::string_view of_host);
+// Returns the host's resolv.conf. If that lists only loopback resolvers, which are unreachable from
+// a network namespace, systemd-resolved's upstream file is preferred.
 [[nodiscard]] std::string resolv_conf_of_host();
 [[nodiscard]] std::string hosts_file(const std::vector<std::string>& addresses,
                                      const std::string& hostname);

@@ -22,7 +22,8 @@ namespace {
 using drivers::fail_errno;
 using drivers::UniqueFd;
 
-// Shared, so that a namespace that ends here ends in every other view of the file system too.
+// Makes the directory a shared mount, so that unmounting a namespace propagates to all other mount
+// namespaces.
 Result<void> share(const std::string& folder) {
     if (auto made = drivers::make_directories(folder, 0755); !made) return made;
     const char* const path = folder.c_str();
@@ -51,7 +52,8 @@ void allow_low_ports_and_ping() {
     (void)drivers::write_value("/proc/sys/net/ipv4", "ping_group_range", "0 2147483647");
 }
 
-// On a thread that ends with it: nobody else of the agent may find itself in there.
+// The namespace is created on a temporary thread, so that no other thread of the agent ends up
+// inside it.
 int make_and_mount(const std::string& path) {
     int error = 0;
     std::thread{[&] {
@@ -70,7 +72,7 @@ int make_and_mount(const std::string& path) {
 
 }  // namespace
 
-Result<void> make_space(const std::string& folder, const std::string& name) {
+Result<void> create_netns(const std::string& folder, const std::string& name) {
     if (auto shared = share(folder); !shared) return shared;
     const std::string path = folder + "/" + name;
     const UniqueFd file{::open(path.c_str(), O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0444)};
@@ -81,8 +83,8 @@ Result<void> make_space(const std::string& folder, const std::string& name) {
     return fail_errno("cannot make the network namespace", path, error);
 }
 
-Result<void> end_space(const std::string& path) {
-    // Until the file itself is met: it may have been mounted on more than once.
+Result<void> remove_netns(const std::string& path) {
+    // The loop unmounts every layer, because the file may have been mounted on more than once.
     while (::umount2(path.c_str(), MNT_DETACH) == 0) {
     }
     if (errno != EINVAL && errno != ENOENT) return fail_errno("cannot unmount", path, errno);
@@ -91,7 +93,7 @@ Result<void> end_space(const std::string& path) {
     return {};
 }
 
-bool space_stands(const std::string& path) {
+bool netns_exists(const std::string& path) {
     struct statfs info{};
     return ::statfs(path.c_str(), &info) == 0 && info.f_type == NSFS_MAGIC;
 }

@@ -1,5 +1,5 @@
-// Network namespaces that stand by themselves: each is a file that it is mounted on, and lives as
-// long as that, whoever runs in it.
+// Creates and removes persistent network namespaces. Each namespace is bind-mounted on a file, so
+// it exists even while no process runs in it.
 #pragma once
 
 #include <string>
@@ -8,11 +8,12 @@
 
 namespace drover::network {
 
-// Its loopback is up. The folder is made as `ip netns` does it, which lists them too.
-[[nodiscard]] Result<void> make_space(const std::string& folder, const std::string& name);
-// One that is not there is a success.
-[[nodiscard]] Result<void> end_space(const std::string& path);
-// False for a file that a restart of the machine has left without one.
-[[nodiscard]] bool space_stands(const std::string& path);
+// Creates a namespace with its loopback interface up. The directory is set up as `ip netns` does
+// it, so that command lists the namespace too.
+[[nodiscard]] Result<void> create_netns(const std::string& folder, const std::string& name);
+// Removing a namespace that does not exist succeeds.
+[[nodiscard]] Result<void> remove_netns(const std::string& path);
+// Returns false if no namespace is mounted on the file, as after a reboot.
+[[nodiscard]] bool netns_exists(const std::string& path);
 
 }  // namespace drover::network

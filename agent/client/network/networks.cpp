@@ -20,7 +20,8 @@ using schema::JsonValue;
 constexpr const char* record_name = "record";
 constexpr std::size_t record_max = 16U << 20U;
 
-// One chain of plugins at a time, of all agents of this machine: they share its firewall.
+// This file lock lets only one plugin chain run at a time on the machine, because all its agents
+// share the firewall.
 class Lock {
 public:
     explicit Lock(int flags = 0)
@@ -53,10 +54,10 @@ std::vector<std::string> texts_in(const JsonValue& object, std::string_view name
     return texts;
 }
 
-// For both protocols, because a job does not say which one it means.
-JsonValue port_mappings(const Wish& wish, bool everywhere) {
+// Each port is mapped for TCP and UDP, because a job does not specify the protocol.
+JsonValue port_mappings(const NetworkSpec& spec, bool everywhere) {
     JsonValue::Array mappings;
-    for (const Port& port : wish.ports) {
+    for (const Port& port : spec.ports) {
         for (const char* const protocol : {"tcp", "udp"}) {
             JsonValue::Object mapping{{"hostPort", port.host_port},
                                       {"containerPort", port.inner_port},
@@ -68,15 +69,16 @@ JsonValue port_mappings(const Wish& wish, bool everywhere) {
     return JsonValue::Object{{"portMappings", std::move(mappings)}};
 }
 
-std::string arguments_of(const Wish& wish) {
+std::string arguments_of(const NetworkSpec& spec) {
     std::string text = "IgnoreUnknown=true";
-    for (const auto& [key, value] : wish.arguments) text += ";" + key + "=" + value;
+    for (const auto& [key, value] : spec.arguments) text += ";" + key + "=" + value;
     return text;
 }
 
-// Its own addresses are those of the interface that the plugins were asked to make.
-Made made_of(const JsonValue& result) {
-    Made made;
+// Extracts the addresses and DNS settings from a CNI result. The addresses are assumed to belong to
+// the interface that the plugins were asked to create.
+NetworkStatus status_from_result(const JsonValue& result) {
+    NetworkStatus made;
     const JsonValue* const addresses = result.find("ips");
     if (addresses != nullptr && addresses->array() != nullptr) {
         for (const JsonValue& one : *addresses->array()) {
@@ -100,7 +102,8 @@ bool has_ports(const Chain& chain) {
     return mappings != nullptr && mappings->array() != nullptr && !mappings->array()->empty();
 }
 
-// Whether bridge_list() has made the list; operators write those of other networks.
+// Returns true if bridge_list() generated the chain's configuration. Other configurations come from
+// the operator.
 bool is_of_bridge(const Chain& chain, const BridgeOptions& bridge) {
     const JsonValue* const plugins = chain.list.find("plugins");
     const auto* const list = plugins == nullptr ? nullptr : plugins->array();
@@ -108,10 +111,10 @@ bool is_of_bridge(const Chain& chain, const BridgeOptions& bridge) {
            text_in((*list)[1], "iptablesAdminChainName") == admin_chain;
 }
 
-bool has_space(const std::string& mode) { return !mode.empty() && mode != "host"; }
+bool needs_netns(const std::string& mode) { return !mode.empty() && mode != "host"; }
 
-std::string name_of(const Wish& wish) {
-    return wish.hostname.empty() ? wish.allocation.substr(0, 8) : wish.hostname;
+std::string name_of(const NetworkSpec& spec) {
+    return spec.hostname.empty() ? spec.allocation.substr(0, 8) : spec.hostname;
 }
 
 }  // namespace
@@ -142,7 +145,7 @@ Networks::Networks(NetworkOptions options, std::string folder, std::string space
 std::string Networks::folder_of(const std::string& allocation) const {
     return folder_ + "/" + allocation;
 }
-std::string Networks::space_of(const std::string& allocation) const {
+std::string Networks::netns_path_of(const std::string& allocation) const {
     return spaces_ + "/" + allocation;
 }
 
@@ -176,7 +179,8 @@ Result<void> Networks::write(const std::string& allocation, const Record& record
     if (record.finished) value.emplace_back("finished", true);
     const std::string folder = folder_of(allocation);
     if (auto made = drivers::make_directories(folder); !made) return made;
-    // What plugins keep on disk themselves outlives the machine's fall.
+    // The first version of the record is synced to disk, because the state that plugins write
+    // survives a power loss and must be cleaned up.
     const auto durability = record.chain.begun == 0 ? drivers::Durability::power_loss
                                                     : drivers::Durability::process_crash;
     return drivers::replace_file(folder, record_name, schema::print_json(std::move(value)),
@@ -196,94 +200,96 @@ Result<JsonValue> Networks::list_of(const std::string& mode) const {
 }
 
 Call Networks::call_of(const std::string& allocation, const Record& record) const {
-    const std::string space = space_of(allocation);
-    return {allocation, space_stands(space) ? space : "", Call{}.interface, record.arguments};
+    const std::string space = netns_path_of(allocation);
+    return {allocation, netns_exists(space) ? space : "", Call{}.interface, record.arguments};
 }
 
-// Makes the namespace, where it is missing, and calls the plugins.
-Result<void> Networks::begin(const Wish& wish, Record& record) const {
-    if (auto noted = write(wish.allocation, record); !noted) return noted;
-    if (!space_stands(space_of(wish.allocation))) {
-        if (auto made = make_space(spaces_, wish.allocation); !made) return made;
+// Creates the namespace if it is missing, and calls the plugins.
+Result<void> Networks::begin(const NetworkSpec& spec, Record& record) const {
+    if (auto noted = write(spec.allocation, record); !noted) return noted;
+    if (!netns_exists(netns_path_of(spec.allocation))) {
+        if (auto made = create_netns(spaces_, spec.allocation); !made) return made;
     }
-    if (wish.mode == "bridge") {
+    if (spec.mode == "bridge") {
         if (auto accepted = accept_traffic_to(options_.bridge); !accepted) return accepted;
     }
-    auto added = add(record.chain, plugins_, call_of(wish.allocation, record),
-                     [&] { return write(wish.allocation, record); });
+    auto added = add(record.chain, plugins_, call_of(spec.allocation, record),
+                     [&] { return write(spec.allocation, record); });
     if (!added) return added;
-    if (auto named = write_names(wish, made_of(record.chain.result)); !named) return named;
+    if (auto named = write_names(spec, status_from_result(record.chain.result)); !named)
+        return named;
     record.finished = true;
-    return write(wish.allocation, record);
+    return write(spec.allocation, record);
 }
 
-Result<void> Networks::write_names(const Wish& wish, const Made& made) const {
-    const std::string folder = folder_of(wish.allocation);
+Result<void> Networks::write_names(const NetworkSpec& spec, const NetworkStatus& made) const {
+    const std::string folder = folder_of(spec.allocation);
     if (auto there = drivers::make_directories(folder); !there) return there;
     const auto put = [&](const char* name, const std::string& text) {
         return drivers::replace_file(folder, name, text, drivers::Durability::process_crash,
                                      drivers::readable_file);
     };
-    const Dns& dns = wish.dns.empty() ? made.dns : wish.dns;
+    const Dns& dns = spec.dns.empty() ? made.dns : spec.dns;
     auto written = put("resolv.conf", resolv_conf(dns, resolv_conf_of_host()));
-    if (!written || !has_space(wish.mode)) return written;
+    if (!written || !needs_netns(spec.mode)) return written;
     std::vector<std::string> addresses;
     for (const auto& address : {made.address, made.address_v6}) {
         if (!address.empty()) addresses.push_back(address);
     }
-    return put("hosts", hosts_file(addresses, name_of(wish)));
+    return put("hosts", hosts_file(addresses, name_of(spec)));
 }
 
-Result<void> Networks::take_back(const std::string& allocation, Record& record) const {
+Result<void> Networks::tear_down(const std::string& allocation, Record& record) const {
     record.finished = false;
     const Call call = call_of(allocation, record);
     if (remove(record.chain, plugins_, call)) return {};
-    // The bridge plugin fails if a reload of the firewall has removed its chain. It has deleted the
-    // interface by then, and does not look for the chain a second time.
+    // DEL is tried twice. The bridge plugin fails if a firewall reload has removed its iptables
+    // chain, but it has deleted the interface by then and skips the chain on the second call.
     return remove(record.chain, plugins_, call);
 }
 
-Result<Made> Networks::make(const Wish& wish) const {
-    if (!has_space(wish.mode)) {
-        if (wish.dns.empty()) return Made{};
-        if (auto named = write_names(wish, {}); !named) return tl::unexpected{named.error()};
-        return Made{};
+Result<NetworkStatus> Networks::make(const NetworkSpec& spec) const {
+    if (!needs_netns(spec.mode)) {
+        if (spec.dns.empty()) return NetworkStatus{};
+        if (auto named = write_names(spec, {}); !named) return tl::unexpected{named.error()};
+        return NetworkStatus{};
     }
     if (::geteuid() != 0) {
-        return fail(Errc::unsupported, "network mode \"" + wish.mode +
+        return fail(Errc::unsupported, "network mode \"" + spec.mode +
                                            "\" needs an agent that runs as root; with mode "
                                            "\"host\" the tasks use the host's network");
     }
-    auto list = list_of(wish.mode);
+    auto list = list_of(spec.mode);
     if (!list) return tl::unexpected{list.error()};
     const Lock lock;
-    auto known = read(wish.allocation);
+    auto known = read(spec.allocation);
     if (!known) return tl::unexpected{known.error()};
     std::string damage;
     if (*known) {
         Record& record = **known;
-        const Call call = call_of(wish.allocation, record);
+        const Call call = call_of(spec.allocation, record);
         if (record.finished && !call.namespace_path.empty()) {
             const auto stands = check(record.chain, plugins_, call);
-            // A failure must not end tasks that run: restore_firewall() retries and reports it.
-            if (stands && wish.mode == "bridge") (void)accept_traffic_to(options_.bridge);
-            if (stands) return made_of(record.chain.result);
+            // An error here must not stop running tasks. restore_firewall() retries and reports it.
+            if (stands && spec.mode == "bridge") (void)accept_traffic_to(options_.bridge);
+            if (stands) return status_from_result(record.chain.result);
             damage = stands.error().message;
         }
-        // Tasks that run in the namespace stay in it: only what the plugins made is made anew.
-        if (auto removed = take_back(wish.allocation, record); !removed)
+        // The namespace is kept, because tasks may be running in it. Only the plugins' work is
+        // redone.
+        if (auto removed = tear_down(spec.allocation, record); !removed)
             return tl::unexpected{removed.error()};
     }
     const bool everywhere = options_.binds_wildcard && options_.host_networks.empty();
-    Record record{name_of(wish), arguments_of(wish), {}, false};
+    Record record{name_of(spec), arguments_of(spec), {}, false};
     record.chain.list = std::move(*list);
-    record.chain.runtime = port_mappings(wish, everywhere);
-    if (auto begun = begin(wish, record); !begun) {
-        if (take_back(wish.allocation, record) && end_space(space_of(wish.allocation)))
-            (void)drivers::remove_tree(folder_of(wish.allocation));
+    record.chain.runtime = port_mappings(spec, everywhere);
+    if (auto begun = begin(spec, record); !begun) {
+        if (tear_down(spec.allocation, record) && remove_netns(netns_path_of(spec.allocation)))
+            (void)drivers::remove_tree(folder_of(spec.allocation));
         return tl::unexpected{begun.error()};
     }
-    Made made = made_of(record.chain.result);
+    NetworkStatus made = status_from_result(record.chain.result);
     made.mended = std::move(damage);
     return made;
 }
@@ -296,20 +302,20 @@ Result<void> Networks::end(const std::string& allocation) const {
     auto record = read(allocation);
     if (!record) return tl::unexpected{record.error()};
     Result<void> removed;
-    if (*record) removed = take_back(allocation, **record);
-    // Its interfaces go with the namespace, whatever the plugins say. What they have left outside
-    // is tried again when the agent starts next.
-    if (auto ended = end_space(space_of(allocation)); !ended) return ended;
+    if (*record) removed = tear_down(allocation, **record);
+    // Removing the namespace removes its interfaces, even if a plugin failed. In that case the
+    // record is kept, and the cleanup on the host is retried when the agent next starts.
+    if (auto ended = remove_netns(netns_path_of(allocation)); !ended) return ended;
     return removed ? drivers::remove_tree(folder) : removed;
 }
 
-// The allocations that are connected to the bridge now.
+// Returns the records of the allocations that are currently connected to the bridge.
 std::map<std::string, Networks::Record> Networks::bridge_records() const {
     std::map<std::string, Record> records;
     for (const std::string& allocation : left_behind({})) {
         auto record = read(allocation).value_or(std::nullopt);
         if (record && record->finished && is_of_bridge(record->chain, options_.bridge) &&
-            space_stands(space_of(allocation))) {
+            netns_exists(netns_path_of(allocation))) {
             records.emplace(allocation, std::move(*record));
         }
     }
@@ -329,7 +335,7 @@ Result<std::size_t> Networks::restore_firewall() const {
         const auto rules = FirewallRules::read(ipv6);
         if (!rules) return tl::unexpected{rules.error()};
         for (const auto& [allocation, record] : records) {
-            const Made made = made_of(record.chain.result);
+            const NetworkStatus made = status_from_result(record.chain.result);
             const std::string& address = ipv6 ? made.address_v6 : made.address;
             if (address.empty()) continue;
             masqueraded = masqueraded && rules->masquerades(allocation);
@@ -357,8 +363,8 @@ std::vector<std::string> Networks::left_behind(const std::set<std::string>& know
     return left;
 }
 
-Surroundings Networks::surroundings(const std::string& allocation, const std::string& mode) const {
-    Surroundings made;
+TaskContext Networks::surroundings(const std::string& allocation, const std::string& mode) const {
+    TaskContext made;
     const std::string folder = folder_of(allocation);
     std::error_code error;
     const auto file = [&](const char* name) {
@@ -366,8 +372,8 @@ Surroundings Networks::surroundings(const std::string& allocation, const std::st
         return std::filesystem::exists(path, error) ? path : std::string{};
     };
     made.resolv_conf = file("resolv.conf");
-    if (!has_space(mode)) return made;
-    made.namespace_path = space_of(allocation);
+    if (!needs_netns(mode)) return made;
+    made.namespace_path = netns_path_of(allocation);
     made.hosts_file = file("hosts");
     if (const auto record = read(allocation); record && *record)
         made.hostname = (*record)->hostname;

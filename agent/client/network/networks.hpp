@@ -1,6 +1,6 @@
-// The networks of this node's allocations: each has a namespace of its own, into which plugins put
-// what its group asks for. What is begun is on disk before it is done, so that nothing is left of
-// an allocation that nobody knows any more, whenever the agent died.
+// Creates and removes the networks of this node's allocations. Each network is a namespace that CNI
+// plugins configure as the group requests. Every step is recorded on disk before it runs, so the
+// agent can clean up after a crash at any point.
 #pragma once
 
 #include <map>
@@ -23,63 +23,65 @@ struct Port {
     int inner_port = 0;
 };
 
-// What a group asks for.
-struct Wish {
-    std::string allocation;  // its id
-    std::string mode;        // host, none, bridge, cni/NAME
+// The network that a task group requests.
+struct NetworkSpec {
+    std::string allocation;  // the allocation's id
+    std::string mode;        // "host", "none", "bridge" or "cni/NAME"
     std::string hostname;
     Dns dns;
     std::vector<Port> ports;
-    std::vector<std::pair<std::string, std::string>> arguments;  // for the plugins
+    std::vector<std::pair<std::string, std::string>> arguments;  // passed to plugins as CNI_ARGS
 };
 
-struct Made {
-    std::string interface, address, address_v6;  // empty where there is none
-    Dns dns;                                     // as the plugins say
-    std::string mended;                          // why it had to be made anew; empty: it had not
+struct NetworkStatus {
+    std::string interface, address, address_v6;  // each may be empty
+    Dns dns;                                     // as reported by the plugins
+    std::string mended;                          // why the network was rebuilt; usually empty
 };
 
-// What a task needs to know to run in it.
-struct Surroundings {
-    std::string namespace_path;  // empty: the host's
+// The information that a driver needs to start a task in the network.
+struct TaskContext {
+    std::string namespace_path;  // empty for the host's network
     std::string hostname;
-    std::string hosts_file, resolv_conf;  // empty: the host's
+    std::string hosts_file, resolv_conf;  // empty means the host's file
 };
 
 class Networks {
 public:
-    // `folder` is where it keeps what it knows; it makes the folder when it needs one.
+    // `folder` holds the records, and is created on demand.
     Networks(NetworkOptions options, std::string folder, std::string spaces = "/run/netns");
 
-    // Idempotent: what stands is kept, what has been damaged is mended, and after a restart of the
-    // machine all is made anew. A failure leaves nothing behind.
-    [[nodiscard]] Result<Made> make(const Wish& wish) const;
-    // One that was never made, or has ended, is a success.
+    // Creates the network, idempotently: an intact network is kept, a damaged one is repaired, and
+    // after a reboot it is created again. A failed setup is rolled back.
+    [[nodiscard]] Result<NetworkStatus> make(const NetworkSpec& spec) const;
+    // Removes the network. The call succeeds if the network does not exist.
     [[nodiscard]] Result<void> end(const std::string& allocation) const;
-    // Restores what a reload of the firewall has removed of the bridge's rules, and returns the
-    // number of allocations that lacked their own. Interfaces and addresses stay. It does nothing
-    // while plugins are running.
+    // Restores the bridge's iptables rules after a firewall reload, and returns the number of
+    // allocations whose rules were missing. Interfaces and addresses are unchanged. The call does
+    // nothing while plugins are running.
     [[nodiscard]] Result<std::size_t> restore_firewall() const;
-    // Those of which something may be left, other than these.
+    // Returns the allocations that have a network record and are not in `known`.
     [[nodiscard]] std::vector<std::string> left_behind(const std::set<std::string>& known) const;
 
-    // Whether or not its network stands: a task that cannot enter it must not start.
-    [[nodiscard]] Surroundings surroundings(const std::string& allocation,
-                                            const std::string& mode) const;
+    // Returns the namespace path even if the namespace is missing, so that the task fails to start
+    // rather than running in the host's network.
+    [[nodiscard]] TaskContext surroundings(const std::string& allocation,
+                                           const std::string& mode) const;
 
 private:
     struct Record;
 
     [[nodiscard]] std::string folder_of(const std::string& allocation) const;
-    [[nodiscard]] std::string space_of(const std::string& allocation) const;
+    [[nodiscard]] std::string netns_path_of(const std::string& allocation) const;
     [[nodiscard]] Result<std::optional<Record>> read(const std::string& allocation) const;
     [[nodiscard]] Result<void> write(const std::string& allocation, const Record& record) const;
     [[nodiscard]] Result<schema::JsonValue> list_of(const std::string& mode) const;
     [[nodiscard]] std::map<std::string, Record> bridge_records() const;
     [[nodiscard]] Call call_of(const std::string& allocation, const Record& record) const;
-    [[nodiscard]] Result<void> begin(const Wish& wish, Record& record) const;
-    [[nodiscard]] Result<void> take_back(const std::string& allocation, Record& record) const;
-    [[nodiscard]] Result<void> write_names(const Wish& wish, const Made& made) const;
+    [[nodiscard]] Result<void> begin(const NetworkSpec& spec, Record& record) const;
+    [[nodiscard]] Result<void> tear_down(const std::string& allocation, Record& record) const;
+    [[nodiscard]] Result<void> write_names(const NetworkSpec& spec,
+                                           const NetworkStatus& status) const;
 
     NetworkOptions options_;
     Folders plugins_;
@@ -87,7 +89,7 @@ private:
     std::string spaces_;
 };
 
-// "a:b" as folders.
+// Splits a colon-separated search path into directories.
 [[nodiscard]] Folders folders_in(const std::string& path);
 
 }  // namespace drover::network

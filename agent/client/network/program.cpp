@@ -20,7 +20,8 @@ using drivers::UniqueFd;
 
 constexpr std::size_t output_max = 1U << 20U;
 
-// Files in memory: nobody has to read while the program runs.
+// The standard streams are in-memory files, so no thread has to drain a pipe while the program
+// runs.
 struct Streams {
     UniqueFd input{::memfd_create("input", MFD_CLOEXEC)};
     UniqueFd output{::memfd_create("output", MFD_CLOEXEC)};
@@ -69,9 +70,9 @@ Result<pid_t> spawn(const std::string& file, const Streams& streams,
 
 }  // namespace
 
-Result<Printed> run_program(const std::string& file, std::string_view input,
-                            const std::vector<std::string>& environment, Duration time,
-                            const std::vector<std::string>& arguments) {
+Result<ProgramOutput> run_program(const std::string& file, std::string_view input,
+                                  const std::vector<std::string>& environment, Duration time,
+                                  const std::vector<std::string>& arguments) {
     const Streams streams;
     if (!streams.input.valid() || !streams.output.valid() || !streams.errors.valid())
         return drivers::fail_errno("cannot run", file, errno);
@@ -88,7 +89,7 @@ Result<Printed> run_program(const std::string& file, std::string_view input,
         ready = ::poll(&ended, 1, static_cast<int>(limit));
     } while (ready < 0 && errno == EINTR);
     if (ready == 0) ::kill(-*pid, SIGKILL);
-    Printed printed;
+    ProgramOutput printed;
     while (::waitpid(*pid, &printed.status, 0) < 0 && errno == EINTR) {
     }
     if (ready == 0) {

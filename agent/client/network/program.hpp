@@ -1,4 +1,4 @@
-// Runs a short program to its end and returns what it printed.
+// Runs a short-lived program to completion and returns its output.
 #pragma once
 
 #include <string>
@@ -10,20 +10,21 @@
 
 namespace drover::network {
 
-// Where plugins and the agent look for programs such as iptables, whatever the agent's PATH is.
+// The search path for programs such as iptables. Plugins and the agent use it regardless of the
+// agent's PATH.
 constexpr const char* system_folders =
     "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-struct Printed {
-    int status{};  // as of waitpid()
+struct ProgramOutput {
+    int status{};  // as returned by waitpid()
     std::string output;
     std::string errors;
 };
 
-// With this environment alone. It is killed, with all it has started, after the time that it has.
-[[nodiscard]] Result<Printed> run_program(const std::string& file, std::string_view input,
-                                          const std::vector<std::string>& environment,
-                                          Duration time,
-                                          const std::vector<std::string>& arguments = {});
+// The program gets only `environment`. If it runs longer than `time`, its process group is killed.
+[[nodiscard]] Result<ProgramOutput> run_program(const std::string& file, std::string_view input,
+                                                const std::vector<std::string>& environment,
+                                                Duration time,
+                                                const std::vector<std::string>& arguments = {});
 
 }  // namespace drover::network

@@ -1,4 +1,4 @@
-// Between what the engine asks of an allocation's network and what makes it.
+// See task_network.hpp.
 #include "agent/client/network/task_network.hpp"
 
 #include "engine/client/shared_job.hpp"
@@ -9,14 +9,15 @@
 namespace drover::agent {
 namespace {
 
-// The ports that the group holds on this node.
+// Calls `on_port` for each port that is allocated to the group, with its number inside the
+// namespace.
 template <class OnPort>
 void each_port(const schema::Allocation& allocation, OnPort on_port) {
     for (const auto& port : allocation.allocated_resources().shared().ports())
         on_port(port, port.to() > 0 ? port.to() : port.value());
 }
 
-// The ports that the task holds for itself: old job files ask for them in its resources.
+// Adds the task's own ports, which legacy job files request in the task's `resources` block.
 void add_own_ports(const client::StartTask& effect, std::vector<drivers::TaskPort>& ports) {
     for (const auto& task : effect.allocation->allocated_resources().tasks()) {
         if (task.task() != effect.key.task) continue;
@@ -36,7 +37,7 @@ network::Dns to_dns(const schema::DNSConfig& dns) {
             {dns.options().begin(), dns.options().end()}};
 }
 
-std::shared_ptr<const schema::AllocNetworkStatus> to_status(const network::Made& made) {
+std::shared_ptr<const schema::AllocNetworkStatus> to_status(const network::NetworkStatus& made) {
     if (made.interface.empty()) return nullptr;
     auto status = std::make_shared<schema::AllocNetworkStatus>();
     status->set_interface_name(made.interface);
@@ -52,28 +53,28 @@ std::shared_ptr<const schema::AllocNetworkStatus> to_status(const network::Made&
 
 }  // namespace
 
-network::Wish network_wish(const client::PrepareGround& effect) {
-    network::Wish wish;
-    wish.allocation = effect.allocation.text();
-    if (!effect.network) return wish;
+network::NetworkSpec network_spec(const client::PrepareGround& effect) {
+    network::NetworkSpec spec;
+    spec.allocation = effect.allocation.text();
+    if (!effect.network) return spec;
     const schema::NetworkResource& asked = *effect.network;
     const schema::Allocation& placed = *effect.placed;
-    wish.mode = asked.mode();
-    wish.hostname = asked.hostname();
-    wish.dns = to_dns(asked.dns());
-    wish.arguments = {{"NOMAD_ALLOC_ID", wish.allocation},
+    spec.mode = asked.mode();
+    spec.hostname = asked.hostname();
+    spec.dns = to_dns(asked.dns());
+    spec.arguments = {{"NOMAD_ALLOC_ID", spec.allocation},
                       {"NOMAD_NAMESPACE", placed.namespace_()},
                       {"NOMAD_JOB_ID", placed.job_id()},
                       {"NOMAD_GROUP_NAME", placed.task_group()}};
     for (const auto& pair : asked.cni().args())
-        wish.arguments.emplace_back(pair.key(), pair.value());
+        spec.arguments.emplace_back(pair.key(), pair.value());
     each_port(placed, [&](const schema::PortMapping& port, int inner) {
-        wish.ports.push_back({port.host_ip(), port.value(), inner});
+        spec.ports.push_back({port.host_ip(), port.value(), inner});
     });
-    return wish;
+    return spec;
 }
 
-client::GroundPrepared prepared_ground(const Uuid& allocation, const network::Made& made) {
+client::GroundPrepared prepared_ground(const Uuid& allocation, const network::NetworkStatus& made) {
     return {allocation, to_status(made)};
 }
 

@@ -1,4 +1,5 @@
-// An allocation's network, as the engine asks for it, as it is made, and as drivers need it.
+// Converts an allocation's network between the types of the engine, of Networks, and of the
+// drivers.
 #pragma once
 
 #include "agent/client/network/networks.hpp"
@@ -7,9 +8,9 @@
 
 namespace drover::agent {
 
-[[nodiscard]] network::Wish network_wish(const client::PrepareGround& effect);
+[[nodiscard]] network::NetworkSpec network_spec(const client::PrepareGround& effect);
 [[nodiscard]] client::GroundPrepared prepared_ground(const Uuid& allocation,
-                                                     const network::Made& made);
+                                                     const network::NetworkStatus& status);
 [[nodiscard]] drivers::TaskNetwork task_network(const client::StartTask& effect,
                                                 const network::Networks& networks);
 

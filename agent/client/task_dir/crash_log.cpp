@@ -1,5 +1,6 @@
-// See crash_log.hpp. The file "crashes" is a row of raw ids. The file "busy" has the OomCount of
-// the agent's start, and then a slot for the id of each piece of large work in progress.
+// See crash_log.hpp. The file "crashes" is a sequence of raw allocation ids. The file "busy" holds
+// the OomCount from the agent's start, followed by one slot with an allocation id for each
+// memory-intensive operation in progress.
 #include "agent/client/task_dir/crash_log.hpp"
 
 #include <fcntl.h>
@@ -34,7 +35,7 @@ constexpr std::size_t busy_slots = 64;
 constexpr std::size_t file_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t signal_stack_bytes = std::size_t{64} << 10;
 
-// A signal handler has no argument for these.
+// These are globals because a signal handler cannot take arguments.
 std::atomic<int> crashes_file{-1};
 std::atomic<int> busy_file{-1};
 std::atomic<pid_t> agent_process{0};
@@ -44,14 +45,14 @@ thread_local const Uuid* current_allocation = nullptr;
 
 void on_fatal_signal(int number, siginfo_t* info, void*) {
     const Uuid* const allocation = current_allocation;
-    // A forked child has these files too, until it runs its program.
+    // The pid is checked because a forked child shares these files until it calls exec.
     if (allocation != nullptr && ::getpid() == agent_process &&
         ::write(crashes_file, allocation->bytes.data(), id_bytes) > 0) {
-        // One death counts once.
+        // Clearing the "busy" file keeps the next start from counting this crash twice.
         [[maybe_unused]] const int ignored = ::ftruncate(busy_file, 0);
     }
     ::sigaction(number, &earlier_actions[static_cast<std::size_t>(number)], nullptr);
-    // A fault repeats itself when the handler returns.
+    // A hardware fault recurs when the handler returns. Any other signal must be raised again.
     if (info->si_code <= 0 || number == SIGTRAP) ::raise(number);
 }
 
@@ -63,7 +64,7 @@ void install_handlers() {
         ::sigaction(number, &action, &earlier_actions[static_cast<std::size_t>(number)]);
 }
 
-// The handler of a stack overflow needs a stack of its own.
+// The signal handler needs an alternate stack to run after a stack overflow.
 class SignalStack {
 public:
     SignalStack() {
@@ -87,7 +88,7 @@ private:
     std::unique_ptr<char[]> memory_;
 };
 
-// The descriptor keeps its number when a process opens the log again, as tests do.
+// If the log is opened again in the same process, as tests do, the descriptor keeps its number.
 void open_as(std::atomic<int>& kept, const fs::path& file, int flags) {
     const int opened = ::open(file.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0600);
     if (opened < 0) {
@@ -109,7 +110,8 @@ std::vector<Uuid> ids_in(std::string_view bytes) {
     return ids;
 }
 
-// The work that was in progress when the agent died, if the kernel has killed since its start.
+// Returns the allocations that had work in progress when the agent died, provided that the OOM
+// killer has run since that agent started.
 std::set<Uuid> killed_for_memory(const std::string& busy, const OomCount& now) {
     if (busy.size() < busy_header_bytes) return {};
     OomCount then;
@@ -120,7 +122,7 @@ std::set<Uuid> killed_for_memory(const std::string& busy, const OomCount& now) {
 }
 
 void write_busy(std::size_t offset, std::string_view bytes) {
-    // On a full disk the death goes unattributed.
+    // If the disk is full, an OOM kill is not attributed to any allocation.
     [[maybe_unused]] const auto ignored =
         ::pwrite(busy_file, bytes.data(), bytes.size(), static_cast<off_t>(offset));
 }
@@ -129,7 +131,7 @@ void write_slot(int slot, const Uuid& id) {
     write_busy(busy_header_bytes + static_cast<std::size_t>(slot) * id_bytes, id.raw());
 }
 
-// Negative if all are in use.
+// Returns -1 if all slots are in use.
 int take_slot() {
     std::uint64_t used = slots_in_use;
     while (true) {
@@ -181,14 +183,14 @@ void attribute_crashes_to(const Uuid* allocation) {
     current_allocation = allocation;
 }
 
-WorkingOn::WorkingOn(const Uuid& allocation, Memory memory)
+CrashScope::CrashScope(const Uuid& allocation, Memory memory)
     : allocation_{allocation}, outer_{current_allocation} {
     attribute_crashes_to(&allocation_);
     if (memory == Memory::large) slot_ = take_slot();
     if (slot_ >= 0) write_slot(slot_, allocation_);
 }
 
-WorkingOn::~WorkingOn() {
+CrashScope::~CrashScope() {
     attribute_crashes_to(outer_);
     if (slot_ < 0) return;
     write_slot(slot_, Uuid{});

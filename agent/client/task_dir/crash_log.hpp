@@ -1,8 +1,8 @@
-// Records on which allocation the agent was working when it crashed. The engine decides what
-// follows (engine/client/quarantine.hpp).
+// Records which allocation the agent was working on when it crashed. The engine decides whether to
+// quarantine that allocation (engine/client/quarantine.hpp).
 //
-// A fatal signal is attributed to the allocation of the thread that got it. SIGKILL and a power
-// failure record nothing, unless the kernel killed for lack of memory during work that needs much.
+// A fatal signal is attributed to the allocation of the thread that received it. SIGKILL and power
+// failures record nothing, except for an OOM kill during a memory-intensive operation.
 #pragma once
 
 #include <cstdint>
@@ -14,30 +14,33 @@
 
 namespace drover::agent {
 
-// The boot of this machine, and how often its kernel has killed for lack of memory since.
+// The machine's boot id, and the number of OOM kills since that boot.
 struct OomCount {
     std::string boot_id;
     std::uint64_t kills{};
 };
 [[nodiscard]] OomCount read_oom_count();
 
-// Returns one entry for each earlier crash, and records the crashes of this process in `folder`.
+// Returns one allocation id per earlier crash, and starts recording this process's crashes in
+// `folder`.
 [[nodiscard]] std::vector<Uuid> open_crash_log(const std::filesystem::path& folder,
                                                const OomCount& now = read_oom_count());
 
-// This thread works on the allocation until it passes null. The id must live that long.
+// Attributes crashes of this thread to `allocation` until the thread passes null. The id must stay
+// valid until then.
 void attribute_crashes_to(const Uuid* allocation);
 
-// The same for a scope.
-class WorkingOn {
+// Attributes crashes of this thread to an allocation for the lifetime of the object.
+class CrashScope {
 public:
-    // `large` costs two writes to a file. It is for short work whose memory a job controls.
+    // `large` also attributes OOM kills, at the cost of two file writes. Use it for short
+    // operations whose memory use depends on the job.
     enum class Memory : std::uint8_t { small, large };
 
-    explicit WorkingOn(const Uuid& allocation, Memory memory = Memory::small);
-    ~WorkingOn();
-    WorkingOn(const WorkingOn&) = delete;
-    WorkingOn& operator=(const WorkingOn&) = delete;
+    explicit CrashScope(const Uuid& allocation, Memory memory = Memory::small);
+    ~CrashScope();
+    CrashScope(const CrashScope&) = delete;
+    CrashScope& operator=(const CrashScope&) = delete;
 
 private:
     Uuid allocation_;

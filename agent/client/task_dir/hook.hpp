@@ -12,21 +12,21 @@ namespace drover::agent {
 
 struct SetupFailure {
     std::string reason;
-    bool recoverable{};  // worth another attempt under the restart policy
+    bool recoverable{};  // the restart policy may retry the start
 };
 
-struct TemplateWish {
+struct ChangeAction {
     bool restart{};
     std::set<std::string> signals{};
     std::vector<client::ScriptPtr> scripts{};
-    Duration splay{};  // the longest
+    Duration splay{};  // the longest splay of the changed templates
     bool is_of_identity{};
-    bool rolling{};        // a template that asks for the restart says so
-    std::string reason{};  // of a restart that is neither a template's nor an identity's
+    bool rolling{};        // a changed template requests a rolling restart
+    std::string reason{};  // set if neither a template nor an identity caused the restart
 
     [[nodiscard]] bool empty() const { return !restart && signals.empty() && scripts.empty(); }
 };
 
-using OnChange = std::function<void(const client::TaskKey& key, const TemplateWish& wish)>;
+using OnChange = std::function<void(const client::TaskKey& key, const ChangeAction& action)>;
 
 }  // namespace drover::agent

@@ -19,9 +19,9 @@ using drivers::UniqueFd;
 
 constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
 
-class Putter {
+class TreeWriter {
 public:
-    Putter(Owner owner, bool moves) : owner_{owner}, moves_{moves} {}
+    TreeWriter(Owner owner, bool moves) : owner_{owner}, moves_{moves} {}
 
     Result<void> all(const UniqueFd& from, const UniqueFd& to) {
         for (const std::string& name : names_in(from)) {
@@ -114,36 +114,36 @@ Owner owner_of(const UniqueFd& folder) {
 
 }  // namespace
 
-Result<void> put_tree(const std::string& from, const Place& to, bool moves,
+Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
                       std::optional<Owner> owner) {
     const UniqueFd source{::open(from.c_str(), folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
-    const auto target = open_place(to);
+    const auto target = open_safe_directory(to);
     if (!target) return tl::unexpected{target.error()};
-    // The folders of the allocation itself have other modes, and keep their owners.
+    // The allocation's standard directories have a different mode, so they keep their owners.
     struct stat info{};
     if (owner && ::fstat(target->get(), &info) == 0 &&
         (info.st_mode & 07777U) == drivers::readable_directory) {
         (void)!::fchown(target->get(), owner->user, owner->group);
     }
-    auto put = Putter{owner.value_or(owner_of(*target)), moves}.all(source, *target);
+    auto put = TreeWriter{owner.value_or(owner_of(*target)), moves}.all(source, *target);
     if (!put) return fail(put.error().code, to.whole() + ": " + put.error().message);
     return {};
 }
 
-Result<void> put_only_file(const std::string& from, const Place& to, bool moves,
+Result<void> put_only_file(const std::string& from, const SafePath& to, bool moves,
                            std::optional<Owner> owner) {
     const UniqueFd source{::open(from.c_str(), folder_flags)};
     if (!source.valid()) return fail_errno("open", from, errno);
-    const auto names = Putter::names_in(source);
+    const auto names = TreeWriter::names_in(source);
     const std::size_t slash = to.path.rfind('/');
     const std::string above = slash == std::string::npos ? "" : to.path.substr(0, slash);
     if (names.size() != 1 || to.path.empty())
         return fail(Errc::invalid_argument, to.whole() + ": must be the path of one file");
-    const auto target = open_place({to.root, above});
+    const auto target = open_safe_directory({to.root, above});
     if (!target) return tl::unexpected{target.error()};
-    return Putter{owner.value_or(owner_of(*target)), moves}.one(source, names[0], *target,
-                                                                to.path.substr(slash + 1));
+    return TreeWriter{owner.value_or(owner_of(*target)), moves}.one(source, names[0], *target,
+                                                                    to.path.substr(slash + 1));
 }
 
 }  // namespace drover::agent

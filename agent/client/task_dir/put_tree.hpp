@@ -1,4 +1,4 @@
-// Puts what was fetched where a task finds it.
+// Moves or copies downloaded files into a task's directory.
 #pragma once
 
 #include <sys/types.h>
@@ -15,13 +15,13 @@ struct Owner {
     gid_t group{};
 };
 
-// The content of the folder `from` joins what is in `to`; a file replaces one of the same name.
-// All of it belongs to `owner`, or else to the owner of that folder. Moved, or copied where others
-// need it too.
-[[nodiscard]] Result<void> put_tree(const std::string& from, const Place& to, bool moves,
+// Merges the contents of the directory `from` into `to`, replacing files of the same name. The
+// files get `owner`, or by default the owner of `to`. They are moved if `moves` is set, and copied
+// otherwise.
+[[nodiscard]] Result<void> put_tree(const std::string& from, const SafePath& to, bool moves,
                                     std::optional<Owner> owner = {});
-// The only file in `from`, under the name of `to`.
-[[nodiscard]] Result<void> put_only_file(const std::string& from, const Place& to, bool moves,
+// Moves or copies the only file in the directory `from` to the path `to`.
+[[nodiscard]] Result<void> put_only_file(const std::string& from, const SafePath& to, bool moves,
                                          std::optional<Owner> owner = {});
 
 }  // namespace drover::agent

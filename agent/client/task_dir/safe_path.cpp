@@ -1,4 +1,4 @@
-// See place.hpp.
+// See safe_path.hpp.
 #include "agent/client/task_dir/safe_path.hpp"
 
 #include <fcntl.h>
@@ -27,7 +27,7 @@ bool lies_in(std::string_view path, std::string_view folder) {
     return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
 }
 
-// The directory belongs to the user that the task runs as, who is the one to read it.
+// Gives a new file to the owner of its directory. That owner is the task's user, who must read it.
 void give_to_owner_of(const UniqueFd& directory, const UniqueFd& made) {
     struct stat info{};
     if (::fstat(directory.get(), &info) != 0 || info.st_uid == ::geteuid()) return;
@@ -53,19 +53,20 @@ std::string folder_of(const std::string& path) {
 }
 
 Result<void> write_new(const UniqueFd& folder, const std::string& name, std::string_view bytes,
-                       const FileLook& look, const std::string& whole) {
+                       const FileAttributes& attributes, const std::string& whole) {
     const UniqueFd file = drivers::open_private(folder.get(), name, O_WRONLY | O_EXCL);
     if (!file.valid()) return fail_errno("create", whole, errno);
     if (auto written = drivers::write_fully(file.get(), bytes, whole); !written) return written;
     give_to_owner_of(folder, file);
-    const bool owned = look.user || look.group;
+    const bool owned = attributes.user || attributes.group;
     constexpr auto same = static_cast<unsigned>(-1);
-    if (owned && ::fchown(file.get(), look.user.value_or(same), look.group.value_or(same)) != 0)
+    if (owned &&
+        ::fchown(file.get(), attributes.user.value_or(same), attributes.group.value_or(same)) != 0)
         return fail_errno("give to uid and gid", whole, errno);
-    if (::fchmod(file.get(), look.mode) != 0) return fail_errno("set perms of", whole, errno);
-    if (look.changed_at) {
+    if (::fchmod(file.get(), attributes.mode) != 0) return fail_errno("set perms of", whole, errno);
+    if (attributes.changed_at) {
         constexpr std::int64_t second = 1'000'000'000;
-        const std::int64_t at = look.changed_at->value();
+        const std::int64_t at = attributes.changed_at->value();
         const std::array<timespec, 2> times{{{0, UTIME_OMIT}, {at / second, at % second}}};
         (void)::futimens(file.get(), times.data());
     }
@@ -74,8 +75,8 @@ Result<void> write_new(const UniqueFd& folder, const std::string& name, std::str
 
 }  // namespace
 
-Result<Place> find_place(const drivers::AllocDir& directory, const std::string& task,
-                         std::string_view path, bool is_root) {
+Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std::string& task,
+                                   std::string_view path, bool is_root) {
     const std::string own = directory.task(task);
     std::string from = task;
     if (lies_in(path, directory.path())) {
@@ -110,13 +111,13 @@ Result<Place> find_place(const drivers::AllocDir& directory, const std::string& 
     const auto& kept = drivers::driver_folders;
     if (parts[0] == task && parts.size() > 1 && std::ranges::find(kept, parts[1]) != kept.end())
         return refuse("is where the agent keeps what it knows of the task; choose another folder");
-    Place place{parts[0] == task ? own : directory.shared(), {}};
+    SafePath target{parts[0] == task ? own : directory.shared(), {}};
     for (std::size_t i = 1; i < parts.size(); ++i)
-        place.path += (place.path.empty() ? "" : "/") + parts[i];
-    return place;
+        target.path += (target.path.empty() ? "" : "/") + parts[i];
+    return target;
 }
 
-Result<UniqueFd> open_place(const Place& folder) {
+Result<UniqueFd> open_safe_directory(const SafePath& folder) {
     UniqueFd at{::open(folder.root.c_str(), folder_flags)};
     if (!at.valid()) return fail_errno("open", folder.root, errno);
     for (std::string_view rest = folder.path; !rest.empty();) {
@@ -129,30 +130,31 @@ Result<UniqueFd> open_place(const Place& folder) {
     return at;
 }
 
-Result<void> write_place(const Place& place, std::string_view bytes, const FileLook& look) {
-    const std::string whole = place.whole();
-    if (place.path.empty()) return fail(Errc::invalid_argument, whole + ": is a folder");
-    const auto folder = open_place({place.root, folder_of(place.path)});
+Result<void> write_safe_path(const SafePath& target, std::string_view bytes,
+                             const FileAttributes& attributes) {
+    const std::string whole = target.whole();
+    if (target.path.empty()) return fail(Errc::invalid_argument, whole + ": is a folder");
+    const auto folder = open_safe_directory({target.root, folder_of(target.path)});
     if (!folder) return tl::unexpected{folder.error()};
     static std::atomic<std::uint64_t> count{0};
-    const std::string name = place.path.substr(place.path.rfind('/') + 1);
+    const std::string name = target.path.substr(target.path.rfind('/') + 1);
     const std::string made =
         ".drover-" + std::to_string(::getpid()) + "-" + std::to_string(++count);
-    auto written = write_new(*folder, made, bytes, look, whole);
+    auto written = write_new(*folder, made, bytes, attributes, whole);
     if (written && ::renameat(folder->get(), made.c_str(), folder->get(), name.c_str()) != 0)
         written = fail_errno("replace", whole, errno);
     if (!written) (void)::unlinkat(folder->get(), made.c_str(), 0);
     return written;
 }
 
-Result<UniqueFd> open_file(const Place& place) {
-    const std::string whole = place.whole();
-    const UniqueFd root{::open(place.root.c_str(), folder_flags)};
-    if (!root.valid()) return fail_errno("open", place.root, errno);
-    const std::string path = place.path.empty() ? "." : place.path;
+Result<UniqueFd> open_file(const SafePath& target) {
+    const std::string whole = target.whole();
+    const UniqueFd root{::open(target.root.c_str(), folder_flags)};
+    if (!root.valid()) return fail_errno("open", target.root, errno);
+    const std::string path = target.path.empty() ? "." : target.path;
     UniqueFd file = drivers::open_within(root.get(), path, O_RDONLY | O_NONBLOCK, RESOLVE_BENEATH);
     if (!file.valid() && errno == EXDEV)
-        return fail(Errc::invalid_argument, whole + ": is a link out of " + place.root);
+        return fail(Errc::invalid_argument, whole + ": is a link out of " + target.root);
     if (!file.valid()) return fail_errno("open", whole, errno);
     struct stat info{};
     if (::fstat(file.get(), &info) != 0) return fail_errno("read", whole, errno);
@@ -160,9 +162,9 @@ Result<UniqueFd> open_file(const Place& place) {
     return file;
 }
 
-Result<std::string> read_place(const Place& place) {
-    const std::string whole = place.whole();
-    const auto file = open_file(place);
+Result<std::string> read_safe_path(const SafePath& target) {
+    const std::string whole = target.whole();
+    const auto file = open_file(target);
     if (!file) return tl::unexpected{file.error()};
     std::string out;
     for (std::vector<char> part(1U << 16U);;) {

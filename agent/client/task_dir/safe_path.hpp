@@ -1,5 +1,6 @@
-// Places in the directory of an allocation, as job files name them. A task may have put links
-// there: no write follows one, and no read follows one out of the folder.
+// Resolves the paths that job files name in an allocation's directory, and reads and writes them
+// safely. A task may have planted symlinks there: writes never follow a symlink, and reads never
+// follow one out of the directory.
 #pragma once
 
 #include <cstdint>
@@ -14,32 +15,33 @@
 
 namespace drover::agent {
 
-struct Place {
-    std::string root;  // the task's folder, or the one that the tasks share: the agent's own
-    std::string path;  // below it; plain names with slashes between them, or empty
+struct SafePath {
+    std::string root;  // the task directory or the shared alloc directory; a trusted path
+    std::string path;  // relative to `root`, without "." or ".."; may be empty
 
     [[nodiscard]] std::string whole() const { return path.empty() ? root : root + "/" + path; }
 };
 
-// `path` is relative to the task's folder, or absolute: as the host sees the allocation, or as a
-// task with a root of its own sees it (/local, /secrets, /alloc). `is_root` says that the task's
-// folder is that root, so that "alloc" in it is the folder that tasks share.
-[[nodiscard]] Result<Place> find_place(const drivers::AllocDir& directory, const std::string& task,
-                                       std::string_view path, bool is_root = false);
+// `path` is relative to the task directory, or absolute. An absolute path is either a host path in
+// the allocation or a path as an isolated task sees it (/local, /secrets, /alloc). `is_root` means
+// that the task directory is the task's chroot, so that "alloc" inside it is the shared directory.
+[[nodiscard]] Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory,
+                                                 const std::string& task, std::string_view path,
+                                                 bool is_root = false);
 
-struct FileLook {
+struct FileAttributes {
     unsigned mode = 0600;
-    std::optional<unsigned> user{}, group{};  // none: those of the folder's owner, the task's user
-    std::optional<WallTime> changed_at{};     // none: now
+    std::optional<unsigned> user{}, group{};  // default: the directory's owner
+    std::optional<WallTime> changed_at{};     // modification time; default: now
 };
 
-// A reader sees the old content or the new. Missing folders are made.
-[[nodiscard]] Result<void> write_place(const Place& place, std::string_view bytes,
-                                       const FileLook& look);
-[[nodiscard]] Result<std::string> read_place(const Place& place);
-// A plain file, for reading.
-[[nodiscard]] Result<drivers::UniqueFd> open_file(const Place& place);
-// The folder itself, made where it is missing.
-[[nodiscard]] Result<drivers::UniqueFd> open_place(const Place& folder);
+// Replaces the file atomically, and creates missing parent directories.
+[[nodiscard]] Result<void> write_safe_path(const SafePath& target, std::string_view bytes,
+                                           const FileAttributes& attributes);
+[[nodiscard]] Result<std::string> read_safe_path(const SafePath& target);
+// Opens a regular file for reading.
+[[nodiscard]] Result<drivers::UniqueFd> open_file(const SafePath& target);
+// Opens the directory, and creates it if it is missing.
+[[nodiscard]] Result<drivers::UniqueFd> open_safe_directory(const SafePath& folder);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// The `volume_mount` blocks of a task: folders of this machine, as its configuration names them.
+// Resolves a task's `volume_mount` blocks to the host volumes in the agent's configuration.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@
 
 namespace drover::agent {
 
-// `index`: the allocation's, for volumes that are there once for each. `own_root`: whether the
-// driver shows its tasks other files than the machine's.
+// `index` is the allocation's index, which selects a per_alloc volume. `own_root` is true if the
+// driver gives tasks their own file system.
 [[nodiscard]] Result<std::vector<drivers::TaskMount>> mounts_of(const schema::Task& task,
                                                                 const schema::TaskGroup& group,
                                                                 const std::string& index,

@@ -1,4 +1,5 @@
-// What one rendering asks the hub for, and which of it has no value yet.
+// Records the lookups that one rendering requests from the hub, and which of them have no value
+// yet.
 #pragma once
 
 #include <map>
@@ -11,24 +12,24 @@
 
 namespace drover::agent::lookups {
 
-struct Gap {
+struct MissingLookup {
     std::string name;
-    Known known;
+    LookupState state;
 };
 
-class Asking final : public Asker {
+class RenderLookups final : public LookupResolver {
 public:
-    Asking(LookupHub& hub, Holder holder) : hub_{&hub}, holder_{holder} {}
+    RenderLookups(LookupHub& hub, Holder holder) : hub_{&hub}, holder_{holder} {}
 
-    // A key has one value for the whole rendering.
+    // A key keeps the same value for the whole rendering.
     [[nodiscard]] const schema::JsonValue* ask(Lookup lookup) override {
         const auto [at, is_new] = values_.try_emplace(lookup.key);
         if (!is_new) return at->second.get();
         has_secrets_ = has_secrets_ || lookup.is_secret;
         std::string name = lookup.name;
-        Known known = hub_->ask(holder_, std::move(lookup));
-        at->second = known.value;
-        if (!known.value) gaps_.push_back({std::move(name), std::move(known)});
+        LookupState state = hub_->ask(holder_, std::move(lookup));
+        at->second = state.value;
+        if (!state.value) gaps_.push_back({std::move(name), std::move(state)});
         return at->second.get();
     }
 
@@ -37,14 +38,14 @@ public:
         for (const auto& [key, value] : values_) all.insert(all.end(), key);
         return all;
     }
-    [[nodiscard]] const std::vector<Gap>& gaps() const { return gaps_; }
+    [[nodiscard]] const std::vector<MissingLookup>& gaps() const { return gaps_; }
     [[nodiscard]] bool has_secrets() const { return has_secrets_; }
 
 private:
     LookupHub* hub_;
     Holder holder_;
     std::map<std::string, std::shared_ptr<const schema::JsonValue>> values_;
-    std::vector<Gap> gaps_;
+    std::vector<MissingLookup> gaps_;
     bool has_secrets_{};
 };
 

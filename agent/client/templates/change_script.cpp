@@ -13,7 +13,7 @@ Result<void> run_in_task(drivers::Driver& driver, const drivers::TaskHandle& han
     drivers::ExecCommand command;
     command.arguments.push_back(script.command());
     command.arguments.insert(command.arguments.end(), script.args().begin(), script.args().end());
-    // Held by both: the end may come when nobody waits any more.
+    // The callback shares the promise, because the command may end after the wait has timed out.
     const auto ended = std::make_shared<std::promise<Result<int>>>();
     auto end = ended->get_future();
     drivers::ExecReceiver receiver;
@@ -22,10 +22,9 @@ Result<void> run_in_task(drivers::Driver& driver, const drivers::TaskHandle& han
     const auto session = driver.exec(handle, command, std::move(receiver));
     if (!session) return tl::unexpected{session.error()};
     (*session)->close_input();
-    const Duration patience{script.timeout() > 0 ? script.timeout() : 5'000'000'000};
-    if (end.wait_for(patience) != std::future_status::ready)
-        return fail(Errc::timed_out,
-                    "it was ended after its timeout of " + duration_text(patience));
+    const Duration timeout{script.timeout() > 0 ? script.timeout() : 5'000'000'000};
+    if (end.wait_for(timeout) != std::future_status::ready)
+        return fail(Errc::timed_out, "it was ended after its timeout of " + duration_text(timeout));
     const Result<int> code = end.get();
     if (!code) return tl::unexpected{code.error()};
     if (*code != 0) return fail(Errc::internal, "it ended with exit code " + std::to_string(*code));

@@ -1,4 +1,4 @@
-// The script of a template with `change_mode = "script"`: run inside its task.
+// Runs the script of a template with `change_mode = "script"` inside the template's task.
 #pragma once
 
 #include "drivers/shared/plugin/driver.hpp"
@@ -6,7 +6,7 @@
 
 namespace drover::agent {
 
-// Waits for its end, at most for its timeout. The error says how it failed.
+// Blocks until the script exits or its timeout expires. The error describes how the script failed.
 [[nodiscard]] Result<void> run_in_task(drivers::Driver& driver, const drivers::TaskHandle& handle,
                                        const schema::ChangeScript& script);
 

@@ -32,7 +32,7 @@ std::string query_in(const JsonValue& argument) {
     return query;
 }
 
-// Removes the mark and what follows it from the text, and returns what followed.
+// Cuts `text` at the first `mark`, and returns the part after the mark.
 std::string cut_at(std::string& text, char mark) {
     const std::size_t at = text.find(mark);
     if (at == std::string::npos) return {};
@@ -57,11 +57,11 @@ std::string without_slashes(std::string path) {
 
 struct ServiceQuery {
     std::string tag, name;
-    std::string statuses{};  // each between commas; empty: any
+    std::string statuses{};  // as ",a,b,"; empty matches any status
     bool has_filter{};
 };
 
-// "tag.name@region|status,status"
+// Parses "tag.name@region|status,status".
 ServiceQuery service_query(const ClusterReader& reader, std::string text) {
     ServiceQuery query;
     if (std::string filter = cut_at(text, '|'); !filter.empty()) {
@@ -92,9 +92,10 @@ bool is_asked_for(const JsonValue& instance, const ServiceQuery& query) {
     return query.tag.empty() || std::ranges::count(tags, JsonValue{query.tag}) != 0;
 }
 
-// Checks must not make a template change where Nomad's would not, unless that spares traffic. A
-// group that lost its own instances from a list would restart for ever, and an empty list would
-// restart the clients of a database whenever the database restarts.
+// Drops failing instances from a service list, with two exceptions that prevent needless restarts.
+// The task's own group is kept, because the group would otherwise restart forever. If all instances
+// fail, all are kept, because a database restart would otherwise restart its clients too. Nomad
+// does not filter by health here.
 void hide_failing(std::vector<const JsonValue*>& instances, const ClusterReader& reader) {
     const auto is_failing = [](const JsonValue* one) {
         return *one->find("Status")->text() == "critical";
@@ -105,40 +106,42 @@ void hide_failing(std::vector<const JsonValue*>& instances, const ClusterReader&
     });
 }
 
-// The same ones as `choose` of the HTTP API.
+// Selects the same instances as the `choose` parameter of the HTTP API.
 std::vector<const JsonValue*> chosen_of(const std::vector<const JsonValue*>& all,
                                         const JsonValue& count, const std::string& key) {
-    std::int64_t wanted = go_template::integer_in(count);
-    if (wanted < 0) refuse("the number of instances must not be negative");
+    std::int64_t requested = go_template::integer_in(count);
+    if (requested < 0) refuse("the number of instances must not be negative");
     std::vector<schema::ServiceRegistration> named(all.size());
     std::vector<const schema::ServiceRegistration*> candidates;
     for (std::size_t i = 0; i < all.size(); ++i) {
         named[i].set_id(*all[i]->find("ID")->text());
         candidates.push_back(&named[i]);
     }
-    schema::choose_instances(candidates, static_cast<std::size_t>(wanted), key);
+    schema::choose_instances(candidates, static_cast<std::size_t>(requested), key);
     std::vector<const JsonValue*> chosen;
     for (const auto* const one : candidates)
         chosen.push_back(all[static_cast<std::size_t>(one - named.data())]);
     return chosen;
 }
 
-JsonValue nomad_service(ClusterReader& reader, Asker& asker, const Arguments& all) {
+JsonValue nomad_service(ClusterReader& reader, LookupResolver& resolver, const Arguments& all) {
     if (all.size() == 2) refuse("takes a name, or a number, a key and a name");
     const ServiceQuery query = service_query(reader, query_in(all.back()));
-    const JsonValue* const known = asker.ask(reader.service(query.name));
-    if (known == nullptr) return JsonValue::Array{};
-    // The result may be far smaller than the list that is searched, or hashed for a choice.
-    go_template::spend_steps(known->array()->size() * (all.size() == 3 ? 8 : 1));
+    const JsonValue* const cached = resolver.ask(reader.service(query.name));
+    if (cached == nullptr) return JsonValue::Array{};
+    // The render budget is charged for the whole list, because filtering and hashing it may produce
+    // a much smaller result.
+    go_template::spend_steps(cached->array()->size() * (all.size() == 3 ? 8 : 1));
     std::vector<const JsonValue*> instances;
-    for (const JsonValue& one : *known->array()) {
+    for (const JsonValue& one : *cached->array()) {
         if (is_asked_for(one, query)) instances.push_back(&one);
     }
     if (!query.has_filter) hide_failing(instances, reader);
     if (all.size() == 3) instances = chosen_of(instances, all[0], text_in(all[1]));
     JsonValue::Array out;
     for (const JsonValue* const one : instances) {
-        // Status and Weight are fields, so that toJSON writes what it writes with Nomad.
+        // Status and Weight are attached as fields, not as members, so that toJSON prints the same
+        // as in Nomad.
         const JsonValue::Object& members = *one->object();
         const auto own = members.end() - 2;
         out.push_back(with_fields(JsonValue::Object(members.begin(), own),
@@ -147,12 +150,12 @@ JsonValue nomad_service(ClusterReader& reader, Asker& asker, const Arguments& al
     return out;
 }
 
-JsonValue nomad_services(ClusterReader& reader, Asker& asker, const Arguments& all) {
+JsonValue nomad_services(ClusterReader& reader, LookupResolver& resolver, const Arguments& all) {
     std::string text = all.empty() ? "" : query_in(all[0]);
     check_region(reader, cut_at(text, '@'));
     if (!text.empty()) refuse("takes no name: nomadService does");
-    const JsonValue* const known = asker.ask(reader.services());
-    return known == nullptr ? JsonValue{JsonValue::Array{}} : *known;
+    const JsonValue* const cached = resolver.ask(reader.services());
+    return cached == nullptr ? JsonValue{JsonValue::Array{}} : *cached;
 }
 
 // ---- variables
@@ -161,7 +164,7 @@ struct VariableQuery {
     std::string space, path;
 };
 
-// "path@namespace.region"
+// Parses "path@namespace.region".
 VariableQuery variable_query(const ClusterReader& reader, const Arguments& all) {
     std::string path = all.empty() ? "" : query_in(all[0]);
     std::string space = cut_at(path, '@');
@@ -169,7 +172,7 @@ VariableQuery variable_query(const ClusterReader& reader, const Arguments& all) 
     return {space.empty() ? reader.own_namespace() : space, without_slashes(std::move(path))};
 }
 
-// A number of nanoseconds that is printed as Go prints a time.
+// Wraps a count of nanoseconds so that it prints like a Go time value.
 JsonValue time_value(const JsonValue& nanoseconds) {
     const JsonValue time =
         go_template::value_of_time(go_template::time_at(WallTime{*nanoseconds.integer()}));
@@ -188,8 +191,8 @@ JsonValue metadata_value(const JsonValue& metadata) {
                        {{go_template::printed_field, *metadata.find("Path")}});
 }
 
-// Its parent lacks the items, or a variable would grow with the square of their number. It is a
-// struct in Nomad, so it counts as true even where it is empty or missing.
+// An item's Parent omits the items, because a variable's size would otherwise be quadratic in their
+// number. An item is a struct in Nomad, so it is true even if it is empty or missing.
 JsonValue item_value(const std::string& key, const JsonValue& value, const JsonValue& metadata) {
     return with_fields(value, {{"Key", key},
                                {"Value", value},
@@ -223,31 +226,31 @@ JsonValue variable_value(const JsonValue& whole) {
                                           {go_template::missing_field, item_value("", "", {})}});
 }
 
-JsonValue nomad_var(ClusterReader& reader, Asker& asker, const Arguments& all) {
+JsonValue nomad_var(ClusterReader& reader, LookupResolver& resolver, const Arguments& all) {
     const auto [space, path] = variable_query(reader, all);
     if (path.empty()) return with_fields({}, {{go_template::printed_field, "<nil>"}});
-    const JsonValue* const known = asker.ask(reader.variable(space, path, Form::whole));
-    return known == nullptr ? JsonValue{} : variable_value(*known);
+    const JsonValue* const cached = resolver.ask(reader.variable(space, path, Form::whole));
+    return cached == nullptr ? JsonValue{} : variable_value(*cached);
 }
 
-JsonValue nomad_var_exists(ClusterReader& reader, Asker& asker, const Arguments& all) {
+JsonValue nomad_var_exists(ClusterReader& reader, LookupResolver& resolver, const Arguments& all) {
     const auto [space, path] = variable_query(reader, all);
     if (path.empty()) return false;
-    const JsonValue* const known = asker.ask(reader.variable(space, path, Form::existence));
-    return known == nullptr ? JsonValue{false} : *known;
+    const JsonValue* const cached = resolver.ask(reader.variable(space, path, Form::existence));
+    return cached == nullptr ? JsonValue{false} : *cached;
 }
 
 template <bool needs_one>
-JsonValue nomad_var_list(ClusterReader& reader, Asker& asker, const Arguments& all) {
+JsonValue nomad_var_list(ClusterReader& reader, LookupResolver& resolver, const Arguments& all) {
     auto [space, prefix] = variable_query(reader, all);
-    // "a/" does not list "ab".
+    // The trailing slash is kept, so that the prefix "a/" does not match "ab".
     if (std::string written = all.empty() ? "" : text_in(all[0]); !prefix.empty()) {
         (void)cut_at(written, '@');
         if (written.ends_with('/')) prefix += '/';
     }
     JsonValue::Array out;
-    if (const JsonValue* const known = asker.ask(reader.variables(space, prefix, needs_one))) {
-        for (const JsonValue& one : *known->array()) out.push_back(metadata_value(one));
+    if (const JsonValue* const cached = resolver.ask(reader.variables(space, prefix, needs_one))) {
+        for (const JsonValue& one : *cached->array()) out.push_back(metadata_value(one));
     }
     return out;
 }
@@ -255,11 +258,11 @@ JsonValue nomad_var_list(ClusterReader& reader, Asker& asker, const Arguments& a
 }  // namespace
 
 AddFunctions cluster_functions(std::shared_ptr<ClusterReader> reader) {
-    return [reader = std::move(reader)](go_template::Functions& all, Asker& asker) {
-        using Body = JsonValue (*)(ClusterReader&, Asker&, const Arguments&);
+    return [reader = std::move(reader)](go_template::Functions& all, LookupResolver& resolver) {
+        using Body = JsonValue (*)(ClusterReader&, LookupResolver&, const Arguments&);
         const auto add = [&](const char* name, std::size_t least, std::size_t most, Body body) {
-            all[name] = {least, most, [reader, &asker, body](const Arguments& arguments) {
-                             return body(*reader, asker, arguments);
+            all[name] = {least, most, [reader, &resolver, body](const Arguments& arguments) {
+                             return body(*reader, resolver, arguments);
                          }};
             all[name].takes = go_template::Function::Takes::printed;
         };

@@ -1,5 +1,5 @@
-// nomadService, nomadVar and their like, in the forms that consul-template gives them, and the
-// provider "nomad" of `secret` blocks.
+// Implements nomadService, nomadVar and the related template functions, with the results that
+// consul-template gives. Also implements the provider "nomad" of `secret` blocks.
 #pragma once
 
 #include <memory>

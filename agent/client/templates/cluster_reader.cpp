@@ -14,12 +14,12 @@ namespace {
 
 using schema::JsonValue;
 
-// For a server to answer a request that does not block.
+// The timeout of a non-blocking request.
 constexpr Duration answer_timeout = std::chrono::seconds{15};
-// Servers hold no query for longer.
+// Servers do not hold a blocking query longer than this.
 constexpr Duration blocking_wait_max = std::chrono::minutes{5};
 
-// Each part has its length before it, so that no name can pass for two.
+// Each part is prefixed with its length, so that different parts cannot produce the same key.
 std::string key_of(std::initializer_list<std::string_view> parts) {
     std::string key = "nomad";
     for (const std::string_view part : parts)
@@ -105,10 +105,10 @@ Result<Fetched> variable_in(const schema::Response& response, ClusterReader::Var
     return Fetched{std::move(whole), response.index()};
 }
 
-schema::Request question_in(const std::string& space) {
-    schema::Request question;
-    question.set_namespace_(space);
-    return question;
+schema::Request request_in(const std::string& space) {
+    schema::Request query;
+    query.set_namespace_(space);
+    return query;
 }
 
 void sign_as_node(schema::Request& request, const ClusterAccess& access) {
@@ -116,7 +116,7 @@ void sign_as_node(schema::Request& request, const ClusterAccess& access) {
     request.mutable_authentication()->set_node_secret(access.node_secret);
 }
 
-// Lookups that began together would otherwise be asked again together, for ever.
+// Adds jitter to the wait. Otherwise lookups that started together would repeat together forever.
 Duration spread_wait(const ClusterAccess& access, const schema::Request& request) {
     constexpr std::size_t steps = 1024;
     const Duration half = std::min(access.wait, blocking_wait_max) / 2;
@@ -133,11 +133,11 @@ void send_query(const ClusterAccess& access, schema::Request request, std::uint6
         const Duration wait = spread_wait(access, request);
         request.mutable_query()->set_min_index(after);
         request.mutable_query()->set_wait_ns(wait.count());
-        timeout += wait + wait / 16;  // servers add up to a sixteenth
+        timeout += wait + wait / 16;  // servers add up to 1/16 as jitter
     }
     request.set_region(access.region);
     request.set_timeout_ns(answer_timeout.count());
-    // The reply owns it, so it lives as long as the request does.
+    // The reply callback owns the stop callback, which thus lives as long as the request.
     const auto on_cancel =
         std::make_shared<std::optional<std::stop_callback<std::function<void()>>>>();
     auto abandon = access.ask(std::make_shared<schema::Request>(std::move(request)), timeout,
@@ -146,7 +146,8 @@ void send_query(const ClusterAccess& access, schema::Request request, std::uint6
                                   if (response) return done(convert(*response));
                                   done(fail(Errc::timed_out, reason));
                               });
-    // Abandoning destroys the reply, and this function with it.
+    // Cancelling destroys the reply callback and this lambda with it, so `abandon` is moved to the
+    // stack first.
     on_cancel->emplace(cancelled, [abandon = std::move(abandon)]() mutable {
         const auto own = std::move(abandon);
         own();
@@ -156,13 +157,14 @@ void send_query(const ClusterAccess& access, schema::Request request, std::uint6
 }  // namespace
 
 Lookup ClusterReader::service(const std::string& name) {
-    schema::Request question = question_in(own_namespace());
-    question.mutable_query()->set_service(name);
+    schema::Request query = request_in(own_namespace());
+    query.mutable_query()->set_service(name);
     return {key_of({"service", own_namespace(), name}), "nomad.service(" + name + ")",
-            access_->retry, as_node(std::move(question), instances_in), false};
+            access_->retry, as_node(std::move(query), instances_in), false};
 }
 
-// Only its id says whose an instance is: the allocation, the group or task, the service, the port.
+// Only the instance id reveals the owner. The id consists of the allocation, the group or task, the
+// service and the port.
 bool ClusterReader::is_of_own_group(const JsonValue& instance) const {
     if (*instance.find("JobID")->text() != workload_.job) return false;
     static const std::size_t prefix_size = schema::instance_id_prefix(Uuid{}).size();
@@ -175,16 +177,16 @@ bool ClusterReader::is_of_own_group(const JsonValue& instance) const {
 }
 
 Lookup ClusterReader::services() {
-    schema::Request question = question_in(own_namespace());
-    question.mutable_query()->mutable_list_services();
+    schema::Request query = request_in(own_namespace());
+    query.mutable_query()->mutable_list_services();
     return {key_of({"services", own_namespace()}), "nomad.services", access_->retry,
-            as_node(std::move(question), service_names_in), false};
+            as_node(std::move(query), service_names_in), false};
 }
 
 Lookup ClusterReader::variable(const std::string& space, const std::string& path,
                                VariableForm form) {
-    schema::Request question = question_in(space);
-    question.mutable_query()->set_variable(path);
+    schema::Request query = request_in(space);
+    query.mutable_query()->set_variable(path);
     const auto convert = [self = shared_from_this(), path,
                           form](const schema::Response& response) -> Result<Fetched> {
         if (!is_failure(response, Errc::permission_denied)) return variable_in(response, form);
@@ -194,14 +196,14 @@ Lookup ClusterReader::variable(const std::string& space, const std::string& path
     return {key_of({"variable", std::to_string(static_cast<int>(form)), rights(), space, path}),
             std::string{blocks ? "nomad.var.block(" : "nomad.var.get("} + path + "@" + space + "." +
                 region() + ")",
-            access_->retry, as_task(std::move(question), convert), blocks};
+            access_->retry, as_task(std::move(query), convert), blocks};
 }
 
 Lookup ClusterReader::variables(const std::string& space, const std::string& prefix,
                                 bool needs_one) {
-    schema::Request question = question_in(space);
-    question.mutable_query()->mutable_list_variables();
-    question.mutable_query()->set_prefix(prefix);
+    schema::Request query = request_in(space);
+    query.mutable_query()->mutable_list_variables();
+    query.mutable_query()->set_prefix(prefix);
     const auto convert = [needs_one](const schema::Response& response) -> Result<Fetched> {
         if (response.has_failure()) return failure_in(response);
         JsonValue::Array list;
@@ -211,7 +213,7 @@ Lookup ClusterReader::variables(const std::string& space, const std::string& pre
     };
     return {key_of({needs_one ? "some variables" : "variables", rights(), space, prefix}),
             "nomad.var.list(" + prefix + "@" + space + "." + region() + ")", access_->retry,
-            as_task(std::move(question), convert), false};
+            as_task(std::move(query), convert), false};
 }
 
 std::string ClusterReader::rights() const {
@@ -219,7 +221,7 @@ std::string ClusterReader::rights() const {
 }
 
 std::string ClusterReader::denial(const std::string& path) const {
-    // The children of a job have the rights of their parent.
+    // A dispatched or periodic child job has the permissions of its parent.
     const std::string& id = workload_.job;
     const std::string job = id.substr(0, std::min(id.find("/dispatch-"), id.find("/periodic-")));
     return "Permission denied: the task's identity may not read the variable " + path +
@@ -228,33 +230,33 @@ std::string ClusterReader::denial(const std::string& path) const {
            workload_.namespace_ + " -job " + job + "`";
 }
 
-Fetch ClusterReader::as_node(schema::Request question, Convert convert) {
-    sign_as_node(question, *access_);
-    return [access = access_, question = std::move(question), convert = std::move(convert)](
+Fetch ClusterReader::as_node(schema::Request query, Convert convert) {
+    sign_as_node(query, *access_);
+    return [access = access_, query = std::move(query), convert = std::move(convert)](
                std::uint64_t after, const std::stop_token& cancelled, OnFetched done) {
-        send_query(*access, question, after, cancelled, convert, std::move(done));
+        send_query(*access, query, after, cancelled, convert, std::move(done));
     };
 }
 
-Fetch ClusterReader::as_task(schema::Request question, Convert convert) {
+Fetch ClusterReader::as_task(schema::Request query, Convert convert) {
     const auto self = shared_from_this();
-    // A token is refused once its root key is gone, so the next attempt gets a new one.
+    // Servers reject a token whose root key was removed, so the next attempt fetches a new token.
     const Convert doubting = [self, convert = std::move(convert)](const schema::Response& answer) {
-        if (is_failure(answer, Errc::permission_denied)) self->doubt_token();
+        if (is_failure(answer, Errc::permission_denied)) self->discard_token();
         return convert(answer);
     };
-    return [self, question = std::move(question), doubting](
+    return [self, query = std::move(query), doubting](
                std::uint64_t after, const std::stop_token& cancelled, OnFetched done) {
         self->with_token([=, done = std::move(done)](const Result<std::string>& token) {
             if (!token) return done(tl::unexpected{token.error()});
-            schema::Request request = question;
+            schema::Request request = query;
             request.mutable_authentication()->set_token(*token);
             send_query(*self->access_, std::move(request), after, cancelled, doubting, done);
         });
     };
 }
 
-// All lookups of the task wait for one signature.
+// All lookups of the task share one request for the workload identity token.
 void ClusterReader::with_token(OnToken then) {
     std::unique_lock lock{mutex_};
     if (!token_.empty()) {
@@ -275,14 +277,14 @@ void ClusterReader::with_token(OnToken then) {
     (void)access_->ask(std::move(call), answer_timeout,
                        [self = shared_from_this()](const client::ResponsePtr& response,
                                                    const std::string& reason) {
-                           if (!response) return self->token_came(fail(Errc::timed_out, reason));
+                           if (!response) return self->on_token(fail(Errc::timed_out, reason));
                            if (response->has_failure())
-                               return self->token_came(failure_in(*response));
-                           self->token_came(response->host_answer());
+                               return self->on_token(failure_in(*response));
+                           self->on_token(response->host_answer());
                        });
 }
 
-void ClusterReader::token_came(const Result<std::string>& token) {
+void ClusterReader::on_token(const Result<std::string>& token) {
     std::vector<OnToken> awaiting;
     {
         const std::lock_guard lock{mutex_};
@@ -292,7 +294,7 @@ void ClusterReader::token_came(const Result<std::string>& token) {
     for (const OnToken& then : awaiting) then(token);
 }
 
-void ClusterReader::doubt_token() {
+void ClusterReader::discard_token() {
     const std::lock_guard lock{mutex_};
     token_.clear();
 }

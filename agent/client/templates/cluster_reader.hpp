@@ -1,5 +1,6 @@
-// The lookups that this cluster's servers answer, for one task. Services are read as the node.
-// Variables are read with the task's workload identity, so that its policies hold.
+// Builds one task's lookups of services and variables in this cluster. Services are read with the
+// node's credentials. Variables are read with the task's workload identity, so that its ACL
+// policies apply.
 #pragma once
 
 #include <cstdint>
@@ -14,33 +15,33 @@
 
 namespace drover::agent::lookups {
 
-// Asks some server, and returns what abandons the request. The reply is called at most once, with a
-// response or with a reason for none.
+// Sends a request to any server, and returns a function that cancels it. `reply` is called at most
+// once, with a response or with the reason why there is none.
 using AskCluster = std::function<std::function<void()>(
     client::RequestPtr request, Duration timeout,
     std::function<void(client::ResponsePtr, std::string reason)> reply)>;
 
-// The same for all tasks of a node.
+// The settings that all tasks of a node share.
 struct ClusterAccess {
     AskCluster ask;
     std::string region;
     std::string node_id, node_secret;
-    Duration wait{};  // of a blocking query
+    Duration wait{};  // the wait time of a blocking query
     TemplateRetry retry{};
 };
 
-// Tasks that agree in all but the allocation have the same rights, and share their lookups.
+// Workloads that differ only in their allocation have the same permissions and share their lookups.
 struct Workload {
     std::string allocation, namespace_, job, group, task;
-    std::vector<std::string> tasks_with_services{};  // of the group
+    std::vector<std::string> tasks_with_services{};  // in the same group
 };
 
 class ClusterReader : public std::enable_shared_from_this<ClusterReader> {
 public:
     enum class VariableForm : std::uint8_t {
         whole,      // {Namespace, Path, ..., Items}
-        items,      // the items alone
-        existence,  // a boolean, which is never missing
+        items,      // only the items
+        existence,  // a boolean, so the template never waits for the variable
     };
 
     ClusterReader(std::shared_ptr<const ClusterAccess> access, Workload workload)
@@ -49,14 +50,15 @@ public:
     [[nodiscard]] const std::string& region() const { return access_->region; }
     [[nodiscard]] const std::string& own_namespace() const { return workload_.namespace_; }
 
-    // Every instance, by id, with Status and Weight after the members that templates print.
+    // The value lists all instances, sorted by id. Status and Weight are the last two members of
+    // each instance.
     [[nodiscard]] Lookup service(const std::string& name);
-    // `instance` is an element of what service() gives.
+    // `instance` must be an element of the value of service().
     [[nodiscard]] bool is_of_own_group(const schema::JsonValue& instance) const;
     [[nodiscard]] Lookup services();
     [[nodiscard]] Lookup variable(const std::string& space, const std::string& path,
                                   VariableForm form);
-    // An empty list counts as missing where it `needs_one`.
+    // If `needs_one` is set, an empty list counts as a missing value.
     [[nodiscard]] Lookup variables(const std::string& space, const std::string& prefix,
                                    bool needs_one);
 
@@ -64,17 +66,17 @@ private:
     using Convert = std::function<Result<Fetched>(const schema::Response& response)>;
     using OnToken = std::function<void(const Result<std::string>& token)>;
 
-    [[nodiscard]] Fetch as_node(schema::Request question, Convert convert);
-    [[nodiscard]] Fetch as_task(schema::Request question, Convert convert);
+    [[nodiscard]] Fetch as_node(schema::Request query, Convert convert);
+    [[nodiscard]] Fetch as_task(schema::Request query, Convert convert);
     [[nodiscard]] std::string rights() const;
     [[nodiscard]] std::string denial(const std::string& path) const;
     void with_token(OnToken then);
-    void token_came(const Result<std::string>& token);
-    void doubt_token();
+    void on_token(const Result<std::string>& token);
+    void discard_token();
 
     const std::shared_ptr<const ClusterAccess> access_;
     const Workload workload_;
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::string token_;
     std::vector<OnToken> awaiting_token_;
 };

@@ -19,7 +19,7 @@ std::string_view trimmed(std::string_view text) {
     return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
-// Some programs read names with dots and dashes.
+// Dots and dashes are allowed, because some programs read such variable names.
 bool is_name(std::string_view text) {
     return !text.empty() &&
            (std::isalpha(static_cast<unsigned char>(text[0])) != 0 || text[0] == '_') &&
@@ -31,7 +31,8 @@ tl::unexpected<Error> wrong(std::size_t line, const std::string& what) {
     return fail(Errc::invalid_argument, "line " + std::to_string(line) + " " + what);
 }
 
-// Where the string ends whose opening quote stands at `start`; behind the text where it does not.
+// Returns the position of the quote that closes the one at `start`, or text.size() if it is
+// unclosed.
 std::size_t end_of_string(std::string_view text, std::size_t start) {
     for (std::size_t at = start + 1; at < text.size(); ++at) {
         if (text[at] == text[start]) return at;
@@ -40,7 +41,7 @@ std::size_t end_of_string(std::string_view text, std::size_t start) {
     return text.size();
 }
 
-// A line ends with a line feed, or with a carriage return that stands outside quotes.
+// A line ends at a line feed, or at a carriage return outside quotes.
 std::size_t end_of_env_line(std::string_view text) {
     char quote = '\0';
     bool is_comment = false;
@@ -59,10 +60,10 @@ std::size_t end_of_env_line(std::string_view text) {
     return text.size();
 }
 
-// Strings in quotes may stand between other words. Double ones are those of JSON.
+// A value may mix quoted strings and unquoted text. Double-quoted strings use JSON escapes.
 Result<std::string> value_in(std::string_view text, std::size_t line) {
     std::string value;
-    std::size_t size = 0;  // without the blanks before a comment
+    std::size_t size = 0;  // length without trailing whitespace
     for (std::size_t at = 0; at < text.size() && text[at] != '#'; ++at) {
         if (text[at] != '"' && text[at] != '\'') {
             value += text[at];
@@ -100,7 +101,7 @@ Result<std::map<std::string, std::string>> parse_env(std::string_view bytes) {
     std::map<std::string, std::string> variables;
     for (std::size_t line = 1; !text.empty(); ++line) {
         const std::size_t end = end_of_env_line(text);
-        // Files that were joined have a byte-order mark in the middle.
+        // Concatenated files may have a byte-order mark at the start of any line.
         std::string_view one = trimmed(hcl::without_byte_order_mark(text.substr(0, end)));
         const std::size_t ending = text.substr(end).starts_with("\r\n") ? 2 : 1;
         text.remove_prefix(std::min(end + ending, text.size()));

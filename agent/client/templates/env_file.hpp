@@ -1,4 +1,4 @@
-// Lines of NAME=value, as templates with `env = true` give them.
+// Parses the NAME=value lines that a template with `env = true` renders.
 #pragma once
 
 #include <map>
@@ -9,9 +9,9 @@
 
 namespace drover::agent {
 
-// Blank lines, a leading "export" and what follows a # do not count. A value, or parts of it, may
-// stand in quotes: single ones keep everything as it is, double ones are those of JSON, as toJSON
-// writes them. It is UTF-8 or UTF-16, with any line ends. Errors name the line, never a value.
+// Blank lines, a leading "export" and # comments are ignored. A value or a part of it may be
+// quoted: single quotes are literal, and double quotes use JSON escapes, as toJSON writes them. The
+// input is UTF-8 or UTF-16, with any line endings. Errors name the line but never show a value.
 [[nodiscard]] Result<std::map<std::string, std::string>> parse_env(std::string_view bytes);
 
 }  // namespace drover::agent

@@ -1,6 +1,6 @@
-// Something that templates read from elsewhere, such as a variable or the instances of a service.
-// This header is all that a source of data has to know: the node's LookupHub (lookup_hub.hpp)
-// shares, repeats and ends the fetches.
+// A lookup is remote data that a template reads, such as a variable or the instances of a service.
+// A data source needs only this header. The node's LookupHub (lookup_hub.hpp) shares, repeats and
+// cancels the fetches.
 #pragma once
 
 #include <cstdint>
@@ -19,54 +19,56 @@
 namespace drover::agent::lookups {
 
 struct Fetched {
-    // None: it does not exist, and a template that needs it waits.
+    // This is nullopt if the data does not exist. A template that needs the data then waits.
     std::optional<schema::JsonValue> value{};
-    // The next fetch gets it as `after`.
+    // The hub passes this index to the next fetch as `after`.
     std::uint64_t index{};
-    // For a source without blocking queries: the next fetch begins after this time, not at once.
-    // Duration::max(): never.
+    // A source without blocking queries sets the delay before the next fetch here. Duration::max()
+    // means that the value is never fetched again.
     std::optional<Duration> again_after{};
 };
 
-// Called once, from any thread, also from within the fetch. It does not block, and it may be called
-// or dropped after the fetch was cancelled or the hub has gone. An error's message reaches task
-// events and the log, so it holds no secret. Every error is retried as Lookup::retry says.
+// A fetch calls this once, from any thread, possibly before it returns. The callback does not
+// block, and it is safe to call or drop after the fetch was cancelled or the hub was destroyed.
+// Error messages reach task events and the log, so they must not contain secrets. Every error is
+// retried according to Lookup::retry.
 using OnFetched = std::function<void(Result<Fetched>)>;
 
-// Begins one read and returns without waiting. With `after` 0 the source answers at once; otherwise
-// it may wait until its index is beyond `after`.
+// Starts one read and returns without blocking. If `after` is 0, the source answers immediately.
+// Otherwise it may wait until its index exceeds `after`.
 using Fetch =
     std::function<void(std::uint64_t after, const std::stop_token& cancelled, OnFetched done)>;
 
 struct Lookup {
-    // Lookups with equal keys share one fetch and its value, so a key includes whatever decides
-    // about access. It is never shown.
+    // Lookups with equal keys share one fetch and its value, so the key must include everything
+    // that determines access. The key is never shown to users.
     std::string key;
     std::string name;  // for events and the log: "nomad.var.block(nomad/jobs/web@default)"
     TemplateRetry retry;
-    // The hub uses that of any task that still needs the key, and turns to another's when that task
-    // ends. So it may hold its task's credentials.
+    // The hub may call the fetch of any task that needs the key, and switches to another task's
+    // fetch when that task ends. The function may therefore hold its task's credentials.
     Fetch fetch;
-    // The errors of a rendering that has asked for it give no reason that could show its value.
+    // If a rendering has read a secret lookup, its errors omit details that could reveal the value.
     bool is_secret{true};
 };
 
-// What template functions ask through, during one rendering.
-class Asker {
+// Template functions resolve their lookups through this interface during one rendering.
+class LookupResolver {
 public:
-    Asker() = default;
-    Asker(const Asker&) = delete;
-    Asker& operator=(const Asker&) = delete;
-    virtual ~Asker() = default;
+    LookupResolver() = default;
+    LookupResolver(const LookupResolver&) = delete;
+    LookupResolver& operator=(const LookupResolver&) = delete;
+    virtual ~LookupResolver() = default;
 
-    // Null while there is no value. The function then returns something empty, so that the
-    // rendering goes on and finds further lookups. Its text and its errors are discarded, and it is
-    // repeated when the value comes. The value lives as long as the rendering.
+    // Returns null if the lookup has no value yet. The template function should then return an
+    // empty value, so that the rendering continues and discovers further lookups. The output and
+    // errors of that rendering are discarded, and it is repeated when the value arrives. The
+    // pointer stays valid for the whole rendering.
     [[nodiscard]] virtual const schema::JsonValue* ask(Lookup lookup) = 0;
 };
 
-// Adds or replaces template functions for one rendering of one task's template, which the asker
-// outlives. It may be called from any thread.
-using AddFunctions = std::function<void(go_template::Functions& all, Asker& asker)>;
+// Adds or replaces template functions for one rendering of one template. The resolver outlives the
+// rendering. The function may be called from any thread.
+using AddFunctions = std::function<void(go_template::Functions& all, LookupResolver& resolver)>;
 
 }  // namespace drover::agent::lookups

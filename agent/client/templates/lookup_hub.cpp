@@ -15,7 +15,7 @@ namespace {
 
 using HubClock = std::chrono::steady_clock;
 
-// Sums of times must not overflow.
+// This cap keeps additions to a time point from overflowing.
 constexpr Duration longest_lookup_pause = std::chrono::hours{24 * 365 * 50};
 
 Duration backoff_after(std::uint32_t failures, const TemplateRetry& retry) {
@@ -30,7 +30,7 @@ Duration backoff_after(std::uint32_t failures, const TemplateRetry& retry) {
 }  // namespace
 
 struct LookupHub::State : std::enable_shared_from_this<State> {
-    struct Flight {
+    struct ActiveFetch {
         std::uint64_t number{};
         Holder fetcher;
         std::stop_source cancel{};
@@ -39,12 +39,12 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
         std::string name;
         TemplateRetry retry;
         std::map<Holder, Fetch> holders;
-        Known known;
-        std::optional<Flight> flight;
+        LookupState cached;
+        std::optional<ActiveFetch> flight;
         std::optional<HubClock::time_point> due;
         HubClock::time_point begun;
         std::uint64_t after{};
-        bool is_timed{};  // its source has no blocking queries
+        bool is_timed{};  // the source has no blocking queries
         std::uint32_t failures{};
     };
 
@@ -52,12 +52,12 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
     HubLimits limits;
     SeldomLog warnings{"client.template"};
 
-    std::mutex mutex;  // guards what follows
+    std::mutex mutex;  // guards the members below
     std::condition_variable woken;
     std::map<std::string, Shared> by_key;
     std::map<Holder, std::set<std::string>> by_holder;
-    std::set<std::pair<HubClock::time_point, std::string>> agenda;
-    std::vector<std::stop_source> cancelled;  // their callbacks must run without the lock
+    std::set<std::pair<HubClock::time_point, std::string>> timers;
+    std::vector<std::stop_source> cancelled;  // stopped later, without the lock
     std::set<Holder> changed;
     std::set<Holder> refused;
     HubClock::time_point refused_until;
@@ -66,7 +66,7 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
 
     void plan(const std::string& key, Shared& shared, HubClock::time_point at) {
         shared.due = at;
-        agenda.emplace(at, key);
+        timers.emplace(at, key);
         woken.notify_one();
     }
 
@@ -74,31 +74,31 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
         const auto found = by_key.find(key);
         Shared& shared = found->second;
         shared.holders.erase(holder);
-        // The holder's credentials end with its task.
+        // A fetch that uses this holder's credentials must end with the holder's task.
         if (shared.flight && shared.flight->fetcher == holder) {
             cancelled.push_back(std::move(shared.flight->cancel));
             shared.flight.reset();
             plan(key, shared, shared.begun + limits.pause);
         }
         if (!shared.holders.empty()) return;
-        if (shared.due) agenda.erase({*shared.due, key});
+        if (shared.due) timers.erase({*shared.due, key});
         by_key.erase(found);
     }
 
-    // These return whether the holders have something to learn.
-    bool succeed(const std::string& key, Shared& shared, Fetched fetched) {
-        const Known before = shared.known;
+    // record_success() and record_failure() return true if the holders must be notified.
+    bool record_success(const std::string& key, Shared& shared, Fetched fetched) {
+        const LookupState before = shared.cached;
         const bool is_same = fetched.value ? before.value && *before.value == *fetched.value
                                            : before.value == nullptr;
-        shared.known = {is_same ? before.value : nullptr, true};
+        shared.cached = {is_same ? before.value : nullptr, true};
         if (fetched.value && !is_same)
-            shared.known.value = std::make_shared<schema::JsonValue>(std::move(*fetched.value));
+            shared.cached.value = std::make_shared<schema::JsonValue>(std::move(*fetched.value));
         shared.failures = 0;
         shared.is_timed = fetched.again_after.has_value();
         const std::uint64_t asked = std::exchange(shared.after, fetched.index);
         if (!shared.is_timed) {
-            // Index 0 would never block. An index that went back, as after a restored snapshot,
-            // says nothing of what came since.
+            // A query with index 0 would never block, so the index is at least 1. If the index went
+            // backwards, as after a snapshot restore, the next fetch starts again from 0.
             shared.after = std::max<std::uint64_t>(shared.after, 1);
             const bool is_idle = is_same && shared.after == asked;
             if (shared.after < asked) shared.after = 0;
@@ -109,21 +109,24 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
         return !is_same || !before.is_answered || before.failure;
     }
 
-    bool suffer(const std::string& key, Shared& shared, Error error) {
-        Known& known = shared.known;
+    bool record_failure(const std::string& key, Shared& shared, Error error) {
+        LookupState& cached = shared.cached;
         if (shared.failures < UINT32_MAX) ++shared.failures;
-        const bool is_hopeless =
+        const bool retries_exhausted =
             shared.retry.attempts != 0 && shared.failures > shared.retry.attempts;
-        const bool is_news = known.failure != error || known.is_hopeless != is_hopeless;
-        if (is_news) warnings.warn(shared.name + ": " + error.message + "; it is asked for again");
-        // A task that starts later must not get what it may no longer read.
-        if (error.code == Errc::permission_denied) known.value = nullptr;
-        known = {known.value, true, std::move(error), is_hopeless};
-        // The end of the trouble must be seen at once, not after a blocking query.
+        const bool must_notify =
+            cached.failure != error || cached.retries_exhausted != retries_exhausted;
+        if (must_notify)
+            warnings.warn(shared.name + ": " + error.message + "; it is asked for again");
+        // The cached value is dropped, so that a task that starts later cannot read data whose
+        // permission was revoked.
+        if (error.code == Errc::permission_denied) cached.value = nullptr;
+        cached = {cached.value, true, std::move(error), retries_exhausted};
+        // The retry is non-blocking, so that a recovery is noticed immediately.
         if (!shared.is_timed) shared.after = 0;
         const Duration pause = std::max(backoff_after(shared.failures, shared.retry), limits.pause);
         plan(key, shared, HubClock::now() + pause);
-        return is_news && !known.value;
+        return must_notify && !cached.value;
     }
 
     void end_fetch(const std::string& key, std::uint64_t number, Result<Fetched> outcome) {
@@ -133,22 +136,22 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
         Shared& shared = found->second;
         if (!shared.flight || shared.flight->number != number) return;
         shared.flight.reset();
-        const bool is_news = outcome ? succeed(key, shared, std::move(*outcome))
-                                     : suffer(key, shared, std::move(outcome.error()));
-        if (!is_news) return;
+        const bool must_notify = outcome ? record_success(key, shared, std::move(*outcome))
+                                         : record_failure(key, shared, std::move(outcome.error()));
+        if (!must_notify) return;
         for (const auto& [holder, fetch] : shared.holders) changed.insert(holder);
         woken.notify_one();
     }
 
-    // The newest task is likely to stay longest. After a failure another one's credentials are
-    // tried.
+    // Uses the fetch of the newest task, which is likely to run longest. After each failure, the
+    // next holder's credentials are tried.
     std::function<void()> begin_fetch(const std::string& key) {
         Shared& shared = by_key.at(key);
         const auto turns = static_cast<std::ptrdiff_t>(shared.failures % shared.holders.size());
         const auto& chosen = *std::next(shared.holders.rbegin(), turns);
         shared.due.reset();
         shared.begun = HubClock::now();
-        shared.flight = Flight{++flights, chosen.first};
+        shared.flight = ActiveFetch{++flights, chosen.first};
         OnFetched done = [weak = weak_from_this(), key, number = flights](Result<Fetched> outcome) {
             if (const auto state = weak.lock()) state->end_fetch(key, number, std::move(outcome));
         };
@@ -174,12 +177,12 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
         std::unique_lock lock{mutex};
         while (!is_stopping || !cancelled.empty()) {
             std::vector<std::function<void()>> fetches;
-            while (!agenda.empty() && agenda.begin()->first <= HubClock::now())
-                fetches.push_back(begin_fetch(agenda.extract(agenda.begin()).value().second));
+            while (!timers.empty() && timers.begin()->first <= HubClock::now())
+                fetches.push_back(begin_fetch(timers.extract(timers.begin()).value().second));
             recall_refused();
             if (fetches.empty() && cancelled.empty() && changed.empty()) {
                 auto next = refused.empty() ? HubClock::time_point::max() : refused_until;
-                if (!agenda.empty()) next = std::min(next, agenda.begin()->first);
+                if (!timers.empty()) next = std::min(next, timers.begin()->first);
                 if (next == HubClock::time_point::max()) {
                     woken.wait(lock);
                 } else {
@@ -188,10 +191,10 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
                 continue;
             }
             auto ended = std::exchange(cancelled, {});
-            const auto told = std::exchange(changed, {});
+            const auto to_notify = std::exchange(changed, {});
             lock.unlock();
             for (std::stop_source& one : ended) one.request_stop();
-            if (!told.empty()) on_changed(told);
+            if (!to_notify.empty()) on_changed(to_notify);
             for (const auto& fetch : fetches) fetch();
             fetches.clear();
             lock.lock();
@@ -204,7 +207,7 @@ LookupHub::LookupHub(OnChanged on_changed, HubLimits limits) : state_{std::make_
     state_->limits = limits;
 }
 
-Known LookupHub::ask(const Holder& holder, Lookup lookup) {
+LookupState LookupHub::ask(const Holder& holder, Lookup lookup) {
     State& state = *state_;
     const std::lock_guard lock{state.mutex};
     if (state.is_stopping) return {};
@@ -226,7 +229,7 @@ Known LookupHub::ask(const Holder& holder, Lookup lookup) {
         state.plan(lookup.key, shared, HubClock::now());
         if (!thread_.joinable()) thread_ = std::thread{[this] { state_->run(); }};
     }
-    return shared.known;
+    return shared.cached;
 }
 
 void LookupHub::keep_only(const Holder& holder, const std::set<std::string>& keys) {
@@ -243,7 +246,7 @@ void LookupHub::keep_only(const Holder& holder, const std::set<std::string>& key
 }
 
 void LookupHub::stop() {
-    std::map<std::string, State::Shared> all;  // its fetches are destroyed without the lock
+    std::map<std::string, State::Shared> all;  // destroyed after the lock is released
     {
         const std::lock_guard lock{state_->mutex};
         state_->is_stopping = true;
@@ -252,7 +255,7 @@ void LookupHub::stop() {
             if (shared.flight) state_->cancelled.push_back(shared.flight->cancel);
         }
         state_->by_holder.clear();
-        state_->agenda.clear();
+        state_->timers.clear();
         state_->changed.clear();
         state_->refused.clear();
     }

@@ -1,5 +1,6 @@
-// All lookups of a node. Each key has one fetch at a time, however many templates need it, and none
-// once no template does. One thread begins the fetches; it sleeps while all of them wait.
+// Runs all template lookups of a node. Each key has at most one fetch in flight, however many
+// templates need it, and is dropped when no template needs it. One thread starts the fetches and
+// sleeps while they are pending.
 #pragma once
 
 #include <cstddef>
@@ -15,34 +16,38 @@
 
 namespace drover::agent::lookups {
 
-// One template of one start of a task.
+// Identifies one template of one start of a task.
 struct Holder {
     std::uint64_t task{};
     std::size_t part{};
     friend auto operator<=>(const Holder&, const Holder&) = default;
 };
 
-struct Known {
-    std::shared_ptr<const schema::JsonValue> value{};  // the latest; null: there is none
-    bool is_answered{};                                // a fetch has ended, well or badly
-    std::optional<Error> failure{};                    // of the latest fetch
-    bool is_hopeless{};  // it has failed more often than its retry allows; the hub still goes on
+struct LookupState {
+    std::shared_ptr<const schema::JsonValue> value{};  // the latest value, or null
+    bool is_answered{};                                // a fetch has succeeded or failed
+    std::optional<Error> failure{};                    // the error of the latest fetch
+    bool retries_exhausted{};  // the retry limit is exceeded; the hub keeps trying anyway
 };
 
 struct HubLimits {
-    // Servers take more requests on one connection (agent_protection.cpp), so that heartbeats pass.
+    // This is below the servers' limit of requests per connection (agent/daemon/security.cpp), so
+    // that heartbeats still get through.
     std::size_t lookups_max = 8192;
-    // Between the beginnings of two fetches of one key; and the same after an answer without news.
+    // `pause` is the minimum time between the starts of two fetches of one key. `idle_pause`
+    // applies instead after a response without changes.
     Duration pause = std::chrono::milliseconds{50};
     Duration idle_pause = std::chrono::seconds{1};
-    // Holders that were refused at the limit are told this long afterwards, or once there is room.
+    // Holders that were rejected at lookups_max are notified after this delay, provided that there
+    // is capacity again.
     Duration refusal_pause = std::chrono::seconds{5};
 };
 
-// Any thread may call it.
+// This class is thread-safe.
 class LookupHub {
 public:
-    // What these holders know has changed. It is called on the hub's thread, without a lock.
+    // Reports the holders whose lookups have changed. It is called on the hub's thread, without a
+    // lock.
     using OnChanged = std::function<void(const std::set<Holder>& holders)>;
 
     explicit LookupHub(OnChanged on_changed, HubLimits limits = {});
@@ -50,9 +55,9 @@ public:
     LookupHub(const LookupHub&) = delete;
     LookupHub& operator=(const LookupHub&) = delete;
 
-    // The holder needs the lookup from now on.
-    [[nodiscard]] Known ask(const Holder& holder, Lookup lookup);
-    // It needs no other keys any more.
+    // Subscribes the holder to the lookup, and returns the lookup's cached state.
+    [[nodiscard]] LookupState ask(const Holder& holder, Lookup lookup);
+    // Unsubscribes the holder from all lookups except `keys`.
     void keep_only(const Holder& holder, const std::set<std::string>& keys);
     // Cancels every fetch. No callback runs after it returns.
     void stop();
@@ -60,8 +65,8 @@ public:
 
 private:
     struct State;
-    std::shared_ptr<State> state_;  // fetches that end late find it gone or stopped
-    std::thread thread_;            // begins with the first lookup
+    std::shared_ptr<State> state_;  // late fetches hold only a weak reference
+    std::thread thread_;            // started by the first lookup
 };
 
 }  // namespace drover::agent::lookups

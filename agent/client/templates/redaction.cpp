@@ -1,5 +1,5 @@
-// See redaction.hpp. A message may hold a value cut short, escaped or in another case, so the
-// search is for fragments of several spellings.
+// See redaction.hpp. A message may contain a value truncated, escaped or in another letter case, so
+// the search covers fragments of several spellings.
 #include "agent/client/templates/redaction.hpp"
 
 #include <algorithm>
@@ -64,7 +64,8 @@ std::string in_lower_case(std::string text) {
     return text;
 }
 
-// As it is, and as quoted(), JSON or Go, and URLs write it.
+// Returns the value in lower case and in four spellings: unchanged, as quoted() prints it, with
+// JSON or Go escapes, and URL-encoded.
 std::set<std::string> spellings_of(const std::string& value) {
     constexpr std::string_view hex = "0123456789abcdef";
     constexpr std::string_view special = "\"\\\n\r\t", letters = "\"\\nrt";
@@ -84,13 +85,14 @@ std::set<std::string> spellings_of(const std::string& value) {
             in_lower_case(in_url)};
 }
 
-// For each byte of a message, the name that replaces it. A byte keeps its first mark.
+// Records, for each byte of a message, the variable name that replaces it. The first mark on a byte
+// wins.
 class MessageMarks {
 public:
     explicit MessageMarks(const std::string& message)
         : message_{&message}, lower_{in_lower_case(message)}, names_(message.size()) {}
 
-    // A short value counts only as a whole word.
+    // A very short value is redacted only where it forms a whole word.
     void mark_whole(const std::string& value, const std::string& name) {
         for (std::size_t at = lower_.find(value); at != std::string::npos;
              at = lower_.find(value, at + 1)) {
@@ -127,7 +129,7 @@ public:
     }
 
 private:
-    // It is widened to whole characters.
+    // The range is widened to whole UTF-8 characters.
     void mark(std::size_t begin, std::size_t end, const std::string& name) {
         const auto continues = [&](std::size_t at) {
             return at < lower_.size() && (static_cast<unsigned char>(lower_[at]) & 0xC0U) == 0x80U;
@@ -166,7 +168,8 @@ std::string Redaction::apply(const std::string& message) const {
     if (message.empty() || (referenced_.empty() && others_.empty())) return message;
     const std::string shown{cut_text(message, redacted_message_max)};
     MessageMarks marks{shown};
-    // One value may hold another, as a URL holds a password.
+    // Longer values are matched first, because one value may contain another, as a URL contains a
+    // password.
     std::vector<std::pair<std::string, const std::string*>> longest_first;
     for (const auto& [value, name] : referenced_) {
         for (const std::string& spelling : spellings_of(value))

@@ -1,6 +1,6 @@
-// Takes the values of a task's variables out of messages about it, and puts their names back.
-// Drivers, container engines and downloads quote what they were given, and their messages become
-// task events, which are stored in the servers' log and shown to all who may read the job.
+// Replaces the values of a task's variables with their names in messages about the task. Drivers,
+// container runtimes and downloads quote their input in errors. Those errors become task events,
+// which are stored in the Raft log and are visible to everyone who can read the job.
 #pragma once
 
 #include <functional>
@@ -13,12 +13,13 @@ namespace drover::agent {
 
 class Redaction {
 public:
-    // Hides the value of each ${NAME} in the task as its job wrote it, and any longer part of such
-    // a value. Facts of the node and of the allocation stay. `interpolate` gets the text "${NAME}".
+    // Hides the value of each ${NAME} in the task's original job text, and any fragment of eight or
+    // more bytes of that value. Node attributes and allocation properties stay visible.
+    // `interpolate` receives the text "${NAME}".
     void hide_references(const schema::Task& written,
                          const std::function<std::string(const std::string&)>& interpolate);
-    // For a value that the task gets without naming it. It is hidden where it stands whole, unless
-    // it is so short that it would match by chance.
+    // Hides a value that the task receives without referring to it. Only complete occurrences are
+    // hidden, and values short enough to match by chance are ignored.
     void hide_variable(const std::string& name, const std::string& value);
 
     [[nodiscard]] std::string apply(const std::string& message) const;

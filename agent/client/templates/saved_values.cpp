@@ -1,4 +1,4 @@
-// See kept_values.hpp.
+// See saved_values.hpp.
 #include "agent/client/templates/saved_values.hpp"
 
 #include <linux/magic.h>
@@ -15,19 +15,20 @@ namespace {
 
 constexpr const char* last_values_name = ".drover-last-values";
 constexpr const char* variables_name = ".drover-variables";
-// The file takes room from the task's own secrets.
+// The size is limited because the file uses space in the task's secrets directory.
 constexpr std::size_t kept_bytes_max = 256UL << 10U;
 
-Place kept_place(const KeptValuesFile& file, const char* name) {
+SafePath kept_place(const SavedValuesFile& file, const char* name) {
     return {file.directory.task(file.task), std::string{"secrets/"} + name};
 }
 
-secrets::SecretBytes kept_key(const KeptValuesFile& file) {
+secrets::SecretBytes kept_key(const SavedValuesFile& file) {
     return secrets::SecretBytes::copy_of(hcl::sha256("last values of tasks\n" + file.node_secret));
 }
 
-// The file of one task is of no use in the folder of another, or under the other name.
-std::string kept_context(const KeptValuesFile& file, std::string_view name) {
+// This associated data binds a file to its task and its name, so that a copy elsewhere does not
+// decrypt.
+std::string kept_context(const SavedValuesFile& file, std::string_view name) {
     const std::string& path = file.directory.path();
     return path.substr(path.rfind('/') + 1) + "/" + file.task +
            (name == variables_name ? "/variables" : "");
@@ -48,20 +49,20 @@ std::map<std::string, std::string> kept_pairs(const drivers::Record& record, con
     return pairs;
 }
 
-KeptValues load_kept(const KeptValuesFile& file, const char* name) {
-    const auto sealed = read_place(kept_place(file, name));
+SavedValues load_kept(const SavedValuesFile& file, const char* name) {
+    const auto sealed = read_safe_path(kept_place(file, name));
     if (!sealed) return {};
     const auto plain = secrets::decrypt_bytes(kept_key(file), *sealed, kept_context(file, name));
     if (!plain) return {};
     const auto record = drivers::Record::parse(plain->reveal(), name);
     if (!record) return {};
-    KeptValues values{std::nullopt, kept_pairs(*record, "text")};
+    SavedValues values{std::nullopt, kept_pairs(*record, "text")};
     if (record->has("secret")) values.secrets = kept_pairs(*record, "secret");
     return values;
 }
 
-Result<void> save_kept(const KeptValuesFile& file, const char* name, const KeptValues& values) {
-    const auto folder = open_place({file.directory.task(file.task), "secrets"});
+Result<void> save_kept(const SavedValuesFile& file, const char* name, const SavedValues& values) {
+    const auto folder = open_safe_directory({file.directory.task(file.task), "secrets"});
     if (!folder) return tl::unexpected{folder.error()};
     struct statfs system{};
     const bool is_in_memory =
@@ -75,7 +76,8 @@ Result<void> save_kept(const KeptValuesFile& file, const char* name, const KeptV
     if (plain.size() > kept_bytes_max) {
         saved = fail(Errc::invalid_argument, "they are larger than 256 KiB");
     } else if (!is_empty) {
-        saved = write_place(kept_place(file, name),
+        saved =
+            write_safe_path(kept_place(file, name),
                             secrets::encrypt_bytes(kept_key(file), plain, kept_context(file, name)),
                             {.user = ::geteuid(), .group = ::getegid()});
     }
@@ -85,20 +87,20 @@ Result<void> save_kept(const KeptValuesFile& file, const char* name, const KeptV
 
 }  // namespace
 
-KeptValues KeptValuesFile::load() const { return load_kept(*this, last_values_name); }
+SavedValues SavedValuesFile::load() const { return load_kept(*this, last_values_name); }
 
-Result<void> KeptValuesFile::save(const KeptValues& values) const {
+Result<void> SavedValuesFile::save(const SavedValues& values) const {
     return save_kept(*this, last_values_name, values);
 }
 
-KeptValuesFile::Variables KeptValuesFile::load_variables() const {
-    KeptValues values = load_kept(*this, variables_name);
+SavedValuesFile::Variables SavedValuesFile::load_variables() const {
+    SavedValues values = load_kept(*this, variables_name);
     if (values.secrets) values.env_texts.merge(*values.secrets);
     return std::move(values.env_texts);
 }
 
-Result<void> KeptValuesFile::save_variables(const Variables& of_templates,
-                                            const Variables& of_secrets) const {
+Result<void> SavedValuesFile::save_variables(const Variables& of_templates,
+                                             const Variables& of_secrets) const {
     return save_kept(*this, variables_name, {of_secrets, of_templates});
 }
 

@@ -1,7 +1,8 @@
-// The secrets and the variables of templates that a task was last started with, kept so that it can
-// restart after a restart of the agent while no server answers. The file is in the task's `secrets`
-// folder. It is encrypted and authenticated, since these values reach the driver's config, which no
-// task may choose. A second such file holds the variables that the task's services are filled with.
+// Saves the secrets and template variables that a task was last started with. The task can then
+// restart after an agent restart while no server answers. The file lies in the task's `secrets`
+// directory. It is encrypted and authenticated, because the values reach the driver config, which a
+// task must not control. A second file of the same kind holds the variables for interpolating the
+// task's services.
 #pragma once
 
 #include <map>
@@ -13,24 +14,26 @@
 
 namespace drover::agent {
 
-struct KeptValues {
+struct SavedValues {
     std::optional<SecretValues> secrets;
-    std::map<std::string, std::string> env_texts;  // of templates with `env`, by destination
+    std::map<std::string, std::string> env_texts;  // output of `env` templates, by destination
 
-    friend bool operator==(const KeptValues&, const KeptValues&) = default;
+    friend bool operator==(const SavedValues&, const SavedValues&) = default;
 };
 
-struct KeptValuesFile {
+struct SavedValuesFile {
     drivers::AllocDir directory;
     std::string task;
-    std::string node_secret;  // no task can read it
+    std::string node_secret;  // the source of the key; tasks cannot read it
 
-    // Nothing where the file is missing or was changed.
-    [[nodiscard]] KeptValues load() const;
-    // Secrets are left out unless the folder is a tmpfs. After a failure no earlier values remain.
-    [[nodiscard]] Result<void> save(const KeptValues& values) const;
+    // Returns no values if the file is missing or was tampered with.
+    [[nodiscard]] SavedValues load() const;
+    // Secrets are saved only if the directory is a tmpfs. If saving fails, the previous file is
+    // removed.
+    [[nodiscard]] Result<void> save(const SavedValues& values) const;
 
-    // The variables that the running attempt was started with. The same rules hold.
+    // These functions store the variables of the running attempt, under the same rules as load()
+    // and save().
     using Variables = std::map<std::string, std::string>;
     [[nodiscard]] Variables load_variables() const;
     [[nodiscard]] Result<void> save_variables(const Variables& of_templates,

@@ -28,7 +28,8 @@ void add_secret_names(const schema::Value& value, std::set<std::string>& names) 
 
 }  // namespace
 
-// Only the job's own text counts: the caller of a dispatch must not name a secret in its meta.
+// Secret names are taken only from the job's original text, so that the caller of a dispatch cannot
+// read a secret by naming it in meta.
 TaskOrigin origin_of(const client::StartTask& start) {
     const schema::Allocation& allocation = *start.allocation;
     TaskOrigin origin{allocation.namespace_(), allocation.job_id(), allocation.task_group()};
@@ -50,7 +51,8 @@ std::filesystem::path OriginNotes::file_of(const client::TaskKey& key) const {
     return folder_ / key.allocation.text() / (key.task + ".json");
 }
 
-// It need not be synced: no task outlives the machine. A note that is lost costs only sharing.
+// The file is not synced, because no task survives a reboot. If the file is lost, the task merely
+// stops sharing lookups with other allocations.
 void OriginNotes::save(const client::TaskKey& key, const TaskOrigin& origin) const {
     JsonValue::Object env;
     for (const auto& [variable, names] : origin.secrets_in_env)
@@ -72,7 +74,8 @@ TaskOrigin OriginNotes::load(const client::RecoverTask& task) const {
             .and_then([](const std::string& text) { return schema::parse_json(text); });
     const JsonValue* const env = note ? note->find("Env") : nullptr;
     if (env == nullptr || env->object() == nullptr) {
-        TaskOrigin alone{"default", {}, task.key.allocation.text()};  // no job has an empty id
+        // matches no job, as job ids are never empty
+        TaskOrigin alone{"default", {}, task.key.allocation.text()};
         for (const auto& pair : task.task->env()) {
             if (pair.key() == "NOMAD_NAMESPACE") alone.namespace_ = pair.value();
         }
@@ -80,7 +83,8 @@ TaskOrigin OriginNotes::load(const client::RecoverTask& task) const {
     }
     TaskOrigin origin{secrets::text_member(*note, "Namespace"), secrets::text_member(*note, "Job"),
                       secrets::text_member(*note, "Group")};
-    const JsonValue* const tasks = note->find("TasksWithServices");  // 0.3.0 wrote none
+    // release 0.3.0 did not write this member
+    const JsonValue* const tasks = note->find("TasksWithServices");
     if (tasks != nullptr && tasks->array() != nullptr) {
         for (const JsonValue& name : *tasks->array()) {
             if (name.text() != nullptr) origin.tasks_with_services.push_back(*name.text());
@@ -96,7 +100,7 @@ TaskOrigin OriginNotes::load(const client::RecoverTask& task) const {
 }
 
 void OriginNotes::remove_allocation(const std::string& allocation) const {
-    std::error_code ignored;  // most allocations have none
+    std::error_code ignored;  // most allocations have no such directory
     std::filesystem::remove_all(folder_ / allocation, ignored);
 }
 

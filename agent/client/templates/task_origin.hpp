@@ -1,6 +1,6 @@
-// What the templates of a task need to know of its job. A task that a restarted agent finds again
-// comes without its job, and its environment is no proof, since a job may set any variable. So the
-// agent keeps a note of its own.
+// The job information that a task's templates need. A task that is recovered after an agent restart
+// comes without its job, and its environment cannot be trusted because a job may set any variable.
+// The agent therefore saves this information in its own file.
 #pragma once
 
 #include <filesystem>
@@ -15,11 +15,11 @@ namespace drover::agent {
 
 struct TaskOrigin {
     std::string namespace_, job, group;
-    // By variable of the `env` block: the names such as "secret.db.password" that the job wrote
-    // there.
+    // Maps each variable of the `env` block to the secrets that it refers to, such as
+    // "secret.db.password".
     std::map<std::string, std::set<std::string>> secrets_in_env{};
-    std::set<std::string> secrets_in_config{};       // not in the note
-    std::vector<std::string> tasks_with_services{};  // of the group
+    std::set<std::string> secrets_in_config{};       // not saved in the file
+    std::vector<std::string> tasks_with_services{};  // in the same group
 };
 
 [[nodiscard]] TaskOrigin origin_of(const client::StartTask& start);
@@ -30,7 +30,7 @@ public:
         : folder_{client_dir / "templates"} {}
 
     void save(const client::TaskKey& key, const TaskOrigin& origin) const;
-    // Without a note the task gets an origin that it shares with no other allocation.
+    // If the file is missing, the task gets an origin that no other allocation shares.
     [[nodiscard]] TaskOrigin load(const client::RecoverTask& task) const;
     void remove_allocation(const std::string& allocation) const;
 

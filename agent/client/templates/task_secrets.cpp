@@ -9,7 +9,7 @@
 namespace drover::agent {
 namespace {
 
-// Calls `visit` for each ${secret...} with its name, where it begins and where it ends.
+// Calls `visit` with the name, start and end of each ${secret...} reference in `text`.
 template <class Visit>
 void visit_secret_names(std::string_view text, Visit visit) {
     for (std::size_t open = text.find("${"); open != std::string_view::npos;
@@ -36,7 +36,8 @@ std::set<std::string> secret_names_in(std::string_view text) {
 }
 
 Result<SecretValues> read_secrets(const std::vector<schema::Secret>& blocks,
-                                  const TemplateSources& sources, lookups::Asker& asker) {
+                                  const TemplateSources& sources,
+                                  lookups::LookupResolver& resolver) {
     SecretValues values;
     for (const schema::Secret& block : blocks) {
         const std::string label = "secret " + drover::quoted(block.name()) + ": ";
@@ -50,7 +51,7 @@ Result<SecretValues> read_secrets(const std::vector<schema::Secret>& blocks,
         }
         auto lookup = provider->second(block);
         if (!lookup) return fail(lookup.error().code, label + lookup.error().message);
-        const schema::JsonValue* const found = asker.ask(std::move(*lookup));
+        const schema::JsonValue* const found = resolver.ask(std::move(*lookup));
         if (found == nullptr || found->object() == nullptr) continue;
         for (const auto& [key, value] : *found->object()) {
             values["secret." + block.name() + "." + key] =

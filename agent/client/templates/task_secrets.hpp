@@ -1,5 +1,5 @@
-// The `secret` blocks of a task: read once for each start, and put where its `env` and `config` say
-// ${secret.NAME.KEY}.
+// Reads a task's `secret` blocks once per start, and substitutes the values for ${secret.NAME.KEY}
+// in the task's `env` and `config`.
 #pragma once
 
 #include <map>
@@ -16,23 +16,24 @@ namespace drover::agent {
 
 using SecretValues = std::map<std::string, std::string>;  // by "secret.NAME.KEY"
 
-// The names that begin with "secret." and stand in ${...}.
+// Returns the names of all ${secret...} references in `text`.
 [[nodiscard]] std::set<std::string> secret_names_in(std::string_view text);
 
-// The values of those blocks that the asker has an answer for.
+// Returns the secrets that are available so far. Blocks whose lookup has no value are skipped.
 [[nodiscard]] Result<SecretValues> read_secrets(const std::vector<schema::Secret>& blocks,
                                                 const TemplateSources& sources,
-                                                lookups::Asker& asker);
+                                                lookups::LookupResolver& resolver);
 
-// Refuses a name that the job uses and that no block gives.
+// Fails if the job refers to a secret that no `secret` block provides.
 [[nodiscard]] Result<void> check_secret_names(const TaskOrigin& origin, const SecretValues& values);
 
-// Those variables of the environment that name secrets, with the values in place.
+// Returns the environment variables that refer to secrets, with the values substituted.
 [[nodiscard]] Result<std::map<std::string, std::string>> variables_with_secrets(
     const std::map<std::string, std::string>& environment, const TaskOrigin& origin,
     const SecretValues& values);
 
-// Downloads come before secrets are read.
+// Fails if an artifact refers to a secret, because artifacts are downloaded before secrets are
+// read.
 [[nodiscard]] Result<void> refuse_secrets_in_artifacts(const schema::Task& task);
 
 }  // namespace drover::agent

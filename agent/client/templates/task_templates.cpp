@@ -12,36 +12,39 @@
 namespace drover::agent {
 namespace {
 
-constexpr Duration file_look_interval = std::chrono::seconds{2};
-constexpr Duration shortest_look_pause = std::chrono::milliseconds{5};
-constexpr Duration longest_look_pause = std::chrono::hours{24};
-// Between two events, and before one that names only answers that are on their way.
+constexpr Duration file_poll_interval = std::chrono::seconds{2};
+constexpr Duration poll_interval_min = std::chrono::milliseconds{5};
+constexpr Duration poll_interval_max = std::chrono::hours{24};
+// The minimum time between two "Missing" task events. The first event also waits this long while
+// fetches are still pending.
 constexpr Duration missing_message_pause = std::chrono::seconds{3};
 constexpr std::size_t missing_names_max = 3;
-// Texts that are followed stay in memory. A task with small ones is never refused.
+// Watched templates keep their rendered text in memory. The node's limit applies only to tasks that
+// hold more than held_by_any_task bytes.
 constexpr std::size_t held_by_node_max = 256UL << 20U, held_by_any_task = 256UL << 10U;
 
-bool is_answered(const lookups::Gap& gap) { return gap.known.is_answered; }
+bool is_answered(const lookups::MissingLookup& gap) { return gap.state.is_answered; }
 
-// The source has said neither that it is gone nor that the task may not read it.
-bool is_outage(const lookups::Gap& gap) {
-    return gap.known.failure && gap.known.failure->code != Errc::permission_denied;
+// Returns true if the fetch failed for a reason other than missing data or a denied permission.
+bool is_outage(const lookups::MissingLookup& gap) {
+    return gap.state.failure && gap.state.failure->code != Errc::permission_denied;
 }
 
-// Failures come first: they need a person.
-std::string missing_text(std::vector<lookups::Gap> gaps) {
-    std::ranges::stable_sort(gaps, {}, [](const lookups::Gap& gap) {
-        return std::tuple<bool, bool, const std::string&>{!gap.known.failure, !is_answered(gap),
+// Builds the "Missing" task event. Failed lookups are listed first, because they need an operator's
+// attention.
+std::string missing_text(std::vector<lookups::MissingLookup> gaps) {
+    std::ranges::stable_sort(gaps, {}, [](const lookups::MissingLookup& gap) {
+        return std::tuple<bool, bool, const std::string&>{!gap.state.failure, !is_answered(gap),
                                                           gap.name};
     });
-    const auto twice = std::ranges::unique(gaps, {}, &lookups::Gap::name);
+    const auto twice = std::ranges::unique(gaps, {}, &lookups::MissingLookup::name);
     gaps.erase(twice.begin(), twice.end());
     std::string text = "Missing: ";
     for (std::size_t i = 0; i < std::min(gaps.size(), missing_names_max); ++i)
         text += (i == 0 ? "" : ", ") + gaps[i].name;
     if (gaps.size() > missing_names_max)
         text += ", and " + std::to_string(gaps.size() - missing_names_max) + " more";
-    if (const auto& failure = gaps.front().known.failure) text += ": " + failure->message;
+    if (const auto& failure = gaps.front().state.failure) text += ": " + failure->message;
     return text;
 }
 
@@ -57,21 +60,21 @@ bool may_tell_time(const schema::Template& block) {
            text.find("sprig_now") != std::string::npos;
 }
 
-void add_to_wish(TemplateWish& wish, const schema::Template& block) {
+void apply_change_mode(ChangeAction& action, const schema::Template& block) {
     const std::string& mode = block.change_mode();
-    if (mode != "noop") wish.splay = std::max(wish.splay, Duration{block.splay()});
-    if (mode == "signal") wish.signals.insert(block.change_signal());
+    if (mode != "noop") action.splay = std::max(action.splay, Duration{block.splay()});
+    if (mode == "signal") action.signals.insert(block.change_signal());
     if (mode == "script")
-        wish.scripts.push_back(std::make_shared<schema::ChangeScript>(block.change_script()));
+        action.scripts.push_back(std::make_shared<schema::ChangeScript>(block.change_script()));
     if (!mode.empty() && mode != "restart") return;
-    wish.restart = true;
-    wish.rolling = wish.rolling || block.rolling();
+    action.restart = true;
+    action.rolling = action.rolling || block.rolling();
 }
 
 }  // namespace
 
 TaskTemplates::TaskTemplates(TemplateTask task, lookups::LookupHub& hub, std::uint64_t number,
-                             std::shared_ptr<LastFilling> last)
+                             std::shared_ptr<LastRender> last)
     : task_{std::move(task)},
       hub_{&hub},
       number_{number},
@@ -80,12 +83,12 @@ TaskTemplates::TaskTemplates(TemplateTask task, lookups::LookupHub& hub, std::ui
     task_.view.is_cancelled = [this] { return has_ended_.load(); };
     for (schema::Template& block : std::exchange(task_.templates, {})) {
         Part& part = parts_.emplace_back(Part{std::move(block)});
-        part.file_changes = GatheredChanges{wait_of(part.block, task_.view.rules)};
-        part.data_changes = GatheredChanges{data_wait_of(part.block, task_.view.rules)};
+        part.file_changes = Debouncer{wait_of(part.block, task_.view.rules)};
+        part.data_changes = Debouncer{data_wait_of(part.block, task_.view.rules)};
     }
 }
 
-// The secrets hold their lookups as the part after the last.
+// The lookups of the `secret` blocks use the index after the last template.
 TaskTemplates::~TaskTemplates() {
     for (std::size_t i = 0; i <= parts_.size(); ++i) hub_->keep_only({number_, i}, {});
 }
@@ -94,7 +97,7 @@ bool TaskTemplates::follows_anything() const {
     return !secrets_ || !std::ranges::all_of(parts_, &Part::is_retired);
 }
 
-KeptValuesFile TaskTemplates::kept_file() const {
+SavedValuesFile TaskTemplates::kept_file() const {
     return {task_.view.directory, task_.view.task, task_.node_secret};
 }
 
@@ -106,7 +109,7 @@ void TaskTemplates::load_kept_values() {
 }
 
 void TaskTemplates::save_kept_values() {
-    KeptValues values;
+    SavedValues values;
     if (last_->secrets && !last_->secrets->empty()) values.secrets = last_->secrets;
     for (const Part& part : parts_) {
         const auto text = last_->texts.find(part.block.dest_path());
@@ -137,24 +140,25 @@ Result<void> TaskTemplates::hold_text(std::size_t index, std::size_t bytes) {
     return {};
 }
 
-// After a restart of the agent only the file has it. The task may have edited that, so it never
-// stands in for variables.
+// Returns the text that the template rendered last. After an agent restart only the destination
+// file has that text. The task may have edited the file, so it is never used for an `env` template.
 std::optional<std::string> TaskTemplates::last_text(const Part& part) const {
     const auto before = last_->texts.find(part.block.dest_path());
     if (before != last_->texts.end()) return before->second;
     if (part.block.envvars()) return std::nullopt;
-    auto there = find_filled_in(part.block, task_.view);
+    auto there = read_rendered_file(part.block, task_.view);
     return there ? std::optional{std::move(there->text)} : std::nullopt;
 }
 
-// A rendering that breaks off may not have come to lookups that the next whole one needs again.
+// An incomplete rendering keeps the previous lookups subscribed. It may have stopped before lookups
+// that the next complete rendering needs.
 TaskTemplates::Rendering TaskTemplates::render(std::size_t index, WallTime at) {
-    const WorkingOn working{task_.key.allocation, WorkingOn::Memory::large};
+    const CrashScope working{task_.key.allocation, CrashScope::Memory::large};
     Part& part = parts_[index];
-    lookups::Asking asking{*hub_, {number_, index}};
-    Rendering rendering{fill_in(part.block, task_.view, at, asking), {}};
-    rendering.gaps = asking.gaps();
-    std::set<std::string> keys = asking.keys();
+    lookups::RenderLookups lookups_used{*hub_, {number_, index}};
+    Rendering rendering{render_template(part.block, task_.view, at, lookups_used), {}};
+    rendering.gaps = lookups_used.gaps();
+    std::set<std::string> keys = lookups_used.keys();
     if (rendering.filled && rendering.gaps.empty()) {
         part.keys = keys;
     } else {
@@ -178,46 +182,47 @@ void TaskTemplates::retire_if_constant(std::size_t index) {
     if (part.is_retired && !part.block.envvars()) std::string{}.swap(part.last.text);
 }
 
-// ---- before the start
+// ---- before the task starts
 
-TaskTemplates::Progress TaskTemplates::fill(const News& news,
-                                            const std::function<void(std::string)>& tell) {
+TaskTemplates::Progress TaskTemplates::render_initial(
+    const ChangedParts& changes, const std::function<void(std::string)>& notify) {
     const std::lock_guard lock{last_->mutex};
     if (has_ended_) return {};
     load_kept_values();
-    Progress progress = fill_all(news, tell);
-    if (has_ended_) return {};  // a cancelled rendering is no failure of the task
+    Progress progress = render_all(changes, notify);
+    if (has_ended_) return {};  // a cancelled rendering does not fail the task
     save_kept_values();
     return progress;
 }
 
-TaskTemplates::Progress TaskTemplates::fill_all(const News& news,
-                                                const std::function<void(std::string)>& tell) {
+TaskTemplates::Progress TaskTemplates::render_all(const ChangedParts& changes,
+                                                  const std::function<void(std::string)>& notify) {
     has_begun_ = true;
-    Gaps gaps;
+    MissingLookups gaps;
     Step done = find_secrets(gaps);
     for (std::size_t i = 0; done && secrets_ && !has_ended_ && i < parts_.size(); ++i) {
         const Part& part = parts_[i];
-        if (part.is_retired || (part.is_filled && !news.contains(i))) continue;
+        if (part.is_retired || (part.is_rendered && !changes.contains(i))) continue;
         const bool one_waits = !gaps.empty();
-        done = fill_part(i, gaps);
-        // It may read the file of the template that waits.
+        done = render_part(i, gaps);
+        // The error is ignored for now, because this template may read the output of an earlier
+        // template that is still waiting.
         if (!done && one_waits && done.error().recoverable) done = {};
     }
     if (has_ended_) return {};
-    if (!done) return {FilledOrNot{tl::unexpected{done.error()}}};
-    if (!gaps.empty()) return wait_for(gaps, tell);
-    if (!bridged_.empty()) tell(missing_text(bridged_) + "; the task restarts with what it had");
-    return {filled_task()};
+    if (!done) return {RenderOutcome{tl::unexpected{done.error()}}};
+    if (!gaps.empty()) return wait_for(gaps, notify);
+    if (!bridged_.empty()) notify(missing_text(bridged_) + "; the task restarts with what it had");
+    return {rendered_task()};
 }
 
-TaskTemplates::Progress TaskTemplates::wait_for(const Gaps& gaps,
-                                                const std::function<void(std::string)>& tell) {
+TaskTemplates::Progress TaskTemplates::wait_for(const MissingLookups& gaps,
+                                                const std::function<void(std::string)>& notify) {
     const auto hopeless =
-        std::ranges::find_if(gaps, [](const auto& gap) { return gap.known.is_hopeless; });
+        std::ranges::find_if(gaps, [](const auto& gap) { return gap.state.retries_exhausted; });
     if (hopeless != gaps.end()) {
-        return {FilledOrNot{tl::unexpected{SetupFailure{
-            "Template failed: " + hopeless->name + ": " + hopeless->known.failure->message,
+        return {RenderOutcome{tl::unexpected{SetupFailure{
+            "Template failed: " + hopeless->name + ": " + hopeless->state.failure->message,
             true}}}};
     }
     const std::string message = missing_text(gaps);
@@ -225,30 +230,30 @@ TaskTemplates::Progress TaskTemplates::wait_for(const Gaps& gaps,
     const bool is_first_finding = message_.empty() && std::ranges::all_of(gaps, is_answered);
     if (!is_first_finding && Clock::now() < next_message_) return {.again = next_message_};
     next_message_ = Clock::now() + missing_message_pause;
-    tell(message_ = message);
+    notify(message_ = message);
     return {};
 }
 
-TaskTemplates::Step TaskTemplates::find_secrets(Gaps& gaps) {
+TaskTemplates::Step TaskTemplates::find_secrets(MissingLookups& gaps) {
     if (secrets_) return {};
     const lookups::Holder holder{number_, parts_.size()};
-    lookups::Asking asking{*hub_, holder};
-    auto values = read_secrets(task_.secrets, task_.view.sources, asking);
+    lookups::RenderLookups lookups_used{*hub_, holder};
+    auto values = read_secrets(task_.secrets, task_.view.sources, lookups_used);
     if (!values) return tl::unexpected{SetupFailure{values.error().message, false}};
-    if (!asking.gaps().empty()) {
+    if (!lookups_used.gaps().empty()) {
         const auto is_withdrawn = [](const auto& gap) {
             return is_answered(gap) && !is_outage(gap);
         };
-        if (std::ranges::any_of(asking.gaps(), is_withdrawn)) last_->secrets.reset();
+        if (std::ranges::any_of(lookups_used.gaps(), is_withdrawn)) last_->secrets.reset();
         const bool is_bridged =
-            task_.keeps && last_->secrets && std::ranges::all_of(asking.gaps(), is_outage);
-        Gaps& noted = is_bridged ? bridged_ : gaps;
-        noted.insert(noted.end(), asking.gaps().begin(), asking.gaps().end());
+            task_.keeps && last_->secrets && std::ranges::all_of(lookups_used.gaps(), is_outage);
+        MissingLookups& noted = is_bridged ? bridged_ : gaps;
+        noted.insert(noted.end(), lookups_used.gaps().begin(), lookups_used.gaps().end());
         if (!is_bridged) return {};
         values = *last_->secrets;
     }
-    if (const auto known = check_secret_names(task_.origin, *values); !known)
-        return tl::unexpected{SetupFailure{known.error().message, true}};
+    if (const auto checked = check_secret_names(task_.origin, *values); !checked)
+        return tl::unexpected{SetupFailure{checked.error().message, true}};
     auto variables = variables_with_secrets(task_.view.environment, task_.origin, *values);
     if (!variables) return tl::unexpected{SetupFailure{variables.error().message, false}};
     hub_->keep_only(holder, {});
@@ -260,52 +265,56 @@ TaskTemplates::Step TaskTemplates::find_secrets(Gaps& gaps) {
     return {};
 }
 
-// A template with `once` stays as it is for all restarts that keep templates.
+// A template with `once` is not rendered again on a restart that keeps templates.
 bool TaskTemplates::keep_once(Part& part) {
     if (!task_.keeps || !part.block.once()) return false;
-    const auto there = find_filled_in(part.block, task_.view);
+    const auto there = read_rendered_file(part.block, task_.view);
     const auto before = last_->texts.find(part.block.dest_path());
     if (!there || (part.block.envvars() && before == last_->texts.end())) return false;
     if (part.block.envvars()) part.last.text = before->second;
-    return part.is_filled = part.is_retired = true;
+    return part.is_rendered = part.is_retired = true;
 }
 
-TaskTemplates::Step TaskTemplates::fill_part(std::size_t index, Gaps& gaps) {
+TaskTemplates::Step TaskTemplates::render_part(std::size_t index, MissingLookups& gaps) {
     Part& part = parts_[index];
     if (keep_once(part)) return {};
-    part.is_filled = false;
+    part.is_rendered = false;
     auto [filled, own_gaps] = render(index, io::wall_now());
     if (!own_gaps.empty()) {
-        // A running task would keep its file too.
+        // On a restart, missing data falls back to the previous text, which a running task would
+        // also keep.
         auto before = task_.keeps && !part.awaits_answers ? last_text(part) : std::nullopt;
         const bool is_bridged = before.has_value();
-        Gaps& noted = is_bridged ? bridged_ : gaps;
+        MissingLookups& noted = is_bridged ? bridged_ : gaps;
         noted.insert(noted.end(), own_gaps.begin(), own_gaps.end());
         if (!is_bridged) return {};
         filled = RenderedTemplate{std::move(*before), {}, io::wall_now()};
     }
-    // A file that is not there yet may come, as from a task that prepares it.
+    // Most errors are recoverable, because another task may still create a file that the template
+    // reads.
     if (!filled) {
         return refuse_block(part.block, filled.error().message,
                             filled.error().code != Errc::unsupported);
     }
-    if (auto placed = place_first(part, std::move(*filled)); !placed) return placed;
-    part.is_filled = true;
+    if (auto placed = write_initial(part, std::move(*filled)); !placed) return placed;
+    part.is_rendered = true;
     retire_if_constant(index);
     return {};
 }
 
-// The task may have edited the file. One that follows something is kept up to date, and so is one
-// of variables: they reach the driver's config, which no task may choose. One with a token
-// would keep a token that has ended.
-TaskTemplates::Step TaskTemplates::place_first(Part& part, RenderedTemplate filled) {
+// On a restart, a static template keeps its existing file, which the task may have edited. The file
+// is rewritten if the template reads files or lookups, or contains a token that may have expired.
+// An `env` template is also rewritten, because its variables reach the driver config, which a task
+// must not control.
+TaskTemplates::Step TaskTemplates::write_initial(Part& part, RenderedTemplate filled) {
     const bool keeps = task_.keeps && filled.files.empty() && !part.has_lookups &&
                        !part.block.envvars() && !filled.has_token;
-    if (auto there = keeps ? find_filled_in(part.block, task_.view) : fail(Errc::not_found, "")) {
+    if (auto there =
+            keeps ? read_rendered_file(part.block, task_.view) : fail(Errc::not_found, "")) {
         part.last = std::move(*there);
         return {};
     }
-    if (const auto put = put_in_place(part.block, task_.view, filled); !put) {
+    if (const auto put = write_rendered_file(part.block, task_.view, filled); !put) {
         return refuse_block(part.block, put.error().message,
                             put.error().code != Errc::invalid_argument);
     }
@@ -315,8 +324,8 @@ TaskTemplates::Step TaskTemplates::place_first(Part& part, RenderedTemplate fill
     return {};
 }
 
-FilledOrNot TaskTemplates::filled_task() const {
-    FilledTask filled{secret_variables_, *secrets_, {}};
+RenderOutcome TaskTemplates::rendered_task() const {
+    RenderedTask filled{secret_variables_, *secrets_, {}};
     for (const Part& part : parts_) {
         const schema::ChangeScript& script = part.block.change_script();
         if (part.was_written && script.run_on_first_render())
@@ -331,36 +340,37 @@ FilledOrNot TaskTemplates::filled_task() const {
 
 // ---- while the task runs
 
-TaskTemplates::Progress TaskTemplates::follow(const News& news) {
+TaskTemplates::Progress TaskTemplates::follow(const ChangedParts& changes) {
     const std::lock_guard lock{last_->mutex};
     if (has_ended_) return {};
     load_kept_values();
     Progress progress;
-    const bool looks_for_secrets = !secrets_ && (!has_begun_ || news.contains(parts_.size()));
-    if (looks_for_secrets && find_secrets_again()) {
+    const bool looks_for_secrets = !secrets_ && (!has_begun_ || changes.contains(parts_.size()));
+    if (looks_for_secrets && recover_secrets()) {
         has_begun_ = true;
-        for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) find_again(i);
+        for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) recover_templates(i);
     }
     if (!has_begun_) return {};
     for (std::size_t i = 0; i < parts_.size() && !has_ended_; ++i) {
         Part& part = parts_[i];
-        if (!part.is_retired && is_due(part, news.contains(i)) && fill_again(i))
-            add_to_wish(progress.wish, part.block);
+        if (!part.is_retired && is_due(part, changes.contains(i)) && rerender(i))
+            apply_change_mode(progress.action, part.block);
     }
     if (has_ended_) return {};
     save_kept_values();
-    progress.again = next_look();
+    progress.again = next_poll();
     return progress;
 }
 
-// Templates see the secrets in the environment, so they say the same only with them. Without them
-// the other templates are followed. Returns whether the templates have to be found again.
-bool TaskTemplates::find_secrets_again() {
+// Reads the secrets of a recovered task again, because templates see them in the environment and
+// would render differently without them. If the secrets are unavailable, only templates that do not
+// use them are updated. Returns true if the templates must be recovered now.
+bool TaskTemplates::recover_secrets() {
     if (task_.origin.secrets_in_env.empty()) {
         secrets_.emplace();
         return true;
     }
-    Gaps gaps;
+    MissingLookups gaps;
     const Step found = find_secrets(gaps);
     if (secrets_) return true;
     if (has_begun_ || !std::ranges::all_of(gaps, is_answered)) return false;
@@ -372,46 +382,48 @@ bool TaskTemplates::find_secrets_again() {
     return true;
 }
 
-// What the task was started with, or was told of last, is what stands there. Where the template
-// would be another text now, it counts as changed.
-void TaskTemplates::find_again(std::size_t index) {
+// Recovers one template after an agent restart. The destination file is taken as the text that the
+// task last received. If the template now renders differently, it counts as changed.
+void TaskTemplates::recover_templates(std::size_t index) {
     Part& part = parts_[index];
     part.is_retired = part.block.once();
     if (part.is_retired) return;
-    part.last =
-        find_filled_in(part.block, task_.view).value_or(RenderedTemplate{{}, {}, io::wall_now()});
+    part.last = read_rendered_file(part.block, task_.view)
+                    .value_or(RenderedTemplate{{}, {}, io::wall_now()});
     auto [filled, gaps] = render(index, part.last.at);
     if (filled && gaps.empty()) {
         part.last.files = std::move(filled->files);
         if (filled->text != part.last.text) {
             for (auto& [path, trace] : part.last.files) trace.clear();
-            ++part.news;
+            ++part.changes;
         } else if (part.has_lookups) {
             last_->texts[part.block.dest_path()] = part.last.text;
         }
     }
     retire_if_constant(index);
-    if (!part.has_lookups) part.news_rendered = part.news;
+    if (!part.has_lookups) part.changes_rendered = part.changes;
 }
 
-bool TaskTemplates::is_due(Part& part, bool has_news) {
+bool TaskTemplates::is_due(Part& part, bool has_changes) {
     const auto now = Clock::now();
-    if (has_news) ++part.news;
-    GatheredChanges::Traces files;
-    for (const auto& [path, trace] : part.last.files) files[path] = trace_of(path);
+    if (has_changes) ++part.changes;
+    Debouncer::Stamps files;
+    for (const auto& [path, trace] : part.last.files) files[path] = file_stamp(path);
     const bool files_settled = part.file_changes.settled(part.last.files, files, now);
-    const bool data_settled = part.data_changes.settled({{"", std::to_string(part.news_rendered)}},
-                                                        {{"", std::to_string(part.news)}}, now);
-    // The change that led to new lookups has had its wait.
-    return files_settled || data_settled || (has_news && part.awaits_answers);
+    const bool data_settled = part.data_changes.settled(
+        {{"", std::to_string(part.changes_rendered)}}, {{"", std::to_string(part.changes)}}, now);
+    // The change that introduced new lookups has already been debounced, so their values are
+    // rendered immediately.
+    return files_settled || data_settled || (has_changes && part.awaits_answers);
 }
 
-// Whether the text is another now. The passing of time alone is no change.
-bool TaskTemplates::fill_again(std::size_t index) {
+// Renders the template again, and returns true if the file changed. A difference that is caused
+// only by the current time does not count as a change.
+bool TaskTemplates::rerender(std::size_t index) {
     Part& part = parts_[index];
-    part.news_rendered = part.news;
+    part.changes_rendered = part.changes;
     (void)part.data_changes.settled({}, {}, Clock::now());
-    for (auto& [path, trace] : part.last.files) trace = trace_of(path);
+    for (auto& [path, trace] : part.last.files) trace = file_stamp(path);
     const bool tells_time = may_tell_time(part.block);
     Rendering rendering = render(index, tells_time ? part.last.at : io::wall_now());
     const auto is_another = [&] {
@@ -430,7 +442,7 @@ bool TaskTemplates::fill_again(std::size_t index) {
     if (!rendering.filled) return warn(rendering.filled.error().message);
     const bool changed = is_another();
     if (changed) {
-        const auto put = put_in_place(part.block, task_.view, *rendering.filled);
+        const auto put = write_rendered_file(part.block, task_.view, *rendering.filled);
         if (!put) return warn(put.error().message);
     }
     part.last = std::move(*rendering.filled);
@@ -438,21 +450,22 @@ bool TaskTemplates::fill_again(std::size_t index) {
     return changed;
 }
 
-// Only templates that read files are looked at without news.
-std::optional<TaskTemplates::Clock::time_point> TaskTemplates::next_look() const {
+// Returns the time of the next poll. Only templates that read files or have a pending `wait` need
+// one.
+std::optional<TaskTemplates::Clock::time_point> TaskTemplates::next_poll() const {
     const auto now = Clock::now();
     std::optional<Duration> shortest;
     const auto consider = [&](std::optional<Duration> pause) {
-        if (pause) shortest = std::min(*pause, shortest.value_or(longest_look_pause));
+        if (pause) shortest = std::min(*pause, shortest.value_or(poll_interval_max));
     };
     for (const Part& part : parts_) {
         if (part.is_retired) continue;
-        if (!part.last.files.empty()) consider(file_look_interval);
+        if (!part.last.files.empty()) consider(file_poll_interval);
         consider(part.file_changes.left(now));
         consider(part.data_changes.left(now));
     }
     if (!shortest) return std::nullopt;
-    return now + std::max(*shortest, shortest_look_pause);
+    return now + std::max(*shortest, poll_interval_min);
 }
 
 }  // namespace drover::agent

@@ -1,6 +1,7 @@
-// The `secret` and `template` blocks of one start of one task: filled in before it, and kept up to
-// date while it runs. It has no thread and never waits: TemplateWatch calls it when there is news
-// or at the time that it has asked for, one call at a time.
+// Renders the `secret` and `template` blocks of one task start, and keeps the files up to date
+// while the task runs. This class decides when a changed template restarts or signals the task, or
+// runs a script (change_mode). It has no thread and never waits for data. TemplateWatch calls it,
+// one call at a time, when a lookup changes or a requested time arrives.
 #pragma once
 
 #include <atomic>
@@ -21,19 +22,22 @@
 
 namespace drover::agent {
 
-// What the starts of one task have in common. With it a task can restart while no server answers.
-struct LastFilling {
-    explicit LastFilling(std::shared_ptr<std::atomic<std::size_t>> of_node)
+// The render results that all starts of one task share. They let the task restart while no server
+// answers.
+struct LastRender {
+    explicit LastRender(std::shared_ptr<std::atomic<std::size_t>> of_node)
         : held_by_node{std::move(of_node)} {}
-    ~LastFilling() { *held_by_node -= held; }
-    LastFilling(const LastFilling&) = delete;
-    LastFilling& operator=(const LastFilling&) = delete;
+    ~LastRender() { *held_by_node -= held; }
+    LastRender(const LastRender&) = delete;
+    LastRender& operator=(const LastRender&) = delete;
 
-    std::mutex mutex;  // held for a whole call, so that an old start writes no file after a new one
+    // This is held for a whole call, so that an old start cannot overwrite a newer start's file.
+    std::mutex mutex;
     std::map<std::string, std::string> texts;  // by destination
     std::optional<SecretValues> secrets;
-    std::optional<KeptValues> saved;  // none: their file has not been read yet
-    // The bytes of the texts that stay in memory: by template, of this task, and of all tasks.
+    std::optional<SavedValues> saved;  // empty until the file has been read
+    // These count the bytes of rendered text in memory: per template, for this task, and for the
+    // node.
     std::map<std::size_t, std::size_t> sizes;
     std::size_t held{};
     const std::shared_ptr<std::atomic<std::size_t>> held_by_node;
@@ -42,76 +46,81 @@ struct LastFilling {
 class TaskTemplates {
 public:
     using Clock = std::chrono::steady_clock;
-    using News = std::set<std::size_t>;  // the parts whose lookups have changed
+    using ChangedParts = std::set<std::size_t>;  // indexes of templates whose lookups changed
     struct Progress {
-        std::optional<FilledOrNot> outcome{};      // of fill(), once it has come to an end
-        TemplateWish wish{};                       // of follow()
-        std::optional<Clock::time_point> again{};  // when to call again without news
+        std::optional<RenderOutcome> outcome{};    // set when render_initial() has finished
+        ChangeAction action{};                     // set by follow()
+        std::optional<Clock::time_point> again{};  // when to call again, even without changes
     };
 
     TaskTemplates(TemplateTask task, lookups::LookupHub& hub, std::uint64_t number,
-                  std::shared_ptr<LastFilling> last);
+                  std::shared_ptr<LastRender> last);
     ~TaskTemplates();
     TaskTemplates(const TaskTemplates&) = delete;
     TaskTemplates& operator=(const TaskTemplates&) = delete;
 
-    // Before the start. `tell` gets what the task waits for.
-    [[nodiscard]] Progress fill(const News& news, const std::function<void(std::string)>& tell);
-    // While it runs. Without an earlier fill() the task ran before this agent did.
-    [[nodiscard]] Progress follow(const News& news);
+    // Renders the templates before the task starts. `notify` receives the missing dependencies.
+    [[nodiscard]] Progress render_initial(const ChangedParts& changes,
+                                          const std::function<void(std::string)>& notify);
+    // Updates the templates while the task runs. If render_initial() was never called, the task is
+    // treated as recovered after an agent restart.
+    [[nodiscard]] Progress follow(const ChangedParts& changes);
     [[nodiscard]] bool follows_anything() const;
-    // From any thread: a rendering that is under way ends, and later calls do nothing.
+    // Aborts a rendering in progress, and makes later calls do nothing. This may be called from any
+    // thread.
     void end() { has_ended_ = true; }
 
 private:
     using Step = tl::expected<void, SetupFailure>;
-    using Gaps = std::vector<lookups::Gap>;
+    using MissingLookups = std::vector<lookups::MissingLookup>;
     struct Part {
         schema::Template block;
-        RenderedTemplate last{};       // what the task was given
-        std::set<std::string> keys{};  // of the lookups of the last whole rendering
+        RenderedTemplate last{};       // the text that the task last received
+        std::set<std::string> keys{};  // the lookups of the last complete rendering
         bool has_lookups{};
-        bool is_filled{};
+        bool is_rendered{};
         bool was_written{};
-        bool is_retired{};      // nothing can change it any more
-        bool awaits_answers{};  // its last rendering found new lookups
-        GatheredChanges file_changes{TemplateWait{}};
-        GatheredChanges data_changes{TemplateWait{}};
-        std::uint64_t news{}, news_rendered{};
+        bool is_retired{};      // the output can no longer change
+        bool awaits_answers{};  // the last rendering started new lookups
+        Debouncer file_changes{TemplateWait{}};
+        Debouncer data_changes{TemplateWait{}};
+        std::uint64_t changes{}, changes_rendered{};
     };
     struct Rendering {
         Result<RenderedTemplate> filled;
-        Gaps gaps;  // not empty: `filled` means nothing
+        MissingLookups gaps;  // if this is not empty, `filled` is meaningless
     };
 
-    [[nodiscard]] Progress fill_all(const News& news, const std::function<void(std::string)>& tell);
-    [[nodiscard]] KeptValuesFile kept_file() const;
+    [[nodiscard]] Progress render_all(const ChangedParts& changes,
+                                      const std::function<void(std::string)>& notify);
+    [[nodiscard]] SavedValuesFile kept_file() const;
     void load_kept_values();
     void save_kept_values();
     [[nodiscard]] Result<void> hold_text(std::size_t index, std::size_t bytes);
     [[nodiscard]] std::optional<std::string> last_text(const Part& part) const;
     [[nodiscard]] Rendering render(std::size_t index, WallTime at);
     void retire_if_constant(std::size_t index);
-    [[nodiscard]] Step find_secrets(Gaps& gaps);
-    [[nodiscard]] Step fill_part(std::size_t index, Gaps& gaps);
+    [[nodiscard]] Step find_secrets(MissingLookups& gaps);
+    [[nodiscard]] Step render_part(std::size_t index, MissingLookups& gaps);
     [[nodiscard]] bool keep_once(Part& part);
-    [[nodiscard]] Step place_first(Part& part, RenderedTemplate filled);
-    [[nodiscard]] FilledOrNot filled_task() const;
-    [[nodiscard]] Progress wait_for(const Gaps& gaps, const std::function<void(std::string)>& tell);
-    [[nodiscard]] bool is_due(Part& part, bool has_news);
-    [[nodiscard]] bool fill_again(std::size_t index);
-    [[nodiscard]] bool find_secrets_again();
-    void find_again(std::size_t index);
-    [[nodiscard]] std::optional<Clock::time_point> next_look() const;
+    [[nodiscard]] Step write_initial(Part& part, RenderedTemplate filled);
+    [[nodiscard]] RenderOutcome rendered_task() const;
+    [[nodiscard]] Progress wait_for(const MissingLookups& gaps,
+                                    const std::function<void(std::string)>& notify);
+    [[nodiscard]] bool is_due(Part& part, bool has_changes);
+    [[nodiscard]] bool rerender(std::size_t index);
+    [[nodiscard]] bool recover_secrets();
+    void recover_templates(std::size_t index);
+    [[nodiscard]] std::optional<Clock::time_point> next_poll() const;
 
     TemplateTask task_;
     lookups::LookupHub* hub_;
     std::uint64_t number_;
-    std::shared_ptr<LastFilling> last_;
+    std::shared_ptr<LastRender> last_;
     std::vector<Part> parts_;
     std::optional<SecretValues> secrets_;
     std::map<std::string, std::string> secret_variables_;
-    Gaps bridged_;  // lookups for which what the last start had stands in
+    MissingLookups bridged_;  // lookups for which the previous start's values are used
     Clock::time_point next_message_;
     std::string message_;
     bool has_begun_{};

@@ -17,14 +17,14 @@ constexpr std::size_t file_bytes_max = 64UL << 20U;
 Result<std::string> read_named(const std::string& path, const TemplateView& view,
                                RenderedTemplate& rendered) {
     const bool anywhere = view.rules.reads_anywhere && path.starts_with('/');
-    const auto place = find_place(view.directory, view.task, path, view.is_root);
-    if (place) {
-        rendered.files[place->whole()] = trace_of(place->whole());
-        auto text = read_place(*place);
+    const auto target = resolve_safe_path(view.directory, view.task, path, view.is_root);
+    if (target) {
+        rendered.files[target->whole()] = file_stamp(target->whole());
+        auto text = read_safe_path(*target);
         if (text || !anywhere) return text;
     }
-    if (!anywhere) return tl::unexpected{place.error()};
-    rendered.files[path] = trace_of(path);
+    if (!anywhere) return tl::unexpected{target.error()};
+    rendered.files[path] = file_stamp(path);
     return drivers::read_file(path, file_bytes_max);
 }
 
@@ -36,17 +36,19 @@ Result<std::string> text_of(const schema::Template& block, const TemplateView& v
     return text;
 }
 
-Result<FileLook> look_of(const schema::Template& block) {
-    FileLook look;
+Result<FileAttributes> attributes_of(const schema::Template& block) {
+    FileAttributes attributes;
     const std::string& perms = block.perms();
-    const auto read = std::from_chars(perms.data(), perms.data() + perms.size(), look.mode, 8);
+    const auto read =
+        std::from_chars(perms.data(), perms.data() + perms.size(), attributes.mode, 8);
     if (perms.empty())
-        look.mode = 0644;
-    else if (read.ptr != perms.data() + perms.size() || read.ec != std::errc{} || look.mode > 0777)
+        attributes.mode = 0644;
+    else if (read.ptr != perms.data() + perms.size() || read.ec != std::errc{} ||
+             attributes.mode > 0777)
         return fail(Errc::invalid_argument, "perms \"" + perms + "\" must be like 0644");
-    if (block.has_uid() && block.uid() >= 0) look.user = static_cast<unsigned>(block.uid());
-    if (block.has_gid() && block.gid() >= 0) look.group = static_cast<unsigned>(block.gid());
-    return look;
+    if (block.has_uid() && block.uid() >= 0) attributes.user = static_cast<unsigned>(block.uid());
+    if (block.has_gid() && block.gid() >= 0) attributes.group = static_cast<unsigned>(block.gid());
+    return attributes;
 }
 
 bool is_token_variable(const std::string& name) {
@@ -56,7 +58,7 @@ bool is_token_variable(const std::string& name) {
 
 }  // namespace
 
-std::string trace_of(const std::string& path) {
+std::string file_stamp(const std::string& path) {
     struct stat info{};
     if (::stat(path.c_str(), &info) != 0) return "missing";
     return std::to_string(info.st_dev) + " " + std::to_string(info.st_ino) + " " +
@@ -64,8 +66,8 @@ std::string trace_of(const std::string& path) {
            std::to_string(info.st_mtim.tv_nsec);
 }
 
-Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateView& view,
-                                 WallTime now, lookups::Asking& asking) {
+Result<RenderedTemplate> render_template(const schema::Template& block, const TemplateView& view,
+                                         WallTime now, lookups::RenderLookups& lookups_used) {
     const auto text = text_of(block, view);
     if (!text) return tl::unexpected{text.error()};
     RenderedTemplate rendered;
@@ -93,12 +95,12 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
         });
     };
     around.add_functions = [&](go_template::Functions& all) {
-        for (const lookups::AddFunctions& add : view.sources.functions) add(all, asking);
+        for (const lookups::AddFunctions& add : view.sources.functions) add(all, lookups_used);
     };
     options.has_read_secrets = [&] {
         const std::string folder = view.directory.secrets(view.task) + "/";
         const auto file = rendered.files.lower_bound(folder);
-        return view.has_secrets || asking.has_secrets() || rendered.has_token ||
+        return view.has_secrets || lookups_used.has_secrets() || rendered.has_token ||
                (file != rendered.files.end() && file->first.starts_with(folder));
     };
     options.is_cancelled = view.is_cancelled;
@@ -113,27 +115,30 @@ Result<RenderedTemplate> fill_in(const schema::Template& block, const TemplateVi
     return rendered;
 }
 
-Result<RenderedTemplate> find_filled_in(const schema::Template& block, const TemplateView& view) {
-    const auto place = find_place(view.directory, view.task, block.dest_path(), view.is_root);
-    if (!place) return tl::unexpected{place.error()};
-    auto text = read_place(*place);
+Result<RenderedTemplate> read_rendered_file(const schema::Template& block,
+                                            const TemplateView& view) {
+    const auto target =
+        resolve_safe_path(view.directory, view.task, block.dest_path(), view.is_root);
+    if (!target) return tl::unexpected{target.error()};
+    auto text = read_safe_path(*target);
     if (!text) return tl::unexpected{text.error()};
     struct stat info{};
-    if (::lstat(place->whole().c_str(), &info) != 0)
-        return fail(Errc::not_found, place->whole() + ": has gone");
+    if (::lstat(target->whole().c_str(), &info) != 0)
+        return fail(Errc::not_found, target->whole() + ": has gone");
     constexpr std::int64_t second = 1'000'000'000;
     return RenderedTemplate{
         std::move(*text), {}, WallTime{info.st_mtim.tv_sec * second + info.st_mtim.tv_nsec}};
 }
 
-Result<void> put_in_place(const schema::Template& block, const TemplateView& view,
-                          const RenderedTemplate& filled) {
-    const auto place = find_place(view.directory, view.task, block.dest_path(), view.is_root);
-    if (!place) return fail(place.error().code, "destination " + place.error().message);
-    auto look = look_of(block);
-    if (!look) return tl::unexpected{look.error()};
-    look->changed_at = filled.at;
-    return write_place(*place, filled.text, *look);
+Result<void> write_rendered_file(const schema::Template& block, const TemplateView& view,
+                                 const RenderedTemplate& filled) {
+    const auto target =
+        resolve_safe_path(view.directory, view.task, block.dest_path(), view.is_root);
+    if (!target) return fail(target.error().code, "destination " + target.error().message);
+    auto attributes = attributes_of(block);
+    if (!attributes) return tl::unexpected{attributes.error()};
+    attributes->changed_at = filled.at;
+    return write_safe_path(*target, filled.text, *attributes);
 }
 
 }  // namespace drover::agent

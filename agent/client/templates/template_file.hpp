@@ -1,4 +1,4 @@
-// One `template` block of a task: its text, filled in, becomes a file.
+// Renders one `template` block of a task, and writes the result to its destination file.
 #pragma once
 
 #include <functional>
@@ -18,40 +18,43 @@
 
 namespace drover::agent {
 
-// What the templates of one task see.
+// The inputs that the templates of one task can read.
 struct TemplateView {
     drivers::AllocDir directory;
     std::string task;
     std::map<std::string, std::string> environment;
-    std::function<std::optional<std::string>(const std::string&)> of_node;  // attr.*, meta.*, ...
+    // resolves attr.*, meta.*, ...
+    std::function<std::optional<std::string>(const std::string&)> of_node;
     TemplateRules rules;
-    bool is_root{};  // as for find_place()
+    bool is_root{};  // see resolve_safe_path()
     TemplateSources sources{};
-    bool has_secrets{};  // in its environment
-    // Variables whose secrets cannot be read now. A template that asks for one is not filled in.
+    bool has_secrets{};  // the environment contains secrets
+    // These variables contain secrets that cannot be read now. A template that reads one fails to
+    // render.
     std::set<std::string> unknown_variables{};
-    std::function<bool()> is_cancelled{};  // ends a rendering that is under way
+    std::function<bool()> is_cancelled{};  // returns true to abort a rendering
 };
 
 struct RenderedTemplate {
     std::string text;
-    // Those that it read, each with what tells that it has changed since.
+    // The files that the template read, each with its file_stamp().
     std::map<std::string, std::string> files;
-    WallTime at{};     // what `timestamp` gave; the file's time of change says it for later
-    bool has_token{};  // it has read one from the environment, and the next start may get another
+    WallTime at{};     // the value of `timestamp`; saved as the file's modification time
+    bool has_token{};  // the template read a token, which may differ at the next start
 };
 
-// Where `asking` has gaps afterwards, neither the text nor an error means anything.
-[[nodiscard]] Result<RenderedTemplate> fill_in(const schema::Template& block,
-                                               const TemplateView& view, WallTime now,
-                                               lookups::Asking& asking);
-// The file as it stands there, and when it was filled in.
-[[nodiscard]] Result<RenderedTemplate> find_filled_in(const schema::Template& block,
-                                                      const TemplateView& view);
-[[nodiscard]] Result<void> put_in_place(const schema::Template& block, const TemplateView& view,
-                                        const RenderedTemplate& filled);
+// If `lookups_used` has missing lookups afterwards, the returned text or error is meaningless.
+[[nodiscard]] Result<RenderedTemplate> render_template(const schema::Template& block,
+                                                       const TemplateView& view, WallTime now,
+                                                       lookups::RenderLookups& lookups_used);
+// Returns the content of the destination file, and the time at which it was rendered.
+[[nodiscard]] Result<RenderedTemplate> read_rendered_file(const schema::Template& block,
+                                                          const TemplateView& view);
+[[nodiscard]] Result<void> write_rendered_file(const schema::Template& block,
+                                               const TemplateView& view,
+                                               const RenderedTemplate& filled);
 
-// What changes whenever the file does; "missing" where there is none.
-[[nodiscard]] std::string trace_of(const std::string& path);
+// Returns a string that changes whenever the file changes, or "missing" if there is no such file.
+[[nodiscard]] std::string file_stamp(const std::string& path);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// Where the templates and `secret` blocks of one task get data from that are not on the node.
+// The remote data sources that the templates and `secret` blocks of one task can read.
 #pragma once
 
 #include <functional>
@@ -14,12 +14,13 @@ class Secret;
 
 namespace drover::agent {
 
-// The lookup's value is an object: each member becomes ${secret.NAME.KEY}. An error fails the task.
+// The lookup's value must be an object, whose members become ${secret.NAME.KEY}. An error fails the
+// task.
 using SecretProvider = std::function<Result<lookups::Lookup>(const schema::Secret& block)>;
 
 struct TemplateSources {
     std::vector<lookups::AddFunctions> functions;
-    std::map<std::string, SecretProvider> secret_providers;  // by the name in `provider`
+    std::map<std::string, SecretProvider> secret_providers;  // by the block's `provider`
 };
 
 }  // namespace drover::agent

@@ -11,7 +11,7 @@ TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules) 
     TemplateWait wait = rules.wait;
     if (block.has_wait()) {
         wait.min = std::max(Duration{block.wait().min()}, rules.wait_min_least);
-        // As in Nomad where only `min` is given.
+        // As in Nomad, `max` defaults to four times `min`.
         wait.max = block.wait().has_max()           ? Duration{block.wait().max()}
                    : wait.min > Duration::max() / 4 ? Duration::max()
                                                     : 4 * wait.min;
@@ -31,7 +31,7 @@ TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& ru
     return wait;
 }
 
-bool GatheredChanges::settled(const Traces& last, const Traces& current, Clock::time_point now) {
+bool Debouncer::settled(const Stamps& last, const Stamps& current, Clock::time_point now) {
     if (current == last) {
         changes_.reset();
         return false;
@@ -46,7 +46,7 @@ bool GatheredChanges::settled(const Traces& last, const Traces& current, Clock::
     return true;
 }
 
-std::optional<Duration> GatheredChanges::left(Clock::time_point now) const {
+std::optional<Duration> Debouncer::left(Clock::time_point now) const {
     if (!changes_) return std::nullopt;
     return std::min<Duration>(wait_.min - (now - changes_->latest),
                               wait_.max - (now - changes_->first));

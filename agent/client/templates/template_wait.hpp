@@ -1,4 +1,5 @@
-// How long the changes of what a template reads are gathered before it is filled in again.
+// Implements a template's `wait` block: debounces changes of the template's inputs before it is
+// rendered again.
 #pragma once
 
 #include <chrono>
@@ -14,28 +15,29 @@ class Template;
 
 namespace drover::agent {
 
-// What the template says, within the node's bounds; or else what the node says.
+// Returns the wait for file changes: the template's `wait` within the client's bounds, or else the
+// client's default.
 [[nodiscard]] TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules);
-// The same for lookups. Where neither says anything the wait is short: a proxy must learn soon
-// that an instance has gone.
+// Returns the wait for lookup changes. If neither the template nor the client sets one, the wait is
+// short, because a proxy must learn quickly that an instance is gone.
 [[nodiscard]] TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& rules);
 
-class GatheredChanges {
+class Debouncer {
 public:
     using Clock = std::chrono::steady_clock;
-    using Traces = std::map<std::string, std::string>;  // by file
+    using Stamps = std::map<std::string, std::string>;  // by file
 
-    explicit GatheredChanges(TemplateWait wait) : wait_{wait} {}
+    explicit Debouncer(TemplateWait wait) : wait_{wait} {}
 
-    // Whether the files, which were filled in as `last`, have changed, and have settled since.
-    [[nodiscard]] bool settled(const Traces& last, const Traces& current, Clock::time_point now);
-    // When to look again at the latest; none while nothing has changed.
+    // Returns true once `current` differs from `last` and the wait for further changes has elapsed.
+    [[nodiscard]] bool settled(const Stamps& last, const Stamps& current, Clock::time_point now);
+    // Returns the remaining wait, or nullopt if no change is pending.
     [[nodiscard]] std::optional<Duration> left(Clock::time_point now) const;
 
 private:
     struct Changes {
         Clock::time_point first, latest;
-        Traces traces;
+        Stamps traces;
     };
     TemplateWait wait_;
     std::optional<Changes> changes_;

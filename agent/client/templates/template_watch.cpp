@@ -10,13 +10,13 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t template_workers = 2;
-// Each rendering may take all the memory of its budget, so few run at once. Half of them are
-// enough for one job. The urgent lane only answers starts that were given up.
+// Each rendering may use its whole memory budget, so only a few run concurrently, and one job gets
+// at most half of them. The urgent lane only completes starts that were cancelled.
 constexpr DriverThreads::Limits template_worker_limits{{{1, 1}, {4, 2}, {0, 0}}};
-constexpr Duration template_worker_patience = std::chrono::milliseconds{200};
-// After a look the next one waits as long as that took, up to this. A template with thousands of
-// lookups is then not filled in for each answer.
-constexpr Duration rest_between_looks_max = std::chrono::milliseconds{300};
+constexpr Duration template_worker_timeout = std::chrono::milliseconds{200};
+// After an update, a task pauses for as long as the update took, up to this limit. A template with
+// thousands of lookups is thus not rendered once per response.
+constexpr Duration rest_between_updates_max = std::chrono::milliseconds{300};
 
 }  // namespace
 
@@ -24,7 +24,7 @@ struct TemplateWatch::Entry {
     enum class Stage : std::uint8_t { filling, filled, running };
 
     Entry(TemplateTask task, lookups::LookupHub& hub, std::uint64_t own_number,
-          std::shared_ptr<LastFilling> last)
+          std::shared_ptr<LastRender> last)
         : key{task.key},
           number{own_number},
           job{task.origin.namespace_ + "/" + task.origin.job.substr(0, task.origin.job.find('/'))},
@@ -32,13 +32,13 @@ struct TemplateWatch::Entry {
 
     const client::TaskKey key;
     const std::uint64_t number;
-    const std::string job;  // of a child job, its parent
+    const std::string job;  // for a child job, the id of its parent
     TaskTemplates templates;
     Start start;
     std::optional<std::stop_callback<std::function<void()>>> on_given_up;
-    // The watch's mutex guards these.
+    // TemplateWatch::mutex_ guards the members below.
     Stage stage{};
-    TaskTemplates::News news;
+    TaskTemplates::ChangedParts changes;
     std::optional<Clock::time_point> due;
     Clock::time_point rests_until;
     bool is_busy{}, is_wanted_again{};
@@ -46,7 +46,7 @@ struct TemplateWatch::Entry {
 
 TemplateWatch::TemplateWatch(OnChange act)
     : act_{std::move(act)},
-      hub_{[this](const std::set<lookups::Holder>& holders) { note_news(holders); }} {}
+      hub_{[this](const std::set<lookups::Holder>& holders) { note_changes(holders); }} {}
 
 TemplateWatch::~TemplateWatch() { stop(); }
 
@@ -55,21 +55,21 @@ TemplateWatch::EntryPtr TemplateWatch::add(TemplateTask task, Start start) {
     const std::lock_guard lock{mutex_};
     if (stopping_) return nullptr;
     auto& last = last_[task.key.allocation.text()][task.key.task];
-    if (!last) last = std::make_shared<LastFilling>(held_bytes_);
+    if (!last) last = std::make_shared<LastRender>(held_bytes_);
     auto entry = std::make_shared<Entry>(std::move(task), hub_, ++last_number_, last);
-    entry->stage = start.on_filled ? Entry::Stage::filling : Entry::Stage::filled;
+    entry->stage = start.on_rendered ? Entry::Stage::filling : Entry::Stage::filled;
     entry->start = std::move(start);
     entries_.emplace(entry->number, entry);
     numbers_[entry->key] = entry->number;
     if (!workers_) {
-        workers_ = std::make_unique<DriverThreads>(template_workers, template_worker_patience,
+        workers_ = std::make_unique<DriverThreads>(template_workers, template_worker_timeout,
                                                    template_worker_limits);
         thread_ = std::thread{[this] { run(); }};
     }
     return entry;
 }
 
-void TemplateWatch::fill(TemplateTask task, Start start) {
+void TemplateWatch::render(TemplateTask task, Start start) {
     const std::stop_token given_up = start.given_up;
     const EntryPtr entry = add(std::move(task), std::move(start));
     if (!entry) return;
@@ -80,7 +80,7 @@ void TemplateWatch::fill(TemplateTask task, Start start) {
     wake(entry->number);
 }
 
-void TemplateWatch::find_again(TemplateTask task) { add(std::move(task), {}); }
+void TemplateWatch::recover_templates(TemplateTask task) { add(std::move(task), {}); }
 
 void TemplateWatch::follow(const client::TaskKey& key) {
     const std::lock_guard lock{mutex_};
@@ -98,7 +98,7 @@ void TemplateWatch::forget(const client::TaskKey& key) {
     if (found.empty()) return;
     entry = std::move(entries_.extract(found.mapped()).mapped());
     entry->templates.end();
-    if (entry->due) agenda_.erase({*entry->due, entry->number});
+    if (entry->due) timers_.erase({*entry->due, entry->number});
 }
 
 void TemplateWatch::remove_allocation(const std::string& allocation) {
@@ -113,7 +113,7 @@ void TemplateWatch::stop() {
         stopping_ = true;
         entries.swap(entries_);
         numbers_.clear();
-        agenda_.clear();
+        timers_.clear();
     }
     for (const auto& [number, entry] : entries) entry->templates.end();
     woken_.notify_all();
@@ -123,17 +123,17 @@ void TemplateWatch::stop() {
 }
 
 void TemplateWatch::plan(Entry& entry, Clock::time_point at) {
-    if (entry.stage == Entry::Stage::filled) return;  // follow() comes
+    if (entry.stage == Entry::Stage::filled) return;  // follow() schedules it later
     if (entry.is_busy) {
         entry.is_wanted_again = true;
         return;
     }
     at = std::max(at, entry.rests_until);
     if (entry.due && *entry.due <= at) return;
-    if (entry.due) agenda_.erase({*entry.due, entry.number});
+    if (entry.due) timers_.erase({*entry.due, entry.number});
     entry.due = at;
-    agenda_.emplace(at, entry.number);
-    if (agenda_.begin()->second == entry.number) woken_.notify_one();
+    timers_.emplace(at, entry.number);
+    if (timers_.begin()->second == entry.number) woken_.notify_one();
 }
 
 void TemplateWatch::wake(std::uint64_t number) {
@@ -142,12 +142,12 @@ void TemplateWatch::wake(std::uint64_t number) {
     if (found != entries_.end()) plan(*found->second, Clock::now());
 }
 
-void TemplateWatch::note_news(const std::set<lookups::Holder>& holders) {
+void TemplateWatch::note_changes(const std::set<lookups::Holder>& holders) {
     const std::lock_guard lock{mutex_};
     for (const lookups::Holder& holder : holders) {
         const auto found = entries_.find(holder.task);
         if (found == entries_.end()) continue;
-        found->second->news.insert(holder.part);
+        found->second->changes.insert(holder.part);
         plan(*found->second, Clock::now());
     }
 }
@@ -155,12 +155,12 @@ void TemplateWatch::note_news(const std::set<lookups::Holder>& holders) {
 void TemplateWatch::run() {
     std::unique_lock lock{mutex_};
     while (!stopping_) {
-        if (agenda_.empty()) {
+        if (timers_.empty()) {
             woken_.wait(lock);
-        } else if (const auto first = *agenda_.begin(); first.first > Clock::now()) {
+        } else if (const auto first = *timers_.begin(); first.first > Clock::now()) {
             woken_.wait_until(lock, first.first);
         } else {
-            agenda_.erase(agenda_.begin());
+            timers_.erase(timers_.begin());
             Entry& entry = *entries_.at(first.second);
             entry.due.reset();
             entry.is_busy = true;
@@ -178,7 +178,7 @@ void TemplateWatch::look(std::uint64_t number) {
     if (found == entries_.end()) return;
     entry = found->second;
     entry->is_wanted_again = false;
-    const auto news = std::exchange(entry->news, {});
+    const auto changes = std::exchange(entry->changes, {});
     const bool fills = entry->stage == Entry::Stage::filling;
     lock.unlock();
 
@@ -187,25 +187,25 @@ void TemplateWatch::look(std::uint64_t number) {
     if (fills && entry->start.given_up.stop_requested()) {
         progress.outcome.emplace(tl::unexpected{SetupFailure{"the start was given up", true}});
     } else {
-        progress = fills ? entry->templates.fill(news, entry->start.on_missing)
-                         : entry->templates.follow(news);
+        progress = fills ? entry->templates.render_initial(changes, entry->start.on_missing)
+                         : entry->templates.follow(changes);
     }
     const bool is_over = (progress.outcome && !*progress.outcome) ||
                          ((progress.outcome || !fills) && !entry->templates.follows_anything());
     if (is_over) forget(entry->key);
-    if (!progress.wish.empty()) act_(entry->key, progress.wish);
-    // What the start holds is large, and is needed no longer.
+    if (!progress.action.empty()) act_(entry->key, progress.action);
+    // The start's callbacks hold large data, which is released once the first rendering is done.
     const Start start = progress.outcome ? std::exchange(entry->start, {}) : Start{};
 
     lock.lock();
     const auto now = Clock::now();
     entry->is_busy = false;
-    entry->rests_until = now + std::min<Duration>(now - begun, rest_between_looks_max);
+    entry->rests_until = now + std::min<Duration>(now - begun, rest_between_updates_max);
     if (progress.outcome) entry->stage = Entry::Stage::filled;
     if (entry->is_wanted_again) progress.again = now;
     if (progress.again && entries_.contains(number)) plan(*entry, *progress.again);
     lock.unlock();
-    if (progress.outcome) start.on_filled(std::move(*progress.outcome));
+    if (progress.outcome) start.on_rendered(std::move(*progress.outcome));
 }
 
 }  // namespace drover::agent

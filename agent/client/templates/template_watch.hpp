@@ -1,6 +1,6 @@
-// The templates of all tasks of the node. It fills them in before a task starts, and again when
-// what they read has changed and settled (template_wait.hpp); what they want of their task is told
-// at once for all of them. A task that waits for data holds no thread.
+// Schedules the rendering of all templates on the node: before a task starts, and again when their
+// inputs have changed and the wait has elapsed (template_wait.hpp). Templates of a task that change
+// together cause one combined change action. A task that waits for data occupies no thread.
 #pragma once
 
 #include <atomic>
@@ -24,43 +24,45 @@
 
 namespace drover::agent {
 
-struct LastFilling;
+struct LastRender;
 
 struct TemplateTask {
     client::TaskKey key;
     TemplateView view;
     TaskOrigin origin;
     std::vector<schema::Template> templates;
-    std::vector<schema::Secret> secrets;  // with variables filled in
-    std::string node_secret;              // for kept_values.hpp
-    bool keeps{};                         // as StartTask::keeps_templates
+    std::vector<schema::Secret> secrets;  // already interpolated
+    std::string node_secret;              // encrypts the files of saved_values.hpp
+    bool keeps{};                         // see StartTask::keeps_templates
 };
 
-struct FilledTask {
-    std::map<std::string, std::string> variables;  // new and changed ones
+struct RenderedTask {
+    std::map<std::string, std::string> variables;  // new and changed variables
     SecretValues secrets;
-    std::vector<client::ScriptPtr> scripts;  // to run once it has started
+    std::vector<client::ScriptPtr> scripts;  // to run after the task has started
 };
-using FilledOrNot = tl::expected<FilledTask, SetupFailure>;
+using RenderOutcome = tl::expected<RenderedTask, SetupFailure>;
 
 class TemplateWatch {
 public:
     struct Start {
-        std::function<void(std::string)> on_missing;  // what the task waits for
+        std::function<void(std::string)> on_missing;  // reports the missing dependencies
         std::stop_token given_up;
-        std::function<void(FilledOrNot)> on_filled;  // once, unless the watch stops before
+        // called once, unless the watch stops first
+        std::function<void(RenderOutcome)> on_rendered;
     };
 
-    // All callbacks come from threads of the watch.
+    // All callbacks run on the watch's own threads.
     explicit TemplateWatch(OnChange act);
     ~TemplateWatch();
     TemplateWatch(const TemplateWatch&) = delete;
     TemplateWatch& operator=(const TemplateWatch&) = delete;
 
-    void fill(TemplateTask task, Start start);
-    // The task ran already when this agent started.
-    void find_again(TemplateTask task);
-    // The engine knows that the task runs. Changes since its templates were filled in count now.
+    void render(TemplateTask task, Start start);
+    // Registers the templates of a task that was already running when the agent started.
+    void recover_templates(TemplateTask task);
+    // Call this once the engine knows that the task runs. Changes since the first rendering then
+    // take effect.
     void follow(const client::TaskKey& key);
     void forget(const client::TaskKey& key);
     void remove_allocation(const std::string& allocation);
@@ -71,28 +73,30 @@ private:
     struct Entry;
     using EntryPtr = std::shared_ptr<Entry>;
 
-    // Null once the watch stops.
+    // Returns null if the watch is stopping.
     EntryPtr add(TemplateTask task, Start start);
-    void plan(Entry& entry, Clock::time_point at);  // with the mutex held
+    void plan(Entry& entry, Clock::time_point at);  // requires mutex_
     void wake(std::uint64_t number);
-    void note_news(const std::set<lookups::Holder>& holders);
+    void note_changes(const std::set<lookups::Holder>& holders);
     void run();
     void look(std::uint64_t number);
 
     OnChange act_;
     lookups::LookupHub hub_;
-    std::mutex mutex_;  // guards what follows; an entry is never destroyed while it is held
+    std::mutex mutex_;  // guards the members below; never held while an entry is destroyed
     std::condition_variable woken_;
     std::map<std::uint64_t, EntryPtr> entries_;
     std::map<client::TaskKey, std::uint64_t> numbers_;
-    std::set<std::pair<Clock::time_point, std::uint64_t>> agenda_;
-    std::map<std::string, std::map<std::string, std::shared_ptr<LastFilling>>> last_;
-    // The bytes of all texts in `last_`. A LastFilling may outlive its place there.
+    std::set<std::pair<Clock::time_point, std::uint64_t>> timers_;
+    std::map<std::string, std::map<std::string, std::shared_ptr<LastRender>>> last_;
+    // The total size of the texts in `last_`. The counter is shared, because a LastRender may
+    // outlive its entry there.
     const std::shared_ptr<std::atomic<std::size_t>> held_bytes_ =
         std::make_shared<std::atomic<std::size_t>>(0);
     std::uint64_t last_number_{};
     bool stopping_{};
-    // Both begin with the first task that has a template. One that is slow holds up no other.
+    // The threads start with the first task that has a template. A slow template does not delay the
+    // others.
     std::unique_ptr<DriverThreads> workers_;
     std::thread thread_;
 };

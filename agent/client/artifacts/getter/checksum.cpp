@@ -1,4 +1,4 @@
-// The checksum that a source asks for, and that of a file.
+// Determines the expected checksum of a source, and computes the checksum of a file.
 #include <openssl/evp.h>
 
 #include <algorithm>
@@ -26,7 +26,8 @@ struct ListedSum {
     std::string digits, path{};
 };
 
-// "sum  name", "sum *name", "SHA256 (name) = sum", or the sum alone.
+// Parses one line of a checksum file: "sum  name", "sum *name", "SHA256 (name) = sum", or a bare
+// sum.
 ListedSum listed_in_line(std::string line) {
     line.erase(line.find_last_not_of(" \t\r") + 1);
     line.erase(0, line.find_first_not_of(" \t"));
@@ -38,7 +39,8 @@ ListedSum listed_in_line(std::string line) {
     return {line.substr(0, blank), name == std::string::npos ? "" : line.substr(name)};
 }
 
-// Of several files with the right name, the one with the most folders in common with `path` counts.
+// If several entries have the right file name, the entry that shares the longest suffix with `path`
+// wins.
 std::string sum_in_list(const std::string& list, const std::string& path) {
     const auto name_size = static_cast<std::ptrdiff_t>(path.size() - path.rfind('/'));
     std::ifstream in{list};
@@ -58,13 +60,13 @@ std::string sum_in_list(const std::string& list, const std::string& path) {
     return found;
 }
 
-std::string sum_from_url(Order order, const Source& source, const std::string& url) {
+std::string sum_from_url(FetchRequest request, const Source& source, const std::string& url) {
     const auto list = parse_source(url, {});
     if (!list || list->kind != Source::Kind::http)
         give_up("checksum file:" + without_secrets(url) + ": is no URL", false);
-    order.download_bytes_max = std::min(order.download_bytes_max, checksum_list_bytes_max);
+    request.download_bytes_max = std::min(request.download_bytes_max, checksum_list_bytes_max);
     try {
-        download(order, *list, "sums");
+        download(request, *list, "sums");
     } catch (const Failure& failure) {
         give_up("checksum file:" + list->shown() + ": " + failure.message, failure.recoverable);
     }
@@ -76,14 +78,14 @@ std::string sum_from_url(Order order, const Source& source, const std::string& u
 
 }  // namespace
 
-Checksum expected_checksum(const Order& order, const Source& source) {
+Checksum expected_checksum(const FetchRequest& request, const Source& source) {
     const std::string& text = source.checksum;
     if (text.empty()) return {};
     const std::size_t colon = text.find(':');
     Checksum sum{"", text};
     if (colon != std::string::npos)
         sum = {lower_case(text.substr(0, colon)), text.substr(colon + 1)};
-    if (sum.algorithm == "file") sum = {"", sum_from_url(order, source, sum.digits)};
+    if (sum.algorithm == "file") sum = {"", sum_from_url(request, source, sum.digits)};
     sum.digits = lower_case(sum.digits);
     if (sum.algorithm.empty()) sum.algorithm = algorithm_by_length(sum.digits.size());
     if (!sum.algorithm.empty() && sum.algorithm == algorithm_by_length(sum.digits.size()))

@@ -1,4 +1,4 @@
-// Repositories, by calling git.
+// Clones repositories by running git.
 #include <fcntl.h>
 #include <spawn.h>
 #include <sys/stat.h>
@@ -21,13 +21,13 @@ namespace {
 
 constexpr const char* log_file = "git.log";
 
-// What git said last: its errors stand there.
+// Returns the last relevant line of git's output, which holds its error message.
 std::string last_line() {
     std::ifstream in{log_file};
     std::string last;
     for (std::string line; std::getline(in, line);) {
         if (line.ends_with('\r')) line.pop_back();
-        // Only general advice follows, and ssh has given the cause before it.
+        // The rest is generic advice. ssh has printed the real cause on the line before.
         if (!last.empty() && line.starts_with("fatal: Could not read from remote")) break;
         if (!line.empty() && !line.starts_with("hint:")) last = line;
     }
@@ -63,7 +63,8 @@ void git(std::vector<std::string> arguments, const Source& source) {
                                    "; check the URL, `ref` and the rights of its key"));
 }
 
-// ssh takes the first value of an option, so a command that the operator passes on outranks these.
+// ssh uses the first value of each option, so options in the operator's GIT_SSH_COMMAND override
+// the ones that are appended here.
 void use_key(const Source& source, const std::string& known_hosts) {
     std::ofstream{"known_hosts"} << known_hosts;
     const char* const passed_on = std::getenv("GIT_SSH_COMMAND");
@@ -82,11 +83,11 @@ void use_key(const Source& source, const std::string& known_hosts) {
 
 }  // namespace
 
-void clone(const Order& order, const Source& source, const std::string& known_hosts,
+void clone(const FetchRequest& request, const Source& source, const std::string& known_hosts,
            const std::string& into) {
     use_key(source, known_hosts);
     (void)::setenv("GIT_TERMINAL_PROMPT", "0", 1);
-    if (order.insecure) (void)::setenv("GIT_SSL_NO_VERIFY", "1", 1);
+    if (request.insecure) (void)::setenv("GIT_SSL_NO_VERIFY", "1", 1);
     std::vector<std::string> command{"clone", "--quiet"};
     if (source.depth > 0) {
         command.insert(command.end(), {"--depth", std::to_string(source.depth)});

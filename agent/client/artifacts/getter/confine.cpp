@@ -1,4 +1,5 @@
-// Takes away what a fetcher does not need: it reads what strangers have written.
+// Drops the getter's privileges and restricts its file access, because it processes untrusted
+// input.
 #include <fcntl.h>
 #include <grp.h>
 #include <linux/landlock.h>
@@ -28,7 +29,7 @@ constexpr std::uint64_t of_files =
 
 void allow(int rules, const char* path, std::uint64_t access) {
     const int place = ::open(path, O_PATH | O_CLOEXEC);
-    if (place < 0) return;  // what is not there needs no rule
+    if (place < 0) return;  // a missing path needs no rule
     landlock_path_beneath_attr rule{};
     rule.parent_fd = place;
     rule.allowed_access = access;
@@ -36,8 +37,8 @@ void allow(int rules, const char* path, std::uint64_t access) {
     (void)::close(place);
 }
 
-// An older kernel has none of this, or lets no file move between folders; there the user that it
-// becomes keeps it in.
+// Restricts file access with Landlock. Older kernels lack Landlock or forbid moving files between
+// directories under it. On those kernels, only the unprivileged user confines the getter.
 void restrict_files() {
     const long version =
         ::syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION);
@@ -58,8 +59,8 @@ void restrict_files() {
     (void)::close(rules);
 }
 
-// git follows its path from the root, through folders that are closed to others: here it has a
-// short one. What other processes see stays as it is.
+// Mounts the working directory on /tmp in a private mount namespace. git resolves absolute paths,
+// and the unprivileged user may not traverse the directories of the original path.
 void move_to_tmp() {
     if (::unshare(CLONE_NEWNS) != 0) return;
     const bool moved = ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
@@ -70,7 +71,7 @@ void move_to_tmp() {
 }  // namespace
 
 void confine() {
-    ::umask(022);  // its folder is closed
+    ::umask(022);  // the enclosing directory keeps other users out
     const rlimit no_cores{0, 0};
     (void)::setrlimit(RLIMIT_CORE, &no_cores);
     if (::geteuid() == 0) {

@@ -1,4 +1,4 @@
-// Downloads over HTTP.
+// Downloads files over HTTP and HTTPS.
 #include <curl/curl.h>
 #include <zlib.h>
 
@@ -21,7 +21,7 @@ using OwnedFile = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 struct Sink {
     std::FILE* file{};
     std::int64_t left{};
-    bool full{};  // the disk, or the limit
+    bool full{};  // the size limit was exceeded
 };
 
 std::size_t keep(char* data, std::size_t size, std::size_t count, void* to) {
@@ -42,7 +42,8 @@ std::string remedy_for(const Source& source, long status) {
     return status >= 500 ? "the server may answer again later" : "check the URL";
 }
 
-void ask(CURL* curl, const Order& order, const std::string& url, Sink& sink, curl_slist* headers) {
+void ask(CURL* curl, const FetchRequest& request, const std::string& url, Sink& sink,
+         curl_slist* headers) {
     ::curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
     ::curl_easy_setopt(curl, CURLOPT_NOPROXY, hosts_without_proxy(url).c_str());
     ::curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
@@ -51,16 +52,17 @@ void ask(CURL* curl, const Order& order, const std::string& url, Sink& sink, cur
     ::curl_easy_setopt(curl, CURLOPT_MAXREDIRS, 10L);
     ::curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
-    ::curl_easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(order.seconds));
+    ::curl_easy_setopt(curl, CURLOPT_TIMEOUT, static_cast<long>(request.seconds));
     ::curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 30L);
     ::curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
-    ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, order.insecure ? 0L : 1L);
-    ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, order.insecure ? 0L : 2L);
+    ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, request.insecure ? 0L : 1L);
+    ::curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, request.insecure ? 0L : 2L);
     ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, keep);
     ::curl_easy_setopt(curl, CURLOPT_WRITEDATA, &sink);
 }
 
-// The job's credentials, or those that the operator passes on with set_environment_variables.
+// Returns the job's S3 credentials, or else those that the operator passes through
+// set_environment_variables.
 std::optional<S3Access> credentials_for(const Source& source) {
     if (!source.s3 || !source.s3->key_id.empty()) return source.s3;
     const auto variable = [](const char* name) {
@@ -72,8 +74,9 @@ std::optional<S3Access> credentials_for(const Source& source) {
     return access.key_id.empty() ? std::nullopt : std::optional{access};
 }
 
-curl_slist* headers_for(const Order& order, const std::optional<S3Access>& access, bool with_gzip) {
-    auto headers = order.headers;
+curl_slist* headers_for(const FetchRequest& request, const std::optional<S3Access>& access,
+                        bool with_gzip) {
+    auto headers = request.headers;
     for (const auto& [name, value] : headers) {
         if ((name + value).find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
             give_up("the header " + drover::quoted(name) + " must be one line of text", false);
@@ -86,7 +89,7 @@ curl_slist* headers_for(const Order& order, const std::optional<S3Access>& acces
         if (!access->token.empty()) headers["x-amz-security-token"] = access->token;
     }
     curl_slist* lines = nullptr;
-    // libcurl sends an empty header only where it is written with a semicolon.
+    // libcurl sends an empty header only if it is written as "Name;".
     for (const auto& [name, value] : headers)
         lines = ::curl_slist_append(lines, (name + (value.empty() ? ";" : ": " + value)).c_str());
     return lines;
@@ -96,18 +99,20 @@ void sign(CURL* curl, const S3Access& access) {
     ::curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, ("aws:amz:" + access.region + ":s3").c_str());
     ::curl_easy_setopt(curl, CURLOPT_USERNAME, access.key_id.c_str());
     ::curl_easy_setopt(curl, CURLOPT_PASSWORD, access.secret.c_str());
-    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);  // the token would go to the next host
+    ::curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);  // a redirect would leak the token
 }
 
-// Like Go, it leaves the encoding to a job that names one, or a range. S3 sends objects as stored.
-bool offers_gzip(const Order& order, const Source& source) {
-    return !source.s3 && std::ranges::none_of(order.headers, [](const auto& header) {
+// As in Go's HTTP client, gzip is not offered if the job sets Accept-Encoding or Range. S3 sends
+// objects as they are stored.
+bool offers_gzip(const FetchRequest& request, const Source& source) {
+    return !source.s3 && std::ranges::none_of(request.headers, [](const auto& header) {
         const std::string name = lower_case(header.first);
         return name == "accept-encoding" || name == "range";
     });
 }
 
-// libcurl's own decoding would refuse labels that Go ignores, such as "Content-Encoding: UTF-8".
+// The getter decodes gzip itself, because libcurl would reject encodings that Go ignores, such as
+// "Content-Encoding: UTF-8".
 bool is_gzip_encoded(CURL* curl) {
     curl_header* header = nullptr;
     return ::curl_easy_header(curl, "Content-Encoding", 0, CURLH_HEADER, -1, &header) ==
@@ -115,29 +120,29 @@ bool is_gzip_encoded(CURL* curl) {
            lower_case(header->value) == "gzip";
 }
 
-void check_stored(const Order& order, const Sink& sink) {
+void check_stored(const FetchRequest& request, const Sink& sink) {
     if (sink.full)
-        give_up("it is larger than " + std::to_string(order.download_bytes_max) +
+        give_up("it is larger than " + std::to_string(request.download_bytes_max) +
                     " bytes, the client's artifact.http_max_size",
                 false);
     if (std::fflush(sink.file) != 0 || std::ferror(sink.file) != 0)
         give_up("it could not be stored: the disk may be full");
 }
 
-// The decoded content replaces the file.
-void decode_gzip(const Order& order, const std::string& path) {
+// Replaces the file with its decompressed content.
+void decode_gzip(const FetchRequest& request, const std::string& path) {
     const std::unique_ptr<gzFile_s, decltype(&gzclose)> from{::gzopen(path.c_str(), "rb"),
                                                              ::gzclose};
     (void)std::remove(path.c_str());
     const OwnedFile to{std::fopen(path.c_str(), "wb"), std::fclose};
     if (!from || !to) give_up("it could not be stored: the disk may be full");
-    Sink sink{to.get(), order.download_bytes_max};
+    Sink sink{to.get(), request.download_bytes_max};
     std::vector<char> chunk(1U << 16U);
     for (;;) {
         const int got = ::gzread(from.get(), chunk.data(), static_cast<unsigned>(chunk.size()));
         if (got <= 0 || keep(chunk.data(), 1, static_cast<std::size_t>(got), &sink) == 0) break;
     }
-    check_stored(order, sink);
+    check_stored(request, sink);
     int error = Z_OK;
     (void)::gzerror(from.get(), &error);
     if (error != Z_OK) give_up("its gzip encoding is damaged or cut short; check the server");
@@ -145,23 +150,23 @@ void decode_gzip(const Order& order, const std::string& path) {
 
 }  // namespace
 
-void download(const Order& order, const Source& source, const std::string& to,
+void download(const FetchRequest& request, const Source& source, const std::string& to,
               const std::function<bool()>& is_wanted) {
     const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl{::curl_easy_init(),
                                                                    ::curl_easy_cleanup};
     const OwnedFile file{std::fopen(to.c_str(), "wb"), std::fclose};
     if (!curl || !file) give_up("the download could not begin: the disk may be full");
     const auto access = credentials_for(source);
-    const bool with_gzip = offers_gzip(order, source);
+    const bool with_gzip = offers_gzip(request, source);
     const std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
-        headers_for(order, access, with_gzip), ::curl_slist_free_all};
-    Sink sink{file.get(), order.download_bytes_max};
-    ask(curl.get(), order, escaped_url(source.url), sink, headers.get());
+        headers_for(request, access, with_gzip), ::curl_slist_free_all};
+    Sink sink{file.get(), request.download_bytes_max};
+    ask(curl.get(), request, escaped_url(source.url), sink, headers.get());
     if (access) sign(curl.get(), *access);
     const CURLcode code = ::curl_easy_perform(curl.get());
     long status = 0;
     ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
-    check_stored(order, sink);
+    check_stored(request, sink);
     if (code != CURLE_OK)
         give_up(std::string{::curl_easy_strerror(code)} + "; check that " + source.shown() +
                 " can be reached from this node");
@@ -169,7 +174,7 @@ void download(const Order& order, const Source& source, const std::string& to,
         give_up("the server answered HTTP " + std::to_string(status) + "; " +
                 remedy_for(source, status));
     if (with_gzip && is_gzip_encoded(curl.get()) && !(is_wanted && is_wanted()))
-        decode_gzip(order, to);
+        decode_gzip(request, to);
 }
 
 }  // namespace drover::agent::fetch

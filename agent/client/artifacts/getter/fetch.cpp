@@ -1,4 +1,4 @@
-// The fetcher itself, from its order to its answer.
+// The getter's main program: reads the request, runs the steps and prints the outcome.
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -34,11 +34,11 @@ std::string read_all(int from) {
     }
 }
 
-void copy_local(const Order& order) {
+void copy_local(const FetchRequest& request) {
     std::FILE* const to = std::fopen(body, "wb");
     if (to == nullptr) give_up("it could not be stored");
     std::vector<char> part(1U << 16U);
-    std::int64_t left = order.download_bytes_max;
+    std::int64_t left = request.download_bytes_max;
     bool stored = true;
     for (ssize_t got = 0; stored && (got = ::read(3, part.data(), part.size())) > 0;) {
         left -= got;
@@ -48,7 +48,7 @@ void copy_local(const Order& order) {
     if (std::fclose(to) != 0 || !stored) give_up("it could not be stored: it is too large");
 }
 
-// The host keys that ssh would trust for the agent's user. The confined fetcher cannot read them.
+// Returns the known_hosts file of the agent's user. It must be read before the getter is confined.
 std::string own_known_hosts() {
     constexpr std::uintmax_t bytes_max = 16U << 20U;
     const passwd* const user = ::getpwuid(::geteuid());
@@ -64,21 +64,24 @@ std::string own_known_hosts() {
     return text;
 }
 
-// The kind of archive, or empty where nothing is unpacked. `filename` has no say in it.
+// Returns the archive format, or an empty string if the file is not to be unpacked. The `filename`
+// option does not affect the format.
 std::string packing_of(const Source& source) {
     if (source.archive.empty()) return archive_kind(name_in_url(source.url));
     const std::string kind = archive_kind("." + source.archive);
     return source.archive.find('.') == std::string::npos || source.archive == kind ? kind : "";
 }
 
-// The URL's last element is a file at the top of the repository that the rest names.
-void copy_from_repository(const Order& order, Source source, const std::string& known_hosts) {
+// Fetches one file from git. The URL's last segment names a file at the top level of the repository
+// that the rest of the URL names.
+void copy_from_repository(const FetchRequest& request, Source source,
+                          const std::string& known_hosts) {
     const std::string name = name_in_url(source.url);
     const std::size_t slash = source.url.rfind('/', source.url.find('?'));
     if (name.ends_with(".git") || slash <= source.url.find("://") + 2)
         give_up("a repository is no file; mode must be any or dir", false);
     source.url.erase(slash, std::min(source.url.find('?'), source.url.size()) - slash);
-    clone(order, source, known_hosts, "repository");
+    clone(request, source, known_hosts, "repository");
     const fs::path file = fs::path{"repository"} / name;
     if (!fs::is_regular_file(fs::symlink_status(file)))
         give_up("there is no file " + drover::quoted(name) + " in " + source.shown(), false);
@@ -86,29 +89,30 @@ void copy_from_repository(const Order& order, Source source, const std::string& 
     fs::remove_all("repository");
 }
 
-void get_checked_body(const Order& order, const Source& source, const std::string& known_hosts) {
-    const Checksum wanted = expected_checksum(order, source);
-    const auto sum = [&] { return digits_of_file(wanted.algorithm, body); };
+void get_checked_body(const FetchRequest& request, const Source& source,
+                      const std::string& known_hosts) {
+    const Checksum expected = expected_checksum(request, source);
+    const auto sum = [&] { return digits_of_file(expected.algorithm, body); };
     if (source.kind == Source::Kind::local)
-        copy_local(order);
+        copy_local(request);
     else if (source.kind == Source::Kind::git)
-        copy_from_repository(order, source, known_hosts);
-    else  // Some servers label an archive as an encoding. Its checksum shows that.
-        download(order, source, body,
-                 [&] { return !wanted.digits.empty() && sum() == wanted.digits; });
-    if (wanted.digits.empty()) return;
-    if (const std::string found = sum(); found != wanted.digits)
-        give_up("its checksum is " + found + ", not " + wanted.digits +
+        copy_from_repository(request, source, known_hosts);
+    else  // The checksum detects a .gz file that the server mislabels as gzip-encoded.
+        download(request, source, body,
+                 [&] { return !expected.digits.empty() && sum() == expected.digits; });
+    if (expected.digits.empty()) return;
+    if (const std::string found = sum(); found != expected.digits)
+        give_up("its checksum is " + found + ", not " + expected.digits +
                 "; it was changed, or damaged on the way");
 }
 
-void store_body(const Order& order, const Source& source) {
+void store_body(const FetchRequest& request, const Source& source) {
     const std::string kind = packing_of(source), name = source.name();
     if (!kind.empty()) {
-        return unpack(order, kind, body, whole,
+        return unpack(request, kind, body, whole,
                       archive_kind(name) == kind ? name.substr(0, name.rfind('.')) : name);
     }
-    if (order.mode == Mode::folder)
+    if (request.mode == Mode::folder)
         give_up("it is one file, and no archive; mode must be any or file", false);
     const fs::path file = fs::path{whole} / name;
     fs::create_directories(file.parent_path());
@@ -116,7 +120,7 @@ void store_body(const Order& order, const Source& source) {
     (void)::chmod(file.c_str(), 0644);
 }
 
-// The only file below `folder`, at any depth, becomes the result.
+// Moves the only file below `folder`, at any depth, to the output directory.
 void take_only_file(const std::string& folder) {
     std::vector<fs::path> files;
     for (const fs::directory_entry& entry : fs::recursive_directory_iterator{folder}) {
@@ -132,37 +136,38 @@ void take_only_file(const std::string& folder) {
 
 }  // namespace
 
-void fetch(const Order& order, const std::string& known_hosts) {
-    const auto source = parse_source(order.source, order.options);
+void fetch(const FetchRequest& request, const std::string& known_hosts) {
+    const auto source = parse_source(request.source, request.options);
     if (!source) give_up(source.error().message, false);
     fs::create_directory(whole);
     const bool is_git = source->kind == Source::Kind::git;
     if (!is_git) prefer_capital_proxy_variables();
-    if (is_git && order.mode != Mode::file && packing_of(*source).empty()) {
+    if (is_git && request.mode != Mode::file && packing_of(*source).empty()) {
         if (!source->checksum.empty())
             give_up("a repository has no checksum; remove it, and set ref to a commit", false);
-        clone(order, *source, known_hosts, whole);
+        clone(request, *source, known_hosts, whole);
     } else {
-        get_checked_body(order, *source, known_hosts);
-        store_body(order, *source);
+        get_checked_body(request, *source, known_hosts);
+        store_body(request, *source);
     }
     const std::string folder = find_folder(whole, source->folder);
-    if (order.mode == Mode::file)
+    if (request.mode == Mode::file)
         take_only_file(folder);
     else
         fs::rename(folder, out);
-    inspect(order, out);
+    inspect(request, out);
 }
 
 int fetch_main() {
     Outcome outcome;
     try {
-        const auto order = parse_order(read_all(0));
-        if (!order) give_up(order.error().message, false);
-        ::alarm(static_cast<unsigned>(std::clamp<std::int64_t>(order->seconds + 5, 5, 1'000'000)));
+        const auto request = parse_request(read_all(0));
+        if (!request) give_up(request.error().message, false);
+        ::alarm(
+            static_cast<unsigned>(std::clamp<std::int64_t>(request->seconds + 5, 5, 1'000'000)));
         const std::string known_hosts = own_known_hosts();
         confine();
-        fetch(*order, known_hosts);
+        fetch(*request, known_hosts);
     } catch (const Failure& failure) {
         outcome = {failure.message, failure.recoverable};
     } catch (const std::exception& error) {

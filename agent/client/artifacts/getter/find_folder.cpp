@@ -1,4 +1,4 @@
-// Resolves the part of a source behind "//", which may be a glob pattern.
+// Resolves the subdirectory after "//" in a source, which may be a glob pattern.
 #include <fnmatch.h>
 
 #include <algorithm>
@@ -13,7 +13,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// An entry with exactly this name is the only match, so that "[id]" can name itself.
+// An exact name match takes precedence over the glob, so that a directory called "[id]" can be
+// selected.
 void add_matches(const fs::path& folder, const fs::path& pattern, std::vector<fs::path>& matches) {
     if (!fs::is_directory(fs::symlink_status(folder))) return;
     if (std::error_code error; fs::exists(fs::symlink_status(folder / pattern, error)))

@@ -1,4 +1,4 @@
-// A last look at what was fetched, whatever wrote it.
+// Validates the downloaded tree as a last step, whichever step produced it.
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/openat2.h>
@@ -26,7 +26,8 @@ std::vector<std::string> names_in(const std::string& folder) {
     return names;
 }
 
-// The kernel follows the link, and says where it would leave the folder.
+// Returns true if the symlink points outside the directory. The kernel resolves it with
+// RESOLVE_BENEATH.
 bool leads_out(int root, const std::string& path) {
     open_how how{};
     how.flags = O_PATH | O_CLOEXEC;
@@ -37,8 +38,8 @@ bool leads_out(int root, const std::string& path) {
     return opened < 0 && errno != ENOENT && errno != ENOTDIR;
 }
 
-void look_at(const Order& order, int root, const std::string& folder, const std::string& below,
-             std::int64_t& bytes, int depth) {
+void inspect_directory(const FetchRequest& request, int root, const std::string& folder,
+                       const std::string& below, std::int64_t& bytes, int depth) {
     if (depth > 200) give_up(below + " lies too deep", false);
     for (const std::string& name : names_in(folder)) {
         const std::string path = folder + "/" + name;
@@ -49,24 +50,24 @@ void look_at(const Order& order, int root, const std::string& folder, const std:
             if (leads_out(root, shown)) give_up(shown + " is a link out of its folder", false);
         } else if (S_ISDIR(info.st_mode)) {
             (void)::chmod(path.c_str(), (info.st_mode & 0777U) | 0700U);
-            look_at(order, root, path, shown, bytes, depth + 1);
+            inspect_directory(request, root, path, shown, bytes, depth + 1);
         } else if (!S_ISREG(info.st_mode)) {
             give_up(shown + " is neither a file nor a folder", false);
         } else {
             if ((info.st_mode & 07000U) != 0) (void)::chmod(path.c_str(), info.st_mode & 0777U);
             bytes += info.st_size;
         }
-        if (bytes > order.unpacked_bytes_max)
+        if (bytes > request.unpacked_bytes_max)
             give_up("it is larger than the client's artifact.decompression_size_limit", false);
     }
 }
 
 }  // namespace
 
-void inspect(const Order& order, const std::string& folder) {
+void inspect(const FetchRequest& request, const std::string& folder) {
     const int root = ::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
     std::int64_t bytes = 0;
-    look_at(order, root, folder, "", bytes, 0);
+    inspect_directory(request, root, folder, "", bytes, 0);
     (void)::close(root);
 }
 

@@ -38,32 +38,33 @@ std::string text_in(const JsonValue& json, std::string_view name) {
 
 }  // namespace
 
-std::string to_text(const Order& order) {
-    return schema::print_json(JsonValue::Object{{"source", order.source},
-                                                {"options", map_value(order.options)},
-                                                {"headers", map_value(order.headers)},
-                                                {"mode", static_cast<int>(order.mode)},
-                                                {"insecure", order.insecure},
-                                                {"seconds", order.seconds},
-                                                {"download_bytes_max", order.download_bytes_max},
-                                                {"unpacked_bytes_max", order.unpacked_bytes_max},
-                                                {"unpacked_files_max", order.unpacked_files_max}});
+std::string to_text(const FetchRequest& request) {
+    return schema::print_json(
+        JsonValue::Object{{"source", request.source},
+                          {"options", map_value(request.options)},
+                          {"headers", map_value(request.headers)},
+                          {"mode", static_cast<int>(request.mode)},
+                          {"insecure", request.insecure},
+                          {"seconds", request.seconds},
+                          {"download_bytes_max", request.download_bytes_max},
+                          {"unpacked_bytes_max", request.unpacked_bytes_max},
+                          {"unpacked_files_max", request.unpacked_files_max}});
 }
 
-Result<Order> parse_order(std::string_view text) {
+Result<FetchRequest> parse_request(std::string_view text) {
     const auto json = schema::parse_json(text);
     if (!json) return tl::unexpected{json.error()};
-    Order order;
-    order.source = text_in(*json, "source");
-    order.options = map_in(json->find("options"));
-    order.headers = map_in(json->find("headers"));
-    order.mode = static_cast<Mode>(number_in(*json, "mode"));
-    order.insecure = truth_in(*json, "insecure");
-    order.seconds = number_in(*json, "seconds");
-    order.download_bytes_max = number_in(*json, "download_bytes_max");
-    order.unpacked_bytes_max = number_in(*json, "unpacked_bytes_max");
-    order.unpacked_files_max = number_in(*json, "unpacked_files_max");
-    return order;
+    FetchRequest request;
+    request.source = text_in(*json, "source");
+    request.options = map_in(json->find("options"));
+    request.headers = map_in(json->find("headers"));
+    request.mode = static_cast<Mode>(number_in(*json, "mode"));
+    request.insecure = truth_in(*json, "insecure");
+    request.seconds = number_in(*json, "seconds");
+    request.download_bytes_max = number_in(*json, "download_bytes_max");
+    request.unpacked_bytes_max = number_in(*json, "unpacked_bytes_max");
+    request.unpacked_files_max = number_in(*json, "unpacked_files_max");
+    return request;
 }
 
 std::string to_text(const Outcome& outcome) {

@@ -1,5 +1,5 @@
-// What the agent asks of its fetcher, a process that works in one folder and may touch nothing
-// else; and how that went. Both travel as JSON, through pipes.
+// The request that the agent sends to a getter process, and the outcome that the getter returns.
+// Both are sent as JSON through pipes.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace drover::agent::fetch {
 
-struct Order {
+struct FetchRequest {
     std::string source;
     std::map<std::string, std::string> options, headers;
     Mode mode{};
@@ -22,19 +22,19 @@ struct Order {
     std::int64_t download_bytes_max{}, unpacked_bytes_max{}, unpacked_files_max{};
 };
 
-[[nodiscard]] std::string to_text(const Order& order);
-[[nodiscard]] Result<Order> parse_order(std::string_view text);
+[[nodiscard]] std::string to_text(const FetchRequest& request);
+[[nodiscard]] Result<FetchRequest> parse_request(std::string_view text);
 
 struct Outcome {
-    std::string error;  // empty: what was asked for lies in the folder `out`
+    std::string error;  // empty on success; the result is then in the directory `out`
     bool recoverable{true};
 };
 [[nodiscard]] std::string to_text(const Outcome& outcome);
-// Also where the fetcher ended without a word.
+// Input that is empty or malformed, as after a crash of the getter, yields a recoverable error.
 [[nodiscard]] Outcome parse_outcome(std::string_view text);
 
-// `drover fetch-artifact`. The working directory is the folder; descriptor 3 is the file, where the
-// source is a local one.
+// The entry point of `drover fetch-artifact`. It works in the current directory. If the source is a
+// local file, that file is open as descriptor 3.
 int fetch_main();
 
 }  // namespace drover::agent::fetch

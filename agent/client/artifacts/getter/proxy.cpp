@@ -49,7 +49,7 @@ std::string hosts_without_proxy(const std::string& url) {
     std::istringstream entries{list};
     for (std::string host; entries >> host;) {
         if (host == "*") return host;
-        // libcurl knows neither "HOST:PORT" nor "*.DOMAIN".
+        // libcurl supports neither "HOST:PORT" nor "*.DOMAIN", so those entries are rewritten.
         const bool has_brackets = host.starts_with('[');
         const std::size_t colon = host.rfind(':');
         if (has_brackets ? !host.ends_with(']') : std::ranges::count(host, ':') == 1) {

@@ -5,11 +5,12 @@
 
 namespace drover::agent::fetch {
 
-// libcurl ignores HTTP_PROXY, and Go prefers the names in capitals. It changes the environment, so
-// no other thread may read that meanwhile.
+// Copies HTTP_PROXY and HTTPS_PROXY to their lower-case names, because Go prefers the upper-case
+// names and libcurl ignores HTTP_PROXY. No other thread may read the environment during the call.
 void prefer_capital_proxy_variables();
 
-// The value of CURLOPT_NOPROXY for a request to `url`: loopback, and what NO_PROXY lists.
+// Returns the value of CURLOPT_NOPROXY for a request to `url`: loopback addresses and the hosts in
+// NO_PROXY.
 [[nodiscard]] std::string hosts_without_proxy(const std::string& url);
 
 }  // namespace drover::agent::fetch

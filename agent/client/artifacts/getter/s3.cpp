@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::string_view amazon_domain = ".amazonaws.com";
 
-// The last label before the domain is "s3", "s3-REGION" or "REGION".
+// Derives the region from the last label before ".amazonaws.com", which is "s3", "s3-REGION" or
+// "REGION".
 std::string region_of(std::string_view url) {
     url = url.substr(url.find("://") + 3);
     if (!names_s3(url)) return "us-east-1";
@@ -21,7 +22,8 @@ std::string region_of(std::string_view url) {
     return std::string{label == "s3" ? "us-east-1" : label};
 }
 
-// These values become part of a header.
+// Credentials and the region go into an HTTP header, so they must be printable ASCII without
+// spaces.
 bool is_one_word(std::string_view text) {
     return std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }

@@ -16,7 +16,8 @@ tl::unexpected<Error> refuse(const std::string& why) { return fail(Errc::invalid
 
 using Options = std::vector<std::pair<std::string, std::string>>;
 
-// Takes what is meant for us out of the query; the rest goes to the server.
+// Moves the getter's own options from the query into `source`, and returns the options that go to
+// the server.
 Result<Options> take_options(Source& source, const std::map<std::string, std::string>& more) {
     Options all;
     const std::size_t mark = std::min(source.url.find('?'), source.url.size());
@@ -57,14 +58,15 @@ Result<Options> take_options(Source& source, const std::map<std::string, std::st
     return query;
 }
 
-// Credentials make any URL one of S3: they must never travel in a query.
+// A URL with aws_* options is always treated as S3, so that credentials are never sent in a query.
 Result<void> add_query(Source& source, const Options& query) {
     const bool has_credentials =
         std::ranges::any_of(query, [](const auto& one) { return one.first.starts_with("aws_"); });
     if (source.s3 || has_credentials) {
         if (source.kind != Source::Kind::http)
             return refuse("an object of S3 is named by a URL, as s3::https://host/bucket/key");
-        std::map<std::string, std::string> named{query.rbegin(), query.rend()};  // the last wins
+        // the last duplicate wins
+        std::map<std::string, std::string> named{query.rbegin(), query.rend()};
         auto access = take_s3_access(source.url, named);
         if (!access) return tl::unexpected{access.error()};
         source.s3 = std::move(*access);
@@ -79,7 +81,7 @@ Result<void> add_query(Source& source, const Options& query) {
     return {};
 }
 
-// "https://host/repo.git//folder": the part behind the second double slash.
+// Splits off the subdirectory after the second "//", as in "https://host/repo.git//folder".
 void take_folder(Source& source) {
     const std::size_t scheme = source.url.find("://");
     const std::size_t from = scheme == std::string::npos ? 0 : scheme + 3;
@@ -89,7 +91,7 @@ void take_folder(Source& source) {
     source.url.erase(at);
 }
 
-// "user@host:path", as scp takes it.
+// Returns true for an scp-style address such as "user@host:path".
 bool is_scp_address(const std::string& text) {
     const std::size_t colon = text.find(':');
     return colon < text.find_first_of("/?") && text.find('@') < colon;
@@ -114,7 +116,7 @@ Result<std::string> without_kind(std::string text, Source& source) {
     for (const std::string host : {"github.com/", "gitlab.com/", "bitbucket.org/"}) {
         if (!text.starts_with(host)) continue;
         source.kind = Source::Kind::git;
-        // Owner and repository; what follows is a folder in it.
+        // The first two path segments are the owner and the repository. The rest is a subdirectory.
         const std::size_t query = std::min(text.find('?'), text.size());
         std::size_t slash = text.find('/', host.size());
         slash = slash == std::string::npos ? slash : text.find('/', slash + 1);
@@ -155,7 +157,7 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     } else if (!web && (!git || (scheme != "ssh" && scheme != "git"))) {
         return refuse(scheme + ":// is not known here; write http://, https:// or git::");
     }
-    // A fragment is not part of a request, but the key of an object may hold "#".
+    // A URL fragment is not sent, except for S3, where an object key may contain "#".
     if (web && !source.s3) source.url.resize(std::min(source.url.find('#'), source.url.size()));
     const auto query = take_options(source, options);
     if (!query) return tl::unexpected{query.error()};

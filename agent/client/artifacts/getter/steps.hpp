@@ -1,4 +1,5 @@
-// What the fetcher does, step by step, in its own folder. Internal to this room: steps throw.
+// Declares the steps of the getter. They report errors by throwing Failure, so only the getter's
+// own sources may include this file.
 #pragma once
 
 #include <functional>
@@ -16,34 +17,36 @@ struct Failure {
     throw Failure{std::move(message), recoverable};
 }
 
-// From now on this process may write below its working directory only, and read what programs need
-// to run. Where it ran as root it is nobody.
+// After this call the process can write only below its working directory, and can otherwise read
+// only system files. A root process becomes the user nobody.
 void confine();
 
-// All steps, in the working directory. The result is the folder `out`. `known_hosts` is the content
-// of the file of that name that the agent's user has.
-void fetch(const Order& order, const std::string& known_hosts);
+// Runs all steps in the working directory, and leaves the result in the directory `out`.
+// `known_hosts` is the content of the agent user's known_hosts file.
+void fetch(const FetchRequest& request, const std::string& known_hosts);
 
-// The body becomes the file `to`. Where the server has compressed it with gzip, it is decoded,
-// unless `is_wanted` accepts the file as it came.
-void download(const Order& order, const Source& source, const std::string& to,
+// Saves the response body as the file `to`. A gzip-encoded body is decoded, unless `is_wanted`
+// accepts the file as it was received.
+void download(const FetchRequest& request, const Source& source, const std::string& to,
               const std::function<bool()>& is_wanted = {});
 
-// A checksum in lower-case hexadecimal digits, which are empty where the source has none.
+// `digits` is lower-case hexadecimal, or empty if the source has no checksum.
 struct Checksum {
     std::string algorithm, digits;
 };
-[[nodiscard]] Checksum expected_checksum(const Order& order, const Source& source);
+[[nodiscard]] Checksum expected_checksum(const FetchRequest& request, const Source& source);
 [[nodiscard]] std::string digits_of_file(const std::string& algorithm, const std::string& file);
 
-// The one folder below `root` that the glob pattern names. No link is followed.
+// Returns the one directory below `root` that matches the glob pattern. Symlinks are not followed.
 [[nodiscard]] std::string find_folder(const std::string& root, const std::string& pattern);
-// `kind` is a result of archive_kind(). `name` is for content that has no name of its own.
-void unpack(const Order& order, const std::string& kind, const std::string& file,
+// `kind` is a result of archive_kind(). `name` is the output name for a single compressed file,
+// such as a .gz file.
+void unpack(const FetchRequest& request, const std::string& kind, const std::string& file,
             const std::string& into, const std::string& name);
-void clone(const Order& order, const Source& source, const std::string& known_hosts,
+void clone(const FetchRequest& request, const Source& source, const std::string& known_hosts,
            const std::string& into);
-// No link leads out of the folder, no file has special rights, and it is not too large.
-void inspect(const Order& order, const std::string& folder);
+// Fails if a symlink points outside `folder` or the content is too large, and clears setuid, setgid
+// and sticky bits on files.
+void inspect(const FetchRequest& request, const std::string& folder);
 
 }  // namespace drover::agent::fetch

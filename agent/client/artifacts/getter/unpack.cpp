@@ -1,4 +1,4 @@
-// Archives, read with libarchive. Nothing that an entry is called leads out of the folder.
+// Unpacks archives with libarchive. No entry can write outside the target directory.
 #include <archive.h>
 #include <archive_entry.h>
 
@@ -22,8 +22,8 @@ using Writer = std::unique_ptr<archive, decltype(&archive_write_free)>;
         false);
 }
 
-// libarchive converts the names in a zip to the locale's encoding, and loses those that do not fit.
-// It passes the names in a tar on unchanged only in the "C" locale.
+// Selects the locale in which file names survive. libarchive converts zip names to the locale's
+// encoding and drops those that do not fit. It leaves tar names unchanged only in the "C" locale.
 class LocaleForNames {
 public:
     explicit LocaleForNames(const std::string& kind)
@@ -42,7 +42,8 @@ private:
 
 bool is_single_file(const std::string& kind) { return kind != "zip" && !kind.starts_with("tar"); }
 
-// With `only_filter` that one compression is removed; otherwise all that libarchive recognises.
+// If `only_filter` is given, only that compression layer is removed. Otherwise all recognized
+// layers are.
 Reader open_archive(const std::string& kind, const std::string& file, int only_filter = -1) {
     Reader reader{::archive_read_new(), ::archive_read_free};
     archive* const one = reader.get();
@@ -62,14 +63,15 @@ Reader open_archive(const std::string& kind, const std::string& file, int only_f
     else
         ::archive_read_support_format_tar(one);
     if (::archive_read_open_filename(one, file.c_str(), 1U << 16U) != ARCHIVE_OK) broken(one);
-    // A compressed file may hold another one. The last filter only reads the file.
+    // A single compressed file may contain another compressed file, and only the outer layer is to
+    // be removed. libarchive's last filter merely reads the file.
     const int filters = ::archive_filter_count(one);
     if (is_single_file(kind) && filters > 2)
         return open_archive(kind, file, ::archive_filter_code(one, filters - 2));
     return reader;
 }
 
-// Removes what is only "./", and refuses what leads elsewhere.
+// Normalizes an entry's name, and rejects absolute paths and "..".
 std::string safe_name(const std::string& name) {
     if (name.starts_with('/')) give_up("it holds " + name + ", an absolute path", false);
     std::string safe;
@@ -90,7 +92,7 @@ void copy_data(archive* from, archive* to, std::int64_t& left) {
     for (;;) {
         const int read = ::archive_read_data_block(from, &bytes, &size, &offset);
         if (read == ARCHIVE_EOF) return;
-        if (read != ARCHIVE_OK) broken(from);  // a wrong CRC is only a warning
+        if (read != ARCHIVE_OK) broken(from);  // libarchive reports a bad CRC as a warning
         left -= static_cast<std::int64_t>(size);
         if (left < 0 || offset > left + static_cast<std::int64_t>(size) + (1LL << 40U))
             give_up("unpacked it is larger than the client's artifact.decompression_size_limit",
@@ -108,7 +110,7 @@ bool is_plain_kind(archive_entry* entry) {
 
 }  // namespace
 
-void unpack(const Order& order, const std::string& kind, const std::string& file,
+void unpack(const FetchRequest& request, const std::string& kind, const std::string& file,
             const std::string& into, const std::string& name) {
     const LocaleForNames locale{kind};
     const Reader reader = open_archive(kind, file);
@@ -117,16 +119,16 @@ void unpack(const Order& order, const std::string& kind, const std::string& file
                                                        ARCHIVE_EXTRACT_SECURE_SYMLINKS |
                                                        ARCHIVE_EXTRACT_SECURE_NODOTDOT);
     const bool single = is_single_file(kind);
-    std::int64_t bytes = order.unpacked_bytes_max, files = order.unpacked_files_max;
+    std::int64_t bytes = request.unpacked_bytes_max, files = request.unpacked_files_max;
     archive_entry* entry = nullptr;
     for (;;) {
         const int read = ::archive_read_next_header(reader.get(), &entry);
         if (read == ARCHIVE_EOF) break;
         if (read < ARCHIVE_WARN) broken(reader.get());
-        const char* const told = ::archive_entry_pathname(entry);
-        if (told == nullptr && !single)
+        const char* const entry_path = ::archive_entry_pathname(entry);
+        if (entry_path == nullptr && !single)
             give_up("it holds a name that is marked as UTF-8 and is not; pack it again", false);
-        const std::string path = single ? name : safe_name(told);
+        const std::string path = single ? name : safe_name(entry_path);
         if (path.empty()) continue;
         if (--files < 0)
             give_up("it holds more files than the client's artifact.decompression_file_count_limit",
@@ -149,7 +151,7 @@ void unpack(const Order& order, const std::string& kind, const std::string& file
     }
     if (::archive_file_count(reader.get()) == 0) {
         if (!single) give_up("the archive is empty", false);
-        // libarchive gives no entry for compressed content of no bytes.
+        // libarchive reports no entry for a compressed file with empty content.
         if (!std::ofstream{into + "/" + name}) give_up(name + " could not be stored");
     }
     if (::archive_write_close(writer.get()) < ARCHIVE_WARN)
