@@ -68,7 +68,7 @@ void Checkers::message_sent(World& world, const ServerProcess& server,
         if (!world.scenario.checks.raft) return;
         protocol_.message_sent(world, server, *told);
         if (!server.release().empty()) return;
-        const std::string fault = unfounded(server.disk(), *told);
+        const std::string fault = unsynced_claim(server.disk(), *told);
         if (!fault.empty()) world.fail("durable", name(server) + fault);
     } else if (const auto* part = std::get_if<server::SnapshotPart>(&message)) {
         snapshot_part_sent(world, *part);
@@ -107,11 +107,11 @@ void Checkers::task_started(World& world, const NodeProcess& node,
 }
 
 void Checkers::poll(World& world) {
-    drains_.look(world);
-    turns_.look(world);
-    waits_.look(world);
+    drains_.check(world);
+    rolling_restarts_.check(world);
+    liveness_.check(world);
     check_catalog(world);
-    world.part<Readers>().look(world);
+    world.part<ListReaders>().check(world);
 }
 
 void Checkers::finish(World& world) {

@@ -69,8 +69,8 @@ private:
     DurabilityChecker durability_;
     PlacementChecker placement_;
     DrainChecker drains_;
-    TurnChecker turns_;
-    Waits waits_;
+    RollingRestartChecker rolling_restarts_;
+    LivenessChecker liveness_;
     std::map<raft::RaftId, std::uint64_t> snapshot_rounds_;  // the last that was seen, by receiver
 };
 

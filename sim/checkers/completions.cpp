@@ -10,11 +10,11 @@
 
 namespace drover::sim {
 
-void Completions::look_at(World& world, const state::StateView& view,
-                          const std::vector<Uuid>& changed) {
-    if (changed.empty()) return;  // a new cluster has no level yet
+void CompletionChecker::check(World& world, const state::StateView& view,
+                              const std::vector<Uuid>& changed) {
+    if (changed.empty()) return;  // a new cluster has no feature level yet
     const bool is_below_level = view.feature_level() < state::report_order_level;
-    if (std::exchange(was_below_level_, is_below_level)) judged_after_ = view.applied_index();
+    if (std::exchange(was_below_level_, is_below_level)) checked_after_ = view.applied_index();
     if (is_below_level) return;
     for (std::size_t i = nodes_.size(); i < world.nodes.size(); ++i) {
         nodes_.emplace(world.nodes[i].id(), i);
@@ -22,7 +22,7 @@ void Completions::look_at(World& world, const state::StateView& view,
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row || row->client_status != state::ClientStatus::complete) continue;
-        if (row->server_terminal() || row->body.create_index() <= judged_after_) continue;
+        if (row->server_terminal() || row->body.create_index() <= checked_after_) continue;
         if (row->job->type() != "batch" && row->job->type() != "sysbatch") continue;
         if (world.nodes[nodes_.at(row->node_id)].has_exited_with_zero(id)) continue;
         world.fail("complete", "allocation " + id.text() + " (" + std::string{row->body.name()} +

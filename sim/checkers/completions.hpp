@@ -1,6 +1,6 @@
-// The check "complete": a batch allocation that the servers did not stop is complete only if its
-// task has exited with 0 on the simulated machine. Allocations that were placed below feature
-// level 4 are not judged, since a server of an earlier release may have taken their reports.
+// The check "complete": a batch allocation that the servers did not stop may be complete only if
+// its task has exited with 0 on the simulated machine. Allocations placed below feature level 4 are
+// not checked, because a server of an earlier release may have accepted their status updates.
 #pragma once
 
 #include <cstddef>
@@ -14,15 +14,15 @@ namespace drover::sim {
 
 class World;
 
-class Completions {
+class CompletionChecker {
 public:
-    // These allocations are new or have changed in the view.
-    void look_at(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
+    // `changed` lists the allocations that are new or modified in `view`.
+    void check(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
 
 private:
-    bool was_below_level_{};             // in the previous view
-    std::uint64_t judged_after_{};       // a create index
-    std::map<Uuid, std::size_t> nodes_;  // their numbers in the world
+    bool was_below_level_{};             // true if the previous view was below feature level 4
+    std::uint64_t checked_after_{};      // only allocations created after this index are checked
+    std::map<Uuid, std::size_t> nodes_;  // maps a node's id to its position in World::nodes
 };
 
 }  // namespace drover::sim

@@ -19,26 +19,27 @@ bool holds(const Disk& disk, raft::Index index) {
     return disk.snapshot() && disk.snapshot()->meta.index >= index;
 }
 
-std::string place(raft::Term term) { return " in term " + std::to_string(term.value()); }
+std::string in_term(raft::Term term) { return " in term " + std::to_string(term.value()); }
 
 }  // namespace
 
-std::string unfounded(const Disk& disk, const raft::Message& message) {
+std::string unsynced_claim(const Disk& disk, const raft::Message& message) {
     const auto* const vote = std::get_if<raft::MsgVoteResp>(&message.body);
     const auto* const held = std::get_if<raft::MsgAppResp>(&message.body);
     const bool votes = vote != nullptr && vote->granted;
     const bool acknowledges = held != nullptr && !held->rejected();
     if (!votes && !acknowledges) return {};
     const raft::HardState synced = synced_state(disk);
-    // It has moved on, and what it said before binds nobody any more.
+    // The server has persisted a later term, so its messages of earlier terms no longer commit it
+    // to anything.
     if (synced.term > message.term) return {};
     if (votes && (synced.term != message.term || synced.vote != message.to)) {
-        return "votes for server " + std::to_string(message.to.value()) + place(message.term) +
+        return "votes for server " + std::to_string(message.to.value()) + in_term(message.term) +
                ", which is not on its disk";
     }
     if (acknowledges && !holds(disk, held->index)) {
-        return "says that it has index " + std::to_string(held->index.value()) +
-               place(message.term) + ", which is not on its disk";
+        return "acknowledges index " + std::to_string(held->index.value()) + in_term(message.term) +
+               ", which is not on its disk";
     }
     return {};
 }
@@ -46,8 +47,8 @@ std::string unfounded(const Disk& disk, const raft::Message& message) {
 std::string changed_vote(const Disk& disk, const raft::HardState& next) {
     const raft::HardState synced = synced_state(disk);
     if (!synced.vote || synced.term != next.term || synced.vote == next.vote) return {};
-    return "takes back its vote for server " + std::to_string(synced.vote->value()) +
-           place(next.term);
+    return "changes its persisted vote for server " + std::to_string(synced.vote->value()) +
+           in_term(next.term);
 }
 
 }  // namespace drover::sim

@@ -1,5 +1,5 @@
-// What a server promises to others rests on its disk: a vote, and entries that it says it has. And
-// a vote, once written, stays for its term.
+// Checks that a server has synced a vote or a log entry to disk before it reports that vote or
+// entry to a peer, and that a persisted vote never changes within its term.
 #pragma once
 
 #include <string>
@@ -11,10 +11,12 @@ namespace drover::sim {
 
 class Disk;
 
-// What is wrong with a message, when it leaves; empty: nothing.
-[[nodiscard]] std::string unfounded(const Disk& disk, const raft::Message& message);
+// Returns a violation if the outgoing message grants a vote or acknowledges an entry that is not on
+// disk, and an empty string otherwise.
+[[nodiscard]] std::string unsynced_claim(const Disk& disk, const raft::Message& message);
 
-// What is wrong with a vote that is to be written; empty: nothing.
+// Returns a violation if `next` changes the vote already persisted for its term, and an empty
+// string otherwise.
 [[nodiscard]] std::string changed_vote(const Disk& disk, const raft::HardState& next);
 
 }  // namespace drover::sim

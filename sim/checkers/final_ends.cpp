@@ -9,8 +9,8 @@
 
 namespace drover::sim {
 
-void FinalEnds::look_at(World& world, const state::StateView& view,
-                        const std::vector<Uuid>& changed) {
+void FinalStatusChecker::check(World& world, const state::StateView& view,
+                               const std::vector<Uuid>& changed) {
     using state::ClientStatus;
     if (view.feature_level() < state::report_order_level) return;
     const std::uint64_t restored = view.table_index(state::Table::restoration_pieces);

@@ -1,6 +1,6 @@
-// The check "final-end": in the state, no allocation's client status leaves complete or failed.
-// Only a restored snapshot may take an end back. Below feature level 4 a server of an earlier
-// release may lead, which has no such rule.
+// The check "final-end": once an allocation's client status is complete or failed, the status never
+// changes, except when a snapshot is restored. The check is off below feature level 4, where the
+// leader may run an earlier release that lacks this rule.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +13,10 @@ namespace drover::sim {
 
 class World;
 
-class FinalEnds {
+class FinalStatusChecker {
 public:
-    // These allocations are new or have changed in the view.
-    void look_at(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
+    // `changed` lists the allocations that are new or modified in `view`.
+    void check(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
 
 private:
     std::map<Uuid, state::ClientStatus> ended_;

@@ -7,8 +7,8 @@
 
 namespace drover::sim {
 
-void FinishedWork::look_at(World& world, const state::StateView& view,
-                           const std::vector<Uuid>& changed) {
+void FinishedWorkChecker::check(World& world, const state::StateView& view,
+                                const std::vector<Uuid>& changed) {
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row || row->job->type() != "batch") continue;
@@ -21,7 +21,8 @@ void FinishedWork::look_at(World& world, const state::StateView& view,
                                             std::to_string(done->second) +
                                             ", at which that work was done");
         }
-        // One that was told to stop may have been interrupted.
+        // An allocation that the servers stopped may have been interrupted before its work was
+        // done.
         const bool by_itself = !row->server_terminal();
         if (by_itself && row->client_status == state::ClientStatus::complete) {
             done_.try_emplace(work, view.applied_index());

@@ -1,5 +1,5 @@
-// Batch work that has been done is not done again: after an allocation has completed by itself, no
-// other one of its name is placed for the same work.
+// Checks that finished batch work does not run again: after an allocation has completed on its own,
+// no allocation with the same name is placed for the same revision of the job.
 #pragma once
 
 #include <cstdint>
@@ -14,16 +14,16 @@ namespace drover::sim {
 
 class World;
 
-class FinishedWork {
+class FinishedWorkChecker {
 public:
-    // These allocations are new or have changed in the view.
-    void look_at(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
+    // `changed` lists the allocations that are new or modified in `view`.
+    void check(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
 
 private:
-    // Job, when it was created, what it does, and the allocation's name.
+    // The fields are the job's id, create index and revision, and the allocation's name.
     using Work = std::tuple<std::string, std::uint64_t, std::uint64_t, std::string>;
 
-    std::map<Work, std::uint64_t> done_;  // at which index that was known
+    std::map<Work, std::uint64_t> done_;  // the index at which each completion was first seen
 };
 
 }  // namespace drover::sim

@@ -16,20 +16,21 @@
 namespace drover::sim {
 namespace {
 
-constexpr Duration patience = std::chrono::seconds{3};
+constexpr Duration grace_period = std::chrono::seconds{3};
 
-std::string tell(const schema::Evaluation& one) {
+std::string describe_item(const schema::Evaluation& one) {
     return "evaluation " + state::to_uuid(one.id()).text() + " of job " + one.job_id() + ", " +
            one.status() + " because of " + one.triggered_by();
 }
 
-bool says_why(const schema::Evaluation& one) {
+bool has_reason(const schema::Evaluation& one) {
     return !one.triggered_by().empty() &&
            (one.status() != "blocked" || !one.status_description().empty());
 }
 
-// An agent that is at something says what: its last word is not that it has heard of the task.
-bool says_what_it_waits_for(const client::AllocationSummary& allocation) {
+// An agent explains a pending allocation by a description, an expected process, or a task event
+// later than "Received".
+bool explains_wait(const client::AllocationSummary& allocation) {
     if (!allocation.client_description.empty()) return true;
     for (const auto& task : allocation.tasks) {
         if (task.process_expected) return true;
@@ -39,26 +40,28 @@ bool says_what_it_waits_for(const client::AllocationSummary& allocation) {
     return false;
 }
 
-std::string tell(const schema::Deployment& one) { return "the rollout of job " + one.job_id(); }
+std::string describe_item(const schema::Deployment& one) {
+    return "the deployment of job " + one.job_id();
+}
 
-std::string tell(const schema::Node& one) {
+std::string describe_item(const schema::Node& one) {
     return "node " + one.name() + ", which is " + one.status() +
-           (one.has_drain_strategy() ? " and drains" : "");
+           (one.has_drain_strategy() ? " and draining" : "");
 }
 
-std::string tell(const schema::Job& one) { return "the next launch of job " + one.id(); }
+std::string describe_item(const schema::Job& one) { return "the next launch of job " + one.id(); }
 
-template <class Look>
-void each_evaluation(const state::StateView& view, std::uint64_t after, Look look) {
+template <class Visit>
+void each_evaluation(const state::StateView& view, std::uint64_t after, Visit visit) {
     if (view.table_index(state::Table::evaluations) <= after) return;
-    for (const auto& one : view.tables().derived.waiting_by_job.all()) look(*one);
+    for (const auto& one : view.tables().derived.waiting_by_job.all()) visit(*one);
 }
 
-template <class Look>
-void each_rollout(const state::StateView& view, std::uint64_t after, Look look) {
+template <class Visit>
+void each_rollout(const state::StateView& view, std::uint64_t after, Visit visit) {
     if (view.table_index(state::Table::deployments) <= after) return;
     const auto& active = view.tables().derived.active_deployments;
-    for (auto at = active.first(); !at.at_end(); at.next()) look(*view.deployment(at.key().id));
+    for (auto at = active.first(); !at.at_end(); at.next()) visit(*view.deployment(at.key().id));
 }
 
 }  // namespace
@@ -66,10 +69,10 @@ void each_rollout(const state::StateView& view, std::uint64_t after, Look look) 
 std::vector<std::string> unexplained(const state::StateView& view, std::uint64_t after) {
     std::vector<std::string> found;
     each_evaluation(view, after, [&](const schema::Evaluation& one) {
-        if (!says_why(one)) found.push_back(tell(one));
+        if (!has_reason(one)) found.push_back(describe_item(one));
     });
     each_rollout(view, after, [&](const schema::Deployment& one) {
-        if (one.status_description().empty()) found.push_back(tell(one));
+        if (one.status_description().empty()) found.push_back(describe_item(one));
     });
     return found;
 }
@@ -77,74 +80,76 @@ std::vector<std::string> unexplained(const state::StateView& view, std::uint64_t
 std::vector<std::string> neglected(const state::StateView& view, const control::Leader& leader,
                                    std::uint64_t after) {
     std::vector<std::string> found;
-    const auto look = [&](const auto& waiting) {
-        if (!leader.looks_after(waiting)) found.push_back(tell(waiting));
+    const auto visit = [&](const auto& waiting) {
+        if (!leader.looks_after(waiting)) found.push_back(describe_item(waiting));
     };
-    each_evaluation(view, after, look);
-    each_rollout(view, after, look);
+    each_evaluation(view, after, visit);
+    each_rollout(view, after, visit);
     if (view.table_index(state::Table::nodes) > after) {
-        for (const auto& node : view.nodes()) look(*node);
+        for (const auto& node : view.nodes()) visit(*node);
     }
     const bool launches = state::effective_level(view.feature_level()) >= 2;
     if (launches && view.table_index(state::Table::jobs) > after) {
         for (const auto& job : view.jobs()) {
-            if (cron::is_launched_by_time(*job)) look(*job);
+            if (cron::is_launched_by_time(*job)) visit(*job);
         }
     }
     return found;
 }
 
-void Waits::look(World& world) {
-    look_at_agent(world);
+void LivenessChecker::check(World& world) {
+    check_next_agent(world);
     const ServerProcess* const server = world.leader();
     const control::Leader* const leader = server == nullptr ? nullptr : server->leader_work();
     if (leader == nullptr) {
         neglected_.clear();
         return;
     }
-    // Another leader may look after other things, and what one neglects stays without any change.
+    // Check everything again if the leader has changed or an item is still neglected: an item can
+    // stay neglected without any change to its table.
     if (server->term() != term_) neglected_.clear();
-    if (server->term() != term_ || !neglected_.empty()) judged_index_ = 0;
+    if (server->term() != term_ || !neglected_.empty()) checked_index_ = 0;
     term_ = server->term();
-    if (judged_index_ < server->view().applied_index()) look_at_leader(world, *server, *leader);
+    if (checked_index_ < server->view().applied_index()) check_leader(world, *server, *leader);
 }
 
-void Waits::look_at_leader(World& world, const ServerProcess& server,
-                           const control::Leader& leader) {
+void LivenessChecker::check_leader(World& world, const ServerProcess& server,
+                                   const control::Leader& leader) {
     const state::StateView& view = server.view();
-    for (const std::string& what : unexplained(view, judged_index_))
-        world.fail("waits", "nothing says why it waits: " + what);
+    for (const std::string& what : unexplained(view, checked_index_))
+        world.fail("waits", "no reason is recorded for this wait: " + what);
     std::map<std::string, Neglected> still;
-    for (std::string& what : neglected(view, leader, judged_index_)) {
-        const auto known = neglected_.find(what);
-        Neglected one = known != neglected_.end() ? known->second : Neglected{world.now(), {}};
-        // The leader has all of `patience` to propose the entry that ends the wait.
-        if (world.now() - one.since < patience) one.until = server.last_index();
+    for (std::string& what : neglected(view, leader, checked_index_)) {
+        const auto previous = neglected_.find(what);
+        Neglected one =
+            previous != neglected_.end() ? previous->second : Neglected{world.now(), {}};
+        // The leader has the whole grace period to propose the entry that ends the wait.
+        if (world.now() - one.since < grace_period) one.until = server.last_index();
         still.emplace(std::move(what), one);
     }
     neglected_ = std::move(still);
-    judged_index_ = view.applied_index();
+    checked_index_ = view.applied_index();
     for (const auto& [what, one] : neglected_) {
-        if (world.now() - one.since < patience || judged_index_ < one.until.value()) continue;
+        if (world.now() - one.since < grace_period || checked_index_ < one.until.value()) continue;
         world.fail("waits", "server " + std::to_string(server.number() + 1) +
-                                " leads and does not look after " + what);
+                                " is the leader but does not track " + what);
     }
 }
 
-// One agent at a time, and again those of whom something is not known.
-void Waits::look_at_agent(World& world) {
+// Each call checks one node agent, in round-robin order.
+void LivenessChecker::check_next_agent(World& world) {
     if (world.nodes.empty()) return;
     const NodeProcess& node = world.nodes[next_agent_++ % world.nodes.size()];
     if (!node.agent_runs()) return;
     for (const auto& allocation : node.allocations()) {
         const bool waits = allocation.client_status == "pending" && !allocation.stopping;
-        if (!waits || says_what_it_waits_for(allocation)) {
+        if (!waits || explains_wait(allocation)) {
             silent_.erase(allocation.id);
             continue;
         }
         const auto [since, first] = silent_.try_emplace(allocation.id, world.now());
         if (first || world.now() - since->second < std::chrono::seconds{20}) continue;
-        world.fail("waits", "node " + node.id().text() + " does not say what allocation " +
+        world.fail("waits", "node " + node.id().text() + " does not report what allocation " +
                                 allocation.name + " waits for");
     }
 }

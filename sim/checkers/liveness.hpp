@@ -1,7 +1,7 @@
-// Nothing waits without a reason and an end. What the state holds open - an evaluation, a rollout,
-// a drain, the next word of a node, the next launch of a job - says why, and the server that leads
-// looks after it: a moment or a change will end the wait. So does an agent that has not started an
-// allocation yet.
+// The check "waits": every pending item in the state must be tracked by the leader, so that a timer
+// or a state change will end the wait. The items are evaluations, deployments, drains, node
+// heartbeats and periodic launches. Evaluations and deployments must also record why they wait, and
+// a node agent must report why it has not yet started an allocation.
 #pragma once
 
 #include <cstddef>
@@ -26,34 +26,35 @@ namespace drover::sim {
 class ServerProcess;
 class World;
 
-// In the tables that have changed after this index: what waits and nothing says why, and what the
-// leader does not look after.
+// Both functions scan only the tables changed after index `after`. unexplained() lists the pending
+// items that record no reason; neglected() lists the items that the leader does not track.
 [[nodiscard]] std::vector<std::string> unexplained(const state::StateView& view,
                                                    std::uint64_t after);
 [[nodiscard]] std::vector<std::string> neglected(const state::StateView& view,
                                                  const control::Leader& leader,
                                                  std::uint64_t after);
 
-class Waits {
+class LivenessChecker {
 public:
-    // Now and then; what has not changed is not looked at again.
-    void look(World& world);
+    // Runs periodically, and skips tables that have not changed since the last call.
+    void check(World& world);
 
 private:
-    // Its end may lie in the log already: it counts once all of that is applied, and some time has
-    // passed.
+    // An item that the leader does not track. The entry that resolves the item may already be in
+    // the log, so the run fails only after a grace period, once the log has been applied up to
+    // `until`.
     struct Neglected {
         Instant since;
         raft::Index until;
     };
-    void look_at_leader(World& world, const ServerProcess& server, const control::Leader& leader);
-    void look_at_agent(World& world);
+    void check_leader(World& world, const ServerProcess& server, const control::Leader& leader);
+    void check_next_agent(World& world);
 
-    std::uint64_t judged_index_{};
-    raft::Term term_;                             // of the leader that was looked at last
-    std::map<std::string, Neglected> neglected_;  // by what the report calls it
+    std::uint64_t checked_index_{};
+    raft::Term term_;                             // the term of the leader that was checked last
+    std::map<std::string, Neglected> neglected_;  // keyed by the item's description
     std::size_t next_agent_{};
-    std::map<Uuid, Instant> silent_;  // allocations whose agent does not say what they wait for
+    std::map<Uuid, Instant> silent_;  // pending allocations without a reason, and since when
 };
 
 }  // namespace drover::sim

@@ -1,4 +1,4 @@
-// See message_rules.hpp. The numbers are sections of Diego Ongaro's thesis on Raft.
+// See message_rules.hpp. Section numbers refer to Diego Ongaro's thesis on Raft.
 #include "sim/checkers/message_rules.hpp"
 
 namespace drover::sim {
@@ -16,7 +16,8 @@ bool holds_lease(const MemberState& member) {
     return member.check_quorum && member.role == raft::Role::leader;
 }
 
-// 3.6.1; 4.1 for servers that are no voters in their own view; 4.2.3.
+// Raft thesis 3.6.1 (election restriction), 4.1 (servers that do not see themselves as voters) and
+// 4.2.3 (disruptive servers).
 std::string_view rule_for(const Reaction& step, const raft::MsgVote& request) {
     if (step.after.term != step.message.term) return {};
     const bool new_term = step.before.term != step.after.term;
@@ -25,11 +26,12 @@ std::string_view rule_for(const Reaction& step, const raft::MsgVote& request) {
     const bool voted = step.after.vote == step.message.from && (new_term || !step.before.vote);
     if (request.last < step.before.last)
         return voted ? "votes for a candidate whose log is behind its own" : "";
-    if (!step.after.vote && !step.after.leader) return "withholds a free vote from a fit candidate";
+    if (!step.after.vote && !step.after.leader)
+        return "withholds its unused vote from an eligible candidate";
     return {};
 }
 
-// 9.6.
+// Raft thesis 9.6 (pre-vote).
 std::string_view rule_for(const Reaction& step, const raft::MsgPreVote& request) {
     if (step.after.term != step.before.term || step.after.vote != step.before.vote)
         return "changes its term or vote because of a pre-vote";
@@ -52,7 +54,7 @@ std::string_view rule_for(const Reaction& step, const raft::MsgPreVoteResp& answ
     return stands && !counts ? "counts a pre-vote that was not granted for this election" : "";
 }
 
-// 3.5.
+// Raft thesis 3.5 (log replication).
 std::string_view rule_for(const Reaction& step, const raft::MsgApp& append) {
     const raft::Index compared = raft::advanced(append.previous.index, append.entries.size());
     if (step.after.commit > std::max(step.before.commit, std::min(compared, append.commit)))
@@ -65,7 +67,7 @@ std::string_view rule_for(const Reaction& step, const raft::MsgApp& append) {
     return {};
 }
 
-// 3.10.
+// Raft thesis 3.10 (leadership transfer).
 std::string_view rule_for(const Reaction& step, const raft::MsgTimeoutNow&) {
     const bool asks =
         step.before.role == raft::Role::follower && step.after.role == raft::Role::pre_candidate;

@@ -1,5 +1,6 @@
-// What a server may and must do about one message of consensus. A broken rule rarely does harm in
-// the same run, because that takes further faults at the right moments; here it shows at once.
+// Rules for how a server may and must react to a single Raft message. A broken rule rarely causes
+// damage in the same run, because damage needs further, well-timed faults. These rules detect the
+// violation in the step where it happens.
 #pragma once
 
 #include <optional>
@@ -10,7 +11,7 @@
 
 namespace drover::sim {
 
-// The part of a member's state that the rules speak of.
+// The part of a Raft member's state that the rules use.
 struct MemberState {
     raft::Role role{};
     raft::Term term;
@@ -23,18 +24,19 @@ struct MemberState {
 
 [[nodiscard]] MemberState state_of(const raft::Raft& member);
 
-// A step whose only cause was one message: no timer was due.
+// An engine step that was triggered by exactly one message, with no timer due.
 struct Reaction {
     raft::Message message;
     MemberState before, after;
-    bool disk_busy{};                        // answers may wait for a write
-    std::vector<raft::MessageBody> answers;  // sent to the message's sender in this step
+    bool disk_busy{};                        // if true, responses may be waiting for a disk write
+    std::vector<raft::MessageBody> answers;  // the messages that this step sent back to the sender
 };
 
-// Whether any rule is about this kind of message.
+// Returns true if a rule applies to this type of message.
 [[nodiscard]] bool has_rules(const raft::Message& message);
 
-// What the server did wrong, as the end of a sentence; empty if it kept all rules.
+// Returns the violation as a phrase that follows the server's name, or an empty string if the
+// server kept all rules.
 [[nodiscard]] std::string_view broken_rule(const Reaction& reaction);
 
 }  // namespace drover::sim

@@ -116,9 +116,9 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     if (checks.double_placement) {
         for (const auto& clash : clashes) check_names(world, view, clash);
     }
-    if (checks.double_placement) finished_work_.look_at(world, view, changed);
-    final_ends_.look_at(world, view, changed);
-    completions_.look_at(world, view, changed);
+    if (checks.double_placement) finished_work_.check(world, view, changed);
+    final_ends_.check(world, view, changed);
+    completions_.check(world, view, changed);
     std::set<Uuid> nodes;
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);

@@ -68,9 +68,9 @@ private:
 
     std::uint64_t checked_index_{0};  // of the allocations table, over all servers
     PlacementLedger ledger_;
-    FinishedWork finished_work_;
-    FinalEnds final_ends_;
-    Completions completions_;
+    FinishedWorkChecker finished_work_;
+    FinalStatusChecker final_ends_;
+    CompletionChecker completions_;
     // Only what an entry names is looked at once it is applied, and everything in the end: a large
     // world would spend its time here.
     std::map<std::uint64_t, std::map<std::uint64_t, std::vector<Uuid>>> noted_;  // index, term

@@ -1,4 +1,4 @@
-// See protocol_checker.hpp.
+// See protocol.hpp.
 #include "sim/checkers/protocol.hpp"
 
 #include <algorithm>
@@ -8,14 +8,15 @@
 namespace drover::sim {
 namespace {
 
-void blame(World& world, const ServerProcess& server, std::string_view fault) {
+void report_violation(World& world, const ServerProcess& server, std::string_view fault) {
     if (fault.empty()) return;
     world.fail("protocol", "server " + std::to_string(server.number() + 1) + " " +
                                std::string{fault} + " (term " +
                                std::to_string(server.term().value()) + ")");
 }
 
-// Counted here, so that a fault in the engine's own counting shows. The leader agrees with itself.
+// The checker counts the quorum itself, so that it detects a bug in the engine's counting. The
+// leader always counts as agreeing.
 template <class Agrees>
 bool quorum_agrees(const raft::Raft& leader, Agrees agrees) {
     const auto majority_of = [&](const std::set<raft::RaftId>& voters) {
@@ -52,7 +53,8 @@ bool has_gap(const raft::MsgApp& append) {
 
 }  // namespace
 
-// A server starts with the members of its snapshot, which may be older than those it knew before.
+// A server starts with the membership in its snapshot, which may be older than the membership it
+// had before the restart.
 void ProtocolChecker::server_started(World& world, const ServerProcess& server) {
     peers_.resize(world.servers.back().raft_id().value());
     if (const raft::Raft* const member = server.consensus())
@@ -81,20 +83,21 @@ void ProtocolChecker::step_ended(World& world, const ServerProcess& server,
     if (member == nullptr) return;
     Peer& own = peer(member->id());
     own.members_changed = false;
-    if (member->applied_index() != own.applied_before) blame(world, server, check_members(*member));
+    if (member->applied_index() != own.applied_before)
+        report_violation(world, server, check_members(*member));
     if (own.led_before && member->commit_index() > own.commit_before && member->leads())
-        blame(world, server, check_commit(*member));
+        report_violation(world, server, check_commit(*member));
     if (!own.reaction) return;
     own.reaction->after = state_of(*member);
     collect_answers(*own.reaction, effects);
-    blame(world, server, broken_rule(*own.reaction));
+    report_violation(world, server, broken_rule(*own.reaction));
 }
 
 void ProtocolChecker::message_sent(World& world, const ServerProcess& server,
                                    const raft::Message& message) {
     remember(world.now(), message);
     if (const raft::Raft* const member = server.consensus())
-        blame(world, server, check_message(*member, message));
+        report_violation(world, server, check_message(*member, message));
 }
 
 void ProtocolChecker::remember(Instant now, const raft::Message& message) {
@@ -105,7 +108,8 @@ void ProtocolChecker::remember(Instant now, const raft::Message& message) {
         raft::Index& highest = sender.acknowledged[message.term];
         if (!held->rejected()) highest = std::max(highest, held->index);
     } else if (const auto* const read = std::get_if<raft::MsgReadIndex>(&message.body)) {
-        if (std::exchange(sender.read, read->context) != read->context) sender.read_asked = now;
+        if (std::exchange(sender.read, read->context) != read->context)
+            sender.read_requested_at = now;
     }
 }
 
@@ -113,13 +117,13 @@ std::string_view ProtocolChecker::check_members(const raft::Raft& member) {
     Peer& own = peer(member.id());
     own.members_changed = own.members != member.conf();
     if (own.members_changed) own.members = member.conf();
-    // The members of a snapshot are in force before the snapshot is applied.
+    // A snapshot's membership takes effect before the snapshot is applied.
     if (member.log().snapshot_pending() || member.applied_index() < newest_applied_) return {};
     const bool is_first = member.applied_index() > newest_applied_;
     newest_applied_ = member.applied_index();
     if (own.members == newest_members_) return {};
     newest_members_ = own.members;
-    return is_first ? "" : "has other members than a server that applied the same entries";
+    return is_first ? "" : "has a different membership than a server with the same entries";
 }
 
 std::string_view ProtocolChecker::check_commit(const raft::Raft& leader) {
@@ -130,15 +134,16 @@ std::string_view ProtocolChecker::check_commit(const raft::Raft& leader) {
     return held ? "" : "commits an entry that no quorum has acknowledged";
 }
 
-// Thesis 6.4.
-std::string_view ProtocolChecker::check_read(const raft::Raft& leader, const Peer& asker,
+// Raft thesis 6.4 (read-only queries).
+std::string_view ProtocolChecker::check_read(const raft::Raft& leader, const Peer& requester,
                                              const raft::MsgReadIndexResp& answer) {
     if (!leader.leads() || peer(leader.id()).members_changed) return {};
     if (leader.term_at(answer.index).value_or(leader.term()) != leader.term())
         return "confirms a read before it has committed an entry of its own term";
-    if (answer.context != asker.read) return {};
-    const bool confirmed = quorum_agrees(
-        leader, [&](raft::RaftId id) { return peer(id).heartbeat_answered >= asker.read_asked; });
+    if (answer.context != requester.read) return {};
+    const bool confirmed = quorum_agrees(leader, [&](raft::RaftId id) {
+        return peer(id).heartbeat_answered >= requester.read_requested_at;
+    });
     return confirmed ? "" : "confirms a read although no quorum has answered since it was asked";
 }
 

@@ -1,5 +1,6 @@
-// Holds today's servers to the messages of consensus: a leader claims no more than its followers
-// have told it, and each server reacts to a message by the rules of message_rules.hpp.
+// Checks the Raft messages of servers that run the current release: a leader claims no more than
+// its followers have acknowledged, and every server reacts to a message by the rules in
+// message_rules.hpp.
 #pragma once
 
 #include <map>
@@ -26,11 +27,11 @@ public:
 
 private:
     struct Peer {
-        std::map<raft::Term, raft::Index> acknowledged;  // the highest of each term
+        std::map<raft::Term, raft::Index> acknowledged;  // the highest index in each term
         Instant heartbeat_answered{};
-        std::uint64_t read{};  // the newest that it has asked a leader to confirm
-        Instant read_asked{};
-        // Of its last step:
+        std::uint64_t read{};  // the context of the peer's latest ReadIndex request
+        Instant read_requested_at{};
+        // The remaining fields describe the peer's last step.
         std::optional<Reaction> reaction;
         raft::Index commit_before, applied_before;
         bool led_before{};
@@ -39,16 +40,17 @@ private:
     };
     [[nodiscard]] Peer& peer(raft::RaftId id) { return peers_[id.value() - 1]; }
     void remember(Instant now, const raft::Message& message);
-    // Each tells what the server did wrong, as the end of a sentence, or nothing.
+    // Each check returns the violation as a phrase that follows the server's name, or an empty
+    // string.
     [[nodiscard]] std::string_view check_members(const raft::Raft& member);
     [[nodiscard]] std::string_view check_commit(const raft::Raft& leader);
-    [[nodiscard]] std::string_view check_read(const raft::Raft& leader, const Peer& asker,
+    [[nodiscard]] std::string_view check_read(const raft::Raft& leader, const Peer& requester,
                                               const raft::MsgReadIndexResp& answer);
     [[nodiscard]] std::string_view check_message(const raft::Raft& sender,
                                                  const raft::Message& message);
 
     std::vector<Peer> peers_;
-    // As the server that has applied most knows them.
+    // The highest index that any server has applied, and the membership at that index.
     raft::Index newest_applied_;
     raft::ConfState newest_members_;
 };

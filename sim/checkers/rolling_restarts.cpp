@@ -1,4 +1,4 @@
-// See turn_checker.hpp.
+// See rolling_restarts.hpp.
 #include "sim/checkers/rolling_restarts.hpp"
 
 #include <algorithm>
@@ -14,16 +14,17 @@
 namespace drover::sim {
 namespace {
 
-// The count of one that was out of reach depends on when its node came back.
-bool is_in_its_turn(const state::AllocationRow& row) {
+// Returns true if the allocation holds a restart slot. An allocation that was ever disconnected is
+// ignored, because whether it counts depends on when its node reconnected.
+bool holds_restart_slot(const state::AllocationRow& row) {
     return row.body.restart_wish() != 0 && row.body.restart_wish() == row.body.restart_granted() &&
            row.body.alloc_states().empty();
 }
 
-// Follows `last` to its latest replacement. False once the instance is healthy again, or has ended
-// for another reason than a failure. A record that has gone counts as it was last seen.
+// Advances `last` to its latest replacement. Returns false once the replacement is healthy or has
+// ended without failing. A garbage-collected allocation keeps its last observed state.
 bool is_still_broken(const state::StateView& view, const Uuid& first, state::AllocationPtr& last) {
-    if (const auto row = view.allocation(first); row && !is_in_its_turn(*row)) return false;
+    if (const auto row = view.allocation(first); row && !holds_restart_slot(*row)) return false;
     if (auto stored = view.allocation(last->id)) last = std::move(stored);
     while (last) {
         if (last->id != first && last->body.deployment_status().healthy()) return false;
@@ -36,7 +37,7 @@ bool is_still_broken(const state::StateView& view, const Uuid& first, state::All
 
 }  // namespace
 
-void TurnChecker::look(World& world) {
+void RollingRestartChecker::check(World& world) {
     saw_other_release_ =
         saw_other_release_ || std::ranges::any_of(world.servers, [](const ServerProcess& server) {
             return !server.release().empty();
@@ -56,13 +57,14 @@ void TurnChecker::look(World& world) {
         const state::JobPtr job = view.job(key);
         if (!job) continue;
         if (saw_other_release_ || job->type() != "service") rollouts_[key].failed.clear();
-        check(world, view, job, rollouts_[key]);
+        check_job(world, view, job, rollouts_[key]);
     }
 }
 
-// It judges when a turn is granted: a lower max_parallel takes none back.
-void TurnChecker::check(World& world, const state::StateView& view, const state::JobPtr& job,
-                        Rollout& rollout) {
+// The limit is checked only when a restart slot is granted, because lowering max_parallel revokes
+// no slot.
+void RollingRestartChecker::check_job(World& world, const state::StateView& view,
+                                      const state::JobPtr& job, Rollout& rollout) {
     const bool is_same_job =
         std::exchange(rollout.job_modify_index, job->job_modify_index()) == job->job_modify_index();
     if (!is_same_job || job->status() == "dead") rollout.failed.clear();
@@ -72,24 +74,25 @@ void TurnChecker::check(World& world, const state::StateView& view, const state:
         if (is_broken) ++held[std::string{at->second->body.task_group()}];
         at = is_broken ? std::next(at) : rollout.failed.erase(at);
     }
-    std::set<std::string> with_new_turn;
+    std::set<std::string> with_new_slot;
     for (const state::AllocationPtr& row : view.allocations_of(state::key_of(*job))) {
-        if (!is_in_its_turn(*row) || row->body.job_create_index() != job->create_index()) continue;
+        if (!holds_restart_slot(*row) || row->body.job_create_index() != job->create_index())
+            continue;
         if (row->client_status == state::ClientStatus::failed) rollout.failed.emplace(row->id, row);
         if (row->terminal()) continue;
         const std::string group{row->body.task_group()};
         ++held[group];
         const std::uint64_t turn = row->body.restart_granted();
-        if (std::exchange(rollout.granted[row->id], turn) != turn) with_new_turn.insert(group);
+        if (std::exchange(rollout.granted[row->id], turn) != turn) with_new_slot.insert(group);
     }
-    for (const std::string& name : with_new_turn) {
+    for (const std::string& name : with_new_slot) {
         const schema::TaskGroup* const group = state::indexed_group(job, name);
         if (!is_same_job || group == nullptr) continue;
         const std::int32_t most = std::max(group->update().max_parallel(), 1);
         if (held[name] <= most) continue;
-        world.fail("rolling-restart", "the rolling restart of job " + job->id() + " holds " +
+        world.fail("rolling-restart", "the rolling restart of job " + job->id() + " occupies " +
                                           std::to_string(held[name]) +
-                                          " allocations, and max_parallel is " +
+                                          " allocations, but max_parallel is " +
                                           std::to_string(most));
     }
 }

@@ -1,5 +1,5 @@
-// Checks that a rolling restart never holds more allocations than max_parallel. It remembers the
-// restarts that failed, so it still counts one whose records were collected as garbage.
+// Checks that a rolling restart never occupies more than max_parallel allocations. The checker
+// remembers failed restarts, so it still counts a restart whose allocations were garbage-collected.
 #pragma once
 
 #include <cstdint>
@@ -12,24 +12,26 @@ namespace drover::sim {
 
 class World;
 
-class TurnChecker {
+class RollingRestartChecker {
 public:
-    void look(World& world);
+    void check(World& world);
 
 private:
     struct Rollout {
         std::uint64_t job_modify_index{};
-        std::map<Uuid, std::uint64_t> granted;  // the last turn of each allocation
-        // For each allocation that failed in its turn: its latest replacement, or else itself.
+        std::map<Uuid, std::uint64_t> granted;  // the last restart granted to each allocation
+        // Maps each allocation that failed during its restart to its latest replacement, or to
+        // itself if it has none.
         std::map<Uuid, state::AllocationPtr> failed;
     };
-    static void check(World& world, const state::StateView& view, const state::JobPtr& job,
-                      Rollout& rollout);
+    static void check_job(World& world, const state::StateView& view, const state::JobPtr& job,
+                          Rollout& rollout);
 
     std::map<state::JobKey, Rollout> rollouts_;
     std::uint64_t checked_index_{};
     std::uint64_t restore_index_{};
-    bool saw_other_release_ = false;  // 0.3.0 collects the records of a failed restart
+    // release 0.3.0 garbage-collects the allocations of a failed restart
+    bool saw_other_release_ = false;
 };
 
 }  // namespace drover::sim

@@ -1,4 +1,4 @@
-// See catalog_checker.hpp.
+// See service_catalog.hpp.
 #include "sim/checkers/service_catalog.hpp"
 
 #include <algorithm>
@@ -21,7 +21,7 @@ const NodeProcess& machine_of(const World& world, const Instance& instance) {
     return world.node_with_id(state::to_uuid(instance.node_id()));
 }
 
-// A simulated group has at most one service: its own, or that of its only task.
+// A simulated task group has at most one service, defined either on the group or on its only task.
 const schema::Service* service_in(const schema::TaskGroup& group) {
     if (!group.services().empty()) return &group.services(0);
     return group.tasks(0).services().empty() ? nullptr : &group.tasks(0).services(0);
@@ -34,7 +34,7 @@ std::string why_outlived(const World& world, const state::StateView& view,
     if (!row || row->terminal()) return "its allocation has ended";
     const state::NodePtr node = view.node(row->node_id);
     if (!node || node->status() == "down" || node->status() == "disconnected") {
-        return "its node does not answer";
+        return "its node is down or disconnected";
     }
     const NodeProcess::Confirmed& known = machine_of(world, instance).confirmed();
     if (known.index > view.applied_index() || known.index < instance.create_index()) return {};
@@ -54,11 +54,11 @@ std::string difference_of_task(const World& world, const state::StateView& view,
         service_in(*group_named(*row->job, row->body.task_group()));
     if (service == nullptr) return {};
     const auto instances = state::instances_of(view.tables(), row->id);
-    if (instances.empty()) return name + " runs, and the catalogue lacks it";
+    if (instances.empty()) return name + " is running, but is not in the service catalog";
     const bool passes = service->checks().empty() || node.answers(row->id, world.now());
     if (passes == (instances.first().row()->health() == Instance::PASSING)) return {};
     return name + (passes ? " passes its check" : " fails its check") +
-           ", and the catalogue says otherwise";
+           ", but the service catalog reports the opposite";
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ std::string catalog_difference(const World& world, const state::StateView& view)
     for (const auto& instance : view.tables().of<state::Services>().all()) {
         if (machine_of(world, *instance).runs_task_of(state::to_uuid(instance->alloc_id())))
             continue;
-        return instance->id() + " is registered, and its task does not run";
+        return instance->id() + " is registered, but its task is not running";
     }
     for (const NodeProcess& node : world.nodes) {
         if (!node.reports_services()) continue;

@@ -1,4 +1,4 @@
-// Judges the catalogue of services against the tasks that really run.
+// Checks the service catalog against the tasks that actually run.
 #pragma once
 
 #include <string>
@@ -9,12 +9,13 @@ namespace drover::sim {
 
 class World;
 
-// No instance outlives its task: it is gone once the servers have ended its allocation, hold its
-// node for down, or have taken any report that its agent sent after it learnt of the task's end.
+// Checks that no service instance outlives its task. The instance must be gone once the servers
+// have ended its allocation, marked its node down, or accepted any update that its agent sent after
+// the task ended.
 void check_catalog(World& world);
 
-// At rest the catalogue equals what runs, every health is true, and no allocation waits for a turn
-// to restart. Returns what differs.
+// In a converged cluster the catalog lists exactly the running tasks with their true health, and no
+// allocation waits for a rolling restart. Returns the first difference, or an empty string.
 [[nodiscard]] std::string catalog_difference(const World& world, const state::StateView& view);
 
 }  // namespace drover::sim

@@ -1,4 +1,4 @@
-// See bookkeeping.hpp.
+// See summaries.hpp.
 #include "sim/checkers/summaries.hpp"
 
 #include <utility>
@@ -11,7 +11,8 @@
 namespace drover::sim {
 namespace {
 
-// The event of a drain that reached its deadline says so in its details.
+// Returns true if the node's drain has completed before its deadline. When a drain reaches its
+// deadline, the node event has details.
 bool has_just_drained(const schema::Node& node) {
     if (node.has_drain_strategy() || node.events().empty()) return false;
     if (node.scheduling_eligibility() != "ineligible") return false;
@@ -19,7 +20,8 @@ bool has_just_drained(const schema::Node& node) {
     return last.message() == "Node drain complete" && last.details().empty();
 }
 
-// System jobs may be exempt, and a node may report a lost allocation as running at any time.
+// Returns true if a drain must wait for this allocation. System jobs may be exempt from a drain,
+// and a node may report a lost allocation as running at any time.
 bool holds_up_drain(const state::AllocationRow& row) {
     return !row.client_terminal() && !row.job->type().starts_with("sys") &&
            row.body.alloc_states().empty();
@@ -29,7 +31,7 @@ bool holds_up_drain(const state::AllocationRow& row) {
 
 void check_tracker(World& world, const state::StateView& view, const state::AllocationRow& row) {
     if (row.body.previous_allocation().empty()) return;
-    if (!world.scenario.cluster.release.empty()) return;  // earlier releases lose some
+    if (!world.scenario.cluster.release.empty()) return;  // earlier releases lose some attempts
     const auto previous = view.allocation(state::to_uuid(row.body.previous_allocation()));
     if (!previous || previous->body.job_version() != row.body.job_version()) return;
     if (previous->body.reschedule_tracker().events().empty()) return;
@@ -42,7 +44,8 @@ void check_summaries(World& world) {
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return;
     const state::StateView& view = server->view();
-    // Summaries of a cluster that has stood at an earlier level may still count garbage.
+    // In a cluster that has run at an earlier feature level, summaries may still count
+    // garbage-collected allocations.
     const auto& cluster = world.scenario.cluster;
     if (cluster.level != 0 || !cluster.release.empty()) return;
     for (const auto& job : view.jobs()) {
@@ -56,13 +59,13 @@ void check_summaries(World& world) {
             if (row->client_status == state::ClientStatus::running) ++running;
         }
         if (counted == running) continue;
-        world.fail("summary", "the summary of job " + job->id() + " counts " +
-                                  std::to_string(counted) + " running allocations, and it has " +
-                                  std::to_string(running));
+        world.fail("summary",
+                   "the summary of job " + job->id() + " counts " + std::to_string(counted) +
+                       " running allocations, but the job has " + std::to_string(running));
     }
 }
 
-void DrainChecker::look(World& world) {
+void DrainChecker::check(World& world) {
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return;
     const state::StateView& view = server->view();
@@ -73,7 +76,7 @@ void DrainChecker::look(World& world) {
         if (node->modify_index() <= checked || !has_just_drained(*node)) continue;
         for (const auto& row : view.allocations_on(state::to_uuid(node->id()))) {
             if (!holds_up_drain(*row)) continue;
-            world.fail("drained", "the drain of " + node->name() + " is complete, and allocation " +
+            world.fail("drained", "the drain of " + node->name() + " is complete, but allocation " +
                                       row->id.text() + " has not stopped");
         }
     }

@@ -1,5 +1,6 @@
-// What servers record about allocations agrees with the allocations themselves: operators switch
-// machines off, and schedulers give up, on the word of these records.
+// Checks that job summaries, drain status and reschedule trackers agree with the allocations.
+// Operators rely on these records to shut machines down, and schedulers rely on them to stop
+// rescheduling.
 #pragma once
 
 #include <cstdint>
@@ -10,19 +11,19 @@ namespace drover::sim {
 
 class World;
 
-// A replacement of the same version keeps the reschedule attempts of the allocation before it.
+// Checks that a replacement with the same job version keeps its predecessor's reschedule attempts.
 void check_tracker(World& world, const state::StateView& view, const state::AllocationRow& row);
 
-// Each job's summary counts its running allocations.
+// Checks that each job's summary has the correct number of running allocations.
 void check_summaries(World& world);
 
-// A drain completes before its deadline only after the node's allocations have stopped.
+// Checks that a drain completes before its deadline only after the node's allocations have stopped.
 class DrainChecker {
 public:
-    void look(World& world);
+    void check(World& world);
 
 private:
-    std::uint64_t checked_index_{};  // of the nodes table
+    std::uint64_t checked_index_{};  // the index of the nodes table at the last check
 };
 
 }  // namespace drover::sim

@@ -1,5 +1,5 @@
-// What `sim` takes, apart from what it does: the program parses with this, and the manual is
-// written from it.
+// Defines the commands and options of `sim`. The program parses its arguments with these
+// definitions, and the command-line reference is generated from them.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -18,9 +18,9 @@ namespace drover::sim {
 struct Arguments {
     std::vector<std::string> files;
     std::string seed, seeds, trace, engines;
-    std::string from, to, like, keep;  // upgrade-proof
+    std::string from, to, like, keep;  // used by upgrade-proof only
     unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
-    bool tells_threads{};
+    bool has_threads_option{};
     bool twice{}, verbose{}, progress{}, json{};
 };
 
@@ -30,10 +30,10 @@ struct ExitCode {
 };
 
 inline constexpr int exit_usage = 2;
-inline constexpr int exit_proof = 10;  // upgrade-proof: some way fails
+inline constexpr int exit_proof = 10;  // upgrade-proof found an upgrade path that fails
 inline constexpr std::array exit_codes{
     ExitCode{0, "every run ended as its scenario expects"},
-    ExitCode{exit_usage, "an argument or a scenario is wrong"},
+    ExitCode{exit_usage, "an argument or a scenario is invalid"},
     ExitCode{10, "safety: something happened that must never happen"},
     ExitCode{11, "liveness: something did not happen in time"},
     ExitCode{12, "vacuous: what the scenario asks for never happened, so the run proves nothing"},
@@ -52,27 +52,32 @@ inline std::string exit_codes_text() {
 
 inline void describe_engines(CLI::App& command, Arguments& arguments) {
     command.add_option("--engines", arguments.engines,
-                       "folder with engines of other releases, as `make engine RELEASE=0.3.0` "
-                       "leaves them (default: engines beside the folder of this program)");
+                       "directory with the engines that `make engine RELEASE=0.3.0` builds "
+                       "(default: the engines installed or built with this program)");
 }
 
 inline void describe_proof(CLI::App& app, Arguments& arguments) {
     auto* const proof = app.add_subcommand(
         "upgrade-proof",
-        "Upgrade a cluster in every order, with crashes and ways back, and print verdicts");
-    proof->add_option("OLD", arguments.from, "the release that runs, such as 0.3.0")->required();
-    proof->add_option("NEW", arguments.to, "the next one, or HEAD for this build")->required();
+        "Upgrade a cluster in every order, with crashes and rollbacks, and print verdicts");
+    proof->add_option("OLD", arguments.from, "the release to upgrade from, such as 0.3.0")
+        ->required();
+    proof->add_option("NEW", arguments.to, "the release to upgrade to, or HEAD for this build")
+        ->required();
     proof->add_option("--like", arguments.like,
-                      "a scenario whose cluster, load, world and checks are taken");
-    proof->add_option("--seeds", arguments.seeds, "run each way once for each of these seeds: A..B")
+                      "a scenario whose cluster, load, world and checks replace the defaults");
+    proof
+        ->add_option("--seeds", arguments.seeds,
+                     "run each upgrade path once for each of these seeds: A..B")
         ->default_str("1..3");
-    proof->add_option("--keep", arguments.keep, "write each way as a scenario into this folder");
+    proof->add_option("--keep", arguments.keep,
+                      "write each upgrade path as a scenario into this directory");
     proof->add_flag("--json", arguments.json, "print JSON instead of a Markdown table");
     describe_engines(*proof, arguments);
     proof->footer(exit_codes_text());
 }
 
-// The subcommands are "run", "check" and "upgrade-proof".
+// Defines the subcommands "run", "check" and "upgrade-proof".
 inline void describe(CLI::App& app, Arguments& arguments) {
     app.name("sim");
     app.description(
@@ -80,7 +85,7 @@ inline void describe(CLI::App& app, Arguments& arguments) {
         "faults, upgrades and a clock of its own. A run is a function of scenario and seed.");
     app.footer(exit_codes_text());
     app.set_version_flag("--version", "sim v" + std::string{own_release},
-                         "print the release, which HEAD stands for");
+                         "print this build's release, which scenarios call HEAD");
     app.require_subcommand(1);
     auto* const run = app.add_subcommand("run", "Run scenarios and report a verdict");
     run->add_option("FILE", arguments.files, "scenario files (format sim/1)")->required();
@@ -90,15 +95,16 @@ inline void describe(CLI::App& app, Arguments& arguments) {
                     "write every event of a single run to this file, one JSON object a line");
     describe_engines(*run, arguments);
     run->add_option("--threads", arguments.threads,
-                    "how many to use: for runs at the same time, or for one (default: one for "
+                    "number of threads, for parallel runs or within one run (default: one for "
                     "each core)")
         ->check(CLI::Range(1, 256))
-        ->each([&arguments](const std::string&) { arguments.tells_threads = true; });
+        ->each([&arguments](const std::string&) { arguments.has_threads_option = true; });
     run->add_flag("--twice", arguments.twice, "run every seed twice and compare");
     run->add_flag("--progress", arguments.progress,
-                  "say every few seconds how far a single run has come (on a terminal it is "
-                  "said anyway)");
-    run->add_flag("-v,--verbose", arguments.verbose, "also print the drawn options and all marks");
+                  "print the progress of a single run every few seconds (always on for a "
+                  "terminal)");
+    run->add_flag("-v,--verbose", arguments.verbose,
+                  "also print the randomly chosen options and all marks");
     run->footer(exit_codes_text());
     auto* const check =
         app.add_subcommand("check", "Read scenarios and report errors, without running");
@@ -106,8 +112,8 @@ inline void describe(CLI::App& app, Arguments& arguments) {
     describe_proof(app, arguments);
 }
 
-// Names what is no subcommand or option, and what was probably meant; empty where all of them
-// exist.
+// Returns an error message with suggestions for the first unknown subcommand or option, or an empty
+// string if all are known.
 inline std::string misspelt(const CLI::App& app, const std::vector<std::string>& arguments) {
     const auto report = [](const std::string& what, const std::vector<std::string>& near,
                            const std::string& command) {

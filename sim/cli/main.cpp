@@ -257,7 +257,7 @@ int run_all(const Arguments& arguments) {
             std::cout << "skip " << scenario.name << " (large: run it alone, with one seed)\n";
             continue;
         }
-        if (arguments.tells_threads && !scenario.releases().empty()) {
+        if (arguments.has_threads_option && !scenario.releases().empty()) {
             std::cerr
                 << "sim: --threads has no effect on " << scenario.name
                 << ": engines of other releases use one thread; start sim several times, with "

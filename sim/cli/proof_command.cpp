@@ -16,7 +16,7 @@
 namespace drover::sim {
 namespace {
 
-constexpr SeedRange usual_seeds{1, 3};
+constexpr SeedRange default_seeds{1, 3};
 constexpr std::uint64_t seeds_max = 1000;
 
 Result<Proof> read_arguments(const Arguments& arguments) {
@@ -34,10 +34,10 @@ Result<Proof> read_arguments(const Arguments& arguments) {
 }
 
 Result<SeedRange> read_seeds(const std::string& text) {
-    if (text.empty()) return usual_seeds;
+    if (text.empty()) return default_seeds;
     auto seeds = parse_seed_range(text);
     if (seeds && seeds->last - seeds->first >= seeds_max)
-        return fail(Errc::invalid_argument, "--seeds " + text + ": no more than 1000 of each way");
+        return fail(Errc::invalid_argument, "--seeds " + text + ": give at most 1000 seeds");
     return seeds;
 }
 

@@ -1,11 +1,11 @@
-// `sim upgrade-proof`.
+// Implements the `sim upgrade-proof` command.
 #pragma once
 
 #include "sim/cli/command_line.hpp"
 
 namespace drover::sim {
 
-// The exit code.
+// Returns the exit code.
 [[nodiscard]] int prove_upgrade(const Arguments& arguments);
 
 }  // namespace drover::sim

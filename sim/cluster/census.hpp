@@ -1,5 +1,5 @@
-// Counts that the simulated machines keep up to date, so that a condition can be evaluated after
-// every event without a walk through the cluster.
+// Counters that the simulated machines keep up to date, so that a scenario's conditions can be
+// evaluated after every event without scanning the cluster.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace drover::sim {
 
 class Census {
 public:
-    // An empty release is this build's.
+    // An empty `release` means the release of this build.
     void add_agents(const std::string& release, std::int64_t change) {
         agents_by_release_[release] += change;
         agents_ += change;
@@ -22,7 +22,7 @@ public:
         ++task_changes;
     }
 
-    // Only agents and tasks that run count.
+    // These functions count only running agents and tasks.
     [[nodiscard]] std::int64_t agents() const { return agents_; }
     [[nodiscard]] std::int64_t agents_of(std::string_view release) const {
         return count_in(agents_by_release_, release);
@@ -32,8 +32,8 @@ public:
     }
 
     std::uint64_t server_starts{};
-    std::uint64_t server_changes{};  // a server started, crashed or finished a step
-    std::uint64_t task_changes{};    // a task started or ended, or answers probes differently
+    std::uint64_t server_changes{};  // counts server starts, crashes and finished steps
+    std::uint64_t task_changes{};    // counts task starts, task exits and changes in check results
 
 private:
     using Counts = std::map<std::string, std::int64_t, std::less<>>;

@@ -11,9 +11,9 @@
 namespace drover::sim {
 namespace {
 
-constexpr Duration look_interval = std::chrono::milliseconds{250};
-// As long as the agent's transport takes to give up a machine that acknowledges nothing.
-constexpr Duration vanished = std::chrono::seconds{5};
+constexpr Duration poll_interval = std::chrono::milliseconds{250};
+// The agent's real transport drops a connection after this time without an acknowledgement.
+constexpr Duration dead_peer_timeout = std::chrono::seconds{5};
 
 std::string node_of(const ServerProcess& server) {
     return Uuid::from_raw(server.info().id())->text();
@@ -26,49 +26,50 @@ bool cut(const World& world, std::uint32_t one, std::uint32_t other) {
 }  // namespace
 
 void Connections::begin(World& world) {
-    if (!std::exchange(begun_, true)) look(world);
+    if (!std::exchange(begun_, true)) poll(world);
 }
 
-void Connections::look(World& world) {
+void Connections::poll(World& world) {
     for (Connection& one : open_) {
-        look_at(world, one.dialling, one.dialled);
-        look_at(world, one.dialled, one.dialling);
+        check_end(world, one.dialling, one.dialled);
+        check_end(world, one.dialled, one.dialling);
     }
     std::erase_if(open_,
                   [](const Connection& one) { return !one.dialling.open && !one.dialled.open; });
     for (ServerProcess& server : world.servers) {
         if (!server.runs() || server.paused(world.now())) continue;
         dial(world, server);
-        ask_others(world, server);
+        discover_peers(world, server);
     }
-    world.greetings.look(world);
-    world.after(look_interval, [](World& later) { later.connections.look(later); });
+    world.join_handshakes.poll(world);
+    world.after(poll_interval, [](World& later) { later.connections.poll(later); });
 }
 
-bool Connections::stands(const World& world, const End& end) {
+bool Connections::is_up(const World& world, const End& end) {
     const ServerProcess& server = world.servers[end.server];
     return end.open && server.runs() && server.incarnation() == end.incarnation &&
            server.address() == end.address;
 }
 
-// A process that ends says so, if its machine can still be heard; whoever moves says nothing.
-void Connections::look_at(World& world, End& end, const End& other) {
+// A peer whose process exits closes the connection at once, if its machine is reachable. A peer
+// that changes its address sends nothing, so the connection times out.
+void Connections::check_end(World& world, End& end, const End& other) {
     if (!end.open) return;
-    if (!stands(world, end)) return close(world, end);
+    if (!is_up(world, end)) return close(world, end);
     const bool in_reach = !cut(world, end.server, other.server);
-    if (in_reach && stands(world, other)) {
+    if (in_reach && is_up(world, other)) {
         end.silent_since.reset();
         return;
     }
-    const bool told = in_reach && world.servers[other.server].address() == other.address;
+    const bool is_reset = in_reach && world.servers[other.server].address() == other.address;
     if (!end.silent_since) end.silent_since = world.now();
-    if (told || world.now() - *end.silent_since >= vanished) close(world, end);
+    if (is_reset || world.now() - *end.silent_since >= dead_peer_timeout) close(world, end);
 }
 
 void Connections::close(World& world, End& end) {
     end.open = false;
     ServerProcess& server = world.servers[end.server];
-    if (server.incarnation() != end.incarnation) return;  // its book went with it
+    if (server.incarnation() != end.incarnation) return;  // the address book ended with the process
     const auto peer = std::ranges::find_if(
         world.servers, [&](const ServerProcess& one) { return node_of(one) == end.other.node; });
     server.book().closed(world.now(), peer->raft_id().value(), end.other);
@@ -85,11 +86,11 @@ void Connections::dial(World& world, ServerProcess& server) {
         if (std::ranges::find(places, place) == places.end()) close(world, one.dialling);
     }
     for (const membership::Place& place : places) {
-        const bool stands = std::ranges::any_of(open_, [&](const Connection& one) {
+        const bool is_up = std::ranges::any_of(open_, [&](const Connection& one) {
             return is_mine(one.dialling) && one.dialling.other.dialled == place.address &&
                    one.dialling.other.node == place.node;
         });
-        if (stands) continue;
+        if (is_up) continue;
         ServerProcess* const there = world.listener(place.address);
         if (there == nullptr || cut(world, server.number(), there->number())) {
             server.book().dial_failed(world.now(), place, "no answer");
@@ -104,20 +105,20 @@ void Connections::dial(World& world, ServerProcess& server) {
 void Connections::connect(World& world, ServerProcess& from, ServerProcess& to,
                           const membership::Place& place) {
     const std::string number = std::to_string(next_++);
-    Connection made;
-    made.dialling = {from.number(),
-                     from.incarnation(),
-                     from.address(),
-                     {node_of(to), to.address(), place.address, number}};
-    made.dialled = {
+    Connection connection;
+    connection.dialling = {from.number(),
+                           from.incarnation(),
+                           from.address(),
+                           {node_of(to), to.address(), place.address, number}};
+    connection.dialled = {
         to.number(), to.incarnation(), to.address(), {node_of(from), from.address(), "", number}};
-    from.book().opened(world.now(), to.raft_id().value(), made.dialling.other);
-    to.book().opened(world.now(), from.raft_id().value(), made.dialled.other);
-    open_.push_back(std::move(made));
+    from.book().opened(world.now(), to.raft_id().value(), connection.dialling.other);
+    to.book().opened(world.now(), from.raft_id().value(), connection.dialled.other);
+    open_.push_back(std::move(connection));
     world.marks.add("server.connected");
 }
 
-void Connections::ask_others(World& world, ServerProcess& server) const {
+void Connections::discover_peers(World& world, ServerProcess& server) const {
     if (!server.book().misses_somebody()) return;
     for (const membership::Place& place : server.book().reached()) {
         ServerProcess* const there = world.listener(place.address);

@@ -1,7 +1,7 @@
-// The connections that servers keep to each other, in place of the agent's transport: each dials
-// where its address book says. Nothing is drawn and nothing takes time but to notice an end that
-// has vanished. Until a server moves for the first time nobody looks: every address book is right
-// then.
+// Simulates the connections between servers, in place of the agent's transport. Each server dials
+// the addresses in its address book. The model uses no randomness, and only the detection of a
+// silent peer takes time. It is inactive until a server first changes its address, because all
+// address books are correct until then.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ class World;
 
 class Connections {
 public:
-    // Some address is about to change: from now on it matters who is connected to whom.
+    // Starts tracking connections. Call this before a server's address changes.
     void begin(World& world);
 
 private:
@@ -27,21 +27,21 @@ private:
         std::uint32_t server{};
         std::uint64_t incarnation{};
         std::string address;
-        membership::PeerConnection other;  // as this end sees it
+        membership::PeerConnection other;  // the peer, as this end sees it
         bool open{true};
         std::optional<Instant> silent_since{};
     };
     struct Connection {
         End dialling, dialled;
     };
-    void look(World& world);
-    static bool stands(const World& world, const End& end);
-    static void look_at(World& world, End& end, const End& other);
+    void poll(World& world);
+    static bool is_up(const World& world, const End& end);
+    static void check_end(World& world, End& end, const End& other);
     static void close(World& world, End& end);
     void dial(World& world, ServerProcess& server);
     void connect(World& world, ServerProcess& from, ServerProcess& to,
                  const membership::Place& place);
-    void ask_others(World& world, ServerProcess& server) const;
+    void discover_peers(World& world, ServerProcess& server) const;
 
     std::vector<Connection> open_;
     std::uint64_t next_{1};

@@ -13,12 +13,12 @@ namespace {
 
 constexpr std::string_view join_port = ":4648";
 
-// Where the handshake of the server that listens there listens.
+// Returns the join address of the server that has this RPC address.
 std::string join_address(const std::string& address) {
     return address.substr(0, address.rfind(':')).append(join_port);
 }
 
-// A name leads to wherever its server is now.
+// Returns the server's host name, which always resolves to its current address.
 std::string name_of(std::uint32_t server) {
     return ("server-" + std::to_string(server + 1)).append(join_port);
 }
@@ -42,7 +42,8 @@ membership::Card card_of(const World& world, const ServerProcess& server) {
 
 }  // namespace
 
-Greetings::Greeter Greetings::greeter_of(const World& world, const ServerProcess& server) {
+JoinHandshakes::Participant JoinHandshakes::participant_of(const World& world,
+                                                           const ServerProcess& server) {
     membership::Config config;
     config.self = card_of(world, server);
     for (std::uint32_t other = 0; other < world.servers.size(); ++other) {
@@ -57,26 +58,27 @@ Greetings::Greeter Greetings::greeter_of(const World& world, const ServerProcess
             {std::move(config), {}, world.now(), prng.stream("process", server.incarnation())}};
 }
 
-void Greetings::look(World& world) {
+void JoinHandshakes::poll(World& world) {
     for (const ServerProcess& server : world.servers) {
         const std::uint32_t number = server.number();
         if (!server.runs() || server.paused(world.now())) continue;
-        auto known = greeters_.find(number);
-        if (known == greeters_.end() || known->second.incarnation != server.incarnation()) {
-            known = greeters_.insert_or_assign(number, greeter_of(world, server)).first;
+        auto existing = participants_.find(number);
+        if (existing == participants_.end() ||
+            existing->second.incarnation != server.incarnation()) {
+            existing = participants_.insert_or_assign(number, participant_of(world, server)).first;
         }
-        Greeter& greeter = known->second;
-        if (std::exchange(greeter.address, server.address()) != server.address()) {
+        Participant& participant = existing->second;
+        if (std::exchange(participant.address, server.address()) != server.address()) {
             step(world, number, membership::SelfChanged{card_of(world, server)});
         }
-        if (greeter.handshake.next_deadline() <= world.now())
+        if (participant.handshake.next_deadline() <= world.now())
             step(world, number, membership::TimePassed{});
     }
 }
 
-void Greetings::step(World& world, std::uint32_t server, const membership::Input& input) {
+void JoinHandshakes::step(World& world, std::uint32_t server, const membership::Input& input) {
     std::vector<membership::Effect> effects;
-    greeters_.at(server).handshake.step(world.now(), input, effects);
+    participants_.at(server).handshake.step(world.now(), input, effects);
     for (const membership::Effect& effect : effects) {
         if (const auto* said = std::get_if<membership::SendMessage>(&effect)) {
             send(world, server, *said);
@@ -88,7 +90,7 @@ void Greetings::step(World& world, std::uint32_t server, const membership::Input
     }
 }
 
-void Greetings::send(World& world, std::uint32_t from, const membership::SendMessage& effect) {
+void JoinHandshakes::send(World& world, std::uint32_t from, const membership::SendMessage& effect) {
     const auto there = std::ranges::find_if(world.servers, [&](const ServerProcess& server) {
         return effect.address == join_address(server.address()) ||
                effect.address == name_of(server.number());
@@ -98,13 +100,14 @@ void Greetings::send(World& world, std::uint32_t from, const membership::SendMes
         world.after(delay, [to = there->number(), address = there->address(),
                             message = effect.message](World& later) {
             const ServerProcess& server = later.servers[to];
-            const auto greeter = later.greetings.greeters_.find(to);
-            const bool hears = greeter != later.greetings.greeters_.end() && server.runs() &&
-                               greeter->second.incarnation == server.incarnation() &&
+            const auto participant = later.join_handshakes.participants_.find(to);
+            const bool hears = participant != later.join_handshakes.participants_.end() &&
+                               server.runs() &&
+                               participant->second.incarnation == server.incarnation() &&
                                server.address() == address && !server.paused(later.now());
             if (!hears) return;
             later.marks.add("server.greeted");
-            later.greetings.step(later, to, membership::MessageReceived{message});
+            later.join_handshakes.step(later, to, membership::MessageReceived{message});
         });
     }
 }

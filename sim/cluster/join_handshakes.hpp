@@ -1,6 +1,6 @@
-// The join handshake (engine/membership) that every server goes on with as a member, on the port
-// beside the one of consensus. By it servers find each other that have moved while nobody heard
-// them: at the addresses that were configured, and by what a third one knows.
+// Runs the join handshake (engine/membership) on every server, on the port next to the RPC port.
+// Servers that changed their addresses while unreachable find each other through the handshake, at
+// the configured join addresses or through a third server.
 #pragma once
 
 #include <cstdint>
@@ -14,24 +14,24 @@ namespace drover::sim {
 class ServerProcess;
 class World;
 
-class Greetings {
+class JoinHandshakes {
 public:
-    // Starts the handshake of whoever was started, tells it where its server is now, and gives it
-    // its time.
-    void look(World& world);
+    // Starts a handshake for each newly started server, reports address changes to the handshakes,
+    // and fires their timers.
+    void poll(World& world);
 
 private:
-    // Of one process: a new one knows nobody.
-    struct Greeter {
+    // The handshake of one server process. A restarted process begins with no known peers.
+    struct Participant {
         std::uint64_t incarnation;
         std::string address;
         membership::Membership handshake;
     };
-    static Greeter greeter_of(const World& world, const ServerProcess& server);
+    static Participant participant_of(const World& world, const ServerProcess& server);
     void step(World& world, std::uint32_t server, const membership::Input& input);
     void send(World& world, std::uint32_t from, const membership::SendMessage& effect);
 
-    std::map<std::uint32_t, Greeter> greeters_;
+    std::map<std::uint32_t, Participant> participants_;
 };
 
 }  // namespace drover::sim

@@ -1,4 +1,5 @@
-// How the tasks of a simulated machine answer probes, and what its agent has told of them.
+// Simulates health checks on a node's tasks, and records what the node's agent has reported about
+// those tasks.
 #include <algorithm>
 
 #include "engine/schema/request.pb.h"

@@ -1,5 +1,6 @@
-// What simulated tasks keep on the disk of their node: how often tasks of their line have started.
-// Data of another node take their time to come, and do not come from an agent that dies meanwhile.
+// Simulates the data that tasks keep on their node's disk: a count of how often the task and its
+// predecessors have started. Migrating data from another node takes time, and fails if that node's
+// agent dies during the transfer.
 #include <algorithm>
 
 #include "engine/schema/allocation.pb.h"
@@ -9,8 +10,8 @@
 namespace drover::sim {
 namespace {
 
-constexpr Duration look_pause = std::chrono::seconds{1};
-constexpr std::uint64_t bytes_a_look = std::uint64_t{100} << 20;
+constexpr Duration progress_interval = std::chrono::seconds{1};
+constexpr std::uint64_t bytes_per_interval = std::uint64_t{100} << 20;
 
 }  // namespace
 
@@ -27,7 +28,7 @@ void NodeProcess::fetch_data(World& world, const client::FetchData& effect) {
 }
 
 void NodeProcess::fetch_on(World& world, Fetch fetch) {
-    const Duration pause = std::min(look_pause, fetch.end - world.now());
+    const Duration pause = std::min(progress_interval, fetch.end - world.now());
     world.after(pause, [number = number_, agent = agent_incarnation_, fetch](World& later) mutable {
         NodeProcess& node = later.nodes[number];
         if (node.agent_incarnation_ != agent) return;
@@ -46,7 +47,7 @@ void NodeProcess::look_at(World& world, Fetch fetch) {
         return tell(world, client::DataFetchFailed{allocation, "the connection is lost", false});
     }
     if (world.now() < fetch.end) {
-        fetch.bytes += bytes_a_look;
+        fetch.bytes += bytes_per_interval;
         tell(world, client::DataProgress{allocation, fetch.bytes});
         return fetch_on(world, fetch);
     }
@@ -62,7 +63,7 @@ void NodeProcess::look_at(World& world, Fetch fetch) {
 void NodeProcess::take_over_data(World& world, const client::PrepareGround& effect) {
     if (data_.fetching.contains(effect.allocation)) {
         world.fail("data", "allocation " + effect.allocation.text() +
-                               " begins while half of its data are on their way");
+                               " starts while its data is still being migrated");
     }
     if (!effect.heir_of || data_.kept.contains(effect.allocation)) return;
     auto before = data_.kept.extract(*effect.heir_of);

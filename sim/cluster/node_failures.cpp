@@ -1,4 +1,5 @@
-// What a simulated node's host does about a full disk, a job that crashes it, and lost servers.
+// Simulates a node's response to a full disk, to a job that crashes the agent, and to the loss of
+// all servers.
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/task.pb.h"
 #include "sim/cluster/node_process.hpp"
@@ -13,7 +14,8 @@ constexpr std::uint64_t disk_bytes = std::uint64_t{100} << 30;
 
 }  // namespace
 
-// Measurements of a disk with space change nothing, so they end soon after the fault.
+// Measuring stops soon after the disk has space again, because further measurements would change
+// nothing.
 void NodeProcess::measure_disk(World& world) {
     world.after(measure_interval, [number = number_](World& later) {
         NodeProcess& node = later.nodes[number];
@@ -24,8 +26,8 @@ void NodeProcess::measure_disk(World& world) {
     });
 }
 
-// The poison is in the job's text, as a template is. A task that was stripped of all but its
-// driver, and so has no resources either, does no harm.
+// The crash is caused by the job's content, as a bad template would cause it. A task that was
+// stripped down to its driver (it then has no resources) does not crash the agent.
 bool NodeProcess::crashes_on(World& world, const client::StartTask& effect) {
     if (!poisoned_jobs_.contains(effect.allocation->job_id()) || !effect.task->has_resources())
         return false;

@@ -12,7 +12,7 @@ std::shared_ptr<const schema::AllocNetworkStatus> NodeNetworks::make(const Uuid&
         return std::ranges::any_of(hosts_, [&](const auto& one) { return one.second == host; });
     };
     if (!hosts_.contains(allocation)) {
-        std::uint32_t free = 2;  // the first is the bridge's own
+        std::uint32_t free = 2;  // host number 1 belongs to the bridge
         while (is_taken(free)) ++free;
         hosts_.emplace(allocation, free);
     }

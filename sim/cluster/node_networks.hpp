@@ -1,4 +1,4 @@
-// The networks that one simulated machine holds for its allocations. They end with the machine.
+// The allocation networks on one simulated machine. They are lost when the machine stops.
 #pragma once
 
 #include <cstdint>
@@ -15,15 +15,15 @@ namespace drover::sim {
 
 class NodeNetworks {
 public:
-    // What stands already is kept.
+    // Creates the allocation's network, or returns the existing one.
     std::shared_ptr<const schema::AllocNetworkStatus> make(const Uuid& allocation);
-    // False where there was none.
+    // Returns false if the allocation had no network.
     bool end(const Uuid& allocation) { return hosts_.erase(allocation) != 0; }
     void clear() { hosts_.clear(); }
-    [[nodiscard]] bool stands(const Uuid& allocation) const { return hosts_.contains(allocation); }
+    [[nodiscard]] bool exists(const Uuid& allocation) const { return hosts_.contains(allocation); }
 
 private:
-    std::map<Uuid, std::uint32_t> hosts_;  // the number of its address in the bridge's network
+    std::map<Uuid, std::uint32_t> hosts_;  // each allocation's host number in the bridge subnet
 };
 
 }  // namespace drover::sim

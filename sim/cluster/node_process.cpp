@@ -301,7 +301,7 @@ void NodeProcess::prepare_ground(World& world, const client::PrepareGround& effe
                        client::GroundFailed{effect.allocation, "the simulated network failed"});
             return;
         }
-        if (!networks_.stands(effect.allocation)) world.marks.add("task.network.made");
+        if (!networks_.exists(effect.allocation)) world.marks.add("task.network.made");
         done.network = networks_.make(effect.allocation);
     }
     tell_later(world, directory_time, std::move(done));

@@ -1,5 +1,5 @@
-// The driver of a simulated machine: pulls, starts, ends and finds again what are entries in a
-// table.
+// The task driver of a simulated machine. It pulls images and starts, stops and recovers tasks. A
+// task is only an entry in a table.
 #include <algorithm>
 #include <charconv>
 #include <set>
@@ -42,15 +42,15 @@ std::string handle_text(const client::TaskKey& key) {
 }  // namespace
 
 void NodeProcess::start_task(World& world, const client::StartTask& effect) {
-    if (environment_number(effect, "SIM_BRIDGE") && !networks_.stands(effect.key.allocation)) {
+    if (environment_number(effect, "SIM_BRIDGE") && !networks_.exists(effect.key.allocation)) {
         world.fail("network", "task \"" + effect.key.task + "\" of " + effect.allocation->name() +
                                   " is started without its network");
     }
-    // What an earlier life of the agent has started needs no image any more.
+    // A task that an earlier agent process has started needs no image pull.
     const bool is_there = tasks_.contains(effect.key);
     const Duration pull = is_there ? Duration{} : time_to_pull(world, effect);
     if (pull != Duration{}) {
-        // The driver pulls within the agent's process, and dies with it.
+        // The pull runs inside the agent's process, so it is lost if the agent dies.
         world.after(pull, [number = number_, agent = agent_incarnation_, effect](World& later) {
             NodeProcess& node = later.nodes[number];
             if (node.agent_incarnation_ == agent) node.start_pulled_task(later, effect);
@@ -117,11 +117,13 @@ void NodeProcess::start_pulled_task(World& world, const client::StartTask& effec
 
 void NodeProcess::task_starts(World& world, const Order& order) {
     const client::TaskKey& key = order.key;
-    // An agent that has died meanwhile asked for it, and the next one has done away with it.
+    // Skip the start if the agent that requested it has died and the restarted agent has destroyed
+    // the task.
     const auto destroyed = destroyed_at_.find(key);
     if (destroyed != destroyed_at_.end() && destroyed->second >= order.asked_at) return;
     end_earlier_attempt(world, key);
-    // Starting one attempt twice attaches to the first, as every driver promises.
+    // Starting the same attempt twice attaches to the existing task, as the driver contract
+    // requires.
     const auto [task, fresh] =
         tasks_.try_emplace(key, Task{order.allocation->job_id(), true, {}, next_task_});
     if (fresh) {
@@ -157,7 +159,7 @@ std::optional<std::pair<Duration, int>> NodeProcess::own_end(World& world, const
     const std::uint64_t ppm =
         std::max(options.exit_chance.ppm, world.part<Perturbations>().task_exit_chance().ppm);
     if (ppm == 0) return std::nullopt;
-    // An exit with a chance of p a second comes after an exponential time of mean 1/p.
+    // With an exit probability of p per second, the time to exit is exponential with mean 1/p.
     const std::uint64_t mean_micros = 1'000'000'000'000ULL / ppm;
     const std::uint64_t scaled = (exponential_q32(prng_) >> 16) * mean_micros >> 16;
     const int code = options.exit_codes[prng_.below(options.exit_codes.size())];
@@ -181,7 +183,7 @@ void NodeProcess::task_ends(World& world, const client::TaskKey& key, std::uint6
     tell(world, client::TaskExited{key, status});
 }
 
-// What is asked of a container engine that is away is asked again when it is back.
+// If the container runtime is down, schedules `ask` for when the runtime is back and returns true.
 bool NodeProcess::ask_again_later(World& world, std::function<void(World&, NodeProcess&)> ask) {
     if (world.now() >= engine_away_until_) return false;
     world.at(engine_away_until_,
@@ -192,15 +194,16 @@ bool NodeProcess::ask_again_later(World& world, std::function<void(World&, NodeP
     return true;
 }
 
-// A start may have had its effect although the engine could not answer it, or although a restarted
-// agent's repetition of it failed. The next attempt ends it, as drivers promise.
+// An earlier attempt may be running although the container runtime never confirmed its start, or
+// although a restarted agent failed to repeat the start. The driver contract requires the next
+// attempt to kill the earlier one.
 void NodeProcess::end_earlier_attempt(World& world, const client::TaskKey& key) {
     const auto other = other_attempt_at(key);
     if (!other || !(engine_restarted_ || failed_starts_.contains(*other))) return;
     task_ends(world, *other, tasks_.at(*other).number, {137, 9, false, {}});
 }
 
-// Container drivers look for what no allocation knows any more.
+// Kills tasks that belong to no allocation, as the container drivers do periodically.
 void NodeProcess::reap(World& world) {
     if (!agent_runs() || world.now() < engine_away_until_) return reap_later(world);
     std::set<client::TaskKey> expected;
@@ -270,15 +273,15 @@ void NodeProcess::recover_task(World& world, const client::RecoverTask& effect) 
 }
 
 void NodeProcess::stop_task(World& world, const client::StopTask& effect) {
-    if (effect.handle.driver.empty()) return;  // the start ends as it would anyway
+    if (effect.handle.driver.empty()) return;  // a start in progress runs to its end
     const auto again = [effect](World& later, NodeProcess& node) { node.stop_task(later, effect); };
     if (ask_again_later(world, again)) return;
     const auto task = tasks_.find(effect.key);
     if (task == tasks_.end()) return;
-    const Duration polite = world.scenario.world.tasks.stop.draw(prng_);
-    const bool killed = polite > effect.kill_timeout;
+    const Duration graceful = world.scenario.world.tasks.stop.draw(prng_);
+    const bool killed = graceful > effect.kill_timeout;
     const client::ExitStatus status{killed ? 137 : 143, killed ? 9 : 15, false, {}};
-    world.after(std::min(polite, effect.kill_timeout),
+    world.after(std::min(graceful, effect.kill_timeout),
                 [number = number_, machine = machine_incarnation_, key = effect.key,
                  process = task->second.number, status](World& later) {
                     NodeProcess& node = later.nodes[number];

@@ -449,7 +449,7 @@ void ServerProcess::receive(World& world, std::uint32_t place, std::uint32_t mov
                           message_fingerprint(arrived.message));
         tell(world, std::move(arriving_[place]));
     }
-    arriving_.give_back(place);
+    arriving_.release(place);
 }
 
 }  // namespace drover::sim

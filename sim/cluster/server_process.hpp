@@ -156,7 +156,7 @@ private:
     Instant paused_until_{};
     std::vector<server::Input>
         waiting_;  // for the end of a step or a pause, in the order of arrival
-    Places<server::Input> arriving_;             // messages of other servers
+    SlotPool<server::Input> arriving_;             // messages of other servers
     std::vector<server::Effect> spare_effects_;  // empty; kept for its capacity
     Instant disk_free_at_{};
     Instant sync_begins_at_{};  // of the last one that was begun or waits for the disk

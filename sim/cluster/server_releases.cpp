@@ -1,5 +1,5 @@
-// What a simulated server is while it runs the engine of another release, and how judges see it
-// whatever it runs. See server_process.hpp.
+// The part of ServerProcess that runs the engine of another release, and the accessors through
+// which checkers read a server of any release. See server_process.hpp.
 #include <utility>
 
 #include "engine/schema/request.pb.h"
@@ -13,12 +13,13 @@ namespace {
 
 constexpr const char* version_path = "server/raft/version";
 
-// Agents say of each other what the join handshake says; levels they tell themselves.
+// Agents know of their peers only what the join handshake carries. Each server reports its feature
+// levels itself.
 server::ServerInfoPtr without_levels(const schema::ServerInfo& info) {
-    auto told = std::make_shared<schema::ServerInfo>(info);
-    told->clear_level_min();
-    told->clear_level_max();
-    return told;
+    auto stripped = std::make_shared<schema::ServerInfo>(info);
+    stripped->clear_level_min();
+    stripped->clear_level_max();
+    return stripped;
 }
 
 }  // namespace
@@ -61,7 +62,8 @@ std::optional<ServerProcess::Engine> ServerProcess::released_engine(World& world
 
 void ServerProcess::follow_released(World& world, const ReleasedServer& engine) {
     const std::string name = "server " + std::to_string(number_ + 1) + " (" + release_ + "): ";
-    if (!engine.trouble().empty()) return world.fail("releases", name + engine.trouble());
+    if (!engine.incompatibility().empty())
+        return world.fail("releases", name + engine.incompatibility());
     const std::uint64_t applied = engine.raft().applied_index();
     const auto followed = shadow_->follow(
         applied, {[this](raft::Index index) { return disk_.entry(index); },
@@ -72,7 +74,8 @@ void ServerProcess::follow_released(World& world, const ReleasedServer& engine) 
     if (const std::string digest = shadow_->view().digest().text();
         digest != engine.raft().digest()) {
         world.fail("digest", name + "at index " + std::to_string(applied) + " it has the digest " +
-                                 engine.raft().digest() + ", and today's release " + digest);
+                                 engine.raft().digest() + ", but the current release computes " +
+                                 digest);
     }
 }
 
@@ -82,7 +85,7 @@ void ServerProcess::begin_on_disk(const raft::WriteLog& write) {
     disk_.begin(write.write, other->write().changes, other->write().snapshot);
 }
 
-// ---- for judges
+// ---- accessors for checkers
 
 bool ServerProcess::leads() const {
     const server::Server* const today = engine_->today();

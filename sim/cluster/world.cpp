@@ -330,7 +330,7 @@ const ServerProcess* World::most_advanced() const {
     return found;
 }
 
-void World::fail(JudgeName judge, std::string message) {
+void World::fail(CheckName judge, std::string message) {
     if (failure_) return;
     trace.event(now_, "failure", 0, fingerprint(judge.form().name));
     failure_ = Failure{judge.form().verdict, judge.text(), std::move(message), now_};

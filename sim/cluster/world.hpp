@@ -115,7 +115,7 @@ public:
     [[nodiscard]] bool frozen(std::uint32_t server) const { return frozen_.contains(server); }
 
     // The first failure stands; later ones are its consequences.
-    void fail(JudgeName judge, std::string message);
+    void fail(CheckName judge, std::string message);
     [[nodiscard]] const std::optional<Failure>& failure() const { return failure_; }
 
     const Scenario& scenario;
@@ -127,7 +127,7 @@ public:
     Requests requests;
     std::vector<ServerProcess> servers;
     Connections connections;
-    Greetings greetings;
+    JoinHandshakes join_handshakes;
     std::vector<NodeProcess> nodes;
 
 private:

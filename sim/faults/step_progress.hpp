@@ -1,5 +1,5 @@
-// Tracks how far each step of the timeline has come, so that a run with an unfinished step fails.
-// A round is one execution of a step on all of its targets; a step with `every` has several.
+// Tracks the progress of each timeline step, so that a run with an unfinished step fails. A round
+// is one execution of a step on all of its targets; a step with `every` has several rounds.
 #pragma once
 
 #include <cstddef>
@@ -18,13 +18,15 @@ public:
 
     explicit StepProgress(const std::vector<Step>& steps);
 
-    // A round that `lacks_target` acts on the targets that exist, and cannot finish its step.
+    // If `lacks_target` is true, the round acts on the targets that exist but cannot finish its
+    // step.
     RoundId begin(std::size_t step, std::size_t targets, bool lacks_target);
-    // Records that a target has had its turn. It is `affected` unless the verb could do nothing
-    // there, such as a pause of a server that is down.
+    // Records that the round has acted on one target. `affected` is false if the action had no
+    // effect, such as pausing a server that is down.
     void finish_target(RoundId id, bool affected);
 
-    // Empty if every step has finished one round that affected a target. Else it names the others.
+    // Describes the unfinished steps, or returns an empty string. A step is finished once a
+    // complete round has affected a target.
     [[nodiscard]] std::string describe_unfinished() const;
 
 private:
@@ -37,7 +39,7 @@ private:
     };
     struct Outcome {
         bool is_finished{};
-        std::string problem;  // of the latest round that ended in vain
+        std::string problem;  // why the latest round did not finish the step
     };
     [[nodiscard]] std::string problem_of(std::size_t step) const;
 

@@ -1,5 +1,5 @@
-// The part of the swarm that is about work: what operators ask for, and what becomes of the
-// machines that carry it out. See swarm.hpp.
+// The random faults that affect jobs and nodes: operator actions, full disks and restarts of the
+// container runtime. See swarm.hpp.
 #include <vector>
 
 #include "engine/schema/job.pb.h"
@@ -18,7 +18,7 @@ constexpr std::int64_t deadline_max_ms = 10'000;
 bool is_for(const JobLoad& load, Family family) {
     switch (family) {
         case Family::scale:
-            // One that is registered again meanwhile gets its own count back.
+            // Jobs with `every` are not scaled, because each new registration resets their count.
             return load.type == "service" && !load.is_parent() && !load.every;
         case Family::revert:
             return load.type == "service" && !load.is_parent() && load.every;
@@ -82,14 +82,14 @@ void SwarmFaults::strike_node(World& world, Family family, Duration lasting) {
     if (family == Family::engine_restart) return world.nodes[node].restart_engine(world, lasting);
     if (family == Family::full_disk) {
         world.nodes[node].fill_disk(world, lasting);
-        // An agent that could not write starts nothing more until somebody restarts it.
+        // An agent whose write has failed starts no more tasks until it is restarted.
         world.after(lasting, [node](World& later) {
             if (!later.nodes[node].lost())
                 later.part<Faults>().kill_agent(later, node, agent_restart);
         });
         return;
     }
-    // Half of the machines stay in.
+    // At least half of the nodes stay eligible.
     if (taken_out_.contains(node) || 2 * taken_out_.size() + 2 > world.nodes.size()) return;
     taken_out_.insert(node);
     if (family == Family::drain) {

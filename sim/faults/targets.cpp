@@ -1,4 +1,4 @@
-// Resolves the targets of a step to the servers and nodes that they mean at this moment.
+// Resolves the target selectors of a timeline step to the servers and nodes that match now.
 #include <algorithm>
 
 #include "engine/schema/allocation.pb.h"
@@ -42,7 +42,7 @@ std::set<std::uint32_t> Faults::select_servers(World& world, const Selector& sel
         }
         case Kind::servers:
             return first(all, all.size());
-        // The minority holds the leader: that is the interesting half.
+        // The minority includes the leader, because that is the harder case for Raft.
         case Kind::minority: {
             auto chosen = first(followers, all.size() - majority - (leader == nullptr ? 0 : 1));
             if (leader != nullptr && all.size() > 2) chosen.insert(leader->number());

@@ -45,7 +45,7 @@ public:
         const std::uint32_t place = events.back().place;
         events.pop_back();
         actions_[place](world);
-        actions_.give_back(place);
+        actions_.release(place);
     }
 
 private:
@@ -69,7 +69,7 @@ private:
     static constexpr std::size_t near_max = 16;
     std::vector<Event> near_;  // sorted, the first to happen at the back; all before those of far_
     std::vector<Event> far_;   // a heap
-    Places<Action> actions_;
+    SlotPool<Action> actions_;
     std::uint64_t next_{0};
 };
 

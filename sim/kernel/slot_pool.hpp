@@ -1,5 +1,5 @@
-// Numbered places for values that wait, so that an event needs to hold only a number. A place that
-// was given back is used again, and then costs no allocation.
+// Stores pending values in numbered slots, so that an event needs to hold only a slot number. A
+// released slot is reused without allocating memory.
 #pragma once
 
 #include <cstdint>
@@ -11,41 +11,42 @@
 namespace drover::sim {
 
 template <class Value>
-class Places {
+class SlotPool {
 public:
-    Places() = default;
-    Places(const Places& other) : free_{other.free_} {
-        for (const auto& value : other.values_) values_.push_back(std::make_unique<Place>(*value));
+    SlotPool() = default;
+    SlotPool(const SlotPool& other) : free_{other.free_} {
+        for (const auto& value : other.values_) values_.push_back(std::make_unique<Slot>(*value));
     }
-    Places(Places&&) noexcept = default;
-    Places& operator=(const Places& other) { return *this = Places{other}; }
-    Places& operator=(Places&&) noexcept = default;
-    ~Places() = default;
+    SlotPool(SlotPool&&) noexcept = default;
+    SlotPool& operator=(const SlotPool& other) { return *this = SlotPool{other}; }
+    SlotPool& operator=(SlotPool&&) noexcept = default;
+    ~SlotPool() = default;
 
-    // Makes a value from the arguments. Its address stays the same until give_back().
+    // Constructs a value in a free slot and returns the slot's number. The value's address is
+    // stable until release().
     template <class... Arguments>
     [[nodiscard]] std::uint32_t put(Arguments&&... arguments) {
         if (free_.empty()) [[unlikely]]
             grow();
-        const std::uint32_t place = free_.back();
+        const std::uint32_t slot = free_.back();
         free_.pop_back();
-        values_[place]->emplace(std::forward<Arguments>(arguments)...);
-        return place;
+        values_[slot]->emplace(std::forward<Arguments>(arguments)...);
+        return slot;
     }
-    [[nodiscard]] Value& operator[](std::uint32_t place) { return **values_[place]; }
-    void give_back(std::uint32_t place) {
-        values_[place]->reset();
-        free_.push_back(place);
+    [[nodiscard]] Value& operator[](std::uint32_t slot) { return **values_[slot]; }
+    void release(std::uint32_t slot) {
+        values_[slot]->reset();
+        free_.push_back(slot);
     }
 
 private:
-    using Place = std::optional<Value>;
+    using Slot = std::optional<Value>;
     void grow() {
         free_.push_back(static_cast<std::uint32_t>(values_.size()));
-        values_.push_back(std::make_unique<Place>());
+        values_.push_back(std::make_unique<Slot>());
     }
 
-    std::vector<std::unique_ptr<Place>> values_;
+    std::vector<std::unique_ptr<Slot>> values_;
     std::vector<std::uint32_t> free_;
 };
 

@@ -1,4 +1,4 @@
-// An engine of today's release or of another one, where it makes no difference which.
+// Holds either the current release's engine or the engine of another release, behind one interface.
 #pragma once
 
 #include <optional>
@@ -29,7 +29,7 @@ public:
     [[nodiscard]] std::optional<Instant> next_deadline() const {
         return std::visit([](const auto& one) { return one.next_deadline(); }, held_);
     }
-    // Null where it is the other.
+    // Each accessor returns null if the other kind of engine is held.
     [[nodiscard]] const Today* today() const { return std::get_if<Today>(&held_); }
     [[nodiscard]] const Released* released() const { return std::get_if<Released>(&held_); }
 

@@ -20,8 +20,9 @@ namespace drover::sim {
 
 namespace wire = host::wire;
 
-// An engine that belongs to its table, and is copied and destroyed by it. Only of the thread that
-// loaded it: a loaded engine has a C library of its own, which knows of no other thread.
+// The handle copies and destroys the engine through the engine's function table. Use a handle only
+// on the thread that loaded the library: the library has its own copy of libc, which is not
+// initialised for other threads.
 class EngineHandle {
 public:
     EngineHandle(const drover_engine_table* table, drover_engine* engine)

@@ -49,7 +49,7 @@ void fill(wire::ClientInput::DataNews& out, const Uuid& allocation, std::uint64_
     out.set_reason(reason);
 }
 
-void fill_data_news(wire::ClientInput& out, const client::Input& input) {
+void fill_migration_event(wire::ClientInput& out, const client::Input& input) {
     if (const auto* one = std::get_if<client::DataFetched>(&input)) {
         fill(*out.mutable_data_fetched(), one->allocation, one->bytes, one->remark);
     } else if (const auto* failed = std::get_if<client::DataFetchFailed>(&input)) {
@@ -109,8 +109,7 @@ void fill(wire::ClientInput::DiskSpaceMeasured& out, const client::DiskSpaceMeas
     }
 }
 
-// What has no field there reaches no agent behind the boundary: the input stays empty, and is
-// passed over.
+// An input that has no field in the wire format is left empty, and the loaded engine ignores it.
 void fill(wire::ClientInput& out, const client::Input& input) {
     std::visit(
         Match{
@@ -174,7 +173,7 @@ void fill(wire::ClientInput& out, const client::Input& input) {
             [&](const client::AbandonClusterAsked& one) {
                 out.set_abandon_cluster_asked(one.ask.value());
             },
-            [&](const auto&) { fill_data_news(out, input); }},
+            [&](const auto&) { fill_migration_event(out, input); }},
         input);
 }
 
@@ -279,7 +278,7 @@ void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects
         case Kind::kRunProbe:
             effects.emplace_back(probe_of(effect.run_probe()));
             break;
-        // Nobody in a scenario asks for these.
+        // No scenario triggers these effects.
         case Kind::kRunScripts:
         case Kind::kAnnounceServices:
         case Kind::kSignalTasks:
@@ -315,11 +314,11 @@ Result<ReleasedClient> ReleasedClient::create(
 
 void ReleasedClient::step(Instant now, WallTime wall, const std::vector<client::Input>& inputs,
                           std::vector<client::Effect>& effects) {
-    wire::Inputs told;
-    told.set_now(now.time_since_epoch().count());
-    told.set_wall(wall.value());
-    for (const auto& input : inputs) fill(*told.add_client(), input);
-    EngineStep step{engine_, told};
+    wire::Inputs wire_inputs;
+    wire_inputs.set_now(now.time_since_epoch().count());
+    wire_inputs.set_wall(wall.value());
+    for (const auto& input : inputs) fill(*wire_inputs.add_client(), input);
+    EngineStep step{engine_, wire_inputs};
     for (const auto& effect : step.effects().client()) take(effect, effects);
 }
 

@@ -1,4 +1,4 @@
-// A node agent of another release behind the inputs and effects of today's.
+// Adapts the client engine of another release to the current release's inputs and effects.
 #pragma once
 
 #include <optional>

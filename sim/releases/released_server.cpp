@@ -17,9 +17,10 @@ namespace {
 
 std::int64_t count_of(Instant now) { return now.time_since_epoch().count(); }
 
-// What nobody has set stays that release's own.
+// Only settings that differ from the current defaults are sent, so the loaded release keeps its own
+// defaults.
 void fill(wire::ServerConfig& out, const server::Config& config) {
-    const server::Config usual;
+    const server::Config defaults;
     const auto set = [&](auto put, const auto& value, const auto& own) {
         if (value != own) (out.*put)(value);
     };
@@ -30,26 +31,27 @@ void fill(wire::ServerConfig& out, const server::Config& config) {
     for (const auto& one : config.bootstrap) *out.add_bootstrap() = *one;
     for (const auto& one : config.contacts) *out.add_contacts() = *one;
     using Out = wire::ServerConfig;
-    set_time(&Out::set_tick, config.raft.tick, usual.raft.tick);
-    set(&Out::set_election_ticks, config.raft.election_ticks, usual.raft.election_ticks);
-    set(&Out::set_max_message_bytes, config.raft.max_message_bytes, usual.raft.max_message_bytes);
+    set_time(&Out::set_tick, config.raft.tick, defaults.raft.tick);
+    set(&Out::set_election_ticks, config.raft.election_ticks, defaults.raft.election_ticks);
+    set(&Out::set_max_message_bytes, config.raft.max_message_bytes,
+        defaults.raft.max_message_bytes);
     set(&Out::set_max_inflight_messages, config.raft.max_inflight_messages,
-        usual.raft.max_inflight_messages);
+        defaults.raft.max_inflight_messages);
     set_time(&Out::set_heartbeat_ttl_min, config.control.heartbeat_ttl_min,
-             usual.control.heartbeat_ttl_min);
+             defaults.control.heartbeat_ttl_min);
     set_time(&Out::set_heartbeat_grace, config.control.heartbeat_grace,
-             usual.control.heartbeat_grace);
+             defaults.control.heartbeat_grace);
     set_time(&Out::set_heartbeat_failover_ttl, config.control.heartbeat_failover_ttl,
-             usual.control.heartbeat_failover_ttl);
+             defaults.control.heartbeat_failover_ttl);
     set(&Out::set_snapshot_threshold_entries, config.snapshot_threshold_entries,
-        usual.snapshot_threshold_entries);
+        defaults.snapshot_threshold_entries);
     set(&Out::set_snapshot_threshold_bytes, config.snapshot_threshold_bytes,
-        usual.snapshot_threshold_bytes);
+        defaults.snapshot_threshold_bytes);
     set(&Out::set_snapshot_trailing_entries, config.snapshot_trailing_entries,
-        usual.snapshot_trailing_entries);
+        defaults.snapshot_trailing_entries);
     set(&Out::set_snapshot_part_bytes, config.snapshot_transfer.part_bytes,
-        usual.snapshot_transfer.part_bytes);
-    set_time(&Out::set_request_timeout, config.request_timeout, usual.request_timeout);
+        defaults.snapshot_transfer.part_bytes);
+    set_time(&Out::set_request_timeout, config.request_timeout, defaults.request_timeout);
     host::write_settings(config, out);
 }
 
@@ -119,20 +121,22 @@ Result<ReleasedServer> ReleasedServer::create(const drover_engine_table& table,
 
 void ReleasedServer::step(Instant now, WallTime wall, std::vector<server::Input> inputs,
                           std::vector<server::Effect>& effects) {
-    wire::Inputs told;
-    told.set_now(count_of(now));
-    told.set_wall(wall.value());
-    for (const auto& input : inputs) fill(*told.add_server(), input);
+    wire::Inputs wire_inputs;
+    wire_inputs.set_now(count_of(now));
+    wire_inputs.set_wall(wall.value());
+    for (const auto& input : inputs) fill(*wire_inputs.add_server(), input);
     write_ = {};
     written_.clear();
     compaction_ = {};
-    made_.clear();
-    EngineStep step{engine_, told};
+    artifacts_.clear();
+    EngineStep step{engine_, wire_inputs};
     for (auto& effect : *step.effects().mutable_server()) take(effect, step, effects);
-    look();
+    refresh_status();
 }
 
-void ReleasedServer::look() { status_ = std::make_shared<const wire::Status>(engine_.status()); }
+void ReleasedServer::refresh_status() {
+    status_ = std::make_shared<const wire::Status>(engine_.status());
+}
 
 const schema::RaftState& ReleasedServer::raft() const { return status_->raft(); }
 
@@ -169,7 +173,7 @@ void ReleasedServer::take(wire::ServerEffect& effect, const EngineStep& step,
         case Kind::kComputePlan: {
             server::ComputePlan plan;
             plan.work = server::WorkId{effect.compute_plan().id()};
-            made_[plan.work] =
+            artifacts_[plan.work] =
                 step.bytes_of(effect.compute_plan().view(), &drover_engine_table::plan);
             effects.emplace_back(std::move(plan));
             break;
@@ -192,7 +196,7 @@ void ReleasedServer::take(wire::ServerEffect& effect, const EngineStep& step,
             effects.emplace_back(server::Halt{effect.halt()});
             break;
         case Kind::KIND_NOT_SET:
-            trouble_ = "it asks for something that today's release does not know";
+            incompatibility_ = "it returned an effect that the current release does not know";
             break;
     }
 }
@@ -208,16 +212,16 @@ raft::WriteLog ReleasedServer::read(const wire::ServerEffect& effect) {
         if (entry) {
             write.entries.push_back(std::move(*entry));
         } else {
-            trouble_ =
-                "it wrote an entry that today's release cannot read: " + entry.error().message;
+            incompatibility_ =
+                "it wrote an entry that the current release cannot read: " + entry.error().message;
         }
     }
     written_ = write.entries;
     if (!from.has_snapshot()) return write;
     const auto file = storage::SnapshotReader::parse(from.snapshot());
     if (!file) {
-        trouble_ =
-            "it received a snapshot that today's release cannot read: " + file.error().message;
+        incompatibility_ =
+            "it received a snapshot that the current release cannot read: " + file.error().message;
         return write;
     }
     write_.snapshot =
@@ -231,7 +235,8 @@ void ReleasedServer::take_message(const wire::ServerEffect& effect,
     const auto& from = effect.send_message();
     auto message = server::decode_peer_message(from.message());
     if (!message) {
-        trouble_ = "it sent a message that today's release cannot read: " + message.error().message;
+        incompatibility_ =
+            "it sent a message that the current release cannot read: " + message.error().message;
         return;
     }
     effects.emplace_back(server::SendMessage{raft::RaftId{from.to()}, std::move(*message)});
@@ -242,11 +247,12 @@ void ReleasedServer::take_snapshot(const wire::ServerEffect& effect, const Engin
     const auto& from = effect.save_snapshot();
     server::SaveSnapshot save;
     save.work = server::WorkId{from.id()};
-    std::string& bytes = made_[save.work];
+    std::string& bytes = artifacts_[save.work];
     bytes = step.bytes_of(from.view(), &drover_engine_table::write_snapshot);
     const auto file = storage::SnapshotReader::parse(bytes);
     if (!file) {
-        trouble_ = "it wrote a snapshot that today's release cannot read: " + file.error().message;
+        incompatibility_ =
+            "it wrote a snapshot that the current release cannot read: " + file.error().message;
         return;
     }
     save.meta = file->header().meta;
@@ -255,13 +261,13 @@ void ReleasedServer::take_snapshot(const wire::ServerEffect& effect, const Engin
 
 std::shared_ptr<const schema::SchedulerOutput> ReleasedServer::plan(server::WorkId work) const {
     auto output = std::make_shared<schema::SchedulerOutput>();
-    const bool read = output->ParseFromString(made_.at(work));
+    const bool read = output->ParseFromString(artifacts_.at(work));
     ENSURE(read);
     return output;
 }
 
 const std::string& ReleasedServer::snapshot_file(server::WorkId work) const {
-    return made_.at(work);
+    return artifacts_.at(work);
 }
 
 }  // namespace drover::sim

@@ -1,6 +1,6 @@
-// A server of another release behind the inputs and effects of today's, so that a simulated process
-// need not care whose engine it runs. What that release lays out itself, such as its log on the
-// disk, stays as it made it.
+// Adapts the server engine of another release to the current release's inputs and effects, so that
+// a simulated process can run either engine. Data whose format that release chooses, such as the
+// log on disk, is kept byte for byte.
 #pragma once
 
 #include <map>
@@ -22,14 +22,14 @@ namespace drover::sim {
 
 class EngineStep;
 
-// What it finds where it starts.
+// The disk contents that the server starts with.
 struct ReleasedDisk {
-    std::vector<std::pair<std::string, std::string>> records;  // in key order
+    std::vector<std::pair<std::string, std::string>> records;  // sorted by key
     raft::SharedBytes snapshot;
     std::optional<std::string> version_file;
     std::string version_path;
 };
-// What it wants there before its first step.
+// The disk changes that the server requires before its first step.
 struct ReleasedRepair {
     storage::KvBatch changes;
     std::optional<std::string> version_file;
@@ -46,13 +46,14 @@ public:
               std::vector<server::Effect>& effects);
     [[nodiscard]] std::optional<Instant> next_deadline() const { return engine_.next_deadline(); }
 
-    // As of the latest step.
+    // These accessors return the status after the latest step.
     [[nodiscard]] const schema::RaftState& raft() const;
     [[nodiscard]] bool leads() const;
-    // Not empty: today's release cannot read what it wrote or sent.
-    [[nodiscard]] const std::string& trouble() const { return trouble_; }
+    // Returns a message if the current release cannot read something that this server wrote or
+    // sent, and an empty string otherwise.
+    [[nodiscard]] const std::string& incompatibility() const { return incompatibility_; }
 
-    // What belongs to the effects of the latest step, in the bytes of that release.
+    // The data that belongs to the latest step's effects, in the loaded release's format.
     struct Write {
         storage::KvBatch changes;
         std::optional<raft::Snapshot> snapshot;
@@ -64,8 +65,8 @@ public:
     [[nodiscard]] const std::string& snapshot_file(server::WorkId work) const;
 
 private:
-    explicit ReleasedServer(EngineHandle engine) : engine_{std::move(engine)} { look(); }
-    void look();
+    explicit ReleasedServer(EngineHandle engine) : engine_{std::move(engine)} { refresh_status(); }
+    void refresh_status();
     void take(wire::ServerEffect& effect, const EngineStep& step,
               std::vector<server::Effect>& effects);
     [[nodiscard]] raft::WriteLog read(const wire::ServerEffect& effect);
@@ -75,11 +76,12 @@ private:
 
     EngineHandle engine_;
     std::shared_ptr<const wire::Status> status_;
-    std::string trouble_;
+    std::string incompatibility_;
     Write write_;
-    std::vector<raft::Entry> written_;  // the entries in it
+    std::vector<raft::Entry> written_;  // the log entries in write_
     storage::KvBatch compaction_;
-    std::map<server::WorkId, std::string> made_;  // plans and snapshot files
+    std::map<server::WorkId, std::string>
+        artifacts_;  // plans and snapshot files of the latest step
 };
 
 }  // namespace drover::sim

@@ -8,7 +8,7 @@
 namespace drover::sim {
 namespace {
 
-// "0.2.0" as numbers that compare; what is no number is 0.
+// Parses a version such as "0.2.0" into comparable numbers. A part that is not a number becomes 0.
 std::array<int, 3> numbers_of(std::string_view release) {
     std::array<int, 3> numbers{};
     for (int& number : numbers) {
@@ -37,17 +37,17 @@ void Releases::add(std::string release, std::filesystem::path library) {
 }
 
 Result<std::filesystem::path> Releases::library_of(const std::string& release) const {
-    if (const auto told = libraries_.find(release); told != libraries_.end()) return told->second;
+    if (const auto registered = libraries_.find(release); registered != libraries_.end())
+        return registered->second;
     std::error_code ignored;
     for (const auto& folder : folders_) {
         auto library = folder / release / "libdrover_engine.so";
         if (std::filesystem::exists(library, ignored)) return library;
     }
     return fail(Errc::not_found, "the engine of release " + release +
-                                     " is not there; make it in a clone of Drover with `make "
+                                     " was not found; build it in a clone of Drover with `make "
                                      "engine RELEASE=" +
-                                     release +
-                                     "`, or name the folder that holds it with --engines");
+                                     release + "`, or give its directory with --engines");
 }
 
 Result<const drover_engine_table*> Releases::find(const std::string& release) {

@@ -1,4 +1,4 @@
-// The engines of other releases that this program can run, each loaded when it is first asked for.
+// The registry of other releases' engines. Each engine is loaded on first use.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,17 @@ namespace drover::sim {
 
 class Releases {
 public:
-    // Of the whole process: a library is loaded once, whatever the number of runs.
+    // Returns the process-wide registry, so that each library is loaded only once for all runs.
     static Releases& all();
 
-    // Folders that hold RELEASE/libdrover_engine.so, as `make engine` leaves them.
+    // Sets the directories to search for RELEASE/libdrover_engine.so, which `make engine` builds.
     void search_in(std::vector<std::filesystem::path> folders);
-    // A library that stands elsewhere.
+    // Registers a library that is outside the search directories.
     void add(std::string release, std::filesystem::path library);
 
-    // Any thread. The table lives as long as the process.
+    // Any thread may call this. The returned table is valid until the process exits.
     [[nodiscard]] Result<const drover_engine_table*> find(const std::string& release);
-    // The record of its messages lies beside the library.
+    // Returns the path of the release's Protobuf descriptor set, which is next to its library.
     [[nodiscard]] Result<std::filesystem::path> schema_of(const std::string& release);
 
 private:
@@ -37,7 +37,7 @@ private:
     std::map<std::string, host::LoadedEngine> loaded_;
 };
 
-// The newest feature level that a release of this number supports.
+// Returns the highest feature level that the release supports.
 [[nodiscard]] std::uint32_t level_of_release(std::string_view release);
 
 }  // namespace drover::sim

@@ -24,7 +24,7 @@ namespace {
 
 namespace pb = google::protobuf;
 
-// A schema in which types can be looked up by name.
+// Looks up the types of a schema by name.
 class Types {
 public:
     explicit Types(const Schema& schema) {
@@ -112,14 +112,14 @@ Result<Schema> read_schema(const std::filesystem::path& file) {
     if (!schema.ParseFromIstream(&in) || schema.file().empty())
         return fail(
             Errc::corrupt,
-            file.string() + " is not a set of Protobuf descriptors; `make engine` writes it anew");
+            file.string() + " is not a set of Protobuf descriptors; `make engine` rewrites it");
     return schema;
 }
 
 Schema todays_schema() {
     Schema all;
     std::set<std::string> added;
-    // One message of each file that no other file imports.
+    // The list has one message from each .proto file that no other file imports.
     for (const pb::Descriptor* root :
          {host::wire::Create::descriptor(), raft::wire::Append::descriptor(),
           schema::PeerEnvelope::descriptor(), schema::ClientAgentRecord::descriptor(),
@@ -137,7 +137,7 @@ std::vector<std::string> broken_fields(const Schema& older, const Schema& newer)
     for (const auto& file : older.file()) {
         if (file.package().starts_with("google.")) continue;
         const auto* const then = types.pool().FindFileByName(file.name());
-        if (then == nullptr) return {"the record of " + file.name() + " is damaged"};
+        if (then == nullptr) return {"the descriptor of " + file.name() + " is damaged"};
         comparison.compare(*then);
     }
     return std::move(comparison.broken);

@@ -1,5 +1,5 @@
-// Compares the messages of two releases field by field. A run shows a changed field only if it
-// happens to use that field; the comparison shows every one.
+// Compares the Protobuf messages of two releases field by field. A simulation detects a changed
+// field only if it happens to use that field; this comparison detects every change.
 #pragma once
 
 #include <google/protobuf/descriptor.pb.h>
@@ -13,18 +13,18 @@
 
 namespace drover::sim {
 
-// All messages of a release: the boundary, the log, the wire and the state.
+// All Protobuf messages of a release: the engine's host interface, the Raft log, RPC and the state.
 using Schema = google::protobuf::FileDescriptorSet;
 
 [[nodiscard]] Result<Schema> read_schema(const std::filesystem::path& file);
 [[nodiscard]] Schema todays_schema();
 
-// One sentence for each field or value of `older` that `newer` has dropped, renumbered or given
-// another type. A new name is no fault, because names are not on the wire.
+// Returns one sentence for each field or enum value of `older` that `newer` has removed, renumbered
+// or given another type. Renaming is allowed, because names are not serialized.
 [[nodiscard]] std::vector<std::string> broken_fields(const Schema& older, const Schema& newer);
 
-// One sentence for each type of log entry that `older` does not know and that today's release
-// would propose in a cluster of that release's feature level.
+// Returns one sentence for each log entry type that `older` does not know but that the current
+// release would propose at feature level `level`.
 [[nodiscard]] std::vector<std::string> ungated_entries(const Schema& older, std::uint32_t level);
 
 }  // namespace drover::sim

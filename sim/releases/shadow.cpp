@@ -40,7 +40,7 @@ Result<void> Shadow::apply(const raft::Entry& entry) {
         const auto change = raft::decode_conf_change(entry.payload());
         if (!change) return tl::unexpected{change.error()};
         const raft::ConfState before = conf_;
-        // A refusal leaves the configuration as it is.
+        // A rejected change leaves the Raft configuration unchanged.
         if (auto after = raft::changed(conf_, *change)) conf_ = std::move(after->conf);
         state_.apply_departures(index, raft::departed(before, conf_));
         return {};

@@ -1,6 +1,6 @@
-// What today's release makes of the disk of a server of another one: the same entries, applied one
-// for one. Judges look at it in place of a state that they cannot see, and its digest must be the
-// one that the server has.
+// Replays the log of a server of another release into the current release's state machine. Checkers
+// read this shadow state, because they cannot see inside the loaded engine. The shadow's digest
+// must equal the digest that the server reports.
 #pragma once
 
 #include <functional>
@@ -16,10 +16,10 @@ public:
     Shadow();
 
     struct Source {
-        std::function<std::optional<raft::Entry>(raft::Index)> entry;  // none: it is not there
-        std::function<std::optional<raft::Snapshot>()> snapshot;       // the newest
+        std::function<std::optional<raft::Entry>(raft::Index)> entry;  // empty if not on disk
+        std::function<std::optional<raft::Snapshot>()> snapshot;       // the newest snapshot
     };
-    // Up to this entry, which the server has applied.
+    // Applies entries up to `applied`, which is the server's applied index.
     [[nodiscard]] Result<void> follow(std::uint64_t applied, const Source& disk);
 
     [[nodiscard]] const state::StateView& view() const { return view_; }

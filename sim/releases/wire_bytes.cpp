@@ -44,21 +44,21 @@ std::optional<Instant> EngineHandle::next_deadline() const {
 Result<EngineHandle> EngineHandle::create(const drover_engine_table& table, drover_kind kind,
                                           const wire::Create& from, wire::Created& created) {
     drover_engine* engine = nullptr;
-    drover_buffer told{}, error{};
+    drover_buffer output{}, error{};
     const std::string bytes = from.SerializeAsString();
-    const int32_t code = table.create(kind, borrow(bytes), &engine, &told, &error);
+    const int32_t code = table.create(kind, borrow(bytes), &engine, &output, &error);
     if (code != DROVER_OK) return fail(static_cast<Errc>(code), take(table, error));
-    const bool read = created.ParseFromString(take(table, told));
+    const bool read = created.ParseFromString(take(table, output));
     ENSURE(read);
     return EngineHandle{&table, engine};
 }
 
 wire::Status EngineHandle::status() const {
-    drover_buffer told{}, error{};
-    const int32_t code = table_->status(engine_, &told, &error);
+    drover_buffer output{}, error{};
+    const int32_t code = table_->status(engine_, &output, &error);
     ENSURE(code == DROVER_OK);
     wire::Status status;
-    const bool read = status.ParseFromString(take(*table_, told));
+    const bool read = status.ParseFromString(take(*table_, output));
     ENSURE(read);
     return status;
 }

@@ -1,4 +1,4 @@
-// What crosses the boundary of a loaded engine (engine/host/host.h), as values of this program.
+// C++ wrappers for the data that crosses the C interface of a loaded engine (engine/host/host.h).
 #pragma once
 
 #include <cstdint>
@@ -11,10 +11,11 @@
 
 namespace drover::sim {
 
-// One step: what it asks for, with the views that this names. Given back when it goes.
+// The result of one engine step: its effects and the state views that they refer to. The destructor
+// frees both.
 class EngineStep {
 public:
-    // Ends the process where the engine refuses: nothing is handed over that a host may get wrong.
+    // Aborts the process if the engine rejects the inputs, because only a bug can cause that.
     EngineStep(EngineHandle& engine, const wire::Inputs& inputs);
     EngineStep(const EngineStep&) = delete;
     EngineStep& operator=(const EngineStep&) = delete;
@@ -23,7 +24,7 @@ public:
     [[nodiscard]] wire::Effects& effects() { return effects_; }
     using OfView = int32_t (*drover_engine_table::*)(const drover_view*, drover_buffer*,
                                                      drover_buffer*);
-    // plan or write_snapshot
+    // `function` is the table's `plan` or `write_snapshot`.
     [[nodiscard]] std::string bytes_of(std::uint32_t view, OfView function) const;
     [[nodiscard]] std::string answer_of(std::uint32_t view) const;
 
@@ -33,7 +34,7 @@ private:
     wire::Effects effects_;
 };
 
-// The bytes of a buffer, which is given back to the table that made it.
+// Returns a copy of the buffer's bytes and frees the buffer through the table that allocated it.
 [[nodiscard]] std::string take(const drover_engine_table& table, drover_buffer& buffer);
 [[nodiscard]] storage::KvBatch batch_of(
     const google::protobuf::RepeatedPtrField<wire::Change>& changes);

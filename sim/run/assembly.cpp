@@ -22,8 +22,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace,
     // Parts are started and notified in this order, so reordering them can change trace hashes.
     Parts parts;
     parts.add(Workload{scenario, root});
-    parts.add(Readers{scenario, root});
-    parts.add(Subscribers{scenario, root});
+    parts.add(ListReaders{scenario, root});
+    parts.add(EventSubscribers{scenario, root});
     parts.add(TokenHolders{scenario, root});
     parts.add(LockHolders{scenario, root});
     parts.add(Members{root});

@@ -16,7 +16,7 @@ std::string tell_jobs(const World& world, const Predicate& condition) {
     if (server == nullptr) return {};
     std::set<std::string> jobs;
     condition.each_fact([&](const FactForm& form, std::string_view argument) {
-        if (form.about == About::job) jobs.emplace(argument);
+        if (form.about == FactArgument::job) jobs.emplace(argument);
     });
     std::string text;
     for (const auto& job : jobs) {

@@ -35,7 +35,7 @@ struct Sight {
         return in_full ? tell_job(world, view, id) : std::string{};
     }
     [[nodiscard]] std::string agent(const NodeProcess& node, const Uuid& allocation) const {
-        return in_full ? tell_view_of(node, allocation) : std::string{};
+        return in_full ? describe_agent_view(node, allocation) : std::string{};
     }
 };
 
@@ -45,8 +45,8 @@ std::string servers_agree(const World& world, const ServerProcess& leader) {
         if (world.frozen(server.number())) continue;
         const std::string name = "server " + std::to_string(server.number() + 1);
         if (leader.conf().votes(server.raft_id()) == world.part<Members>().out(server.number())) {
-            return name +
-                   (world.part<Members>().out(server.number()) ? " votes still" : " has no vote");
+            return name + (world.part<Members>().out(server.number()) ? " is still a voter"
+                                                                      : " is not a voter");
         }
         if (world.part<Members>().out(server.number())) continue;
         if (!server.runs()) return name + " does not run";
@@ -223,7 +223,8 @@ std::string no_orphans(const Sight& sight) {
             const auto row = view.allocation(task.key.allocation);
             if (!row || row->server_terminal()) {
                 return "task " + task.key.task + " of allocation " + task.key.allocation.text() +
-                       " runs, but nobody wants it" + sight.agent(node, task.key.allocation);
+                       " is running, but should have stopped" +
+                       sight.agent(node, task.key.allocation);
             }
         }
     }
@@ -246,9 +247,9 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (leader == nullptr) return "there is no leader";
     const state::StateView& view = leader->view();
     if (auto reason = servers_agree(world, *leader); !reason.empty()) return reason;
-    if (!world.part<Members>().settled()) return "a change of members is not acknowledged yet";
-    if (!world.part<Drains>().settled()) return "a change of a drain is not acknowledged yet";
-    if (!world.part<Rollouts>().settled()) return "what an operator asked for is not decided yet";
+    if (!world.part<Members>().settled()) return "a membership change is not acknowledged yet";
+    if (!world.part<Drains>().settled()) return "a drain request is not acknowledged yet";
+    if (!world.part<Rollouts>().settled()) return "an operator's request is still pending";
     if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";
     if (auto reason = nodes_ready(world, view); !reason.empty()) return reason;
     if (auto reason = catalog_difference(world, view); !reason.empty()) return reason;

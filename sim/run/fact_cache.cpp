@@ -5,7 +5,7 @@
 
 namespace drover::sim {
 
-// A fact that is not named here must be a function of the replicated state.
+// Any fact that is not listed here must depend only on the replicated state.
 FactCache::Source FactCache::source_of(std::string_view name) {
     for (const std::string_view counted :
          {"servers.up", "servers.of_release", "server.level", "server.raft_protocol", "nodes.up",
@@ -16,8 +16,9 @@ FactCache::Source FactCache::source_of(std::string_view name) {
     return name == "service.stale" ? Source::state_and_tasks : Source::state;
 }
 
-// A read of an engine waits for the step that another thread computes, so it is done only after a
-// server has changed. Equal indexes mean equal states, unless the servers were replaced.
+// Reading an engine blocks while another thread computes its step, so the engines are read only
+// after a server has changed. Equal applied indexes imply equal states, unless the servers were
+// replaced.
 FactCache::Version FactCache::version_of(Source source) const {
     const Census& census = world_->census;
     if (source == Source::servers) return {census.server_changes, 0, 0};

@@ -1,5 +1,5 @@
 // Caches the facts of a world for conditions that are evaluated after every event. A fact is
-// computed again only when its source has changed: most events change no state.
+// recomputed only when its source has changed; most events change no state.
 #pragma once
 
 #include <array>
@@ -19,8 +19,8 @@ class FactCache : public Facts {
 public:
     explicit FactCache(const World& world) : world_{&world} {}
 
-    // Call it between two events only. `name` and `argument` must outlive the cache, as those of
-    // the scenario's conditions do.
+    // Call this only between two events. `name` and `argument` must outlive the cache, as the
+    // strings in a scenario's conditions do.
     [[nodiscard]] std::int64_t fact(std::string_view name,
                                     std::string_view argument) const override;
 
@@ -37,7 +37,8 @@ private:
 
     const World* world_;
     mutable std::map<std::pair<std::string_view, std::string_view>, Entry> entries_;
-    // The highest applied index plus one, or 0 while no server runs; and when it was read.
+    // `applied_` is the highest applied index plus one, or 0 while no server runs.
+    // `applied_read_at_` is the value of Census::server_changes when `applied_` was read.
     mutable std::uint64_t applied_{};
     mutable std::uint64_t applied_read_at_{};
 };

@@ -1,4 +1,4 @@
-// Whether servers would take the jobs under `load`: by the rules that the servers have themselves.
+// Validates the jobs under a scenario's `load` with the same rules that the servers use.
 #pragma once
 
 #include "engine/base/result.hpp"
@@ -6,7 +6,7 @@
 
 namespace drover::sim {
 
-// The error begins with file, line and column of the job.
+// An error message begins with the file, line and column of the job.
 [[nodiscard]] Result<void> check_jobs(const Scenario& scenario);
 
 }  // namespace drover::sim

@@ -13,28 +13,28 @@
 namespace drover::sim {
 namespace {
 
-// "; task main: attempt 3, Driver Failure: no such image".
-std::string tell_task(const client::TaskSummary& task) {
-    std::string told = "; task " + task.name + ": attempt " + std::to_string(task.attempt);
-    if (task.process_expected) told += ", which the driver is at";
-    if (!task.state || task.state->events().empty()) return told;
+// Returns text such as "; task main: attempt 3, Driver Failure: no such image".
+std::string describe_task(const client::TaskSummary& task) {
+    std::string text = "; task " + task.name + ": attempt " + std::to_string(task.attempt);
+    if (task.process_expected) text += ", active in the driver";
+    if (!task.state || task.state->events().empty()) return text;
     const auto& event = *task.state->events().rbegin();
-    return told + ", " + event.type() + ": " + event.display_message();
+    return text + ", " + event.type() + ": " + event.display_message();
 }
 
-// How the agent of its node sees an allocation that the servers do not see running.
-std::string tell_agent(const World& world, const state::AllocationRow& row) {
+// If the servers do not see the allocation as running, describes its status on the node's agent.
+std::string describe_on_agent(const World& world, const state::AllocationRow& row) {
     if (row.client_status == state::ClientStatus::running) return {};
     for (const auto& node : world.nodes) {
-        if (node.id() == row.node_id) return tell_view_of(node, row.id);
+        if (node.id() == row.node_id) return describe_agent_view(node, row.id);
     }
     return {};
 }
 
-// Those that do not run first; more of them tell no more, and this is asked again and again while a
-// world settles.
-std::vector<state::AllocationPtr> worth_telling(const state::StateView& view,
-                                                const state::JobKey& key) {
+// Returns at most ten allocations, starting with those that do not run. The limit keeps the report
+// cheap, because it is built repeatedly while a world converges.
+std::vector<state::AllocationPtr> allocations_to_report(const state::StateView& view,
+                                                        const state::JobKey& key) {
     constexpr std::size_t most = 10;
     std::vector<state::AllocationPtr> rows;
     for (const auto& row : view.allocations_of(key)) {
@@ -47,12 +47,12 @@ std::vector<state::AllocationPtr> worth_telling(const state::StateView& view,
     return rows;
 }
 
-// "no place for group \"group\": nodes looked at: 3, without enough cpu: 3".
-std::string tell_lack(const schema::AllocMetricPair& failed) {
+// Returns text such as `cannot place group "group": nodes evaluated: 3, without enough cpu: 3`.
+std::string describe_placement_failure(const schema::AllocMetricPair& failed) {
     const schema::AllocMetric& metric = failed.value();
-    std::string text = "\n      no place for group \"" + failed.key() + "\": ";
+    std::string text = "\n      cannot place group \"" + failed.key() + "\": ";
     if (metric.nodes_evaluated() == 0) return text + "no node is ready in its pool and datacenters";
-    text += "nodes looked at: " + std::to_string(metric.nodes_evaluated());
+    text += "nodes evaluated: " + std::to_string(metric.nodes_evaluated());
     for (const auto& one : metric.constraint_filtered())
         text += ", ruled out by " + one.key() + ": " + std::to_string(one.value());
     for (const auto& one : metric.dimension_exhausted())
@@ -69,49 +69,52 @@ std::string tell_lack(const schema::AllocMetricPair& failed) {
     return text;
 }
 
-// Until the blocked evaluation has been planned itself, the one that created it has the reason.
-std::string tell_why_blocked(const state::StateView& view, const state::JobKey& key,
+// Until the blocked evaluation has been scheduled itself, the reason is recorded in the evaluation
+// that created it.
+std::string describe_blocked(const state::StateView& view, const state::JobKey& key,
                              const schema::Evaluation& blocked) {
     std::string text;
-    for (const auto& failed : blocked.failed_tg_allocs()) text += tell_lack(failed);
+    for (const auto& failed : blocked.failed_tg_allocs())
+        text += describe_placement_failure(failed);
     if (!text.empty()) return text;
     for (const auto& evaluation : view.evaluations_of(key)) {
         if (evaluation->blocked_eval() != blocked.id()) continue;
         text.clear();
-        for (const auto& failed : evaluation->failed_tg_allocs()) text += tell_lack(failed);
+        for (const auto& failed : evaluation->failed_tg_allocs())
+            text += describe_placement_failure(failed);
     }
     return text;
 }
 
 }  // namespace
 
-std::string tell_view_of(const NodeProcess& node, const Uuid& allocation) {
-    if (!node.agent_runs()) return "; its agent does not run";
+std::string describe_agent_view(const NodeProcess& node, const Uuid& allocation) {
+    if (!node.agent_runs()) return "; its agent is not running";
     for (const auto& one : node.allocations()) {
         if (one.id != allocation) continue;
-        std::string told = "; its agent says " + one.client_status;
-        if (!one.client_description.empty()) told += ": " + one.client_description;
-        for (const auto& task : one.tasks) told += tell_task(task);
-        return told;
+        std::string text = "; its agent reports " + one.client_status;
+        if (!one.client_description.empty()) text += ": " + one.client_description;
+        for (const auto& task : one.tasks) text += describe_task(task);
+        return text;
     }
-    return "; its agent does not know it";
+    return "; unknown to its agent";
 }
 
 std::string tell_job(const World& world, const state::StateView& view, const std::string& job) {
     const state::JobKey key = world.key_of(job);
     std::string text;
-    for (const auto& row : worth_telling(view, key)) {
+    for (const auto& row : allocations_to_report(view, key)) {
         const auto& body = row->body;
         text += "\n    " + std::string{body.name()} + " version " +
-                std::to_string(body.job_version()) + ": wanted " +
+                std::to_string(body.job_version()) + ": desired " +
                 std::string{body.desired_status()} + ", is " + std::string{body.client_status()};
-        text += tell_agent(world, *row);
+        text += describe_on_agent(world, *row);
     }
     for (const auto& evaluation : view.evaluations_of(key)) {
         if (evaluation->status() == "complete" || evaluation->status() == "canceled") continue;
         text += "\n    evaluation (" + evaluation->triggered_by() + ") " + evaluation->status() +
                 " " + evaluation->status_description();
-        if (evaluation->status() == "blocked") text += tell_why_blocked(view, key, *evaluation);
+        if (evaluation->status() == "blocked") text += describe_blocked(view, key, *evaluation);
     }
     if (const auto deployment = view.latest_deployment(key)) {
         text +=

@@ -1,5 +1,5 @@
-// Why a job does not run as it should: its allocations, evaluations and deployment, for people who
-// read about a run that failed.
+// Describes a job's allocations, evaluations and deployment, to explain in a failure report why the
+// job does not run as specified.
 #pragma once
 
 #include <string>
@@ -15,10 +15,10 @@ namespace drover::sim {
 class NodeProcess;
 class World;
 
-// How a node's agent sees one of its allocations.
-[[nodiscard]] std::string tell_view_of(const NodeProcess& node, const Uuid& allocation);
+// Describes the allocation as the node's agent sees it.
+[[nodiscard]] std::string describe_agent_view(const NodeProcess& node, const Uuid& allocation);
 
-// Lines that begin with a line's end; none where nothing is known.
+// Each line of the result begins with a newline. The result is empty if there is nothing to report.
 [[nodiscard]] std::string tell_job(const World& world, const state::StateView& view,
                                    const std::string& job);
 

@@ -8,10 +8,10 @@
 namespace drover::sim {
 namespace {
 
-// What the schema calls its body, and what evaluations are about.
+// Describes a log entry by the name of its body field and by the evaluations in it.
 std::string kind_of(const raft::Entry& entry) {
     schema::Entry command;
-    if (entry.kind != raft::EntryKind::normal) return "a change of members";
+    if (entry.kind != raft::EntryKind::normal) return "a membership change";
     if (!command.ParseFromString(std::string{entry.payload()})) return "an unknown entry";
     const auto* const body =
         schema::Entry::descriptor()->FindFieldByNumber(static_cast<int>(command.body_case()));
@@ -23,7 +23,8 @@ std::string kind_of(const raft::Entry& entry) {
     return kind;
 }
 
-// Such as one that looks whether a node that is out of reach has come back.
+// Returns when the first delayed evaluation is due, such as one that checks whether a disconnected
+// node has returned.
 std::optional<WallTime> first_due(const state::StateView& view) {
     std::optional<WallTime> first;
     for (const auto& one : view.tables().derived.waiting_by_job.all()) {
@@ -37,16 +38,16 @@ std::optional<WallTime> first_due(const state::StateView& view) {
 
 }  // namespace
 
-Rest::Rest(const World& world) : before_{happened_in(world)} {
+IdleCheck::IdleCheck(const World& world) : before_{activity_of(world)} {
     const ServerProcess* const leader = world.leader();
     if (leader == nullptr) return;
     applied_ = leader->view().applied_index();
     due_ = first_due(leader->view());
 }
 
-Rest::Happenings Rest::happened_in(const World& world) {
+IdleCheck::Activity IdleCheck::activity_of(const World& world) {
     const ServerProcess* const leader = world.leader();
-    Happenings all{leader == nullptr ? raft::Term{} : leader->term(), 0, 0};
+    Activity all{leader == nullptr ? raft::Term{} : leader->term(), 0, 0};
     for (const auto& node : world.nodes) {
         all.tasks_started += node.started_task_count();
         all.tasks_running += node.running_task_count();
@@ -54,9 +55,9 @@ Rest::Happenings Rest::happened_in(const World& world) {
     return all;
 }
 
-std::string Rest::work_done(const World& world) const {
+std::string IdleCheck::work_done(const World& world) const {
     const ServerProcess* const leader = world.leader();
-    if (leader == nullptr || !(happened_in(world) == before_)) return {};
+    if (leader == nullptr || !(activity_of(world) == before_)) return {};
     if (due_ && *due_ <= world.wall()) return {};
     std::string work;
     for (std::uint64_t i = applied_ + 1; i <= leader->view().applied_index(); ++i) {

@@ -1,5 +1,5 @@
-// A cluster at rest does no work. When nothing happens, nothing is written and so nothing is
-// evaluated, placed or moved; all that passes are heartbeats.
+// The check "idle": a converged cluster does no work. Without an external event it writes no log
+// entries, and so evaluates, places and moves nothing. Only heartbeats are exchanged.
 #pragma once
 
 #include <cstdint>
@@ -13,26 +13,27 @@ namespace drover::sim {
 
 class World;
 
-class Rest {
+class IdleCheck {
 public:
-    // It begins now.
-    explicit Rest(const World& world);
+    // Starts the observation at the world's current time.
+    explicit IdleCheck(const World& world);
 
-    // What was written since then without need; empty: nothing.
+    // Describes the log entries written without cause since the observation began, or returns an
+    // empty string.
     [[nodiscard]] std::string work_done(const World& world) const;
 
 private:
-    // What may rightly lead to work.
-    struct Happenings {
-        raft::Term term;  // of the leader
+    // A change in any of these values is a legitimate cause of log entries.
+    struct Activity {
+        raft::Term term;  // the leader's term
         std::uint64_t tasks_started{};
         std::uint64_t tasks_running{};
-        friend bool operator==(const Happenings&, const Happenings&) = default;
+        friend bool operator==(const Activity&, const Activity&) = default;
     };
-    static Happenings happened_in(const World& world);
+    static Activity activity_of(const World& world);
 
-    Happenings before_;
-    std::optional<WallTime> due_;  // when the first evaluation that is put off is to be looked at
+    Activity before_;
+    std::optional<WallTime> due_;  // when the first delayed evaluation is due
     std::uint64_t applied_{};
 };
 

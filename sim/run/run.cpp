@@ -112,7 +112,7 @@ private:
         }
         if (++at_this_moment_ > moment_events_max)
             world_.fail("events",
-                        "time stands still: what happens leads to more at the same moment");
+                        "simulated time does not advance: events keep causing more events");
         if (world_.now().time_since_epoch() > scenario_.budget.sim) {
             world_.fail("sim", "the budget of simulated time is used up");
         }
@@ -152,19 +152,19 @@ private:
         }
         std::string reason = convergence.missing(world_, true);
         if (reason.empty()) reason = assertions_.outstanding(world_);
-        world_.fail("converge", "the healed cluster did not come to rest: " +
+        world_.fail("converge", "the healed cluster did not converge: " +
                                     (reason.empty() ? "time ran out" : reason));
     }
 
     void stay_idle() {
         std::string work;
         for (int attempt = 0; attempt < idle_attempts && !world_.failure(); ++attempt) {
-            const Rest since{world_};
+            const IdleCheck since{world_};
             live_until(world_.now() + idle_time);
             work = since.work_done(world_);
             if (work.empty()) return;
         }
-        world_.fail("idle", "nothing happens, and yet this was written: " + work);
+        world_.fail("idle", "the idle cluster wrote these log entries: " + work);
     }
 
     // A condition under `eventually` may come and go, as with tasks that exit by chance.

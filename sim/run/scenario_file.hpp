@@ -1,4 +1,4 @@
-// A scenario in a file, read and checked as far as that goes without running it.
+// Reads a scenario file and performs every validation that is possible without running it.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ struct ScenarioFile {
     Scenario scenario;
 };
 
-// The error names the file, and the place in it where one is wrong.
+// An error message names the file and, where it applies, the line and column.
 [[nodiscard]] Result<ScenarioFile> read_scenario_file(const std::string& file);
 
 }  // namespace drover::sim

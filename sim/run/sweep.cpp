@@ -18,10 +18,10 @@ RunReport run_once(const Scenario& scenario, std::uint64_t seed, const SweepOpti
     if (!options.twice) return report;
     const RunReport again = run(scenario, seed, nullptr, progress, threads);
     if (again.hash != report.hash) {
-        const JudgeName judge{"hash"};
+        const CheckName judge{"hash"};
         report.verdict = judge.form().verdict;
         report.check = judge.text();
-        report.message = "a second run of the same seed took another course";
+        report.message = "a second run of the same seed produced a different trace";
         report.as_expected = false;
     }
     return report;
@@ -94,11 +94,11 @@ private:
         vacuous.hash = sum.hash;
         for (std::size_t k = 0; k < sometimes.size(); ++k) {
             if (sometimes[k]) continue;
-            vacuous.check = JudgeName{"sometimes"}.text();
+            vacuous.check = CheckName{"sometimes"}.text();
             vacuous.message = "never seen in any run: " + scenario_.checks.sometimes[k].text;
             break;
         }
-        const auto asked = [&](Chance chance, MarkName mark, JudgeName what) {
+        const auto asked = [&](Chance chance, MarkName mark, CheckName what) {
             if (chance.ppm != 0 && sum.marks.count(mark.text()) == 0 && vacuous.check.empty()) {
                 vacuous.check = what.text();
                 vacuous.message = "world.net asks for " + what.text() + ", but it never happened";

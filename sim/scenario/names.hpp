@@ -1,6 +1,6 @@
-// The names of what happens in a run (marks) and of what can end one (judges), in one table each.
-// The simulator names them by literals that are looked up here while it is compiled, so a scenario
-// can ask for all that there is, and a name that is not here is an error of its file.
+// The tables of all marks (coverage counters) and all checks that can fail a run. The simulator's
+// string literals are looked up in these tables at compile time, so the tables are complete. A
+// scenario that uses any other name is rejected.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace drover::sim {
 
 struct MarkForm {
     std::string_view name;
-    bool decided{};  // by a server, which may refuse: then ".refused" follows the name
+    bool decided{};  // if true, a server may reject the request, which counts NAME.refused
 };
 
 inline constexpr std::array mark_forms{
@@ -125,68 +125,69 @@ inline constexpr std::array mark_forms{
     MarkForm{"write.acknowledged"},
 };
 
-// Beside these, each step of the timeline and each family that the swarm draws has one of its own.
+// In addition to the table, each timeline step and each swarm family has a mark with one of these
+// prefixes.
 inline constexpr std::string_view step_mark = "step.";
 inline constexpr std::string_view swarm_mark = "swarm.";
 inline constexpr std::string_view refusal = ".refused";
 
-struct JudgeForm {
+struct CheckForm {
     std::string_view name;
-    Class verdict{};  // of a run that it ends
+    Class verdict{};  // the verdict of a run that fails this check
 };
 
-inline constexpr std::array judge_forms{
-    JudgeForm{"alone", Class::safety},
-    JudgeForm{"always", Class::safety},
-    JudgeForm{"capacity", Class::safety},
-    JudgeForm{"catalog", Class::safety},
-    JudgeForm{"commit-monotonic", Class::safety},
-    JudgeForm{"complete", Class::safety},
-    JudgeForm{"constraints", Class::safety},
-    JudgeForm{"cores", Class::safety},
-    JudgeForm{"data", Class::safety},
-    JudgeForm{"devices", Class::safety},
-    JudgeForm{"digest", Class::safety},
-    JudgeForm{"drained", Class::safety},
-    JudgeForm{"durable", Class::safety},
-    JudgeForm{"election-safety", Class::safety},
-    JudgeForm{"event-stream", Class::safety},
-    JudgeForm{"final-end", Class::safety},
-    JudgeForm{"finished-work", Class::safety},
-    JudgeForm{"halt", Class::safety},
-    JudgeForm{"leader-completeness", Class::safety},
-    JudgeForm{"linearizable", Class::safety},
-    JudgeForm{"access", Class::safety},
-    JudgeForm{"lock", Class::safety},
-    JudgeForm{"log-matching", Class::safety},
-    JudgeForm{"network", Class::safety},
-    JudgeForm{"no-double-place", Class::safety},
-    JudgeForm{"one-process", Class::safety},
-    JudgeForm{"ownership", Class::safety},
-    JudgeForm{"preemption", Class::safety},
-    JudgeForm{"protocol", Class::safety},
-    JudgeForm{"recovery", Class::safety},
-    JudgeForm{"releases", Class::safety},
-    JudgeForm{"rolling-restart", Class::safety},
-    JudgeForm{"state-machine-safety", Class::safety},
-    JudgeForm{"summary", Class::safety},
-    JudgeForm{"term-monotonic", Class::safety},
-    JudgeForm{"tracker", Class::safety},
-    JudgeForm{"converge", Class::liveness},
-    JudgeForm{"eventually", Class::liveness},
-    JudgeForm{"idle", Class::liveness},
-    JudgeForm{"readers", Class::safety},
-    JudgeForm{"waits", Class::liveness},
-    JudgeForm{"dup", Class::vacuous},
-    JudgeForm{"loss", Class::vacuous},
-    JudgeForm{"reorder", Class::vacuous},
-    JudgeForm{"sometimes", Class::vacuous},
-    JudgeForm{"timeline", Class::vacuous},
-    JudgeForm{"hash", Class::nondeterministic},
-    JudgeForm{"events", Class::budget},
-    JudgeForm{"sim", Class::budget},
-    JudgeForm{"wall", Class::budget},
-    JudgeForm{"workload", Class::crash},
+inline constexpr std::array check_forms{
+    CheckForm{"alone", Class::safety},
+    CheckForm{"always", Class::safety},
+    CheckForm{"capacity", Class::safety},
+    CheckForm{"catalog", Class::safety},
+    CheckForm{"commit-monotonic", Class::safety},
+    CheckForm{"complete", Class::safety},
+    CheckForm{"constraints", Class::safety},
+    CheckForm{"cores", Class::safety},
+    CheckForm{"data", Class::safety},
+    CheckForm{"devices", Class::safety},
+    CheckForm{"digest", Class::safety},
+    CheckForm{"drained", Class::safety},
+    CheckForm{"durable", Class::safety},
+    CheckForm{"election-safety", Class::safety},
+    CheckForm{"event-stream", Class::safety},
+    CheckForm{"final-end", Class::safety},
+    CheckForm{"finished-work", Class::safety},
+    CheckForm{"halt", Class::safety},
+    CheckForm{"leader-completeness", Class::safety},
+    CheckForm{"linearizable", Class::safety},
+    CheckForm{"access", Class::safety},
+    CheckForm{"lock", Class::safety},
+    CheckForm{"log-matching", Class::safety},
+    CheckForm{"network", Class::safety},
+    CheckForm{"no-double-place", Class::safety},
+    CheckForm{"one-process", Class::safety},
+    CheckForm{"ownership", Class::safety},
+    CheckForm{"preemption", Class::safety},
+    CheckForm{"protocol", Class::safety},
+    CheckForm{"recovery", Class::safety},
+    CheckForm{"releases", Class::safety},
+    CheckForm{"rolling-restart", Class::safety},
+    CheckForm{"state-machine-safety", Class::safety},
+    CheckForm{"summary", Class::safety},
+    CheckForm{"term-monotonic", Class::safety},
+    CheckForm{"tracker", Class::safety},
+    CheckForm{"converge", Class::liveness},
+    CheckForm{"eventually", Class::liveness},
+    CheckForm{"idle", Class::liveness},
+    CheckForm{"readers", Class::safety},
+    CheckForm{"waits", Class::liveness},
+    CheckForm{"dup", Class::vacuous},
+    CheckForm{"loss", Class::vacuous},
+    CheckForm{"reorder", Class::vacuous},
+    CheckForm{"sometimes", Class::vacuous},
+    CheckForm{"timeline", Class::vacuous},
+    CheckForm{"hash", Class::nondeterministic},
+    CheckForm{"events", Class::budget},
+    CheckForm{"sim", Class::budget},
+    CheckForm{"wall", Class::budget},
+    CheckForm{"workload", Class::crash},
 };
 
 template <class Form, std::size_t Size>
@@ -196,7 +197,8 @@ constexpr const Form* find_form(const std::array<Form, Size>& forms, std::string
     return found == forms.end() ? nullptr : &*found;
 }
 
-// One row of a table, from a literal: without such a row, this does not compile.
+// Refers to one row of a table by a string literal. A literal that is not in the table does not
+// compile.
 template <const auto& forms>
 class Named {
 public:
@@ -216,6 +218,6 @@ private:
     const typename std::remove_cvref_t<decltype(forms)>::value_type* form_ = nullptr;
 };
 using MarkName = Named<mark_forms>;
-using JudgeName = Named<judge_forms>;
+using CheckName = Named<check_forms>;
 
 }  // namespace drover::sim

@@ -176,7 +176,7 @@ private:
             at_ = begin;
             return refuse("unknown name \"" + name + "\"" + suggest(name, known_names()));
         }
-        const bool needs_argument = form->about != About::nothing;
+        const bool needs_argument = form->about != FactArgument::nothing;
         if (needs_argument != (has_argument && !argument.empty())) {
             at_ = begin;
             return refuse(

@@ -1,6 +1,7 @@
-// Conditions of a scenario: "leader && alloc.running(api) == 12", "mark(raft.snapshot.sent)",
-// "servers.up >= 3 -> leader within 5s". Parsed once when the file is read, so that a misspelt
-// name is an error with a position, and evaluated against the facts of the running world.
+// The conditions of a scenario, such as "leader && alloc.running(api) == 12",
+// "mark(raft.snapshot.sent)" or "servers.up >= 3 -> leader within 5s". They are parsed when the
+// file is read, so a misspelt name is an error with a position, and are evaluated against the facts
+// of the running world.
 #pragma once
 
 #include <array>
@@ -14,95 +15,95 @@
 
 namespace drover::sim {
 
-// What a predicate can ask. Numbers only: a truth is 0 or 1.
+// The values that a predicate can query. Every value is an integer; a Boolean is 0 or 1.
 class Facts {
 public:
     virtual ~Facts() = default;
-    // `name` as written before the parenthesis, `argument` as written inside it, or empty.
+    // `name` is the text before the parentheses. `argument` is the text inside them, or empty.
     [[nodiscard]] virtual std::int64_t fact(std::string_view name,
                                             std::string_view argument) const = 0;
 };
 
-// What the word in parentheses names.
-enum class About : std::uint8_t { nothing, mark, job, server, node, name, release };
+// The kind of argument that a fact takes.
+enum class FactArgument : std::uint8_t { nothing, mark, job, server, node, name, release };
 
 struct FactForm {
     std::string_view name;
-    About about{};
+    FactArgument about{};
 };
 
 inline constexpr std::array fact_forms{
-    FactForm{"leader", About::nothing},
-    FactForm{"leader.term", About::nothing},
-    FactForm{"leader.applied", About::nothing},
-    FactForm{"servers.up", About::nothing},
-    FactForm{"nodes.up", About::nothing},
-    FactForm{"servers.of_release", About::release},
-    FactForm{"nodes.of_release", About::release},
-    FactForm{"nodes.ready", About::nothing},
-    FactForm{"nodes.draining", About::nothing},
-    FactForm{"node.allocs", About::node},
-    FactForm{"job.evaluations", About::job},
-    FactForm{"state.rows", About::nothing},
-    FactForm{"node.drained", About::node},
-    FactForm{"server.up", About::server},
-    FactForm{"server.applied", About::server},
-    FactForm{"server.raft_protocol", About::server},
-    FactForm{"server.votes", About::server},
-    FactForm{"server.member", About::server},
-    FactForm{"server.removed", About::server},
-    FactForm{"server.level", About::server},
-    FactForm{"cluster.level", About::nothing},
-    FactForm{"cluster.rehearsals", About::nothing},
-    FactForm{"alloc.running", About::job},
-    FactForm{"alloc.pending", About::job},
-    FactForm{"alloc.complete", About::job},
-    FactForm{"alloc.failed", About::job},
-    FactForm{"alloc.lost", About::job},
-    FactForm{"alloc.unknown", About::job},
-    FactForm{"alloc.returned", About::job},
-    FactForm{"alloc.total", About::job},
-    FactForm{"deployment.running", About::job},
-    FactForm{"deployment.paused", About::job},
-    FactForm{"deployment.failed", About::job},
-    FactForm{"deployment.successful", About::job},
-    FactForm{"deployment.cancelled", About::job},
-    FactForm{"deployment.placed", About::job},
-    FactForm{"deployment.healthy", About::job},
-    FactForm{"deployment.unhealthy", About::job},
-    FactForm{"deployment.canaries", About::job},
-    FactForm{"deployment.unpromoted", About::job},
-    FactForm{"deployment.unsettled", About::job},
-    FactForm{"alloc.current", About::job},
-    FactForm{"alloc.outdated", About::job},
-    FactForm{"job.version", About::job},
-    FactForm{"job.revision", About::job},
-    FactForm{"job.stable", About::job},
-    FactForm{"job.scaling_events", About::job},
-    FactForm{"job.exists", About::job},
-    FactForm{"job.children", About::job},
-    FactForm{"job.children.dead", About::job},
-    FactForm{"job.children.running", About::job},
-    FactForm{"job.blocked", About::job},
-    FactForm{"service.instances", About::job},
-    FactForm{"service.passing", About::job},
-    FactForm{"service.stale", About::job},
-    FactForm{"pool.exists", About::name},
-    FactForm{"namespace.exists", About::name},
-    FactForm{"mark", About::mark},
-    FactForm{"count", About::mark},
-    FactForm{"tasks.running", About::job},
+    FactForm{"leader", FactArgument::nothing},
+    FactForm{"leader.term", FactArgument::nothing},
+    FactForm{"leader.applied", FactArgument::nothing},
+    FactForm{"servers.up", FactArgument::nothing},
+    FactForm{"nodes.up", FactArgument::nothing},
+    FactForm{"servers.of_release", FactArgument::release},
+    FactForm{"nodes.of_release", FactArgument::release},
+    FactForm{"nodes.ready", FactArgument::nothing},
+    FactForm{"nodes.draining", FactArgument::nothing},
+    FactForm{"node.allocs", FactArgument::node},
+    FactForm{"job.evaluations", FactArgument::job},
+    FactForm{"state.rows", FactArgument::nothing},
+    FactForm{"node.drained", FactArgument::node},
+    FactForm{"server.up", FactArgument::server},
+    FactForm{"server.applied", FactArgument::server},
+    FactForm{"server.raft_protocol", FactArgument::server},
+    FactForm{"server.votes", FactArgument::server},
+    FactForm{"server.member", FactArgument::server},
+    FactForm{"server.removed", FactArgument::server},
+    FactForm{"server.level", FactArgument::server},
+    FactForm{"cluster.level", FactArgument::nothing},
+    FactForm{"cluster.rehearsals", FactArgument::nothing},
+    FactForm{"alloc.running", FactArgument::job},
+    FactForm{"alloc.pending", FactArgument::job},
+    FactForm{"alloc.complete", FactArgument::job},
+    FactForm{"alloc.failed", FactArgument::job},
+    FactForm{"alloc.lost", FactArgument::job},
+    FactForm{"alloc.unknown", FactArgument::job},
+    FactForm{"alloc.returned", FactArgument::job},
+    FactForm{"alloc.total", FactArgument::job},
+    FactForm{"deployment.running", FactArgument::job},
+    FactForm{"deployment.paused", FactArgument::job},
+    FactForm{"deployment.failed", FactArgument::job},
+    FactForm{"deployment.successful", FactArgument::job},
+    FactForm{"deployment.cancelled", FactArgument::job},
+    FactForm{"deployment.placed", FactArgument::job},
+    FactForm{"deployment.healthy", FactArgument::job},
+    FactForm{"deployment.unhealthy", FactArgument::job},
+    FactForm{"deployment.canaries", FactArgument::job},
+    FactForm{"deployment.unpromoted", FactArgument::job},
+    FactForm{"deployment.unsettled", FactArgument::job},
+    FactForm{"alloc.current", FactArgument::job},
+    FactForm{"alloc.outdated", FactArgument::job},
+    FactForm{"job.version", FactArgument::job},
+    FactForm{"job.revision", FactArgument::job},
+    FactForm{"job.stable", FactArgument::job},
+    FactForm{"job.scaling_events", FactArgument::job},
+    FactForm{"job.exists", FactArgument::job},
+    FactForm{"job.children", FactArgument::job},
+    FactForm{"job.children.dead", FactArgument::job},
+    FactForm{"job.children.running", FactArgument::job},
+    FactForm{"job.blocked", FactArgument::job},
+    FactForm{"service.instances", FactArgument::job},
+    FactForm{"service.passing", FactArgument::job},
+    FactForm{"service.stale", FactArgument::job},
+    FactForm{"pool.exists", FactArgument::name},
+    FactForm{"namespace.exists", FactArgument::name},
+    FactForm{"mark", FactArgument::mark},
+    FactForm{"count", FactArgument::mark},
+    FactForm{"tasks.running", FactArgument::job},
 };
 
 class Predicate {
 public:
     [[nodiscard]] static Result<Predicate> parse(std::string_view text);
     [[nodiscard]] bool holds(const Facts& facts) const;
-    // Each thing that it asks for, with what stands in parentheses.
+    // Calls `visit` for each fact that the predicate uses, with the fact's argument.
     using Visit = std::function<void(const FactForm& form, std::string_view argument)>;
     void each_fact(const Visit& visit) const;
 
-    struct Expression;  // an immutable tree
+    struct Expression;  // an immutable syntax tree
 
 private:
     explicit Predicate(std::shared_ptr<const Expression> root) : root_{std::move(root)} {}

@@ -24,11 +24,12 @@ std::set<std::string> Scenario::releases() const {
 
 namespace {
 
-std::string say_count(std::uint64_t count, const std::string& what) {
+std::string count_text(std::uint64_t count, const std::string& what) {
     return (count == 0 ? "no" : std::to_string(count)) + " " + what + (count == 1 ? "" : "s");
 }
 
-// "api", or "api/dispatch-1" where jobs may be made from it.
+// Accepts the id of a job under `load`, such as "api", and the id of a child of a periodic or
+// parameterized job, such as "api/dispatch-1".
 bool is_loaded(const Scenario& scenario, std::string_view job) {
     return std::any_of(scenario.jobs.begin(), scenario.jobs.end(), [&](const JobLoad& load) {
         if (!job.starts_with(load.id)) return false;
@@ -53,7 +54,7 @@ std::uint64_t count_nodes(const Scenario& scenario, const std::string& pool = {}
     return count;
 }
 
-bool is_there(const Scenario& scenario, const Selector& place) {
+bool has_nodes_in(const Scenario& scenario, const Selector& place) {
     const auto& all = scenario.cluster.nodes;
     return std::any_of(all.begin(), all.end(), [&](const NodeClass& nodes) {
         if (place.kind == Selector::Kind::datacenter)
@@ -69,7 +70,7 @@ void check_number(std::uint64_t number, std::uint64_t most, const std::string& w
                   Position position) {
     if (number <= most) return;
     throw ReadingError{position, "there is no " + what + " " + std::to_string(number) +
-                                     ": the cluster has " + say_count(most, what)};
+                                     ": the cluster has " + count_text(most, what)};
 }
 
 std::vector<std::string> known_marks(const Scenario& scenario) {
@@ -109,29 +110,29 @@ void check_condition(const Scenario& scenario, const Predicate& condition, Posit
             if (!written || *written == 0) {
                 throw ReadingError{position, std::string{form.name} + "(" + std::string{argument} +
                                                  "): write the number of a " + what +
-                                                 ", which count from 1"};
+                                                 ", starting at 1"};
             }
             check_number(*written, most, what, position);
         };
         switch (form.about) {
-            case About::mark:
+            case FactArgument::mark:
                 return check_mark(scenario, argument, position);
-            case About::job:
+            case FactArgument::job:
                 return check_job(scenario, argument, position);
-            case About::server:
+            case FactArgument::server:
                 return number(scenario.cluster.servers, "server");
-            case About::node:
+            case FactArgument::node:
                 return number(count_nodes(scenario), "node");
-            case About::release:
+            case FactArgument::release:
                 return check_release(scenario, argument, position);
-            case About::nothing:
-            case About::name:
+            case FactArgument::nothing:
+            case FactArgument::name:
                 return;
         }
     });
 }
 
-// Nothing new happens once the faults are over.
+// Rejects a time after the chaos phase, because no job or step starts after that phase.
 void check_moment(Duration at, const Scenario& scenario, const std::string& what,
                   Position position) {
     if (at <= scenario.phases.chaos) return;
@@ -174,11 +175,11 @@ void check_target(const Scenario& scenario, const Selector& target, Position pos
             if (count != 0 && target.number <= count) return;
             const std::string where =
                 target.pool.empty() ? "the cluster" : "the pool \"" + target.pool + "\"";
-            throw ReadingError{position, where + " has " + say_count(count, "node")};
+            throw ReadingError{position, where + " has " + count_text(count, "node")};
         }
         case Kind::datacenter:
         case Kind::rack:
-            if (is_there(scenario, target)) return;
+            if (has_nodes_in(scenario, target)) return;
             throw ReadingError{position, "no node is in " + target.place};
         case Kind::holder:
             return check_job(scenario, target.job, position);

@@ -1,5 +1,5 @@
-// Whether there is what a scenario names: servers, nodes, jobs, steps and marks. Nobody would ever
-// meet a target or a condition about something else. Used by the readers only.
+// Checks that the servers, nodes, jobs, steps and marks that a scenario refers to exist. Otherwise
+// a target or a condition could never match. Only the scenario readers use this file.
 #pragma once
 
 #include "sim/scenario/scenario.hpp"
@@ -7,7 +7,8 @@
 
 namespace drover::sim {
 
-// Each throws ReadingError (section.hpp). The first needs the scenario's cluster and load.
+// Both functions throw ReadingError (section.hpp). check_target() requires that the scenario's
+// cluster and load have been read.
 void check_target(const Scenario& scenario, const Selector& target, Position position);
 void check_references(const Scenario& scenario);
 

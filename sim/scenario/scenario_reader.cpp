@@ -120,7 +120,7 @@ void read_cluster(Section& section, Cluster& cluster) {
                 servers.number("level", state::oldest_level, state::rehearsal_level).value_or(0));
             cluster.release = read_release(servers).value_or("");
             if (!cluster.release.empty() && cluster.level != 0)
-                servers.refuse("level", "a release has the level that it has; write one of them");
+                servers.refuse("level", "a release implies its level; set either release or level");
             cluster.joins_names = servers.choice("retry_join", {"addresses", "names"}) == "names";
         });
     }
@@ -412,7 +412,8 @@ std::vector<Assertion> read_assertions(Section& section, std::string_view key) {
         if (one.premise && key != "always")
             throw ReadingError{one.position, "\"->\" is for check.always only; write P && Q"};
         if (one.within.count() != 0 && key == "sometimes")
-            throw ReadingError{one.position, "check.sometimes knows no \"within\"; leave it out"};
+            throw ReadingError{one.position,
+                               "check.sometimes does not support \"within\"; leave it out"};
     });
     return assertions;
 }
@@ -489,7 +490,7 @@ void read_expectation(Section& section, Expectation& expect) {
     expect.verdict = *verdict;
     if (expect.check.empty()) return;
     std::vector<std::string> known;
-    for (const auto& judge : judge_forms) {
+    for (const auto& judge : check_forms) {
         if (judge.verdict == *verdict) known.emplace_back(judge.name);
     }
     if (std::find(known.begin(), known.end(), expect.check) == known.end()) {
@@ -538,7 +539,7 @@ Error located(const std::string& file, Position position, const std::string& mes
 Result<Scenario> read_scenario(std::string_view text, const std::string& file) {
     if (text.size() > text_size_max) {
         return fail(Errc::invalid_argument,
-                    file + ": larger than 1 MiB; a scenario is a short story");
+                    file + ": larger than 1 MiB; split it or shorten it");
     }
     try {
         return read_document(load_document(std::string{text}), file);

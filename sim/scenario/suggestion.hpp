@@ -1,4 +1,5 @@
-// The remedy for a word that nobody knows: the one that was probably meant, or all that there are.
+// Builds the hint for an unknown word in a scenario: the closest known word, or the list of all
+// known words.
 #pragma once
 
 #include <string>
@@ -7,7 +8,8 @@
 
 namespace drover::sim {
 
-// "; did you mean \"crash\"?", or "; known: crash, kill"; nothing where nothing is known.
+// Returns `; did you mean "crash"?` or `; known: crash, kill`. Returns an empty string if `known`
+// is empty.
 [[nodiscard]] std::string suggest(std::string_view word, const std::vector<std::string>& known,
                                   std::string_view heading = "known");
 

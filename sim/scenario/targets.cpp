@@ -29,7 +29,7 @@ struct Found {
     std::string number, word;
 };
 
-// What stands at the placeholders of a form; nothing where the text has another form.
+// Returns the values at the form's placeholders, or nullopt if the text does not match the form.
 std::optional<Found> match(std::string_view form, std::string_view text) {
     Found found;
     while (!form.empty()) {
@@ -64,7 +64,7 @@ std::string list_forms() {
     return list;
 }
 
-// "follower" is one of them; "nodes" are all.
+// Without a number, "follower" selects one server, and "nodes" selects all nodes (0).
 std::uint32_t number_if_none_is_written(Selector::Kind kind) {
     using Kind = Selector::Kind;
     return kind == Kind::follower || kind == Kind::random_server || kind == Kind::random_node ? 1
@@ -89,7 +89,7 @@ Result<Selector> parse_selector(std::string_view text) {
         if (selector.release == "HEAD" || selector.release == own_release) selector.release.clear();
         if (found->number.empty()) return selector;
         const auto number = parse_count(found->number);
-        const bool counts_from_zero = kind == Selector::Kind::holder;  // as allocations' names do
+        const bool counts_from_zero = kind == Selector::Kind::holder;  // like allocation names
         if (!number || *number > number_max || (*number == 0 && !counts_from_zero))
             return refuse(text, "the number counts from 1");
         selector.number = static_cast<std::uint32_t>(*number);

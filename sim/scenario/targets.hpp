@@ -1,4 +1,5 @@
-// Whom a step means. Each form stands here as it is written: N is a number, NAME and JOB are words.
+// The syntax of a timeline step's targets. In each form, N stands for a number, and NAME and JOB
+// stand for words.
 #pragma once
 
 #include <array>

@@ -23,7 +23,7 @@ std::string verb_list() {
     return list;
 }
 
-// Whom a step can mean depends on its verb, and on who is there.
+// Reads a step's targets and checks them against the step's verb and the scenario's cluster.
 class TargetReader {
 public:
     TargetReader(const VerbForm& form, const Scenario& known) : form_{form}, known_{known} {}
@@ -69,7 +69,7 @@ T read_word(Section& section, std::string_view key, const std::array<Word<T>, Si
     return *value;
 }
 
-// "t2", or "t2 + 5s".
+// Reads the key `after`, whose value has the form "t2" or "t2 + 5s".
 void read_after(Section& section, Step& step) {
     const auto written = section.text("after");
     if (!written) return;
@@ -122,13 +122,13 @@ void read_shape(Section& section, const TargetReader& targets, Step& step) {
     shape.finish();
 }
 
-// What upgrade and downgrade lead to: level: 2, or raft_protocol: 3, or to: 3, or to:
-// raft_protocol=3.
+// Reads the version that an upgrade or downgrade step switches to: `release: 0.2.0`, `level: 2`,
+// `raft_protocol: 3`, `to: 3` or `to: raft_protocol=3`.
 void read_version(Section& section, Step& step) {
     step.acl = section.boolean("acl");
     step.release = read_release(section);
     if (step.release && section.has("level"))
-        section.refuse("level", "a release has the level that it has; write one of them");
+        section.refuse("level", "a release implies its level; set either release or level");
     if (const auto level = section.number("level", state::oldest_level, state::rehearsal_level)) {
         step.level = static_cast<std::uint32_t>(*level);
     }
@@ -148,11 +148,12 @@ void read_times(Section& section, const VerbForm& form, Step& step) {
     step.restart = section.parsed("restart", parse_duration);
     step.gap = section.parsed("gap", parse_duration);
     if (!step.lasting || !form.takes("restart")) return;
-    if (step.restart) section.refuse("for", "restart says already when it is back; write one");
+    if (step.restart)
+        section.refuse("for", "restart already sets the downtime; write one of the two keys");
     step.restart = step.lasting;
 }
 
-// The words of one verb each, and how many.
+// Reads the keys that only some verbs take.
 void read_details(Section& section, const VerbForm& form, Step& step) {
     if (form.takes("level")) read_version(section, step);
     if (section.has("persist")) {
@@ -188,12 +189,12 @@ void check_completeness(const Section& section, const VerbForm& form, const Step
     need(!form.takes("name") || !step.name.empty(), "the key \"name\"");
     need(!form.takes("job") || !step.job.empty(), "the key \"job\", the id of a job under load");
     need(!form.takes("level") || step.level || step.release || step.raft_protocol || step.acl,
-         "what it leads to: release: 0.2.0, level: 3, or raft_protocol: 2 or 3");
+         "a version: release: 0.2.0, level: 3, or raft_protocol: 2 or 3");
     const bool has_nodes =
         std::any_of(step.targets.begin(), step.targets.end(), std::mem_fn(&Selector::means_nodes));
     need(!form.takes("level") || !has_nodes || step.release,
-         "the key \"release\" for a node: levels and Raft protocols are of servers");
-    need(!step.acl || !has_nodes, "servers for the key \"acl\": they alone judge requests");
+         "the key \"release\" for a node: levels and Raft protocols apply only to servers");
+    need(!step.acl || !has_nodes, "servers for the key \"acl\": only servers enforce ACLs");
     need(step.verb != Verb::scale_job || step.count, "the key \"count\"");
     need(step.verb != Verb::delay || step.distribution, "the key \"delay\", such as 50ms");
     need(step.verb != Verb::loss || step.chance.ppm != 0 || step.distribution,

@@ -1,5 +1,5 @@
-// The timeline section of a scenario file. Throws ReadingError (section.hpp); used by the scenario
-// reader only.
+// Reads the timeline section of a scenario file. The functions throw ReadingError (section.hpp),
+// and only the scenario reader uses them.
 #pragma once
 
 #include <optional>
@@ -10,10 +10,11 @@
 
 namespace drover::sim {
 
-// `known` is what has been read of the scenario: its cluster and its load.
+// `known` is the part of the scenario that has been read so far: its cluster and its load.
 std::vector<Step> read_timeline(const YAML::Node& list, const Scenario& known);
 Predicate read_predicate(const YAML::Node& node, std::string_view text);
-// "0.2.0"; empty for HEAD, this build's own; none where the key is not there.
+// Returns a version such as "0.2.0", an empty string for HEAD (this build), or nullopt if the key
+// `release` is absent.
 std::optional<std::string> read_release(Section& section);
 
 }  // namespace drover::sim

@@ -1,5 +1,5 @@
-// The verbs of the timeline: whom each one can act on, and which keys its steps take besides those
-// that every step has. A key that is not in its row is an error of the file.
+// The table of timeline verbs. Each row gives the machines that the verb can act on and the keys
+// that it takes in addition to `step_keys`. The reader rejects any other key.
 #pragma once
 
 #include <algorithm>

@@ -13,9 +13,9 @@
 namespace drover::sim {
 namespace {
 
-// A plan for a new job is written in other words than one that replaces allocations: there is one
-// after each turn.
-constexpr const char* usual_cluster = R"(
+// The plan for a new job is encoded differently from a plan that replaces allocations, so a new job
+// is registered after each server's upgrade.
+constexpr const char* default_cluster = R"(
 cluster:
   servers: 3
   nodes: [{count: 4}]
@@ -30,9 +30,10 @@ load:
   - client: {kind: cas-register, count: 2, keys: 2}
 )";
 constexpr const char* system_job = "{job: {id: everywhere, type: system, at: 2s}}";
-constexpr std::uint32_t system_jobs_level = 2;  // releases of the first level schedule none
+constexpr std::uint32_t system_jobs_level = 2;  // releases at level 1 schedule no system jobs
 
-// For releases with access control and the catalogue. A way that never uses them proves nothing.
+// Extra load for releases that have ACLs and the service catalog. An upgrade path proves nothing
+// about these features unless it uses them.
 constexpr const char* secured_cluster = R"yaml(
 load:
   - job: {id: shop, count: 4, at: 2s, rolling: true, service: {check: 1s},
@@ -46,27 +47,33 @@ check:
 constexpr int template_interval_s = 10;
 
 constexpr int first_turn_s = 8;
-constexpr int pause_s = 6;  // between two turns: enough to elect a leader and to catch up
+constexpr int pause_s = 6;  // between two upgrade steps; enough for an election and catching up
 
-// Agents restart a second apart, or closer together where all would take longer than this.
+// Node agents restart one second apart, or closer together if the whole sequence would take longer
+// than this.
 constexpr int agents_span_max_ms = 20'000;
-constexpr int agents_spare_s = 4;  // what a pause leaves for the span, beside the last restart
+// The part of the pause after a step that is available for restarting agents. The rest of the pause
+// is for the last agent to come back.
+constexpr int agents_spare_s = 4;
 
 std::uint32_t level_of(const std::string& release) {
     return release == "HEAD" ? state::newest_level : level_of_release(release);
 }
 
-// The steps of one way, one after the other.
-class Story {
+// Builds the timeline of one upgrade path, step by step.
+class TimelineBuilder {
 public:
-    Story(const Proof& proof, std::size_t nodes) : proof_{proof}, nodes_{static_cast<int>(nodes)} {}
+    TimelineBuilder(const Proof& proof, std::size_t nodes)
+        : proof_{proof}, nodes_{static_cast<int>(nodes)} {}
 
-    Story& up(const std::string& target) { return change("upgrade", target, proof_.to); }
-    Story& back(const std::string& target) { return change("downgrade", target, proof_.from); }
-    Story& agents_up() { return change_agents("upgrade", proof_.to); }
-    Story& agents_back() { return change_agents("downgrade", proof_.from); }
-    Story& fault(const std::string& verb, const std::string& target, const std::string& restart,
-                 int delay_s = 1) {
+    TimelineBuilder& up(const std::string& target) { return change("upgrade", target, proof_.to); }
+    TimelineBuilder& back(const std::string& target) {
+        return change("downgrade", target, proof_.from);
+    }
+    TimelineBuilder& agents_up() { return change_agents("upgrade", proof_.to); }
+    TimelineBuilder& agents_back() { return change_agents("downgrade", proof_.from); }
+    TimelineBuilder& fault(const std::string& verb, const std::string& target,
+                           const std::string& restart, int delay_s = 1) {
         YAML::Node step;
         step["id"] = verb + "-" + std::to_string(steps_.size() + 1);
         step["at"] = std::to_string(at_s_ - pause_s + delay_s) + "s";
@@ -76,12 +83,12 @@ public:
         steps_.push_back(step);
         return *this;
     }
-    Story& wait(int seconds) {
+    TimelineBuilder& wait(int seconds) {
         at_s_ += seconds;
         return *this;
     }
-    // Ends the way. Agents that still run the old release come last.
-    Story& finalize() {
+    // Finalizes the upgrade, and then upgrades the node agents if they still run the old release.
+    TimelineBuilder& finalize() {
         YAML::Node step;
         step["id"] = "finalize";
         step["at"] = std::to_string(at_s_) + "s";
@@ -98,16 +105,16 @@ public:
     [[nodiscard]] int nodes() const { return nodes_; }
 
 private:
-    // The next step waits until the last agent is back.
-    Story& change_agents(const std::string& verb, const std::string& release) {
+    // Switches all node agents to `release`, and delays the next step until the last agent is back.
+    TimelineBuilder& change_agents(const std::string& verb, const std::string& release) {
         const int gap_ms = std::min(1000, agents_span_max_ms / nodes_);
         const int span_s = (gap_ms * (nodes_ - 1) + 999) / 1000;
         are_agents_new_ = release == proof_.to;
         change(verb, "node(all)", release, std::to_string(gap_ms) + "ms");
         return wait(std::max(0, span_s - agents_spare_s));
     }
-    Story& change(const std::string& verb, const std::string& target, const std::string& release,
-                  const std::string& gap = {}) {
+    TimelineBuilder& change(const std::string& verb, const std::string& target,
+                            const std::string& release, const std::string& gap = {}) {
         YAML::Node step;
         step["id"] = verb + "-" + std::to_string(steps_.size() + 1);
         step["at"] = std::to_string(at_s_) + "s";
@@ -130,7 +137,7 @@ private:
 
 std::string server(std::size_t number) { return "server(" + std::to_string(number) + ")"; }
 
-// As readers of scenarios take it: a single value stands for a list of one.
+// Wraps a single value in a list, as the scenario reader does.
 YAML::Node as_list(const YAML::Node& node) {
     if (!node || node.IsNull() || node.IsSequence()) return node;
     YAML::Node list;
@@ -138,37 +145,38 @@ YAML::Node as_list(const YAML::Node& node) {
     return list;
 }
 
-class Writer {
+class CaseWriter {
 public:
-    Writer(const Proof& proof, YAML::Node base, bool changes_templates)
+    CaseWriter(const Proof& proof, YAML::Node base, bool changes_templates)
         : proof_{proof}, base_{base}, changes_templates_{changes_templates} {}
 
-    // Everybody runs the old release at first.
-    Result<void> add(const std::string& name, std::size_t servers, const Story& story) {
+    // Adds a scenario in which all servers and nodes start on the old release.
+    Result<void> add(const std::string& name, std::size_t servers,
+                     const TimelineBuilder& timeline) {
         YAML::Node file = YAML::Clone(base_);
         file["format"] = "sim/1";
         file["name"] = name;
-        YAML::Node told = file["cluster"]["servers"];
-        if (!told.IsMap()) told = YAML::Node{YAML::NodeType::Map};
-        told.remove("level");
-        told["count"] = servers;
-        told["release"] = proof_.from;
-        file["cluster"]["servers"] = told;
+        YAML::Node server_settings = file["cluster"]["servers"];
+        if (!server_settings.IsMap()) server_settings = YAML::Node{YAML::NodeType::Map};
+        server_settings.remove("level");
+        server_settings["count"] = servers;
+        server_settings["release"] = proof_.from;
+        file["cluster"]["servers"] = server_settings;
         file["cluster"]["nodes"] = as_list(file["cluster"]["nodes"]);
         for (auto node : file["cluster"]["nodes"]) node["release"] = proof_.from;
-        file["timeline"] = YAML::Clone(story.steps());
-        for (int at_s = first_turn_s + 3; changes_templates_ && at_s < story.end_s();
+        file["timeline"] = YAML::Clone(timeline.steps());
+        for (int at_s = first_turn_s + 3; changes_templates_ && at_s < timeline.end_s();
              at_s += template_interval_s) {
             file["timeline"].push_back(
                 YAML::Load("{at: " + std::to_string(at_s) + "s, do: change-templates, job: shop}"));
         }
         file["phases"].push_back(
-            YAML::Load("{name: chaos, for: " + std::to_string(story.end_s()) + "s}"));
+            YAML::Load("{name: chaos, for: " + std::to_string(timeline.end_s()) + "s}"));
         file["check"]["eventually"] = as_list(file["check"]["eventually"]);
         for (const std::string& condition :
              {"cluster.level == " + std::to_string(level_of(proof_.to)),
               "servers.of_release(" + proof_.to + ") == " + std::to_string(servers),
-              "nodes.of_release(" + proof_.to + ") == " + std::to_string(story.nodes())}) {
+              "nodes.of_release(" + proof_.to + ") == " + std::to_string(timeline.nodes())}) {
             file["check"]["eventually"].push_back(condition);
         }
         YAML::Emitter out;
@@ -188,85 +196,89 @@ private:
     bool changes_templates_;
 };
 
-class Ways {
+class UpgradePaths {
 public:
-    Ways(const Proof& proof, Writer& writer, std::size_t servers, std::size_t nodes)
+    UpgradePaths(const Proof& proof, CaseWriter& writer, std::size_t servers, std::size_t nodes)
         : proof_{proof}, writer_{writer}, servers_{servers}, nodes_{nodes} {}
 
     Result<void> write() {
-        using Group = Result<void> (Ways::*)();
-        const Group orders = servers_ <= 3 ? &Ways::every_order : &Ways::every_turn_of_the_leader;
-        for (const Group group :
-             {orders, &Ways::crashes, &Ways::ways_back, &Ways::agents, &Ways::snapshots}) {
+        using Group = Result<void> (UpgradePaths::*)();
+        const Group orders =
+            servers_ <= 3 ? &UpgradePaths::every_order : &UpgradePaths::every_leader_position;
+        for (const Group group : {orders, &UpgradePaths::crashes, &UpgradePaths::rollbacks,
+                                  &UpgradePaths::agents, &UpgradePaths::snapshots}) {
             if (auto done = (this->*group)(); !done) return done;
         }
         return {};
     }
-    // Who leads makes a difference, and nothing else tells the others apart.
-    Result<void> every_turn_of_the_leader() {
+    // Varies only the leader's position in the upgrade order, because the followers are
+    // interchangeable.
+    Result<void> every_leader_position() {
         const std::string old = "release=" + proof_.from + ")";
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            Story story{proof_, nodes_};
+            TimelineBuilder timeline{proof_, nodes_};
             for (std::size_t i = 1; i <= servers_; ++i) {
-                story.up(i < turn ? "follower(" + old : i == turn ? "leader" : "server(" + old);
+                timeline.up(i < turn ? "follower(" + old : i == turn ? "leader" : "server(" + old);
             }
             const std::string name =
                 std::to_string(servers_) + " servers, the leader as number " + std::to_string(turn);
-            if (auto done = add(name, story.finalize()); !done) return done;
+            if (auto done = add(name, timeline.finalize()); !done) return done;
         }
         return {};
     }
 
 private:
-    Result<void> add(const std::string& name, const Story& story) {
-        return writer_.add(name, servers_, story);
+    Result<void> add(const std::string& name, const TimelineBuilder& timeline) {
+        return writer_.add(name, servers_, timeline);
     }
 
     Result<void> every_order() {
         std::vector<std::size_t> order(servers_);
         std::iota(order.begin(), order.end(), 1);
         do {
-            Story story{proof_, nodes_};
+            TimelineBuilder timeline{proof_, nodes_};
             std::string name = "servers in the order";
             for (const std::size_t one : order) {
-                story.up(server(one));
+                timeline.up(server(one));
                 name += " " + std::to_string(one);
             }
-            if (auto done = add(name, story.finalize()); !done) return done;
+            if (auto done = add(name, timeline.finalize()); !done) return done;
         } while (std::ranges::next_permutation(order).found);
         return {};
     }
 
     Result<void> crashes() {
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            Story story{proof_, nodes_};
+            TimelineBuilder timeline{proof_, nodes_};
             for (std::size_t i = 1; i <= servers_; ++i) {
-                story.up(server(i));
+                timeline.up(server(i));
                 if (i != turn) continue;
-                story.fault("crash", server(i), "1s", 2).fault("crash", "leader", "1s", 4).wait(4);
+                timeline.fault("crash", server(i), "1s", 2)
+                    .fault("crash", "leader", "1s", 4)
+                    .wait(4);
             }
             const std::string name = "crashes after turn " + std::to_string(turn);
-            if (auto done = add(name, story.finalize()); !done) return done;
+            if (auto done = add(name, timeline.finalize()); !done) return done;
         }
         return {};
     }
 
-    // Until it is finalized, an upgrade can be taken back from every step.
-    Result<void> ways_back() {
+    // Until an upgrade is finalized, it can be rolled back after any step.
+    Result<void> rollbacks() {
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            Story story{proof_, nodes_};
-            for (std::size_t i = 1; i <= turn; ++i) story.up(server(i));
-            for (std::size_t i = turn; i >= 1; --i) story.back(server(i));
-            for (std::size_t i = 1; i <= servers_; ++i) story.up(server(i));
+            TimelineBuilder timeline{proof_, nodes_};
+            for (std::size_t i = 1; i <= turn; ++i) timeline.up(server(i));
+            for (std::size_t i = turn; i >= 1; --i) timeline.back(server(i));
+            for (std::size_t i = 1; i <= servers_; ++i) timeline.up(server(i));
             const std::string name = "back after turn " + std::to_string(turn) + ", and up again";
-            if (auto done = add(name, story.finalize()); !done) return done;
+            if (auto done = add(name, timeline.finalize()); !done) return done;
         }
         return {};
     }
 
     Result<void> agents() {
         if (nodes_ == 0) return {};
-        Story before{proof_, nodes_}, after{proof_, nodes_}, back{proof_, nodes_};
+        TimelineBuilder before{proof_, nodes_}, after{proof_, nodes_}, back{proof_, nodes_};
         before.agents_up().wait(4);
         for (std::size_t i = 1; i <= servers_; ++i) before.up(server(i));
         for (std::size_t i = 1; i <= servers_; ++i) after.up(server(i));
@@ -278,11 +290,11 @@ private:
         return add("agents up and back before servers", back.finalize());
     }
 
-    // A server that was away for long gets a snapshot that the other release wrote, and the entries
-    // behind it.
+    // A server that was down for a long time receives a snapshot written by the other release,
+    // followed by the later log entries.
     Result<void> snapshots() {
         if (servers_ < 3) return {};
-        Story old_reader{proof_, nodes_}, new_reader{proof_, nodes_};
+        TimelineBuilder old_reader{proof_, nodes_}, new_reader{proof_, nodes_};
         for (std::size_t i = 1; i < servers_; ++i) old_reader.up(server(i));
         old_reader.fault("crash", server(servers_), "20s").wait(24).up(server(servers_));
         new_reader.up(server(1)).fault("crash", server(1), "20s", 3).wait(24);
@@ -293,7 +305,7 @@ private:
     }
 
     const Proof& proof_;
-    Writer& writer_;
+    CaseWriter& writer_;
     std::size_t servers_;
     std::size_t nodes_;
 };
@@ -301,7 +313,7 @@ private:
 }  // namespace
 
 Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
-    YAML::Node base = YAML::Load(usual_cluster);
+    YAML::Node base = YAML::Load(default_cluster);
     if (level_of(proof.from) >= system_jobs_level) base["load"].push_back(YAML::Load(system_job));
     const bool is_secured = proof.like_text.empty() && level_of(proof.from) >= state::access_level;
     if (is_secured) {
@@ -324,11 +336,11 @@ Result<std::vector<ProofCase>> proof_cases(const Proof& proof) {
             if (file[section]) base[section] = file[section];
         }
     }
-    Writer writer{proof, base, is_secured};
-    if (auto done = Ways{proof, writer, servers, nodes}.write(); !done)
+    CaseWriter writer{proof, base, is_secured};
+    if (auto done = UpgradePaths{proof, writer, servers, nodes}.write(); !done)
         return tl::unexpected{done.error()};
     if (proof.like_text.empty()) {
-        auto done = Ways{proof, writer, 5, nodes}.every_turn_of_the_leader();
+        auto done = UpgradePaths{proof, writer, 5, nodes}.every_leader_position();
         if (!done) return tl::unexpected{done.error()};
     }
     return std::move(writer.cases);

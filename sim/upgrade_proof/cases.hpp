@@ -1,5 +1,5 @@
-// The ways in which a cluster can go from one release to the next, each as a scenario: what
-// `sim upgrade-proof` runs.
+// Generates the scenarios that `sim upgrade-proof` runs: one for each upgrade path from one release
+// to the next.
 #pragma once
 
 #include <optional>
@@ -12,14 +12,14 @@
 namespace drover::sim {
 
 struct Proof {
-    std::string from, to;  // releases, or HEAD
-    // A scenario whose cluster, load, world and checks take the place of the usual ones.
+    std::string from, to;  // each is a release number or HEAD
+    // An optional scenario whose cluster, load, world and checks replace the defaults.
     std::string like_text, like_file;
 };
 
 struct ProofCase {
     std::string name;
-    std::string text;  // the scenario's file, for whoever wants to run or change it
+    std::string text;  // the scenario as YAML, which --keep writes to a file
     Scenario scenario;
 };
 

@@ -20,7 +20,7 @@ std::string last_step_before(const Scenario& scenario, Duration time) {
 
 bool is_good(const ProofRow& row) { return row.verdict == Class::pass; }
 
-// A message has lines and bars of its own, which would end a cell.
+// Keeps only the first line and escapes `|`, because both would end a Markdown table cell.
 std::string cell(const std::string& text) {
     std::string safe;
     for (const char one : text) {

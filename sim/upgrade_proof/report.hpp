@@ -1,4 +1,4 @@
-// What became of each way from one release to another, for people and for programs.
+// Formats the verdict of each upgrade path as a Markdown table or as JSON.
 #pragma once
 
 #include <optional>
@@ -14,9 +14,9 @@ struct ProofRow {
     std::string name;
     std::uint64_t runs{};
     Class verdict{};
-    std::optional<std::uint64_t> seed;  // of the first run that failed, and what it says:
+    std::optional<std::uint64_t> seed;  // this and the fields below describe the first failed run
     std::string check;
-    std::string step;  // the last one of the timeline before that
+    std::string step;  // the last timeline step before the failure
     std::string message;
 };
 

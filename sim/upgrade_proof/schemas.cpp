@@ -1,4 +1,4 @@
-// See proof_schemas.hpp.
+// See schemas.hpp.
 #include "sim/upgrade_proof/schemas.hpp"
 
 #include "sim/releases/releases.hpp"
@@ -37,7 +37,7 @@ Result<ProofRow> compare_schemas(const Proof& proof) {
     if (faults.empty()) return row;
     row.verdict = Class::safety;
     row.check = "schema";
-    row.step = "upgrade-1";  // from then on the two releases talk to each other
+    row.step = "upgrade-1";  // the two releases communicate from this step on
     row.message = faults.front();
     if (faults.size() > 1) row.message += "; and " + std::to_string(faults.size() - 1) + " more";
     return row;

@@ -1,5 +1,6 @@
-// The first row of an upgrade proof: the newer release reads all that the older one can write, and
-// writes no new type of entry before the upgrade is finalized.
+// Computes the first row of an upgrade proof. The row passes if the newer release can read
+// everything that the older release writes, and writes no new log entry type before the upgrade is
+// finalized.
 #pragma once
 
 #include "engine/base/result.hpp"
@@ -7,7 +8,7 @@
 
 namespace drover::sim {
 
-// Errc::not_found where a release has no record of its messages beside its engine.
+// Fails with Errc::not_found if a release has no Protobuf descriptor set next to its engine.
 [[nodiscard]] Result<ProofRow> compare_schemas(const Proof& proof);
 
 }  // namespace drover::sim

@@ -1,4 +1,4 @@
-// See token_holders.hpp.
+// See acl_tokens.hpp.
 #include "sim/workloads/acl_tokens.hpp"
 
 #include <utility>
@@ -11,22 +11,21 @@
 namespace drover::sim {
 namespace {
 
-constexpr Duration holder_patience = std::chrono::seconds{8};
+constexpr Duration token_request_timeout = std::chrono::seconds{8};
 constexpr Duration holder_wait = std::chrono::seconds{3};
 constexpr const char* holders_policy = "holders";
 
-bool was_carried_out(const Answer& answer) {
-    return answer.response && !answer.response->has_failure();
-}
+bool succeeded(const Answer& answer) { return answer.response && !answer.response->has_failure(); }
 
-// It changes when any server starts again, perhaps with other settings.
-std::optional<std::uint64_t> lives_of_guards(const World& world) {
-    std::uint64_t lives = 0;
+// Returns the sum of all servers' incarnations, which changes whenever a server restarts, possibly
+// with other settings. Returns nullopt if a server does not enforce ACLs.
+std::optional<std::uint64_t> total_incarnations(const World& world) {
+    std::uint64_t incarnations = 0;
     for (const ServerProcess& server : world.servers) {
         if (!server.checks_access(world)) return std::nullopt;
-        lives += server.incarnation();
+        incarnations += server.incarnation();
     }
-    return lives;
+    return incarnations;
 }
 
 }  // namespace
@@ -48,7 +47,7 @@ void TokenHolders::act_later(World& world, std::size_t holder) {
                 [holder](World& later) { later.part<TokenHolders>().act(later, holder); });
 }
 
-// Uses and revocations do not wait for their answers, so that they overlap.
+// A client does not wait for the response to a use or a revocation, so these requests overlap.
 void TokenHolders::act(World& world, std::size_t holder) {
     if (world.part<Workload>().stopped()) return;
     Holder& one = holders_[holder];
@@ -70,7 +69,7 @@ void TokenHolders::manage(World& world, std::size_t holder, schema::AclChange ch
     vouched.set_server(true);
     vouched.set_fresh_secret(Uuid::mint(world.wall(), prng).text());
     const auto server = static_cast<std::uint32_t>(prng.below(world.servers.size()));
-    world.requests.ask(world, std::nullopt, server, std::move(request), holder_patience,
+    world.requests.ask(world, std::nullopt, server, std::move(request), token_request_timeout,
                        std::move(on_answer));
 }
 
@@ -79,7 +78,7 @@ void TokenHolders::put_policy(World& world, std::size_t holder) {
     change.mutable_put_policy()->set_name(holders_policy);
     change.mutable_put_policy()->set_rules(R"(namespace "default" { policy = "write" })");
     manage(world, holder, std::move(change), [holder](World& later, const Answer& answer) {
-        if (was_carried_out(answer)) later.part<TokenHolders>().has_policy_ = true;
+        if (succeeded(answer)) later.part<TokenHolders>().has_policy_ = true;
         later.part<TokenHolders>().act_later(later, holder);
     });
 }
@@ -91,11 +90,11 @@ void TokenHolders::make_token(World& world, std::size_t holder) {
     manage(world, holder, std::move(change), [holder](World& later, const Answer& answer) {
         TokenHolders& self = later.part<TokenHolders>();
         self.act_later(later, holder);
-        if (!was_carried_out(answer)) return;
-        const schema::AclToken& made = answer.response->acl().tokens(0);
+        if (!succeeded(answer)) return;
+        const schema::AclToken& created = answer.response->acl().tokens(0);
         self.holders_[holder].token = self.tokens_.size();
-        self.tokens_.push_back({made.accessor_id(), made.secret_id()});
-        self.use(later, holder);  // at once: other servers may not have it yet
+        self.tokens_.push_back({created.accessor_id(), created.secret_id()});
+        self.use(later, holder);  // at once, while other servers may still lack the token
     });
 }
 
@@ -105,9 +104,10 @@ void TokenHolders::revoke(World& world, std::size_t holder) {
     schema::AclChange change;
     change.set_remove_token(tokens_[token].accessor);
     manage(world, holder, std::move(change), [holder, token](World& later, const Answer& answer) {
-        if (!was_carried_out(answer)) return;
+        if (!succeeded(answer)) return;
         later.part<TokenHolders>().tokens_[token].revoked_at = answer.response->index();
-        later.part<TokenHolders>().use(later, holder);  // at once: other servers may still have it
+        // Use the token at once, while other servers may still have it.
+        later.part<TokenHolders>().use(later, holder);
     });
 }
 
@@ -118,7 +118,7 @@ void TokenHolders::use(World& world, std::size_t holder) {
     use.is_write = one.prng.chance(1, 3);
     use.is_stale = !use.is_write && one.prng.chance(1, 3);
     use.was_revoked = tokens_[use.token].revoked_at.has_value();
-    use.lives = lives_of_guards(world);
+    use.incarnations = total_incarnations(world);
     auto request = std::make_shared<schema::Request>();
     if (use.is_write) {
         const Uuid id = Uuid::mint(world.wall(), one.prng);
@@ -133,14 +133,15 @@ void TokenHolders::use(World& world, std::size_t holder) {
         request->mutable_query()->set_wait_ns(holder_wait.count());
     }
     request->mutable_authentication()->set_token(tokens_[use.token].secret);
-    world.requests.ask(world, std::nullopt, use.server, std::move(request), holder_patience,
+    world.requests.ask(world, std::nullopt, use.server, std::move(request), token_request_timeout,
                        [use](World& later, const Answer& answer) {
                            if (answer.response)
-                               later.part<TokenHolders>().judge(later, use, *answer.response);
+                               later.part<TokenHolders>().check_response(later, use,
+                                                                         *answer.response);
                        });
 }
 
-void TokenHolders::judge(World& world, const Use& use, const schema::Response& response) {
+void TokenHolders::check_response(World& world, const Use& use, const schema::Response& response) {
     const Token& token = tokens_[use.token];
     const std::string who = "server " + std::to_string(use.server + 1);
     const std::string what = use.is_write ? "a write" : "a read";
@@ -148,18 +149,19 @@ void TokenHolders::judge(World& world, const Use& use, const schema::Response& r
         world.marks.add("token.refused");
         if (!token.is_being_revoked && !use.is_stale)
             world.fail("access", who + " refused " + what +
-                                     " with a good token: " + response.failure().message());
+                                     " with a valid token: " + response.failure().message());
         return;
     }
     if (response.has_failure()) return;
     if (!use.is_write) holders_[use.holder].jobs_index = response.index();
-    if (!use.lives || use.lives != lives_of_guards(world)) return;
+    if (!use.incarnations || use.incarnations != total_incarnations(world)) return;
     world.marks.add("token.accepted");
-    // A write that was proposed before the revocation was applied may land after it.
+    // Only a read must not return state newer than the revocation. A write that was proposed before
+    // the revocation was applied may commit after it.
     const bool shows_later_state =
         !use.is_write && token.revoked_at && response.index() > *token.revoked_at;
     if (shows_later_state || (use.was_revoked && !use.is_stale))
-        world.fail("access", who + " carried out " + what + " with a token that was revoked");
+        world.fail("access", who + " accepted " + what + " with a token that was revoked");
 }
 
 }  // namespace drover::sim

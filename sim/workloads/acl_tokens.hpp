@@ -1,6 +1,7 @@
-// Clients who get a token, use it on any server, and go on using it after it was revoked. A token
-// must work from the moment when its making is acknowledged until somebody asks to revoke it, and
-// never once that is acknowledged: also on a server that lags, and for a read that was waiting.
+// Clients that create an ACL token, use it on random servers, and keep using it after it is
+// revoked. A token must work from the acknowledgement of its creation until its revocation is
+// requested, and must fail once the revocation is acknowledged. This also applies on a lagging
+// server and to a blocking query in progress.
 #pragma once
 
 #include <cstddef>
@@ -32,21 +33,21 @@ private:
     struct Token {
         std::string accessor, secret;
         bool is_being_revoked{};
-        std::optional<std::uint64_t> revoked_at{};  // the index, once that is acknowledged
+        std::optional<std::uint64_t> revoked_at{};  // the index of the acknowledged revocation
     };
     struct Holder {
         Duration interval{};
         Prng prng;
-        std::optional<std::size_t> token{};  // in tokens_
-        std::uint64_t jobs_index{};          // that it was told last
+        std::optional<std::size_t> token{};  // a position in tokens_
+        std::uint64_t jobs_index{};          // the index of the last job list received
     };
-    // What was known when a token was sent.
+    // The facts at the moment when a request with a token was sent.
     struct Use {
         std::size_t holder{}, token{};
         std::uint32_t server{};
         bool is_write{}, is_stale{};
         bool was_revoked{};
-        std::optional<std::uint64_t> lives{};  // of all servers together; none: one checks nothing
+        std::optional<std::uint64_t> incarnations{};  // see total_incarnations()
     };
 
     void act_later(World& world, std::size_t holder);
@@ -55,7 +56,7 @@ private:
     void make_token(World& world, std::size_t holder);
     void revoke(World& world, std::size_t holder);
     void use(World& world, std::size_t holder);
-    void judge(World& world, const Use& use, const schema::Response& response);
+    void check_response(World& world, const Use& use, const schema::Response& response);
     void manage(World& world, std::size_t holder, schema::AclChange change, OnAnswer on_answer);
 
     std::vector<Holder> holders_;

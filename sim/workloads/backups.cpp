@@ -13,9 +13,9 @@ namespace {
 constexpr Duration timeout = std::chrono::seconds{10};
 constexpr Duration retry = std::chrono::milliseconds{500};
 
-void ask_leader(World& world, const schema::Request& request,
-                void (*then)(World&, const server::ResponsePtr&)) {
-    const auto again = [request, then](World& later) { ask_leader(later, request, then); };
+void send_to_leader(World& world, const schema::Request& request,
+                    void (*then)(World&, const server::ResponsePtr&)) {
+    const auto again = [request, then](World& later) { send_to_leader(later, request, then); };
     const ServerProcess* const leader = world.leader();
     if (leader == nullptr) return world.after(retry, again);
     world.requests.ask(world, std::nullopt, leader->number(),
@@ -38,7 +38,7 @@ void Backups::perform(World& world, Verb verb) {
 void Backups::save(World& world) {
     schema::Request request;
     request.mutable_query()->mutable_snapshot();
-    ask_leader(world, request, [](World& later, const server::ResponsePtr& response) {
+    send_to_leader(world, request, [](World& later, const server::ResponsePtr& response) {
         later.part<Backups>().saved_ = response;
         later.marks.add("cluster.saved");
     });
@@ -48,7 +48,7 @@ void Backups::restore(World& world) {
     if (!saved_) return world.fail("timeline", "restore-snapshot comes before any save-snapshot");
     schema::Request request;
     request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());
-    ask_leader(world, request, [](World& later, const server::ResponsePtr&) {
+    send_to_leader(world, request, [](World& later, const server::ResponsePtr&) {
         later.part<Backups>().restored(later);
     });
 }
@@ -76,7 +76,7 @@ void Backups::replace_servers(World& world) {
     world.marks.add("cluster.replaced");
 }
 
-// Only an allocation that has started a task has files.
+// Only an allocation that has started a task has files on its node.
 void Backups::note_allocations(const World& world) {
     for (const NodeProcess& node : world.nodes) {
         for (const auto& task : node.running_tasks()) unowned_.insert(task.key.allocation);
@@ -86,7 +86,7 @@ void Backups::note_allocations(const World& world) {
 void Backups::allocation_files_deleted(World& world, const Uuid& allocation) {
     if (!unowned_.contains(allocation)) return;
     world.fail("ownership", "the files of allocation " + allocation.text() +
-                                " were deleted, though the cluster's present state never had it");
+                                " were deleted, but the current cluster state never had it");
 }
 
 }  // namespace drover::sim

@@ -1,5 +1,5 @@
-// Snapshots that an operator saves and restores, and the loss of all servers. It also checks that
-// no node deletes the files of an allocation that the present cluster has never had.
+// Simulates saving and restoring snapshots, and the loss of all servers. It also checks that no
+// node deletes the files of an allocation that the current cluster state has never contained.
 #pragma once
 
 #include <cstdint>
@@ -16,14 +16,14 @@ class World;
 
 class Backups final : public Observer {
 public:
-    // save-snapshot, replace-servers or restore-snapshot.
+    // `verb` is save-snapshot, replace-servers or restore-snapshot.
     void perform(World& world, Verb verb);
 
-    // Fails the run if the cluster does not own the allocation.
+    // Fails the run if the current cluster state has never contained the allocation.
     void allocation_files_deleted(World& world, const Uuid& allocation) override;
 
 private:
-    // Both retry until a leader has answered.
+    // Both functions retry until a leader reports success.
     void save(World& world);
     void restore(World& world);
     // All servers lose their disks and start empty at the same addresses.

@@ -1,4 +1,4 @@
-// See subscribers.hpp.
+// See event_subscribers.hpp.
 #include "sim/workloads/event_subscribers.hpp"
 
 #include <set>
@@ -13,31 +13,32 @@ namespace {
 
 constexpr Duration subscription_wait = std::chrono::seconds{5};
 
-// What the state says was last changed within this part of the stream must have its event there.
-std::string missing_event(const World& world, bool wants_all, std::uint64_t after,
+// Every object whose last modification lies in the response's index range must have an event in the
+// response. Returns the first object without an event, or an empty string.
+std::string missing_event(const World& world, bool all_topics, std::uint64_t after,
                           const schema::Response& response) {
     const ServerProcess* const server = world.most_advanced();
     if (server == nullptr) return {};
-    std::set<std::pair<std::string, std::uint64_t>> told;
+    std::set<std::pair<std::string, std::uint64_t>> received;
     for (const schema::Event& event : response.events().events()) {
-        told.emplace(event.key(), event.index());
+        received.emplace(event.key(), event.index());
     }
     const auto lacks = [&](const Uuid& id, std::uint64_t index) {
-        return index > after && index <= response.index() && !told.contains({id.text(), index});
+        return index > after && index <= response.index() && !received.contains({id.text(), index});
     };
     for (const auto& row : server->view().allocations()) {
         if (lacks(row->id, row->body.modify_index())) return "allocation " + row->id.text();
     }
     for (const auto& row : server->view().evaluations()) {
         const Uuid id = state::to_uuid(row->id());
-        if (wants_all && lacks(id, row->modify_index())) return "evaluation " + id.text();
+        if (all_topics && lacks(id, row->modify_index())) return "evaluation " + id.text();
     }
     return {};
 }
 
 }  // namespace
 
-Subscribers::Subscribers(const Scenario& scenario, const Prng& root) {
+EventSubscribers::EventSubscribers(const Scenario& scenario, const Prng& root) {
     for (const ClientLoad& load : scenario.clients) {
         if (load.kind != "subscriber") continue;
         for (std::uint32_t i = 0; i < load.count; ++i) {
@@ -47,17 +48,19 @@ Subscribers::Subscribers(const Scenario& scenario, const Prng& root) {
     }
 }
 
-void Subscribers::start(World& world) {
-    for (std::size_t i = 0; i < subscribers_.size(); ++i) ask_later(world, i);
+void EventSubscribers::start(World& world) {
+    for (std::size_t i = 0; i < subscribers_.size(); ++i) schedule_query(world, i);
 }
 
-void Subscribers::ask_later(World& world, std::size_t number) {
+void EventSubscribers::schedule_query(World& world, std::size_t number) {
     Subscriber& one = subscribers_[number];
     const Duration pause = one.prng.between(one.interval / 2, one.interval * 3 / 2);
-    world.after(pause, [number](World& later) { later.part<Subscribers>().ask(later, number); });
+    world.after(pause, [number](World& later) {
+        later.part<EventSubscribers>().send_query(later, number);
+    });
 }
 
-void Subscribers::ask(World& world, std::size_t number) {
+void EventSubscribers::send_query(World& world, std::size_t number) {
     Subscriber& one = subscribers_[number];
     auto request = std::make_shared<schema::Request>();
     request->set_namespace_("*");
@@ -68,18 +71,18 @@ void Subscribers::ask(World& world, std::size_t number) {
     query.set_wait_ns(subscription_wait.count());
     query.mutable_events()->set_continues(one.continues);
     auto& topic = *query.mutable_events()->add_topics();
-    topic.set_name(one.wants_all ? "*" : "Allocation");
+    topic.set_name(one.all_topics ? "*" : "Allocation");
     topic.set_key("*");
     const auto server = static_cast<std::uint32_t>(one.prng.below(world.servers.size()));
     world.requests.ask(world, std::nullopt, server, std::move(request), 2 * subscription_wait,
                        [number](World& later, const Answer& answer) {
-                           later.part<Subscribers>().told(later, number, answer);
+                           later.part<EventSubscribers>().on_response(later, number, answer);
                        });
 }
 
-void Subscribers::told(World& world, std::size_t number, const Answer& answer) {
+void EventSubscribers::on_response(World& world, std::size_t number, const Answer& answer) {
     Subscriber& one = subscribers_[number];
-    ask_later(world, number);
+    schedule_query(world, number);
     if (!answer.response) return;
     const schema::Response& response = *answer.response;
     if (response.failure().code() == static_cast<std::uint32_t>(Errc::conflict)) {
@@ -90,14 +93,15 @@ void Subscribers::told(World& world, std::size_t number, const Answer& answer) {
     if (response.has_failure()) return;
     compare(world, one, response);
     if (one.continues) {
-        const std::string missing = missing_event(world, one.wants_all, one.after, response);
+        const std::string missing = missing_event(world, one.all_topics, one.after, response);
         if (!missing.empty()) world.fail("event-stream", "a reader missed an event of " + missing);
     }
     one.after = response.index();
     one.continues = true;
 }
 
-void Subscribers::compare(World& world, const Subscriber& one, const schema::Response& response) {
+void EventSubscribers::compare(World& world, const Subscriber& one,
+                               const schema::Response& response) {
     std::map<std::uint64_t, std::string> by_index;
     std::uint64_t last = one.after + 1;
     for (const schema::Event& event : response.events().events()) {
@@ -111,10 +115,10 @@ void Subscribers::compare(World& world, const Subscriber& one, const schema::Res
     for (const auto& [index, events] : by_index) {
         world.marks.add("events.read");
         const std::uint64_t content = schema::hash128(events).low;
-        if (contents_.try_emplace({one.wants_all, index}, content).first->second == content)
+        if (contents_.try_emplace({one.all_topics, index}, content).first->second == content)
             continue;
         world.fail("event-stream",
-                   "two readers were told other events of index " + std::to_string(index));
+                   "two readers received different events for index " + std::to_string(index));
     }
 }
 

@@ -1,5 +1,6 @@
-// Clients that follow the event stream, asking another server for each part. All are told the same
-// of an index, in rising order, and none misses an event without being refused.
+// Clients that read the event stream and send each request to a random server. All clients must
+// receive the same events for an index, in ascending order. A client must never miss an event
+// without getting an error.
 #pragma once
 
 #include <cstddef>
@@ -17,27 +18,28 @@ namespace drover::sim {
 
 class World;
 
-class Subscribers final : public Part {
+class EventSubscribers final : public Part {
 public:
-    Subscribers(const Scenario& scenario, const Prng& root);
+    EventSubscribers(const Scenario& scenario, const Prng& root);
 
     void start(World& world) override;
 
 private:
     struct Subscriber {
-        bool wants_all{};  // else only the topic Allocation
+        bool all_topics{};  // if false, the client subscribes only to the topic Allocation
         Duration interval{};
         Prng prng;
         std::uint64_t after{};
         bool continues{};
     };
-    void ask_later(World& world, std::size_t number);
-    void ask(World& world, std::size_t number);
-    void told(World& world, std::size_t number, const Answer& answer);
+    void schedule_query(World& world, std::size_t number);
+    void send_query(World& world, std::size_t number);
+    void on_response(World& world, std::size_t number, const Answer& answer);
     void compare(World& world, const Subscriber& one, const schema::Response& response);
 
     std::vector<Subscriber> subscribers_;
-    std::map<std::pair<bool, std::uint64_t>, std::uint64_t> contents_;  // by wants_all and index
+    // A hash of the events received, keyed by `all_topics` and index.
+    std::map<std::pair<bool, std::uint64_t>, std::uint64_t> contents_;
 };
 
 }  // namespace drover::sim

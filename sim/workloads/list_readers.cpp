@@ -16,10 +16,10 @@ constexpr std::array watched_lists{schema::Query::kListJobs, schema::Query::kLis
                                    schema::Query::kListAllocations, schema::Query::kListEvaluations,
                                    schema::Query::kListDeployments};
 constexpr Duration wait = std::chrono::seconds{10};
-constexpr Duration patience = std::chrono::seconds{20};
+constexpr Duration request_timeout = std::chrono::seconds{20};
 constexpr Duration wake_within = std::chrono::seconds{1};
 
-// The list itself, without what its server says of itself.
+// Hashes only the list in the response, without the metadata about the responding server.
 std::uint64_t content_of(const schema::Response& response) {
     const auto* const body =
         schema::Response::descriptor()->FindFieldByNumber(response.body_case());
@@ -33,7 +33,7 @@ std::string name_of(schema::Query::KindCase list) {
         schema::Query::descriptor()->FindFieldByNumber(static_cast<int>(list))->name()};
 }
 
-schema::Query about(schema::Query::KindCase list) {
+schema::Query query_for(schema::Query::KindCase list) {
     schema::Query query;
     const auto* const field =
         schema::Query::descriptor()->FindFieldByNumber(static_cast<int>(list));
@@ -43,7 +43,8 @@ schema::Query about(schema::Query::KindCase list) {
 
 }  // namespace
 
-Readers::Readers(const Scenario& scenario, const Prng& root) : histories_(watched_lists.size()) {
+ListReaders::ListReaders(const Scenario& scenario, const Prng& root)
+    : histories_(watched_lists.size()) {
     for (const ClientLoad& load : scenario.clients) {
         if (load.kind != "watcher") continue;
         for (std::uint32_t i = 0; i < load.count; ++i) {
@@ -55,45 +56,46 @@ Readers::Readers(const Scenario& scenario, const Prng& root) : histories_(watche
     }
 }
 
-void Readers::start(World& world) {
-    for (std::size_t i = 0; i < readers_.size(); ++i) ask_later(world, i);
+void ListReaders::start(World& world) {
+    for (std::size_t i = 0; i < readers_.size(); ++i) schedule_query(world, i);
 }
 
-void Readers::ask_later(World& world, std::size_t reader) {
+void ListReaders::schedule_query(World& world, std::size_t reader) {
     Reader& one = readers_[reader];
     const Duration pause = one.prng.between(one.interval / 2, one.interval * 3 / 2);
-    world.after(pause, [reader](World& later) { later.part<Readers>().ask(later, reader); });
+    world.after(pause,
+                [reader](World& later) { later.part<ListReaders>().send_query(later, reader); });
 }
 
-void Readers::ask(World& world, std::size_t reader) {
+void ListReaders::send_query(World& world, std::size_t reader) {
     Reader& one = readers_[reader];
     one.server = static_cast<std::uint32_t>(one.prng.below(world.servers.size()));
     one.incarnation = world.servers[one.server].incarnation();
-    one.waits = true;
+    one.is_blocked = true;
     one.overdue_since.reset();
     auto request = std::make_shared<schema::Request>();
     request->set_namespace_("*");
     request->set_request_id(Uuid::mint(world.wall(), one.prng).raw());
-    request->set_consistency(one.present ? schema::DEFAULT : schema::STALE);
-    *request->mutable_query() = about(watched_lists[one.list]);
+    request->set_consistency(one.is_consistent ? schema::DEFAULT : schema::STALE);
+    *request->mutable_query() = query_for(watched_lists[one.list]);
     request->mutable_query()->set_min_index(one.index);
     request->mutable_query()->set_wait_ns(wait.count());
-    const std::uint64_t newest = one.present ? histories_[one.list].newest() : 0;
-    world.requests.ask(world, std::nullopt, one.server, std::move(request), patience,
+    const std::uint64_t newest = one.is_consistent ? histories_[one.list].newest() : 0;
+    world.requests.ask(world, std::nullopt, one.server, std::move(request), request_timeout,
                        [reader, newest](World& later, const Answer& answer) {
-                           later.part<Readers>().told(later, reader, newest, answer);
+                           later.part<ListReaders>().on_response(later, reader, newest, answer);
                        });
 }
 
-void Readers::told(World& world, std::size_t reader, std::uint64_t newest_before,
-                   const Answer& answer) {
+void ListReaders::on_response(World& world, std::size_t reader, std::uint64_t newest_before,
+                              const Answer& answer) {
     Reader& one = readers_[reader];
-    one.waits = false;
-    ask_later(world, reader);
+    one.is_blocked = false;
+    schedule_query(world, reader);
     if (!answer.response || answer.response->has_failure()) return;
     const std::uint64_t index = answer.response->index();
     const std::string wrong =
-        histories_[one.list].note(index, content_of(*answer.response), newest_before);
+        histories_[one.list].record(index, content_of(*answer.response), newest_before);
     if (!wrong.empty()) {
         world.fail("readers", name_of(watched_lists[one.list]) + " by server " +
                                   std::to_string(one.server + 1) + ": " + wrong);
@@ -102,16 +104,16 @@ void Readers::told(World& world, std::size_t reader, std::uint64_t newest_before
     one.index = index;
 }
 
-void Readers::look(World& world) {
+void ListReaders::check(World& world) {
     for (Reader& one : readers_) {
         const ServerProcess& server = world.servers[one.server];
-        // A server that has yet to ask a leader whether it is up to date may take its time.
-        const bool could_tell = one.waits && !one.present && one.index != 0 && server.runs() &&
-                                server.incarnation() == one.incarnation &&
-                                !server.paused(world.now());
+        // Only stale reads are timed, because a consistent read may have to wait for the leader.
+        const bool could_respond = one.is_blocked && !one.is_consistent && one.index != 0 &&
+                                   server.runs() && server.incarnation() == one.incarnation &&
+                                   !server.paused(world.now());
         const bool overdue =
-            could_tell &&
-            state::watch_index(server.view(), "*", about(watched_lists[one.list])) > one.index;
+            could_respond &&
+            state::watch_index(server.view(), "*", query_for(watched_lists[one.list])) > one.index;
         if (!overdue) {
             one.overdue_since.reset();
             continue;
@@ -119,8 +121,8 @@ void Readers::look(World& world) {
         if (!one.overdue_since) one.overdue_since = world.now();
         if (world.now() - *one.overdue_since < wake_within) continue;
         world.fail("readers", "server " + std::to_string(one.server + 1) +
-                                  " does not wake whoever follows " +
-                                  name_of(watched_lists[one.list]) + " and knows index " +
+                                  " does not wake the blocking query " +
+                                  name_of(watched_lists[one.list]) + " that waits at index " +
                                   std::to_string(one.index));
     }
 }

@@ -1,6 +1,6 @@
-// Clients that follow lists as users of the API do: each asks for what is newer than the index that
-// it was told last, and is to be woken by every change that lasts. Some ask any server for the
-// present, the others are content with what their server knows.
+// Clients that watch lists with blocking queries, as API users do. Each client waits for an index
+// above the last one that it received, and every lasting change must wake it. Some clients use
+// consistent reads and the others use stale reads.
 #pragma once
 
 #include <cstddef>
@@ -18,29 +18,30 @@ namespace drover::sim {
 
 class World;
 
-class Readers final : public Part {
+class ListReaders final : public Part {
 public:
-    Readers(const Scenario& scenario, const Prng& root);
+    ListReaders(const Scenario& scenario, const Prng& root);
 
     void start(World& world) override;
-    // Whether somebody waits for a change that his server has known for a while.
-    void look(World& world);
+    // Fails the run if a client is still blocked although its server applied a change a while ago.
+    void check(World& world);
 
 private:
     struct Reader {
         std::size_t list{};
-        bool present{};  // an old answer will not do
+        bool is_consistent{};  // if false, the client uses stale reads
         Duration interval{};
         Prng prng;
-        std::uint64_t index{};  // that it was told last
+        std::uint64_t index{};  // the last index received
         std::uint32_t server{};
-        std::uint64_t incarnation{};  // of that server when it was asked
-        bool waits{};
+        std::uint64_t incarnation{};  // the server's incarnation when the request was sent
+        bool is_blocked{};
         std::optional<Instant> overdue_since{};
     };
-    void ask_later(World& world, std::size_t reader);
-    void ask(World& world, std::size_t reader);
-    void told(World& world, std::size_t reader, std::uint64_t newest_before, const Answer& answer);
+    void schedule_query(World& world, std::size_t reader);
+    void send_query(World& world, std::size_t reader);
+    void on_response(World& world, std::size_t reader, std::uint64_t newest_before,
+                     const Answer& answer);
 
     std::vector<Reader> readers_;
     std::vector<ListHistory> histories_;  // indexed by Reader::list

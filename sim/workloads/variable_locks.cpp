@@ -1,4 +1,4 @@
-// See lock_holders.hpp.
+// See variable_locks.hpp.
 #include "sim/workloads/variable_locks.hpp"
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace {
 
 using LockChange = schema::VariableChange;
 
-constexpr Duration lock_patience = std::chrono::seconds{8};
+constexpr Duration lock_request_timeout = std::chrono::seconds{8};
 constexpr Duration lock_ttl = std::chrono::seconds{10};
 constexpr Duration lock_delay = std::chrono::seconds{1};
 
@@ -46,7 +46,7 @@ void LockHolders::act(World& world, std::size_t holder) {
     if (world.part<Workload>().stopped()) return;
     Holder& one = holders_[holder];
     if (key_id_.empty()) return add_key(world, holder);
-    if (one.prng.chance(1, 30)) one.lock.clear();  // it dies, and another takes its place
+    if (one.prng.chance(1, 30)) one.lock.clear();  // the holder dies and a new one replaces it
     if (one.lock.empty()) return ask(world, holder, LockChange::ACQUIRE);
     ask(world, holder, one.prng.chance(1, 10) ? LockChange::RELEASE : LockChange::RENEW);
 }
@@ -60,11 +60,12 @@ void LockHolders::send(World& world, std::size_t holder, schema::Request request
     const auto server = static_cast<std::uint32_t>(prng.below(world.servers.size()));
     world.requests.ask(
         world, std::nullopt, server, std::make_shared<const schema::Request>(std::move(request)),
-        lock_patience,
+        lock_request_timeout,
         [holder, on_answer = std::move(on_answer)](World& later, const Answer& answer) {
             if (answer.response && !answer.response->has_failure()) on_answer(later, answer);
             if (is_refused_for_its_key(answer.response.get())) {
-                // Several holders have each added a key. A host would look for the active one.
+                // Several clients have each added a root key. Look up the active key, as a real
+                // agent would.
                 schema::Request list;
                 list.mutable_query()->mutable_list_root_keys();
                 return later.part<LockHolders>().send(
@@ -79,7 +80,8 @@ void LockHolders::send(World& world, std::size_t holder, schema::Request request
         });
 }
 
-// A host would make a real key; the engine never looks inside.
+// A real agent would generate key material. A placeholder is enough, because the engine never reads
+// the material.
 void LockHolders::add_key(World& world, std::size_t holder) {
     schema::Request request;
     schema::RootKey& key = *request.mutable_change_root_key()->mutable_add();
@@ -101,7 +103,7 @@ void LockHolders::ask(World& world, std::size_t holder, Operation operation) {
     variable.mutable_lock()->set_ttl(lock_ttl.count());
     variable.mutable_lock()->set_lock_delay(lock_delay.count());
     if (operation == LockChange::RELEASE) {
-        if (lease_ && lease_->lock == one.lock) lease_->is_given_up = true;
+        if (lease_ && lease_->lock == one.lock) lease_->is_released = true;
         one.lock.clear();
     }
     send(world, holder, std::move(request),
@@ -123,10 +125,11 @@ void LockHolders::granted(World& world, std::size_t holder, const schema::Variab
         lease_->until = std::max(lease_->until, until);
         return;
     }
-    // An answer may be overtaken by the next holder's. It is harmless once its time has run out.
+    // A response may arrive after the next holder's response. That is harmless if the earlier lease
+    // has already expired.
     const bool is_overtaken = lease_ && variable.modify_index() < lease_->index;
     const Instant other_until = is_overtaken ? until : lease_.value_or(Lease{}).until;
-    if (lease_ && (is_overtaken || !lease_->is_given_up)) {
+    if (lease_ && (is_overtaken || !lease_->is_released)) {
         if (world.now() < other_until)
             return world.fail("lock", "two clients hold the lock at once");
         world.marks.add("lock.expired");

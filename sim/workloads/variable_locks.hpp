@@ -1,5 +1,6 @@
-// Clients who compete for the lock of one variable. A holder renews it, releases it, or falls
-// silent. Nobody may get the lock within the TTL of another holder's last acknowledged request.
+// Clients that compete for the lock on one variable. A holder renews the lock, releases it, or
+// stops responding. No client may acquire the lock within the TTL of another holder's last
+// acknowledged request.
 #pragma once
 
 #include <cstddef>
@@ -29,14 +30,14 @@ private:
     struct Holder {
         Duration interval{};
         Prng prng;
-        std::string lock{};  // its id; empty while it holds none
+        std::string lock{};  // the lock's id, or empty if this client does not hold the lock
     };
-    // What the newest holder may rely on.
+    // The lease that the most recent holder may rely on.
     struct Lease {
         std::string lock;
-        std::uint64_t index{};  // at which it was acquired
+        std::uint64_t index{};  // the index at which the lock was acquired
         Instant until;
-        bool is_given_up{};
+        bool is_released{};
     };
 
     void act_later(World& world, std::size_t holder);
@@ -47,7 +48,7 @@ private:
     void send(World& world, std::size_t holder, schema::Request request, OnAnswer on_answer);
 
     std::vector<Holder> holders_;
-    std::string key_id_;  // empty until a root key is acknowledged
+    std::string key_id_;  // empty until a server has acknowledged a root key
     std::optional<Lease> lease_;
 };
 

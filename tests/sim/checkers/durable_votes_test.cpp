@@ -1,4 +1,4 @@
-// A server may tell others only what its disk would tell it again after a crash.
+// Tests the check that a server reports only votes and log entries that would survive a crash.
 #include "sim/checkers/durable_votes.hpp"
 
 #include <gtest/gtest.h>
@@ -17,27 +17,27 @@ void write(Disk& disk, raft::HardState hard, std::vector<raft::Entry> entries = 
     disk.begin(log);
 }
 
-TEST(Promises, a_vote_is_given_once_it_is_on_disk) {
+TEST(DurableVotes, a_vote_is_given_once_it_is_on_disk) {
     const raft::Message vote{RaftId{1}, RaftId{2}, Term{5}, raft::MsgVoteResp{true, {}}};
     Disk disk;
     write(disk, {Term{5}, RaftId{2}, {}});
-    EXPECT_NE(unfounded(disk, vote), "") << "it is written, but not synced";
+    EXPECT_NE(unsynced_claim(disk, vote), "") << "it is written, but not synced";
     (void)disk.finish();
-    EXPECT_EQ(unfounded(disk, vote), "");
+    EXPECT_EQ(unsynced_claim(disk, vote), "");
     const raft::Message other{RaftId{1}, RaftId{3}, Term{5}, raft::MsgVoteResp{true, {}}};
-    EXPECT_NE(unfounded(disk, other), "");
+    EXPECT_NE(unsynced_claim(disk, other), "");
 }
 
-TEST(Promises, an_entry_is_acknowledged_once_it_is_on_disk) {
+TEST(DurableVotes, an_entry_is_acknowledged_once_it_is_on_disk) {
     const raft::Message held{RaftId{1}, RaftId{2}, Term{5}, raft::MsgAppResp{Index{1}, {}}};
     Disk disk;
     write(disk, {Term{5}, {}, {}}, {{Term{5}, Index{1}, raft::EntryKind::normal, {}}});
-    EXPECT_NE(unfounded(disk, held), "");
+    EXPECT_NE(unsynced_claim(disk, held), "");
     (void)disk.finish();
-    EXPECT_EQ(unfounded(disk, held), "");
+    EXPECT_EQ(unsynced_claim(disk, held), "");
 }
 
-TEST(Promises, a_vote_stays_for_its_term) {
+TEST(DurableVotes, a_vote_never_changes_within_its_term) {
     Disk disk;
     write(disk, {Term{5}, RaftId{2}, {}});
     (void)disk.finish();

@@ -1,4 +1,4 @@
-// What waits in the state needs a reason and a leader that looks after it.
+// Tests the check that every pending item in the state has a reason and is tracked by the leader.
 #include "sim/checkers/liveness.hpp"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,7 @@ namespace {
 
 using namespace scheduler::testing;
 
-// Two nodes, a rollout that has begun, and an evaluation that nobody has taken up.
+// The fixture has two nodes, a running deployment and a pending evaluation.
 class Waiting : public ::testing::Test {
 protected:
     Waiting() {
@@ -32,13 +32,13 @@ protected:
     Harness harness;
 };
 
-TEST_F(Waiting, a_leader_that_took_over_everything_neglects_nothing) {
+TEST_F(Waiting, a_leader_built_from_the_state_tracks_every_item) {
     const control::Leader leader = leader_of(harness.view());
     EXPECT_TRUE(neglected(harness.view(), leader, 0).empty());
     EXPECT_TRUE(unexplained(harness.view(), 0).empty());
 }
 
-TEST_F(Waiting, what_a_leader_did_not_take_over_is_named) {
+TEST_F(Waiting, items_that_the_leader_does_not_track_are_reported) {
     const control::Leader leader = leader_of(state::StateView{});
     const auto found = neglected(harness.view(), leader, 0);
     EXPECT_EQ(found.size(), 3U) << "an evaluation and two nodes";
@@ -46,7 +46,7 @@ TEST_F(Waiting, what_a_leader_did_not_take_over_is_named) {
         << "nothing has changed since";
 }
 
-TEST_F(Waiting, a_blocked_evaluation_without_a_reason_is_named) {
+TEST_F(Waiting, a_blocked_evaluation_without_a_reason_is_reported) {
     schema::Evaluation blocked = harness.make_evaluation("web");
     blocked.set_status("blocked");
     store(blocked);

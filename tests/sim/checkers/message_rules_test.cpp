@@ -1,5 +1,5 @@
-// Each rule accepts a correct reaction and names the nearest wrong one. `make mutants` shows the
-// same with faults in the engine.
+// Tests that each Raft message rule accepts a correct reaction and reports a slightly wrong one.
+// `make mutants` tests the same rules with bugs injected into the engine.
 #include "sim/checkers/message_rules.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,8 @@ constexpr raft::EntryId entry_at(std::uint64_t term, std::uint64_t index) {
     return {raft::Term{term}, raft::Index{index}};
 }
 
-// A follower in term 5 with ten entries, six of them committed, that has not reacted yet.
+// Returns a step in which nothing changes, of a follower in term 5 with ten entries, six of them
+// committed.
 Reaction reaction_to(std::uint64_t term, raft::MessageBody body) {
     Reaction step;
     step.message = {raft::RaftId{2}, raft::RaftId{1}, raft::Term{term}, std::move(body)};
@@ -23,10 +24,10 @@ Reaction reaction_to(std::uint64_t term, raft::MessageBody body) {
     return step;
 }
 
-TEST(MessageRules, a_free_vote_goes_to_a_fit_candidate_and_to_no_other) {
+TEST(MessageRules, an_unused_vote_goes_only_to_an_eligible_candidate) {
     Reaction fit = reaction_to(5, raft::MsgVote{entry_at(5, 10)});
     Reaction behind = reaction_to(5, raft::MsgVote{entry_at(4, 99)});
-    EXPECT_EQ(broken_rule(fit), "withholds a free vote from a fit candidate");
+    EXPECT_EQ(broken_rule(fit), "withholds its unused vote from an eligible candidate");
     EXPECT_EQ(broken_rule(behind), "");
     fit.after.vote = behind.after.vote = fit.message.from;
     EXPECT_EQ(broken_rule(fit), "");

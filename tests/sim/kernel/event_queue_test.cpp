@@ -1,4 +1,5 @@
-// The queue runs events by their time, and those of one instant in the order of their scheduling.
+// Tests that the queue runs events in time order, and simultaneous events in the order in which
+// they were scheduled.
 #include "sim/kernel/event_queue.hpp"
 
 #include <gtest/gtest.h>
@@ -20,7 +21,7 @@ RC_GTEST_PROP(EventQueue, RunsEventsInTheOrderOfASortedListAndSoDoesItsCopy, (st
     EventQueue queue;
     std::multimap<Instant, int> expected;
     int ran = 0;
-    // Falling times fill the queue's short list, and few distinct times make many ties.
+    // Decreasing times fill the queue's short sorted list, and a small spread produces many ties.
     const std::uint64_t spread = 1 + prng.below(40);
     const bool falling = prng.chance(1, 2);
     for (int step = 0; step < 400; ++step) {

@@ -1,5 +1,5 @@
-// Tests that the scenario files of every release in tests/releases pass with today's simulator.
-// Files that have not changed since are left to scenario_test.cpp.
+// Tests that the scenario files of every release in tests/releases pass with the current simulator.
+// scenario_test.cpp covers the files that have not changed since their release.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -17,7 +17,7 @@
 namespace drover::sim {
 namespace {
 
-// Nothing if git fails.
+// Returns nullopt if git fails.
 std::optional<std::string> output_of_git(const std::string& arguments) {
     const std::string command = "git -C '" DROVER_SOURCE_DIR "' " + arguments + " 2>/dev/null";
     FILE* const pipe = popen(command.c_str(), "r");
@@ -58,7 +58,8 @@ TEST(ReleasedScenarios, pass_with_todays_simulator) {
                 expect_released_file_passes(*text, record.path().filename().string() + "/" + file);
         }
     }
-    // Each release rehearses the level after its own in rolling-upgrade-is-finalized.yaml.
+    // At least rolling-upgrade-is-finalized.yaml differs in every release, because each release
+    // rehearses the feature level after its own.
     EXPECT_GE(texts.size(), 3U);
 }
 

@@ -1,5 +1,5 @@
-// Engines of other releases in the simulated world: today's, loaded once more as if it were another
-// one, and every release that `make engine RELEASE=...` has put into the build tree.
+// Tests loaded engines in the simulator: the current engine, loaded as if it were another release,
+// and every release that `make engine RELEASE=...` has put into the build tree.
 #include "sim/releases/releases.hpp"
 
 #include <gtest/gtest.h>
@@ -22,7 +22,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Today's engine as a library. Under its own number the simulator would not load it.
+// A fake release number for the current engine's library. Under its real number, the simulator
+// would use the linked engine and not load the library.
 const std::string todays = "99.0.0";
 
 std::vector<std::string> releases() {
@@ -43,7 +44,7 @@ protected:
         if (sanitized) GTEST_SKIP() << "a sanitizer's runtime cannot be loaded a second time";
     }
 
-    // Every RELEASE in the text is the one that is tried.
+    // Replaces every RELEASE in `text` with the release under test, and runs the scenario.
     static void expect_pass(std::string text, std::uint64_t seeds) {
         const std::string word = "RELEASE";
         for (std::size_t at = 0; (at = text.find(word, at)) != text.npos;)
@@ -60,7 +61,7 @@ protected:
     }
 };
 
-TEST_P(OtherReleases, live_in_one_cluster_with_todays_servers_and_agents) {
+TEST_P(OtherReleases, run_in_one_cluster_with_current_servers_and_agents) {
     expect_pass(R"(
 cluster:
   servers: {count: 3, release: RELEASE}
@@ -80,7 +81,7 @@ check:
                 4);
 }
 
-TEST_P(OtherReleases, roll_to_todays_and_back_while_the_cluster_works) {
+TEST_P(OtherReleases, upgrade_and_roll_back_under_load) {
     expect_pass(R"(
 cluster:
   servers: {count: 3, release: RELEASE}
@@ -108,13 +109,13 @@ INSTANTIATE_TEST_SUITE_P(TodaysAndBuilt, OtherReleases, testing::ValuesIn(releas
                              return name;
                          });
 
-TEST(Releases, one_that_is_not_there_is_named_with_a_remedy) {
+TEST(Releases, a_missing_engine_is_reported_with_a_remedy) {
     const auto missing = Releases::all().find("0.0.9");
     ASSERT_FALSE(missing);
     EXPECT_NE(missing.error().message.find("make engine RELEASE=0.0.9"), std::string::npos);
 }
 
-TEST(Releases, have_the_newest_level_that_they_knew) {
+TEST(Releases, each_release_has_its_highest_feature_level) {
     EXPECT_EQ(level_of_release("0.1.0"), 1);
     EXPECT_EQ(level_of_release("0.2.7"), 2);
     EXPECT_EQ(level_of_release("0.3.0"), 3);

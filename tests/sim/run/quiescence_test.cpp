@@ -1,4 +1,5 @@
-// Where nothing happens, a cluster writes nothing; and what it writes all the same is told.
+// Tests that an idle cluster writes no log entries, and that the idle check reports an unexpected
+// entry.
 #include "sim/run/quiescence.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +17,7 @@ void live_for(World& world, Duration time) {
     while (world.has_future() && world.next_event_at() <= end) world.advance();
 }
 
-TEST(Rest, ends_with_the_first_entry_that_nothing_asked_for) {
+TEST(IdleCheck, reports_an_entry_without_a_cause) {
     const auto scenario = read_scenario(
         "format: sim/1\nname: rest\ncluster: {servers: 1, nodes: [{count: 1}]}\n"
         "load: [{job: {id: web, count: 0, at: 59s}}]\n",
@@ -29,10 +30,11 @@ TEST(Rest, ends_with_the_first_entry_that_nothing_asked_for) {
     live_for(world, std::chrono::seconds{10});
     ASSERT_NE(world.leader(), nullptr);
 
-    const Rest rest{world};
+    const IdleCheck rest{world};
     live_for(world, std::chrono::seconds{40});
     EXPECT_EQ(rest.work_done(world), "");
-    // Nobody tells the judge of this wish, as nobody would of a loop in the engine.
+    // The check does not know about this request, so the entry looks like the work of a loop in the
+    // engine.
     world.part<Workload>().register_again(world, "web", 0, false, "");
     live_for(world, std::chrono::seconds{1});
     EXPECT_EQ(rest.work_done(world).substr(0, 12), "register_job");

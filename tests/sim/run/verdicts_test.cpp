@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::uint64_t verdict_seeds = 3;
 
-// An empty `check` stands for a pass. Every `sometimes` of a passing run must be seen.
+// `check` is empty if the run must pass. A passing run must also satisfy every `sometimes`
+// condition.
 void expect_verdict(const std::string& text, Class verdict, const std::string& check = {},
                     const std::string& words = {}) {
     SCOPED_TRACE(text);
@@ -27,7 +28,7 @@ void expect_verdict(const std::string& text, Class verdict, const std::string& c
     }
 }
 
-// Three servers and three nodes with a job, under faults for 20 seconds.
+// Returns a scenario with three servers, three nodes, one job and a chaos phase of 20 seconds.
 std::string small_cluster(const std::string& steps, const std::string& checks = {}) {
     return "cluster: {servers: 3, nodes: [{count: 3}]}\n"
            "load: [{job: {id: web, count: 3, at: 1s}}]\n"
@@ -48,7 +49,7 @@ void expect_passes(const std::string& steps, const std::string& checks) {
     expect_verdict(small_cluster(steps, checks), Class::pass);
 }
 
-TEST(UnfinishedStep, an_upgrade_that_the_end_of_the_faults_cuts_short_fails_the_run) {
+TEST(UnfinishedStep, an_upgrade_that_outlasts_the_chaos_phase_fails_the_run) {
     expect_verdict(R"yaml(
 cluster: {servers: {count: 3, level: 2}, nodes: [{count: 6}]}
 timeline:
@@ -153,7 +154,7 @@ TEST(Always, within_is_exact) {
     expect_passes(blink, "always: 'mark(step.blink) -> nodes.up == 3 within 30ms'");
 }
 
-TEST(Sometimes, sees_a_moment_of_any_length) {
+TEST(Sometimes, sees_a_condition_that_holds_only_briefly) {
     expect_passes("{id: blink, at: 10s, do: lose, target: 'holder(alloc=web[0])', restart: 1ms}",
                   "sometimes: ['mark(step.blink) && nodes.up == 2 && tasks.running(web) < 3'],"
                   "eventually: tasks.running(web) == 3");

@@ -1,6 +1,7 @@
-// docs/reference/scenario-reference.md and the reader of scenarios know the same words, with the same types
-// and defaults. The reader itself is asked for its keys: an unknown one is answered with all that
-// it knows there. In the page, a heading such as "### `load.job`" names the place in the file.
+// Tests that docs/reference/scenario-reference.md and the scenario reader agree on all keys, types
+// and defaults. The test gets the reader's keys from its error for an unknown key, which lists the
+// valid keys. In the page, a heading such as "### `load.job`" gives the path of a section in the
+// file.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -22,7 +23,7 @@ namespace {
 using Words = std::set<std::string>;
 constexpr const char* nonsense = "zzzzzz";
 
-// ---- the page
+// ---- parsing the reference page
 
 Words quoted_words(std::string_view text) {
     Words words;
@@ -50,8 +51,8 @@ std::vector<std::string> cells_of(std::string_view row) {
 }
 
 struct Row {
-    std::string place;  // the heading above it, without backquotes
-    std::string kind;   // the heading of the first column: "Key", "Verb", ...
+    std::string place;  // the heading above the row, without backquotes
+    std::string kind;   // the title of the table's first column, such as "Key" or "Verb"
     std::vector<std::string> cells;
 };
 
@@ -83,7 +84,8 @@ const std::vector<Row>& page() {
     return rows;
 }
 
-// The words of all tables whose first column has this heading.
+// Returns the quoted words in the first column of every table whose first column has the title
+// `kind`.
 Words words_of(std::string_view kind) {
     Words words;
     for (const Row& row : page()) {
@@ -100,9 +102,10 @@ void expect_same(const std::string& what, const Words& page, const Words& reader
             << what << " `" << word << "` is not known to the reader";
 }
 
-// ---- the reader
+// ---- probing the scenario reader
 
-// What must stand beside a key, so that the reader comes to it; some places have several kinds.
+// Returns the other keys that a section needs before the reader accepts the key under test. Some
+// sections have several variants.
 std::vector<std::string> companions_at(const std::string& place) {
     if (place.empty()) return {"format: sim/1, name: x"};
     if (place == "load.job") return {"id: x", "id: x, type: batch", "id: x, copies: 2"};
@@ -130,7 +133,8 @@ std::string without(const std::string& companions, const std::string& key) {
     return kept;
 }
 
-// A file in which this key stands at its place; `kind` chooses among the companions.
+// Returns a scenario that has `key` in the section `place`. `kind` selects a variant from
+// companions_at().
 std::string file_with(std::string place, const std::string& key, const std::string& value,
                       std::size_t kind = 0) {
     std::string text = without(companions_at(place)[kind], key) + key + ": " + value;
@@ -161,13 +165,14 @@ Words list_after(const std::string& message, const std::string& heading) {
     return words;
 }
 
-// Each key that the reader knows at a place, with the companions among which it does.
+// Maps each key that the reader accepts in a section to the variant of companions_at() that it
+// needs.
 std::map<std::string, std::size_t> keys_at(const std::string& place) {
     std::map<std::string, std::size_t> keys;
     for (std::size_t kind = 0; kind < companions_at(place).size(); ++kind) {
-        const std::string told = answer(file_with(place, nonsense, "1", kind));
-        const Words known = list_after(told, "known here: ");
-        EXPECT_FALSE(known.empty()) << place << ": " << told;
+        const std::string error_text = answer(file_with(place, nonsense, "1", kind));
+        const Words known = list_after(error_text, "known here: ");
+        EXPECT_FALSE(known.empty()) << place << ": " << error_text;
         for (const auto& key : known) keys.try_emplace(key, kind);
     }
     return keys;
@@ -182,7 +187,7 @@ bool has_keys(const std::string& place, const std::string& key, std::size_t kind
            mapping.find("needs the key") != mapping.npos;
 }
 
-// Every place of a file that has keys of its own: "", "cluster", "cluster.nodes", ...
+// Collects the path of every section that has keys, such as "", "cluster" and "cluster.nodes".
 void collect_places(const std::string& place, std::vector<std::string>& places) {
     places.push_back(place);
     for (const auto& [key, kind] : keys_at(place)) {
@@ -195,7 +200,7 @@ std::string heading_of(const std::string& place) {
     return place.empty() ? "Keys" : place == "timeline" ? "Steps" : place;
 }
 
-TEST(ScenarioReference, has_every_key_at_its_place) {
+TEST(ScenarioReference, has_every_key_in_its_section) {
     std::vector<std::string> places;
     collect_places("", places);
     EXPECT_GT(places.size(), 25U);
@@ -213,15 +218,16 @@ TEST(ScenarioReference, has_every_key_at_its_place) {
         ADD_FAILURE() << "the reader knows no place `" << place << "`";
 }
 
-// What the reader says about nonsense tells which type it expects; nothing where it does not.
+// Derives a key's type from the reader's error for an invalid value. Returns an empty string if the
+// error does not reveal the type.
 std::string type_of(const std::string& place, const std::string& key, std::size_t kind) {
-    const std::string told = answer(file_with(place, key, nonsense, kind));
-    if (told.empty()) return "text";
-    if (told.find("neither true nor false") != told.npos) return "true or false";
+    const std::string error_text = answer(file_with(place, key, nonsense, kind));
+    if (error_text.empty()) return "text";
+    if (error_text.find("neither true nor false") != error_text.npos) return "true or false";
     for (const char* const type : {"duration", "size", "chance", "rate", "distribution", "seeds"}) {
-        if (told.find(std::string{type} + " \"zzzzzz\"") != told.npos) return type;
+        if (error_text.find(std::string{type} + " \"zzzzzz\"") != error_text.npos) return type;
     }
-    if (told.find("count \"zzzzzz\"") == told.npos) return "";
+    if (error_text.find("count \"zzzzzz\"") == error_text.npos) return "";
     const std::string huge = answer(file_with(place, key, "99999999999999999", kind));
     const auto bounds = huge.find("is not between ");
     if (bounds == huge.npos) return "number";
@@ -229,7 +235,7 @@ std::string type_of(const std::string& place, const std::string& key, std::size_
     return range.replace(range.find(" and "), 5, " to ");
 }
 
-TEST(ScenarioReference, says_what_each_key_takes) {
+TEST(ScenarioReference, gives_the_type_of_each_key) {
     for (const Row& row : page()) {
         if (row.kind != "Key") continue;
         const std::string place = row.place == "Keys"    ? ""
@@ -259,8 +265,9 @@ bool equal(const Scenario& a, const Scenario& b) {
            x.digest == y.digest && x.durable == y.durable;
 }
 
-// Written out, a default changes nothing: neither what is read nor, where the engine has it, a run.
-TEST(ScenarioReference, says_the_default_of_each_key) {
+// Setting a key to its documented default must leave the parsed scenario unchanged or, if the
+// default comes from the engine, the run's hash.
+TEST(ScenarioReference, gives_the_default_of_each_key) {
     std::size_t count = 0;
     for (const Row& row : page()) {
         if (row.kind != "Key" || row.place == "Steps" || row.place.starts_with("timeline"))
@@ -272,7 +279,7 @@ TEST(ScenarioReference, says_the_default_of_each_key) {
         const std::size_t kind = keys_at(place).at(key);
         const auto with = read_scenario(file_with(place, key, *written.begin(), kind), "page.yaml");
         ASSERT_TRUE(with) << place << "." << key << ": " << with.error().message;
-        // The same companions, and a key that says nothing.
+        // Build the same scenario without the key.
         std::string plain = file_with(place, nonsense, "1", kind);
         const auto begin = plain.find("zzzzzz: 1");
         plain.replace(begin, 9, "");
@@ -310,10 +317,11 @@ TEST(ScenarioReference, has_every_target_family_and_condition) {
     Words targets, families, conditions;
     for (const auto& target : target_forms) targets.emplace(target.form);
     for (const auto& [word, family] : family_words) families.emplace(word);
-    const std::map<About, std::string> arguments{
-        {About::nothing, ""},         {About::mark, "(MARK)"}, {About::job, "(JOB)"},
-        {About::server, "(N)"},       {About::node, "(N)"},    {About::name, "(NAME)"},
-        {About::release, "(RELEASE)"}};
+    const std::map<FactArgument, std::string> arguments{
+        {FactArgument::nothing, ""},         {FactArgument::mark, "(MARK)"},
+        {FactArgument::job, "(JOB)"},        {FactArgument::server, "(N)"},
+        {FactArgument::node, "(N)"},         {FactArgument::name, "(NAME)"},
+        {FactArgument::release, "(RELEASE)"}};
     for (const auto& fact : fact_forms)
         conditions.insert(std::string{fact.name} + arguments.at(fact.about));
     expect_same("target", words_of("Target"), targets);
@@ -324,16 +332,16 @@ TEST(ScenarioReference, has_every_target_family_and_condition) {
 TEST(ScenarioReference, has_every_mark_and_check) {
     Words marks, decisions, checks;
     for (const auto& mark : mark_forms) (mark.decided ? decisions : marks).emplace(mark.name);
-    for (const auto& judge : judge_forms) checks.emplace(judge.name);
+    for (const auto& check : check_forms) checks.emplace(check.name);
     expect_same("mark", words_of("Mark"), marks);
     expect_same("mark with a refusal", words_of("Decision"), decisions);
     expect_same("check", words_of("Check"), checks);
     for (const Row& row : page()) {
         if (row.kind != "Check") continue;
-        const JudgeForm* const judge = find_form(judge_forms, *quoted_words(row.cells[0]).begin());
-        if (judge == nullptr) continue;
-        EXPECT_EQ(row.cells.at(1), "`" + std::string{word_of(class_words, judge->verdict)} + "`")
-            << judge->name;
+        const CheckForm* const check = find_form(check_forms, *quoted_words(row.cells[0]).begin());
+        if (check == nullptr) continue;
+        EXPECT_EQ(row.cells.at(1), "`" + std::string{word_of(class_words, check->verdict)} + "`")
+            << check->name;
     }
 }
 

@@ -1,4 +1,5 @@
-// Steps and conditions that could never do what they say are errors of the file, with the remedy.
+// Tests that the reader rejects steps and conditions that could never take effect, and that its
+// errors name a remedy.
 #include <gtest/gtest.h>
 
 #include "sim/run/job_check.hpp"
@@ -23,16 +24,16 @@ Result<Scenario> read_condition(const std::string& condition) {
 
 struct Row {
     const char* text;
-    const char* error;  // none: it is read
+    const char* error;  // null if the text is valid
 };
 
 void expect(const Row& row, const Result<Scenario>& scenario) {
-    const std::string told = scenario ? "" : scenario.error().message;
+    const std::string error_text = scenario ? "" : scenario.error().message;
     if (row.error == nullptr) {
-        EXPECT_EQ(told, "") << row.text;
+        EXPECT_EQ(error_text, "") << row.text;
     } else {
-        EXPECT_TRUE(told.starts_with("step.yaml:5:")) << row.text << ": " << told;
-        EXPECT_NE(told.find(row.error), std::string::npos) << row.text << ": " << told;
+        EXPECT_TRUE(error_text.starts_with("step.yaml:5:")) << row.text << ": " << error_text;
+        EXPECT_NE(error_text.find(row.error), std::string::npos) << row.text << ": " << error_text;
     }
 }
 
@@ -50,7 +51,7 @@ TEST(TimelineReader, a_key_that_the_verb_does_not_use_is_refused) {
              Row{"at: 1s, do: delay", "needs the key \"delay\""},
              Row{"at: 1s, do: scale-job, job: web", "needs the key \"count\""},
              Row{"at: 1s, do: upgrade, target: leader",
-                 "upgrade needs what it leads to: release: 0.2.0, level: 3"},
+                 "upgrade needs a version: release: 0.2.0, level: 3"},
          }) {
         expect(row, read_step(row.text));
     }
@@ -74,7 +75,7 @@ TEST(TimelineReader, a_target_that_cannot_act_or_is_not_there_is_refused) {
     }
 }
 
-TEST(TimelineReader, a_condition_about_nothing_is_refused) {
+TEST(TimelineReader, a_condition_with_an_unknown_name_is_refused) {
     for (const Row& row : {
              Row{"mark(raft.snapshot.snet)", "did you mean \"raft.snapshot.sent\"?"},
              Row{"mark(job.scaled.refused) && count(server.crashed) > 1", nullptr},
@@ -87,7 +88,7 @@ TEST(TimelineReader, a_condition_about_nothing_is_refused) {
              Row{"server.up(4)", "there is no server 4: the cluster has 3 servers"},
              Row{"server.up(leader)", "write the number of a server"},
              Row{"node.drained(3)", nullptr},
-             Row{"node.drained(0)", "which count from 1"},
+             Row{"node.drained(0)", "starting at 1"},
          }) {
         expect(row, read_condition(row.text));
     }
@@ -96,7 +97,7 @@ TEST(TimelineReader, a_condition_about_nothing_is_refused) {
     EXPECT_TRUE(read_step("at: 1s, do: heal, id: a}, {when: mark(step.a), do: heal"));
 }
 
-TEST(TimelineReader, what_would_begin_after_the_faults_is_refused) {
+TEST(TimelineReader, a_step_or_job_after_the_chaos_phase_is_refused) {
     expect({"a step",
             "5:13: step \"late\" would never happen: the phase chaos ends after 60s; "
             "write phases: [{name: chaos, for: 61s}]"},
@@ -111,13 +112,14 @@ TEST(TimelineReader, what_would_begin_after_the_faults_is_refused) {
     EXPECT_EQ(twice.error().message, "job.yaml:3:30: two jobs under load have the id \"a\"");
 }
 
-TEST(TimelineReader, a_part_of_a_condition_that_nobody_would_look_at_is_refused) {
+TEST(TimelineReader, an_operator_that_the_check_does_not_support_is_refused) {
     expect({"a premise", "\"->\" is for check.always only"},
            read_condition("leader -> servers.up"));
-    expect({"a time", "check.sometimes knows no \"within\""}, read_condition("leader within 5s"));
+    expect({"a time", "check.sometimes does not support \"within\""},
+           read_condition("leader within 5s"));
 }
 
-TEST(JobCheck, refuses_what_servers_would_refuse_with_its_place) {
+TEST(JobCheck, reports_an_invalid_job_with_its_position) {
     const auto scenario = read_scenario(
         "format: sim/1\nname: x\nload: [{job: {id: good}}, {job: {id: bad, mem: 1MiB}}]\n",
         "job.yaml");
@@ -129,7 +131,7 @@ TEST(JobCheck, refuses_what_servers_would_refuse_with_its_place) {
     EXPECT_NE(sound.error().message.find("memory"), std::string::npos) << sound.error().message;
 }
 
-TEST(TimelineReader, a_failure_that_no_check_can_come_to_is_refused) {
+TEST(TimelineReader, an_expected_failure_of_an_unknown_check_is_refused) {
     const auto read = [](const std::string& expected) {
         return read_scenario(head + "expect: " + expected + "\n", "step.yaml");
     };
@@ -149,7 +151,7 @@ void expect_to_hold(const std::string& timeline, const std::string& condition) {
     EXPECT_EQ(report.verdict, Class::pass) << timeline << report.message;
 }
 
-TEST(Dead, machines_stay_dead_for_as_long_as_they_were_told) {
+TEST(Dead, machines_stay_down_for_the_configured_time) {
     const std::string dead = "mark(step.dead) && !mark(step.end) -> !server.up(3)";
     const std::string end = "  - {id: end, at: 29s, do: heal}\n";
     const std::string crash =

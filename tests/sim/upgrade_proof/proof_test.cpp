@@ -1,5 +1,5 @@
-// What `sim upgrade-proof` runs, and what it says of it. The runs themselves are as those of
-// releases_test.cpp.
+// Tests the scenarios that `sim upgrade-proof` generates and the report that it prints.
+// releases_test.cpp tests runs with loaded engines.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -14,7 +14,7 @@
 namespace drover::sim {
 namespace {
 
-TEST(UpgradeProof, goes_every_way_from_one_release_to_the_next) {
+TEST(UpgradeProof, generates_every_upgrade_path) {
     const auto cases = proof_cases({"0.2.0", "HEAD", {}, {}});
     ASSERT_TRUE(cases) << cases.error().message;
     std::set<std::string> names;
@@ -29,7 +29,7 @@ TEST(UpgradeProof, goes_every_way_from_one_release_to_the_next) {
         EXPECT_TRUE(names.contains(name)) << name;
 }
 
-TEST(UpgradeProof, takes_over_a_cluster_like_ones_own) {
+TEST(UpgradeProof, uses_the_cluster_of_the_like_scenario) {
     const std::string mine = R"(format: sim/1
 name: mine
 cluster: {servers: 5, nodes: [{count: 7, class: big}]}
@@ -63,7 +63,7 @@ check: {eventually: alloc.running(shop) == 2}
     EXPECT_EQ(first.checks.eventually.size(), 4U) << "its own, the level, servers and nodes";
 }
 
-TEST(UpgradeProof, every_way_has_the_time_to_upgrade_every_machine_and_checks_it) {
+TEST(UpgradeProof, every_path_has_time_to_upgrade_every_machine_and_checks_it) {
     for (const int nodes : {1, 100, 10'000}) {
         const std::string mine =
             "format: sim/1\nname: mine\ncluster: {nodes: [{count: " + std::to_string(nodes) +
@@ -130,7 +130,7 @@ TEST(UpgradeProof, a_failure_names_the_step_after_which_it_came) {
     report.failure->seed = 2;
     report.failure->check = "digest";
     report.failure->message = "one | the other\nand more";
-    report.failure->failed_at = std::chrono::seconds{15};  // the second turn is at 14s
+    report.failure->failed_at = std::chrono::seconds{15};  // the second upgrade step is at 14s
     const ProofRow row = row_of(cases->front(), report);
     EXPECT_EQ(row.step, "upgrade-2");
     const std::string table = proof_as_markdown(proof, {row});

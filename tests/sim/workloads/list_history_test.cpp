@@ -1,4 +1,4 @@
-// Readers of one list are judged together: what one was told binds what the others may be told.
+// Tests that the responses to all readers of one list are checked against a single history.
 #include "sim/workloads/list_history.hpp"
 
 #include <gtest/gtest.h>
@@ -6,27 +6,27 @@
 namespace drover::sim {
 namespace {
 
-TEST(ListHistory, readers_may_skip_changes_and_be_told_the_same_twice) {
+TEST(ListHistory, readers_may_skip_changes_and_receive_the_same_index_twice) {
     ListHistory history;
-    EXPECT_EQ(history.note(5, 50, 0), "");
-    EXPECT_EQ(history.note(9, 90, 5), "");
-    EXPECT_EQ(history.note(9, 90, 9), "");
+    EXPECT_EQ(history.record(5, 50, 0), "");
+    EXPECT_EQ(history.record(9, 90, 5), "");
+    EXPECT_EQ(history.record(9, 90, 9), "");
     EXPECT_EQ(history.newest(), 9U);
 }
 
-TEST(ListHistory, one_index_stands_for_one_content) {
+TEST(ListHistory, an_index_always_has_the_same_content) {
     ListHistory history;
-    EXPECT_EQ(history.note(5, 50, 0), "");
-    EXPECT_NE(history.note(5, 51, 0), "") << "a change that raised no index";
+    EXPECT_EQ(history.record(5, 50, 0), "");
+    EXPECT_NE(history.record(5, 51, 0), "") << "a change that raised no index";
 }
 
-TEST(ListHistory, nobody_who_asks_for_the_present_is_told_the_past) {
+TEST(ListHistory, a_consistent_read_never_returns_an_older_index) {
     ListHistory history;
-    EXPECT_EQ(history.note(5, 50, 0), "");
-    EXPECT_EQ(history.note(9, 90, 0), "");
-    EXPECT_EQ(history.note(5, 50, 5), "") << "it was asked for before anybody knew more";
-    EXPECT_NE(history.note(5, 50, 9), "");
-    EXPECT_EQ(history.note(5, 50, 0), "") << "an old answer would do";
+    EXPECT_EQ(history.record(5, 50, 0), "");
+    EXPECT_EQ(history.record(9, 90, 0), "");
+    EXPECT_EQ(history.record(5, 50, 5), "") << "the read began before index 9 was returned";
+    EXPECT_NE(history.record(5, 50, 9), "");
+    EXPECT_EQ(history.record(5, 50, 0), "") << "this is a stale read";
 }
 
 }  // namespace
