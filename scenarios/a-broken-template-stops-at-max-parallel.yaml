@@ -1,5 +1,6 @@
-# A template changes to something with which tasks fail their checks. Two allocations try it and keep their turns, so
-# the other six go on serving. The next change mends those two, and then reaches the others.
+# A template change makes tasks fail their health checks. Two allocations restart with the change
+# and keep their restart slots, so the other six keep serving. The next template change repairs
+# those two allocations and then reaches the others.
 format: sim/1
 name: a-broken-template-stops-at-max-parallel
 

@@ -1,5 +1,5 @@
-# The client of a canary is out of reach for minutes. The one that stands in for it is the same canary,
-# not one more: all that has proved itself keeps running, and in the end one canary is there.
+# A canary's node is disconnected for minutes. The replacement counts as the same canary, not as an
+# extra one. All healthy allocations keep running, and exactly one canary remains at the end.
 format: sim/1
 name: a-canary-that-is-cut-off-costs-nobody-else-its-place
 

@@ -1,5 +1,6 @@
-# The new version asks for a node pool that has no nodes, so its canary waits. Meanwhile a machine dies:
-# what ran on it is placed anew, as it was before. The rollout itself ends at its deadline.
+# The new job version uses a node pool without nodes, so its canary cannot be placed. Meanwhile a
+# node dies, and its allocations are replaced at the old version. The deployment ends at its
+# deadline.
 format: sim/1
 name: a-canary-without-a-place-is-in-nobodys-way
 

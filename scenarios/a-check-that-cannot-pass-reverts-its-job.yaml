@@ -1,5 +1,5 @@
-# The tasks of a new version run, but never pass their check. The deployment fails at its deadline and the job goes
-# back. No instance of the broken version ever takes traffic.
+# The tasks of a new job version run but never pass their health check. The deployment fails at its
+# deadline, and the job is reverted. No instance of the broken version ever receives traffic.
 format: sim/1
 name: a-check-that-cannot-pass-reverts-its-job
 

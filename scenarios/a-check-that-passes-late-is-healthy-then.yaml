@@ -1,5 +1,5 @@
-# Tasks listen twenty seconds after their start. They are registered at once, but they take traffic, and count as
-# healthy, only when their check has passed.
+# Tasks begin to listen twenty seconds after they start. Their services are registered at once, but
+# they receive traffic and count as healthy only after their check has passed.
 format: sim/1
 name: a-check-that-passes-late-is-healthy-then
 

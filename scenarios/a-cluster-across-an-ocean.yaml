@@ -1,5 +1,5 @@
-# Three servers with 300 ms between question and answer, each way with some loss. Whichever server a
-# client asks, it gets an answer that is true at that moment, and the first leader stands.
+# Three servers have a round-trip time of 300 ms and some packet loss in both directions. Clients
+# get up-to-date responses from every server, and the first leader stays in office.
 format: sim/1
 name: a-cluster-across-an-ocean
 

@@ -1,5 +1,5 @@
-# Servers get access control one after the other, and lose it again, while a job runs and clients write.
-# No task starts a second time, and no acknowledged write is lost.
+# ACLs are enabled on the servers one at a time and then disabled again, while a job runs and
+# clients write. No task starts twice, and no acknowledged write is lost.
 format: sim/1
 name: a-cluster-is-closed-and-opened-again
 

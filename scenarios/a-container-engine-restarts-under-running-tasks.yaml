@@ -1,5 +1,5 @@
-# The container engines of two nodes do not answer for a while, and one agent is restarted meanwhile. Tasks go on, and
-# none is replaced for that.
+# The container runtimes on two nodes stop responding for a while, and one agent restarts during the
+# outage. The tasks keep running, and no task is replaced.
 format: sim/1
 name: a-container-engine-restarts-under-running-tasks
 

@@ -1,7 +1,7 @@
-# Two of five servers die. Nobody starts them, so they are taken for dead and removed: three voters are
-# left, and when a third server dies, which five voters could not have survived, the other two still
-# lead and write. Then everybody who died is started again, with the disk that each had, is taken in
-# and votes.
+# Two of five servers die and stay down, so they are removed as dead servers. Three voters remain.
+# When a third server dies, which would have cost five voters their quorum, the other two still have
+# a leader and accept writes. Then all dead servers restart with their old disks, rejoin and become
+# voters.
 format: sim/1
 name: a-dead-server-is-removed-and-comes-back
 

@@ -1,5 +1,5 @@
-# A machine is drained while the canary of a new version fails again and again. Whatever has to leave is
-# placed elsewhere in the same breath: the version that has proved itself never has less than it may.
+# A node is drained while the canary of a new version fails repeatedly. Each drained allocation is
+# replaced at once, so the stable version never falls below its allowed minimum of allocations.
 format: sim/1
 name: a-drain-and-a-broken-canary-at-once
 

@@ -1,5 +1,5 @@
-# The checks of one node fail for a moment, which restarts nothing, and then for longer, which restarts each task there.
-# An instance takes no traffic while its check fails.
+# The health checks on one node fail briefly, which restarts nothing. Then they fail for longer,
+# which restarts every task on that node. An instance receives no traffic while its check fails.
 format: sim/1
 name: a-failing-check-restarts-its-task
 

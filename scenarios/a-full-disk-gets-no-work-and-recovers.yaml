@@ -1,5 +1,6 @@
-# The only node's disk is full. A task that it cannot record fails, nothing more is placed there, and once there is
-# space it takes the waiting work without a restart of its agent.
+# The only node's disk is full. A task that the node cannot persist fails, and nothing more is
+# placed on the node. Once the disk has space, the node takes the waiting work without an agent
+# restart.
 format: sim/1
 name: a-full-disk-gets-no-work-and-recovers
 

@@ -1,5 +1,6 @@
-# A new cluster stays at the first feature level while one of its servers is down. Jobs that ask for cores are blocked,
-# since that level has none. They are placed when the server is back and the level rises.
+# A new cluster stays at feature level 1 while one of its servers is down. Jobs that reserve cores
+# are blocked, because level 1 does not support reserved cores. The jobs are placed when the server
+# returns and the level rises.
 format: sim/1
 name: a-higher-level-wakes-what-waited-for-it
 

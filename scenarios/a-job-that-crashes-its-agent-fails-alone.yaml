@@ -1,4 +1,5 @@
-# The set-up of one job's task crashes the agent. After the second crash its allocation fails, and the others run on.
+# Setting up one job's task crashes the node agent. After the second crash that allocation fails,
+# and the other allocations keep running.
 format: sim/1
 name: a-job-that-crashes-its-agent-fails-alone
 

@@ -1,5 +1,6 @@
-# Nodes register a full disk, and some of these requests wait in a paused server. When that server goes on, the disks
-# have space again, and the nodes have said so. Every node takes work.
+# Nodes re-register with a full disk, and some of these requests queue up in a paused server. By the
+# time that server resumes, the disks have space again and the nodes have reported it. The stale
+# requests have no effect: every node accepts work.
 format: sim/1
 name: a-late-registration-changes-nothing
 

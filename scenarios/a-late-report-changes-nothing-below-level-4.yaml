@@ -1,4 +1,5 @@
-# The same story as a-late-report-changes-nothing, in a cluster whose state stores no sequences yet.
+# This scenario repeats a-late-report-changes-nothing below feature level 4, where the state does
+# not yet store the sequence numbers of node reports.
 format: sim/1
 name: a-late-report-changes-nothing-below-level-4
 

@@ -1,5 +1,6 @@
-# Reports wait in a paused server. Their nodes time out and send newer ones through another server. When the paused
-# one goes on, the old reports neither bring finished work back nor make a running service pending.
+# Allocation updates queue up in a paused server. Their nodes time out and send newer updates
+# through another server. When the paused server resumes, the stale updates neither revive finished
+# work nor set a running service back to pending.
 format: sim/1
 name: a-late-report-changes-nothing
 

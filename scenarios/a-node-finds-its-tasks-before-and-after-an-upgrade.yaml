@@ -1,7 +1,7 @@
-# Until an upgrade is finalized, node agents write down their allocations as the release before reads
-# them, each with its part of its job; afterwards a job is written down once for all of its
-# allocations. An agent that is killed before, and again after that, finds every task and starts none
-# a second time.
+# Until an upgrade is finalized, node agents store allocations in the previous release's format,
+# each with its part of the job. Afterwards they store a job once for all of its allocations. An
+# agent that is killed before and again after finalization recovers every task and starts no task
+# twice.
 format: sim/1
 name: a-node-finds-its-tasks-before-and-after-an-upgrade
 

@@ -1,5 +1,5 @@
-# A node is cut off for longer than its heartbeat lasts. Its instances leave the catalogue while its tasks run on, and
-# come back with it.
+# A node is partitioned for longer than its heartbeat TTL. Its service instances are removed from
+# the catalog while its tasks keep running, and are registered again when the node returns.
 format: sim/1
 name: a-node-that-returns-registers-again
 

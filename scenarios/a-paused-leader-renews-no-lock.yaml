@@ -1,5 +1,6 @@
-# The leader is cut off and paused, and the others elect another, which gives the lock to a new holder. When the old leader
-# wakes, renewals of the old holder wait in its queue. It must not answer them from its memory.
+# The leader is partitioned and paused. The other servers elect a new leader, which grants the lock
+# to a new holder. When the old leader resumes, renewals from the old holder are in its queue. The
+# old leader must not grant them from its stale state.
 format: sim/1
 name: a-paused-leader-renews-no-lock
 

@@ -1,4 +1,5 @@
-# A system job fails on a node whose disk is full for a moment. It runs there again after the node has registered.
+# A system job fails on a node whose disk is briefly full. The job runs on that node again after the
+# node has re-registered.
 format: sim/1
 name: a-restart-brings-a-failed-system-job-back
 

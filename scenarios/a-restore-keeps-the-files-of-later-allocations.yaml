@@ -1,5 +1,6 @@
-# A snapshot is restored into the running cluster, and later into new servers. Each time a job that the snapshot lacks is
-# stopped, and the check "ownership" sees to it that its files stay.
+# A snapshot is restored into the running cluster, and later into new servers. Each restore stops a
+# job that the snapshot does not contain, and the check "ownership" verifies that the job's files
+# are kept.
 format: sim/1
 name: a-restore-keeps-the-files-of-later-allocations
 

@@ -1,6 +1,6 @@
-# The first new allocation of a rollout is on a client that is cut off before it has proved itself, and
-# stays so for longer than the rollout may stand still. Another one proves itself in its place, and the
-# rollout ends well.
+# The node with a deployment's first new allocation is disconnected before the allocation becomes
+# healthy, and stays disconnected beyond the progress deadline. A replacement becomes healthy
+# instead, and the deployment succeeds.
 format: sim/1
 name: a-rollout-passes-a-client-that-is-cut-off
 

@@ -1,5 +1,5 @@
-# A node is cut off for longer than its heartbeats may be missing, and returns before `lost_after`. Its allocation of a
-# system job is kept, although the allocation on the other node has the same name.
+# A node is partitioned for longer than its heartbeat TTL and returns before `lost_after`. Its
+# allocation of a system job is kept, although the allocation on the other node has the same name.
 format: sim/1
 name: a-system-job-is-taken-back-with-its-node
 

@@ -1,5 +1,5 @@
-# A file that two hundred tasks follow changes everywhere at once, and again a moment later. The tasks restart one after
-# the other over a minute, and each of them once.
+# A template used by two hundred tasks changes on all nodes at once, and again a moment later. The
+# restarts are spread over a minute, and each task restarts once.
 format: sim/1
 name: a-template-changes-on-two-hundred-allocations
 

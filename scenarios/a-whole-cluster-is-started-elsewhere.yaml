@@ -1,6 +1,6 @@
-# All machines are stopped and started in another network: no server is where any other one last heard of
-# it, and no third one knows better. They join each other by names, which lead to wherever they are, and
-# are one cluster again with all that was acknowledged.
+# All machines are stopped and restarted in another network, so every stored server address is
+# wrong. The servers rejoin through host names, which resolve to the new addresses, and the cluster
+# recovers with all acknowledged writes.
 format: sim/1
 name: a-whole-cluster-is-started-elsewhere
 

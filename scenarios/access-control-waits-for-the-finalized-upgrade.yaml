@@ -1,5 +1,6 @@
-# Servers at the level of 0.2.0 are upgraded with access control on. No token is made before the upgrade
-# is finalized, so they can still go back. After it, tokens work.
+# Servers at the feature level of 0.2.0 are upgraded with ACLs enabled. No token is created before
+# the upgrade is finalized, so the servers can still be rolled back. After finalization, tokens
+# work.
 format: sim/1
 name: access-control-waits-for-the-finalized-upgrade
 

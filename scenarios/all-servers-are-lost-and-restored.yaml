@@ -1,5 +1,5 @@
-# All servers are lost and start empty. For ten minutes the nodes keep their tasks, also across a restart of an agent.
-# Then a snapshot is restored, and nothing has been restarted.
+# All servers are lost and restart with empty disks. The nodes keep their tasks for ten minutes,
+# even across an agent restart. Then a snapshot is restored, and no task has been restarted.
 format: sim/1
 name: all-servers-are-lost-and-restored
 

@@ -1,7 +1,7 @@
-# Every server is stopped in order and comes back with another address, one after the other; later each
-# gets one more while it runs, and so do the node agents. The others hear where it is now from the
-# connections that it opens, whatever their logs say. Nobody is without a leader for long, nothing
-# acknowledged is lost, and no task notices.
+# One at a time, each server shuts down gracefully and returns with a new address. Later each server
+# and each node agent changes its address while running. Peers learn a server's new address from the
+# connections that it opens, whatever their logs say. The cluster is never without a leader for
+# long, no acknowledged write is lost, and no task is affected.
 format: sim/1
 name: all-servers-move-one-after-the-other
 

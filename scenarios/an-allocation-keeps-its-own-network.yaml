@@ -1,7 +1,7 @@
-# Allocations with networks of their own on half of the nodes, where each tenth network cannot be made.
-# Node agents are killed and find the networks of what runs again; nodes are lost with all of theirs, and
-# what is placed anew gets new ones. No task is ever started without, what failed is placed elsewhere, and
-# a network ends with its allocation.
+# Allocations with their own networks run on half of the nodes, and one in ten network setups fails.
+# Killed agents recover the networks of running allocations. Lost nodes lose all their networks, and
+# the replacements get new ones. No task starts without its network, failed allocations are
+# rescheduled elsewhere, and each network is removed with its allocation.
 format: sim/1
 name: an-allocation-keeps-its-own-network
 

@@ -1,5 +1,5 @@
-# Every node pulls a large image, and agents are restarted in the middle of it: each task starts once, and nobody
-# pulls again.
+# Every node pulls a large image, and agents restart during the pull. Each task starts once, and no
+# node pulls the image again.
 format: sim/1
 name: an-image-is-pulled-once-whatever-happens-to-the-agent
 

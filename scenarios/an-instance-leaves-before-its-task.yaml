@@ -1,5 +1,5 @@
-# With a shutdown delay no instance that takes traffic is without its task: not during a new version, a drain or a
-# smaller count. An agent that is restarted disturbs none of its instances.
+# With a shutdown delay, every service instance that receives traffic has a running task, even
+# during a job update, a drain or a scale-down. Restarting an agent does not affect its instances.
 format: sim/1
 name: an-instance-leaves-before-its-task
 

@@ -1,4 +1,5 @@
-# All servers are lost and there is no snapshot. The nodes wait until an operator lets them join the new servers.
+# All servers are lost, and no snapshot exists. The nodes wait until an operator allows them to join
+# the new servers.
 format: sim/1
 name: an-operator-gives-a-lost-cluster-up
 

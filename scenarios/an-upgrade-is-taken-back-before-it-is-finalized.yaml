@@ -1,7 +1,7 @@
-# A cluster of release 0.2.0 (feature level 2) goes to 0.3.0 (level 3), one server after the other, while
-# jobs change and clients write. The operators do not like it and take all of it back, with nothing lost:
-# nobody has finalized it, so nothing that only 0.3.0 knows was ever written. When they ask to finalize
-# then, there is nothing to finalize. They try again, and this time they finalize it.
+# A cluster is upgraded from 0.2.0 (feature level 2) to 0.3.0 (level 3), one server at a time, while
+# jobs change and clients write. The operators then roll everything back. Nothing is lost, because
+# the upgrade was not finalized and so no data in the format of 0.3.0 was written. A request to
+# finalize at that point has no effect. The operators upgrade again and this time finalize.
 format: sim/1
 name: an-upgrade-is-taken-back-before-it-is-finalized
 

@@ -1,5 +1,5 @@
-# Canaries are promoted by themselves while tasks fail all the time, canaries among them. Whoever fails at
-# the moment of the promotion: afterwards each name is held once, and none is missing.
+# Canaries are promoted automatically while tasks, including canaries, fail continually. Whichever
+# tasks fail during the promotion, each allocation name is in use exactly once afterwards.
 format: sim/1
 name: every-name-has-one-holder-after-a-promotion
 

@@ -1,5 +1,6 @@
-# A machine reboots with a full disk. Its batch task fails, and only the servers can store that. The next run of the
-# agent still finds the allocation running on its own disk. The work stays failed and is placed again.
+# A machine reboots with a full disk. Its batch task fails, and only the servers can persist the
+# failure. After its next restart, the agent's own disk still shows the allocation as running. The
+# allocation stays failed and is rescheduled.
 format: sim/1
 name: failed-batch-work-stays-failed
 

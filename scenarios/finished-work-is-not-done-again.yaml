@@ -1,5 +1,6 @@
-# A second piece of work is asked for while the first one runs, and a third when both are done. During the
-# third, all garbage is collected. Each piece is done once, whatever wakes the scheduler.
+# A second piece of batch work is submitted while the first runs, and a third after both have
+# finished. Garbage collection runs during the third. Each piece of work runs once, whatever
+# triggers the scheduler.
 format: sim/1
 name: finished-work-is-not-done-again
 

@@ -1,5 +1,6 @@
-# A broken template makes the first allocation of a rolling restart fail, and each of its replacements. An operator collects
-# garbage every 20 seconds. The failed restart keeps its turn, so the other seven go on serving until the template is mended.
+# A broken template makes the first allocation of a rolling restart fail, and all of its
+# replacements too. An operator runs garbage collection every 20 seconds. The failed restart keeps
+# its restart slot, so the other seven allocations keep serving until the template is fixed.
 format: sim/1
 name: garbage-collection-frees-no-turn
 

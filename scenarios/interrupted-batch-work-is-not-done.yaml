@@ -1,5 +1,5 @@
-# The only server is down for so long that the node stops its batch task. The server returns and has never taken the
-# node for lost. The work has failed, and is placed again.
+# The only server is down for so long that the node stops its batch task. When the server returns,
+# it has never marked the node as lost. The allocation counts as failed and is rescheduled.
 format: sim/1
 name: interrupted-batch-work-is-not-done
 

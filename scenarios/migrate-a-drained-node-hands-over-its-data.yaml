@@ -1,5 +1,6 @@
-# A service keeps data on its nodes, and two of these are drained, one after the other: what ran there starts elsewhere
-# with its data, also where the agent that fetches them is killed meanwhile and begins anew.
+# A service keeps data on its nodes, and two of the nodes are drained one after the other. The
+# replacements start on other nodes with the migrated data, even if the agent that fetches the data
+# is killed and has to start over.
 format: sim/1
 name: migrate-a-drained-node-hands-over-its-data
 

@@ -1,5 +1,5 @@
-# A drained node dies while it hands over its data: what ran there starts elsewhere without them, once the servers have
-# given that node up.
+# A drained node dies while its data is being migrated. Once the servers have marked the node as
+# down, the replacements start on other nodes without the data.
 format: sim/1
 name: migrate-a-node-dies-while-it-hands-over-its-data
 

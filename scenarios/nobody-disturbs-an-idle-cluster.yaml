@@ -1,5 +1,5 @@
-# Nobody asks for anything, and nothing fails: the first leader stays, nodes stay ready, and once all
-# of them are there, nothing is written any more.
+# The cluster gets no requests and no faults. The first leader stays in office, the nodes stay
+# ready, and no log entry is written after all nodes have registered.
 format: sim/1
 name: nobody-disturbs-an-idle-cluster
 

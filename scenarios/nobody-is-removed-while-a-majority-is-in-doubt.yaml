@@ -1,6 +1,6 @@
-# Three of five servers are gone for two minutes, longer than it takes to be taken for dead, and the two
-# that are left must not make a cluster of their own. When one comes back, so does the majority, and the
-# servers that are still missing have the time that everybody has: nobody is removed.
+# Three of five servers are down for two minutes, which is longer than the dead-server threshold.
+# The remaining two must not form a cluster of their own. When one server returns and restores the
+# quorum, the servers that are still down get the full threshold again, so no server is removed.
 format: sim/1
 name: nobody-is-removed-while-a-majority-is-in-doubt
 

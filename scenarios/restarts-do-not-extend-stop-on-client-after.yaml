@@ -1,5 +1,6 @@
-# A node is cut off, and all agents restart every few seconds. The one that is cut off counts from its last contact
-# and stops its task before the replacement starts. The others, which reach the server, stop nothing.
+# A node is partitioned, and all agents restart every few seconds. The partitioned agent measures
+# `stop_on_client_after` from its last contact with a server, and stops its task before the
+# replacement starts. The agents that can reach the server stop nothing.
 format: sim/1
 name: restarts-do-not-extend-stop-on-client-after
 

@@ -1,6 +1,6 @@
-# The servers stand on three continents: a message takes 150 ms from one to the next, and some are lost.
-# Every server answers reads and takes writes all the same, after two round trips or so, and the leader that
-# was elected first still leads in the end.
+# The servers are on three continents: a message between two of them takes 150 ms, and some messages
+# are lost. Every server still serves reads and writes within about two round trips, and the first
+# leader is still in office at the end.
 format: sim/1
 name: servers-that-are-far-apart
 

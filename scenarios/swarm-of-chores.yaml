@@ -1,5 +1,6 @@
-# Node agents are away just long enough to count as down, while short batch work ends and plans are slow. So an agent
-# often reports finished work while a plan that would do it again is being made.
+# Node agents are unreachable just long enough to be marked down, while short batch tasks finish and
+# planning is slow. As a result, an agent often reports finished work while the scheduler is
+# planning to run that work again.
 format: sim/1
 name: swarm-of-chores
 

@@ -1,5 +1,6 @@
-# More work than room: short batch jobs queue for four small nodes, while plans and stops are slow, tasks fail, and
-# nodes drain or die. Every placement competes with another, and every allocation that ends must wake a waiting one.
+# The cluster has more work than capacity: short batch jobs queue for four small nodes, while
+# planning and task stops are slow, tasks fail, and nodes drain or die. Placements compete with each
+# other, and every allocation that ends must unblock waiting work.
 format: sim/1
 name: swarm-of-crowds
 

@@ -1,5 +1,6 @@
-# All servers are lost and restored while the network misbehaves and agents crash, and one job crashes every agent that
-# sets it up. No task of the service restarts, and no file is deleted that the cluster does not own.
+# All servers are lost and restored while the network is faulty and agents crash. One job crashes
+# every agent that sets it up. No task of the service restarts, and no node deletes files that the
+# cluster does not own.
 format: sim/1
 name: swarm-of-disasters
 
@@ -7,7 +8,7 @@ cluster:
   servers: {count: 3}
   nodes:
     - {count: 3, cpu: 4, mem: 8GiB}
-  knobs: {heartbeat_ttl: 1m}  # no node is taken for lost, which would replace its tasks
+  knobs: {heartbeat_ttl: 1m}  # keeps nodes from being marked lost, which would replace their tasks
 
 swarm:
   families: [loss, dup, delay, reorder, agent-crash, small-snapshots, slow-disk]

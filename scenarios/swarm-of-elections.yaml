@@ -1,5 +1,6 @@
-# No leader lasts: each is cut off while clients still write to it, so logs grow long tails that a later term
-# replaces. Servers restart on those disks, and a few messages arrive seconds late, snapshots among them.
+# Each leader is partitioned while clients still write to it, so logs grow long uncommitted tails
+# that a later term overwrites. Servers restart with those logs, and a few messages, including
+# snapshots, arrive seconds late.
 format: sim/1
 name: swarm-of-elections
 

@@ -1,5 +1,6 @@
-# What only few may hold at a time, under random faults: a lock while leaders are cut off and paused, and the turns of a
-# rolling restart while its template is broken and garbage is collected. The cluster begins at the first feature level.
+# Tests two kinds of mutual exclusion under random faults: a variable lock while leaders are
+# partitioned and paused, and the slots of a rolling restart while its template is broken and
+# garbage collection runs. The cluster starts at feature level 1.
 format: sim/1
 name: swarm-of-exclusions
 

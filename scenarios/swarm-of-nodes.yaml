@@ -1,5 +1,6 @@
-# Node agents under random faults: their requests wait in paused servers, their disks fill, and they restart. An end
-# is final, batch work is complete only if it was done, and what must run alone does so.
+# Node agents run under random faults: their requests queue up in paused servers, their disks fill,
+# and they restart. A terminal status never changes, a batch allocation is complete only if its task
+# succeeded, and a task that must run alone never runs twice at once.
 format: sim/1
 name: swarm-of-nodes
 

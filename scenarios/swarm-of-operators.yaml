@@ -1,6 +1,7 @@
-# People at work while machines fail: nodes are drained and taken out, jobs are scaled, reverted and dispatched,
-# garbage is collected, templates change, container engines restart, disks fill up. Whatever comes together, nothing
-# runs twice, nothing waits while there is room, and when it is over each job has what was asked for last.
+# Operators work while machines fail. Nodes are drained and made ineligible; jobs are scaled,
+# reverted and dispatched; garbage is collected; templates change; container runtimes restart; disks
+# fill up. In every combination, nothing runs twice, nothing stays blocked while there is capacity,
+# and each job ends up as it was last specified.
 format: sim/1
 name: swarm-of-operators
 

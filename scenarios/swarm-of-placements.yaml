@@ -1,6 +1,7 @@
-# Everything that moves allocations at once: clients out of reach, dead machines, tasks that fail, drains,
-# canaries, new versions and counts, and garbage that is collected. Whatever comes together, no name is held
-# twice, finished work is not done again, and when it is over each job has what it asked for.
+# Combines everything that moves allocations: disconnected nodes, dead machines, failing tasks,
+# drains, canaries, new job versions, new counts and garbage collection. In every combination, no
+# allocation name is used twice, finished work does not run again, and each job ends up as
+# specified.
 format: sim/1
 name: swarm-of-placements
 

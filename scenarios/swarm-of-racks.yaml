@@ -1,5 +1,6 @@
-# Power and switches take whole racks with them, and now and then a datacenter. What ran there runs elsewhere as
-# far as there is room, and every job is whole again once its machines are back.
+# Power and switch failures take down whole racks, and occasionally a datacenter. The affected
+# allocations are replaced elsewhere as far as capacity allows, and every job is fully placed again
+# once the machines are back.
 format: sim/1
 name: swarm-of-racks
 

@@ -1,5 +1,6 @@
-# Services under random faults: agents are killed, nodes are lost and cut off, servers crash, tasks exit, checks fail,
-# templates change. No instance outlives its task, and when it is over the catalogue equals what runs.
+# Services run under random faults: agents are killed, nodes are lost and partitioned, servers
+# crash, tasks exit, checks fail and templates change. No service instance outlives its task, and at
+# the end the catalog matches the running tasks.
 format: sim/1
 name: swarm-of-services
 

@@ -1,5 +1,6 @@
-# Readers follow the event stream while servers crash, fall behind and load snapshots. Each asks another server for every
-# part, and the slow ones fall out of what the servers keep. No reader misses an event without being told so.
+# Clients read the event stream while servers crash, lag and install snapshots. Each client sends
+# every request to a random server, and slow clients fall behind the events that the servers retain.
+# No client misses an event without getting an error.
 format: sim/1
 name: swarm-of-subscribers
 

@@ -1,6 +1,6 @@
-# Access control is on while servers lag, crash and change their leader. A token works on every server
-# from the moment it is made, and on none once it is revoked. A lock has one holder. Nodes go on with
-# their own secrets.
+# ACLs are enabled while servers lag, crash and change their leader. A token works on every server
+# from its creation, and on no server after its revocation. A lock has at most one holder. Nodes
+# keep authenticating with their own secrets.
 format: sim/1
 name: swarm-of-tokens
 

@@ -1,5 +1,6 @@
-# A cluster of the oldest feature level is upgraded, taken back in part, and finalized, while random faults go on and
-# new jobs arrive. No server may write what the cluster's level does not allow yet.
+# A cluster at the oldest feature level is upgraded, partly rolled back and finalized, while random
+# faults occur and new jobs arrive. No server may write anything that the cluster's feature level
+# does not yet allow.
 format: sim/1
 name: swarm-of-upgrades
 
@@ -24,7 +25,7 @@ timeline:
   - {id: up, at: 10s, do: upgrade, target: [server(1), server(2), server(3)], gap: 5s, level: 3}
   - {id: back, at: 25s, do: downgrade, target: server(2), level: 1}
   - {id: again, at: 32s, do: upgrade, target: server(2), level: 3}
-  # The old level must have served for placements, so finalizing cannot hide plans that it refused.
+  # Jobs must be placed at the old level, so finalizing cannot hide plans rejected at that level.
   - {id: finalize, when: "mark(step.again) && alloc.total(before) >= 1", every: 5s, do: finalize, target: server(1)}
 
 phases:

@@ -1,7 +1,7 @@
-# Random worlds in which servers get other addresses, at rest or while they run, and in which one of them
-# may be far away from the others. Crashes, pauses and partitions come on top: who moves while somebody
-# cannot hear it must be found all the same. All may be elsewhere before anybody has heard of one of them, so
-# they join each other by names that lead to wherever they are.
+# Servers change their addresses at random, while stopped or running, and one server may be far from
+# the others. Crashes, pauses and partitions occur as well, and a server that moves while a peer
+# cannot reach it must still be found. All servers may move before any learns a new address, so they
+# join through host names, which resolve to the current addresses.
 format: sim/1
 name: swarm-on-the-move
 

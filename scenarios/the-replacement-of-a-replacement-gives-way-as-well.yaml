@@ -1,6 +1,6 @@
-# A client is cut off, and the one that took over from it is drained a little later, so that a third one
-# takes over. When the first is back, its allocation is the one that stays. Whoever stands in for it at
-# that time goes, and nobody else.
+# A node is disconnected, and the node with the replacement is drained soon afterwards, so a second
+# replacement starts on a third node. When the first node reconnects, its original allocation is
+# kept. Only the current replacement is stopped.
 format: sim/1
 name: the-replacement-of-a-replacement-gives-way-as-well
 

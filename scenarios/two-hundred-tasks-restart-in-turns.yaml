@@ -1,5 +1,6 @@
-# A template changes under two hundred tasks. They restart ten at a time, each once, and the next ten wait until those
-# pass their checks. A new leader and a restarted agent change nothing of that.
+# A template used by two hundred tasks changes. The tasks restart ten at a time, each once, and each
+# batch waits until the previous batch passes its checks. A leader change and an agent restart do
+# not disturb this order.
 format: sim/1
 name: two-hundred-tasks-restart-in-turns
 

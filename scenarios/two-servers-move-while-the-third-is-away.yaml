@@ -1,6 +1,6 @@
-# One server is down when the two others get new addresses at the same moment: neither knows where the
-# other is now, and nobody leads. The third comes back where it always was. Both dial it, so it learns
-# where they are, and tells each of the other.
+# While one server is down, the other two change their addresses at the same moment. Neither knows
+# the other's new address, so there is no leader. The third server returns at its old address. Both
+# dial it, so it learns their addresses and passes each one on to the other server.
 format: sim/1
 name: two-servers-move-while-the-third-is-away
 

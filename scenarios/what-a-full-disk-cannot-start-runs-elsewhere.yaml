@@ -1,5 +1,6 @@
-# A node's disk is full when a job comes. What the node cannot start it gives back, what it runs goes on, and once there
-# is room again and its agent was restarted it takes work like the others.
+# A node's disk is full when a job is submitted. The allocations that the node cannot start are
+# placed elsewhere, and its running tasks continue. Once the disk has space and the agent has
+# restarted, the node accepts work again.
 format: sim/1
 name: what-a-full-disk-cannot-start-runs-elsewhere
 

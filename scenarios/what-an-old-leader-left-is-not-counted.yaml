@@ -1,8 +1,8 @@
-# Three servers are cut off in turn, so that a leader comes back with entries that it never replicated,
-# passes them on one by one, and is cut off again before any entry of its own term follows. A majority
-# holds those old entries then, and yet they may be replaced: by a server that led in between. Whoever
-# counts them as committed loses acknowledged writes here, in about one of ten seeds: it takes the first
-# server as the first leader.
+# Three servers are partitioned in turn. A leader returns with entries that it never replicated,
+# replicates them one by one, and is partitioned again before it adds an entry of its own term. A
+# majority then holds the old entries, but a server that led in between may still overwrite them. An
+# engine that treats those entries as committed loses acknowledged writes in about one of ten seeds:
+# server 1 must be the first leader.
 format: sim/1
 name: what-an-old-leader-left-is-not-counted
 

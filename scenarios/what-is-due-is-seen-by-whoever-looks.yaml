@@ -1,6 +1,6 @@
-# A client is cut off, and what runs there is to be replaced after its delay. The evaluation that was made
-# for that is overtaken by others, since planning is slow and a node goes in and out of use all the time.
-# Whichever of them is worked on finds what is due.
+# A node is disconnected, and its allocations must be replaced after a delay. Other evaluations
+# overtake the delayed evaluation, because planning is slow and one node's eligibility changes
+# constantly. Whichever evaluation is processed must place the replacements that are due.
 format: sim/1
 name: what-is-due-is-seen-by-whoever-looks
 

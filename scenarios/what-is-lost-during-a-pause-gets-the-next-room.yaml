@@ -1,5 +1,6 @@
-# A rollout is paused, every machine is full, and one of them dies: for what ran on it there is no room at
-# that moment. When the machine is back, the job has its three again, although the rollout still rests.
+# A deployment is paused and all nodes are full when one node dies, so its allocations cannot be
+# replaced. When the node returns, the job has three allocations again, although the deployment is
+# still paused.
 format: sim/1
 name: what-is-lost-during-a-pause-gets-the-next-room
 

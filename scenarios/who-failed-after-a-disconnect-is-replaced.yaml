@@ -1,5 +1,6 @@
-# A client is out of reach for a moment and taken back. Minutes later its task fails for good: nothing
-# that was planned for the disconnect keeps anybody from placing it anew after its delay.
+# A node is briefly disconnected, and its allocation is kept when it reconnects. Minutes later the
+# task fails permanently. Nothing that was scheduled for the disconnect may prevent the allocation
+# from being rescheduled after its delay.
 format: sim/1
 name: who-failed-after-a-disconnect-is-replaced
 
