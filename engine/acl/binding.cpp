@@ -20,7 +20,7 @@ using schema::JsonValue;
 constexpr std::size_t name_template_bytes_max = 256;
 constexpr std::string_view value_prefix = "value.";
 
-tl::unexpected<Error> unbound(std::string why) {
+tl::unexpected<Error> binding_error(std::string why) {
     return fail(Errc::invalid_argument, std::move(why));
 }
 
@@ -32,11 +32,11 @@ const JsonValue* claim_below(const JsonValue& parent, std::string_view escaped) 
         name += !is_escape ? escaped[at] : escaped[++at] == '1' ? '/' : '~';
     }
     if (parent.object() != nullptr) return parent.find(name);
-    std::size_t place = 0;
+    std::size_t index = 0;
     const char* const end = name.data() + name.size();
-    const auto [stop, error] = std::from_chars(name.data(), end, place);
+    const auto [stop, error] = std::from_chars(name.data(), end, index);
     if (parent.array() == nullptr || error != std::errc{} || stop != end) return nullptr;
-    return place < parent.array()->size() ? &(*parent.array())[place] : nullptr;
+    return index < parent.array()->size() ? &(*parent.array())[index] : nullptr;
 }
 
 const JsonValue* claim_at(const JsonValue& claims, std::string_view key) {
@@ -77,11 +77,11 @@ std::string mapped_value(const JsonValue& mapped, const std::string& variable) {
 // Replaces each ${variable}. Substituted claim values are not expanded again.
 Result<std::string> fill_in_variables(
     std::string_view text, const std::function<Result<std::string>(const std::string&)>& value_of) {
-    if (text.size() > name_template_bytes_max) return unbound("it is longer than 256 bytes");
+    if (text.size() > name_template_bytes_max) return binding_error("it is longer than 256 bytes");
     std::string filled;
     for (std::size_t open = text.find("${"); open != text.npos; open = text.find("${")) {
         const std::size_t close = text.find('}', open);
-        if (close == text.npos) return unbound("a ${ is not closed with }");
+        if (close == text.npos) return binding_error("a ${ is not closed with }");
         std::string variable{text.substr(open + 2, close - open - 2)};
         variable.erase(0, variable.find_first_not_of(' '));
         variable.erase(variable.find_last_not_of(' ') + 1);
@@ -97,7 +97,8 @@ Result<std::string> fill_in_variables(
 Result<std::string> sample_bind_name(const std::string& name, std::set<std::string>& claims) {
     return fill_in_variables(name, [&](const std::string& variable) -> Result<std::string> {
         if (!variable.starts_with(value_prefix))
-            return unbound(drover::quoted(variable) + " is not a variable; write ${value.NAME}");
+            return binding_error(drover::quoted(variable) +
+                                 " is not a variable; write ${value.NAME}");
         claims.insert(variable);
         return std::string{"x"};
     });
@@ -110,21 +111,22 @@ Result<std::string> formatted_token_name(const schema::AclAuthMethod& method,
         if (variable == "auth_method_name") return method.name();
         if (variable.starts_with(value_prefix) && is_mapped(method.config(), variable))
             return mapped_value(mapped, variable);
-        return unbound(drover::quoted(variable) +
-                       " is not a variable; write auth_method_type, auth_method_name, or "
-                       "value.NAME with a NAME from ClaimMappings");
+        return binding_error(drover::quoted(variable) +
+                             " is not a variable; write auth_method_type, auth_method_name, or "
+                             "value.NAME with a NAME from ClaimMappings");
     };
     return fill_in_variables(method.token_name_format(), value_of);
 }
 
 Result<void> check_bind_name(const schema::AclBindingRule& rule) {
-    if (rule.bind_name().empty()) return unbound("bind name is missing");
+    if (rule.bind_name().empty()) return binding_error("bind name is missing");
     std::set<std::string> claims;
     const auto sample = sample_bind_name(rule.bind_name(), claims);
     const std::string start = "bind name " + drover::quoted(rule.bind_name()) + " is invalid: ";
-    if (!sample) return unbound(start + sample.error().message);
+    if (!sample) return binding_error(start + sample.error().message);
     if (check_role_name(*sample)) return {};
-    return unbound(start + "a " + rule.bind_type() + "'s name has 1 to 128 letters, digits and -");
+    return binding_error(start + "a " + rule.bind_type() +
+                         "'s name has 1 to 128 letters, digits and -");
 }
 
 }  // namespace
@@ -136,8 +138,9 @@ Result<JsonValue> map_claims(const schema::AclAuthMethodConfig& config, const Js
         if (claim == nullptr) continue;
         auto text = claim_as_text(*claim);
         if (!text) {
-            return unbound("the claim " + drover::quoted(mapping.key()) + " is " + claim->kind() +
-                           "; ClaimMappings takes a string, a number or a boolean");
+            return binding_error("the claim " + drover::quoted(mapping.key()) + " is " +
+                                 claim->kind() +
+                                 "; ClaimMappings takes a string, a number or a boolean");
         }
         values.set(mapping.value(), std::move(*text));
     }
@@ -151,9 +154,9 @@ Result<JsonValue> map_claims(const schema::AclAuthMethodConfig& config, const Js
         for (JsonValue& item : items) {
             auto text = claim_as_text(item);
             if (!text) {
-                return unbound("the claim " + drover::quoted(mapping.key()) + " holds " +
-                               item.kind() +
-                               "; ListClaimMappings takes strings, numbers and booleans");
+                return binding_error("the claim " + drover::quoted(mapping.key()) + " holds " +
+                                     item.kind() +
+                                     "; ListClaimMappings takes strings, numbers and booleans");
             }
             item = JsonValue{std::move(*text)};
         }
@@ -192,7 +195,7 @@ void apply_binding_rule(const schema::AclAuthMethod& method, const schema::AclBi
                                         [&](const std::string& variable) -> Result<std::string> {
                                             std::string value = mapped_value(mapped, variable);
                                             if (value.empty())
-                                                return unbound("the claim is missing");
+                                                return binding_error("the claim is missing");
                                             return value;
                                         });
     if (!name || !check_role_name(*name)) return;
@@ -213,17 +216,17 @@ std::string token_name_for(const schema::AclAuthMethod& method, const JsonValue&
 }
 
 Result<void> check_binding_rule(const schema::AclBindingRule& rule) {
-    if (rule.auth_method().empty()) return unbound("auth method is missing");
+    if (rule.auth_method().empty()) return binding_error("auth method is missing");
     if (auto good = check_description(rule.description()); !good) return good;
     if (const auto selector = Selector::parse(rule.selector()); !selector)
-        return unbound("selector is invalid: " + selector.error().message);
+        return binding_error("selector is invalid: " + selector.error().message);
     const std::string& type = rule.bind_type();
     if (type == "role" || type == "policy") return check_bind_name(rule);
     if (type == "management") {
         if (rule.bind_name().empty()) return {};
-        return unbound("bind name should be empty for the bind type management");
+        return binding_error("bind name should be empty for the bind type management");
     }
-    return unbound(
+    return binding_error(
         (type.empty() ? "bind type is missing" : "unsupported bind type: " + drover::quoted(type)) +
         "; write role, policy or management");
 }
@@ -231,8 +234,8 @@ Result<void> check_binding_rule(const schema::AclBindingRule& rule) {
 Result<void> check_token_name_format(const schema::AclAuthMethod& method) {
     const auto sample = formatted_token_name(method, JsonValue{JsonValue::Object{}});
     if (sample) return {};
-    return unbound("invalid TokenNameFormat " + drover::quoted(method.token_name_format()) + ": " +
-                   sample.error().message);
+    return binding_error("invalid TokenNameFormat " + drover::quoted(method.token_name_format()) +
+                         ": " + sample.error().message);
 }
 
 }  // namespace drover::acl

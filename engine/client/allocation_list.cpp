@@ -21,7 +21,7 @@ JobName name_of_job(const schema::Allocation& allocation) {
 // The jobs in an allocation list. Each is converted to a SharedJob on first use.
 class ListedJobs {
 public:
-    ListedJobs(const schema::AllocationList& list, const JobShelf& shelf) : shelf_{shelf} {
+    ListedJobs(const schema::AllocationList& list, const JobStore& shelf) : shelf_{shelf} {
         for (const auto& job : list.jobs()) listed_[name_of(job)] = &job;
     }
 
@@ -38,7 +38,7 @@ public:
     }
 
 private:
-    const JobShelf& shelf_;
+    const JobStore& shelf_;
     std::map<JobName, const schema::Job*> listed_;
     std::map<JobName, SharedJobPtr> made_;
 };
@@ -76,17 +76,17 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
     ListedJobs jobs{list, jobs_};
     if (list.has_origin()) ownership_.learn(list.origin());
     if (!list.changes_only()) listed_.clear();
-    std::map<Uuid, const schema::Allocation*> told;
+    std::map<Uuid, const schema::Allocation*> received;
     for (const auto& allocation : list.allocations()) {
-        if (const auto id = Uuid::from_raw(allocation.id())) told[*id] = &allocation;
+        if (const auto id = Uuid::from_raw(allocation.id())) received[*id] = &allocation;
     }
-    for (const auto& [id, allocation] : told) listed_.insert(id);
+    for (const auto& [id, allocation] : received) listed_.insert(id);
     // Stop unlisted allocations first, so that their replacements find free resources.
     if (!list.changes_only()) drop_unlisted(list, turn);
     // The delta does not match the allocations that this agent knows, so request a complete list.
     if (list.changes_only() && (listed_.size() != list.total() || ownership_.state_replaced()))
         watch_.forget_index();
-    for (const auto& [id, allocation] : told) {
+    for (const auto& [id, allocation] : received) {
         const auto known = runners_.find(id);
         if (known == runners_.end()) continue;
         const CrashScope scope{*config_, id};
@@ -101,7 +101,7 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
             touched_.insert(id);
         if (known->second.lives_by_mistake()) reports_.withdraw(id);
     }
-    for (const auto& [id, allocation] : told) {
+    for (const auto& [id, allocation] : received) {
         if (runners_.contains(id) || refused_.contains(id)) continue;
         // The servers know that this allocation has ended, and the node holds nothing of it.
         if (is_terminal_client_status(allocation->client_status())) continue;
@@ -109,7 +109,7 @@ void Client::Core::take_list(const schema::AllocationList& list, Turn& turn) {
         add(*allocation, jobs.of(*allocation), turn);
     }
     bound_ended(turn);
-    for (const auto& [id, allocation] : told) {
+    for (const auto& [id, allocation] : received) {
         const CrashScope scope{*config_, id};
         reports_.servers_believe(*allocation, watch_.index(), turn.now);
     }
@@ -156,16 +156,16 @@ void Client::Core::refuse(const schema::Allocation& allocation, const std::strin
                           Turn& turn) {
     turn.report(Severity::error, "allocation " + allocation.name() + " refused: " + reason);
     const auto id = Uuid::from_raw(allocation.id());
-    schema::Allocation told;
-    told.set_id(allocation.id());
-    told.set_namespace_(allocation.namespace_());
-    told.set_node_id(allocation.node_id());
-    told.set_job_id(allocation.job_id());
-    told.set_task_group(allocation.task_group());
-    told.set_client_status("failed");
-    told.set_client_description("Failed to add the allocation to its node: " + reason);
+    schema::Allocation failure;
+    failure.set_id(allocation.id());
+    failure.set_namespace_(allocation.namespace_());
+    failure.set_node_id(allocation.node_id());
+    failure.set_job_id(allocation.job_id());
+    failure.set_task_group(allocation.task_group());
+    failure.set_client_status("failed");
+    failure.set_client_description("Failed to add the allocation to its node: " + reason);
     refused_.insert(*id);
-    reports_.offer(*id, told, turn.now);
+    reports_.offer(*id, failure, turn.now);
 }
 
 }  // namespace drover::client

@@ -53,8 +53,8 @@ bool AllocationRunner::probe_due(Turn& turn) {
     return !offer_.empty() && offer_.front().services.probe_due(turn);
 }
 
-bool AllocationRunner::on(const ProbeEnded& news, Turn& turn) {
-    return !offer_.empty() && offer_.front().services.on(news, turn);
+bool AllocationRunner::on(const ProbeEnded& event, Turn& turn) {
+    return !offer_.empty() && offer_.front().services.on(event, turn);
 }
 
 std::optional<Instant> AllocationRunner::probe_deadline() const {
@@ -100,7 +100,7 @@ void AllocationRunner::end_registration_wait() {
 
 void AllocationRunner::restart_for_checks(Turn& turn) {
     if (offer_.empty() || stopping_ || killing_) return;
-    for (const CheckTargetPtr& target : offer_.front().services.failed_for_good()) {
+    for (const CheckTargetPtr& target : offer_.front().services.needing_restart()) {
         for (auto& [name, task] : tasks_) {
             if (!target->task.empty() && target->task != name) continue;
             task.restart_unhealthy(target->check.name(), assignment_, turn);
@@ -126,7 +126,7 @@ void AllocationRunner::follow_services(Turn& turn) {
     if (is_leaving || killing_ || (ground_ != Ground::built && ground_ != Ground::renewing)) {
         serving.is_group_open = false;
     }
-    for (const std::string& problem : offer.services.follow(serving, assignment_, turn)) {
+    for (const std::string& problem : offer.services.reconcile(serving, assignment_, turn)) {
         for (auto& [name, task] : tasks_) task.note(events::service_problem(problem), turn);
     }
 }
@@ -155,16 +155,16 @@ void AllocationRunner::report_services(Turn& turn) {
     ++revision_;
 }
 
-void AllocationRunner::on_task(const TaskFilesChanged& news, Turn& turn) {
-    const auto found = tasks_.find(news.key.task);
+void AllocationRunner::on_task(const TaskFilesChanged& event, Turn& turn) {
+    const auto found = tasks_.find(event.key.task);
     if (found == tasks_.end()) return;
     TaskRunner& task = found->second;
-    if (!news.rolling || !news.restart || offer_.empty()) return task.on(news, turn);
-    TaskFilesChanged rest = news;
+    if (!event.rolling || !event.restart || offer_.empty()) return task.on(event, turn);
+    TaskFilesChanged rest = event;
     rest.restart = false;
     if (!rest.signals.empty() || !rest.scripts.empty()) task.on(rest, turn);
-    if (!task.serves() || task.attempt() != news.key.attempt) return;
-    if (!offer_.front().restart.add(news.key, turn.wall)) return;
+    if (!task.serves() || task.attempt() != event.key.attempt) return;
+    if (!offer_.front().restart.add(event.key, turn.wall)) return;
     task.note(events::awaiting_turn(), turn);
     save(turn);
 }

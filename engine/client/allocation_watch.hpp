@@ -47,7 +47,7 @@ private:
 
     void failed(const std::string& reason, Turn& turn);
 
-    Pace pace_;  // of answers with news
+    RateLimiter pace_;  // of answers with news
     std::uint64_t index_{};
     std::uint64_t known_{};     // that of the last answer, where it was a list and no failure since
     std::uint32_t failures_{};  // in a row

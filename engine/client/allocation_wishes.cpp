@@ -21,53 +21,54 @@ Result<TaskRunner*> AllocationRunner::find_running(const std::string& task) {
                 "the allocation has no task \"" + task + "\"; its tasks are: " + names);
 }
 
-Result<void> AllocationRunner::restart(const RestartAsked& asked, Turn& turn) {
-    const auto named = find_running(asked.task);
+Result<void> AllocationRunner::restart(const RestartAsked& request, Turn& turn) {
+    const auto named = find_running(request.task);
     if (!named) return tl::unexpected{named.error()};
     if (*named != nullptr) {
         if ((*named)->restart(assignment_, turn)) return {};
-        return fail(Errc::conflict, "task \"" + asked.task +
+        return fail(Errc::conflict, "task \"" + request.task +
                                         "\" is not running; a restart of all tasks (-all-tasks) "
                                         "also starts those that have ended");
     }
-    if (asked.all_tasks && client_status_ == "failed") {
+    if (request.all_tasks && client_status_ == "failed") {
         return fail(Errc::conflict, "allocation " + assignment_.id().text() +
                                         " has failed for good; `alloc stop` replaces it");
     }
-    bool any = asked.all_tasks;
+    bool any = request.all_tasks;
     for (auto& [name, task] : tasks_) {
-        if (asked.all_tasks) task.revive(turn);
+        if (request.all_tasks) task.revive(turn);
         if (task.restart(assignment_, turn)) any = true;
     }
-    restarting_all_ = restarting_all_ || asked.all_tasks;
+    restarting_all_ = restarting_all_ || request.all_tasks;
     if (any) return {};
     return fail(Errc::conflict, "no task of the allocation is running");
 }
 
-Result<void> AllocationRunner::change_hours(const HoursAsked& asked, Turn& turn) {
-    const auto named = find_running(asked.task);
+Result<void> AllocationRunner::change_hours(const HoursAsked& request, Turn& turn) {
+    const auto named = find_running(request.task);
     if (!named) return tl::unexpected{named.error()};
     bool any = false;
     for (auto& [name, task] : tasks_) {
         if (*named != nullptr && *named != &task) continue;
-        any = task.change_hours(asked.wish, assignment_, turn) || any;
+        any = task.change_hours(request.wish, assignment_, turn) || any;
     }
     if (any) return {};
-    return fail(Errc::conflict, "task \"" + asked.task + "\" has ended");
+    return fail(Errc::conflict, "task \"" + request.task + "\" has ended");
 }
 
-Result<SignalTasks> AllocationRunner::signal(const SignalAsked& asked, Turn& turn) {
-    const auto named = find_running(asked.task);
+Result<SignalTasks> AllocationRunner::signal(const SignalAsked& request, Turn& turn) {
+    const auto named = find_running(request.task);
     if (!named) return tl::unexpected{named.error()};
-    SignalTasks told{asked.ask, asked.signal, {}};
+    SignalTasks effect{request.ask, request.signal, {}};
     for (auto& [name, task] : tasks_) {
         if ((*named != nullptr && *named != &task) || !task.is_running()) continue;
-        task.note(events::signaling(asked.signal), turn);
-        told.tasks.push_back(task.process());
+        task.note(events::signaling(request.signal), turn);
+        effect.tasks.push_back(task.process());
     }
-    if (!told.tasks.empty()) return told;
-    return fail(Errc::conflict, asked.task.empty() ? "no task of the allocation is running"
-                                                   : "task \"" + asked.task + "\" is not running");
+    if (!effect.tasks.empty()) return effect;
+    return fail(Errc::conflict, request.task.empty()
+                                    ? "no task of the allocation is running"
+                                    : "task \"" + request.task + "\" is not running");
 }
 
 }  // namespace drover::client

@@ -14,7 +14,7 @@ using Outcome = ProbeResult::Outcome;
 constexpr Duration shortest_probe_pause = std::chrono::milliseconds{100};
 constexpr Duration consul_poll_pause = std::chrono::seconds{1};
 // Extra time, beyond the check's timeout, to wait for a result: the host may queue probes.
-constexpr Duration probe_patience = std::chrono::seconds{30};
+constexpr Duration probe_grace_period = std::chrono::seconds{30};
 
 CheckStatus initial_status(const schema::ServiceCheck& check) {
     if (check.initial_status() == "passing") return CheckStatus::passing;
@@ -26,7 +26,7 @@ CheckStatus initial_status(const schema::ServiceCheck& check) {
 
 Check::Check(CheckTargetPtr target, const CheckSubject& subject, bool is_resumed, const Turn& turn)
     : summary_{std::move(target), CheckStatus::pending, {}, turn.wall} {
-    follow(subject, turn);
+    reconcile(subject, turn);
     if (!is_resumed || !subject.runs) return;
     summary_.status = CheckStatus::unknown;
     awaits_listener_ = false;
@@ -41,7 +41,7 @@ Duration Check::interval() const {
     return std::max(Duration{rules().interval()}, shortest_probe_pause);
 }
 
-void Check::follow(const CheckSubject& subject, const Turn& turn) {
+void Check::reconcile(const CheckSubject& subject, const Turn& turn) {
     if (subject == subject_) return;
     const bool ran = std::exchange(subject_, subject).runs;
     if (!ran || !subject.runs) {
@@ -69,19 +69,19 @@ void Check::begin(const Turn& turn) {
 
 std::optional<Instant> Check::deadline() const {
     if (!subject_.runs) return std::nullopt;
-    return in_flight_ != 0 ? given_up_at_ : due_;
+    return in_flight_ != 0 ? timeout_at_ : due_;
 }
 
 void Check::advance(std::uint64_t number, Turn& turn) {
     if (in_flight_ != 0) return take({Outcome::critical, 0, "the probe was never answered"}, turn);
     in_flight_ = number;
-    given_up_at_ =
-        after(after(turn.now, std::max(Duration{rules().timeout()}, {})), probe_patience);
+    timeout_at_ =
+        after(after(turn.now, std::max(Duration{rules().timeout()}, {})), probe_grace_period);
     turn.ask(RunProbe{{summary_.target->allocation, summary_.target->id, number}, summary_.target});
 }
 
-void Check::on(const ProbeEnded& news, Turn& turn) {
-    if (in_flight_ != 0 && news.key.number == in_flight_) take(news.result, turn);
+void Check::on(const ProbeEnded& event, Turn& turn) {
+    if (in_flight_ != 0 && event.key.number == in_flight_) take(event.result, turn);
 }
 
 void Check::take(const ProbeResult& result, Turn& turn) {

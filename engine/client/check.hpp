@@ -25,12 +25,12 @@ public:
     // know the check's status.
     Check(CheckTargetPtr target, const CheckSubject& subject, bool is_resumed, const Turn& turn);
 
-    void follow(const CheckSubject& subject, const Turn& turn);
+    void reconcile(const CheckSubject& subject, const Turn& turn);
     // Returns when advance() is next due, or nullopt while the check's tasks are not running.
     [[nodiscard]] std::optional<Instant> deadline() const;
     // Requests a probe with this number, or times out a probe that the host never answered.
     void advance(std::uint64_t number, Turn& turn);
-    void on(const ProbeEnded& news, Turn& turn);
+    void on(const ProbeEnded& event, Turn& turn);
 
     [[nodiscard]] const CheckSummary& summary() const { return summary_; }
     // Whether this check keeps its allocation from being healthy.
@@ -52,7 +52,7 @@ private:
     Instant began_;  // when the check's tasks last started
     Instant due_;    // due time of the next probe, or of the probe in flight
     std::uint64_t in_flight_{};
-    Instant given_up_at_;
+    Instant timeout_at_;
     std::int64_t successes_{};  // consecutive successes
     std::int64_t failures_{};
     std::optional<Instant> failing_since_;

@@ -48,9 +48,9 @@ std::string Client::Core::disk_problem() const {
                       problem_bytes_max);
 }
 
-void Client::Core::on(const DiskSpaceMeasured& news, Turn& turn) {
+void Client::Core::on(const DiskSpaceMeasured& event, Turn& turn) {
     const bool was_full = !disk_shortage_.empty();
-    disk_shortage_ = clean_text(shortage_of(news.disks, was_full), problem_bytes_max);
+    disk_shortage_ = clean_text(shortage_of(event.disks, was_full), problem_bytes_max);
     if (disk_shortage_.empty()) journal_.retry();
     publish_disk_problem(turn);
 }
@@ -70,19 +70,19 @@ void Client::Core::publish_disk_problem(Turn& turn) {
     registration_.renew(turn.now);
 }
 
-void Client::Core::on(const AbandonClusterAsked& news, Turn& turn) {
+void Client::Core::on(const AbandonClusterAsked& event, Turn& turn) {
     if (registration_.rejection().empty()) {
         return turn.ask(
-            Answer{news.ask, Error{Errc::conflict,
-                                   "no servers have refused this node, so it has no cluster to "
-                                   "give up; to empty the node, use `drover node drain`"}});
+            Answer{event.ask, Error{Errc::conflict,
+                                    "no servers have refused this node, so it has no cluster to "
+                                    "give up; to empty the node, use `drover node drain`"}});
     }
     ownership_.abandon();
     registration_.renew(turn.now);
     turn.report(Severity::warning,
                 "an operator gave up the node's cluster: the node joins the servers that it "
                 "reaches, and stops the allocations that they do not have");
-    turn.ask(Answer{news.ask, std::nullopt});
+    turn.ask(Answer{event.ask, std::nullopt});
 }
 
 NodeRegistration::Facts Client::Core::registration_facts() const {

@@ -433,8 +433,8 @@ bool Client::Core::has_its_data(const AllocationRunner& runner, Turn& turn) {
 }
 
 void Client::Core::tell_of_data_moves(Turn& turn) {
-    for (const auto& word : data_moves_.take_words()) {
-        if (auto* runner = touch(word.heir)) runner->note_data_move(word.text, turn);
+    for (const auto& word : data_moves_.take_messages()) {
+        if (auto* runner = touch(word.replacement)) runner->note_data_move(word.text, turn);
     }
 }
 

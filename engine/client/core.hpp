@@ -123,12 +123,12 @@ private:
     Post post_;
     NodeRegistration registration_;
     Ownership ownership_;
-    LevelWatch levels_;
+    FeatureLevelWatch levels_;
     AllocationWatch watch_;
     ReportBatch reports_;
-    DataMoves data_moves_;
+    DataMigrations data_moves_;
     Runners runners_;
-    JobShelf jobs_;
+    JobStore jobs_;
     bool jobs_apart_;  // on disk
     std::size_t starting_bytes_{};
     Deadlines deadlines_;     // of the runners themselves

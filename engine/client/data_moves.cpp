@@ -11,7 +11,7 @@ namespace drover::client {
 namespace {
 
 constexpr Duration grace = std::chrono::seconds{10};
-constexpr Duration first_told = std::chrono::seconds{10};
+constexpr Duration first_progress_interval = std::chrono::seconds{10};
 
 bool is(const schema::Response& response, Errc code) {
     return response.has_failure() && response.failure().code() == static_cast<std::uint32_t>(code);
@@ -32,36 +32,36 @@ std::string mebibytes(std::uint64_t bytes) { return std::to_string(bytes >> 20U)
 
 }  // namespace
 
-bool DataMoves::is_over(const Heir& heir, Turn& turn) {
-    const auto [known, fresh] = moves_.try_emplace(heir.id);
+bool DataMigrations::is_over(const Replacement& replacement, Turn& turn) {
+    const auto [known, fresh] = moves_.try_emplace(replacement.id);
     Move& move = known->second;
     if (fresh) {
-        move.heir = heir;
+        move.replacement = replacement;
         move.next_at = turn.now;
         move.give_up_at = after(turn.now, turn.config.data_patience);
     }
     return move.phase == Phase::over;
 }
 
-void DataMoves::forget(const Uuid& heir, Turn& turn) {
-    const auto known = moves_.find(heir);
+void DataMigrations::forget(const Uuid& replacement, Turn& turn) {
+    const auto known = moves_.find(replacement);
     if (known == moves_.end()) return;
-    if (known->second.phase == Phase::fetching) turn.ask(AbandonData{heir});
+    if (known->second.phase == Phase::fetching) turn.ask(AbandonData{replacement});
     moves_.erase(known);
 }
 
-void DataMoves::advance(bool registered, Post& post, Turn& turn) {
+void DataMigrations::advance(bool registered, Post& post, Turn& turn) {
     for (auto& [id, move] : moves_) {
         if (move.phase == Phase::over) continue;
         if (turn.now >= move.give_up_at) {
-            give_up(move, move.trouble, turn);
+            give_up(move, move.timeout_reason, turn);
         } else if (move.phase == Phase::resting && registered && turn.now >= move.next_at) {
             ask(move, post, turn);
         }
     }
 }
 
-std::optional<Instant> DataMoves::deadline(bool registered) const {
+std::optional<Instant> DataMigrations::deadline(bool registered) const {
     std::optional<Instant> next;
     for (const auto& [id, move] : moves_) {
         if (move.phase == Phase::over) continue;
@@ -71,14 +71,14 @@ std::optional<Instant> DataMoves::deadline(bool registered) const {
     return next;
 }
 
-void DataMoves::ask(Move& move, Post& post, Turn& turn) {
+void DataMigrations::ask(Move& move, Post& post, Turn& turn) {
     schema::Request request;
-    request.set_namespace_(move.heir.namespace_);
+    request.set_namespace_(move.replacement.namespace_);
     auto& query = *request.mutable_query();
     if (move.node) {
         query.set_node(move.node->raw());
     } else {
-        query.set_allocation(move.heir.previous.raw());
+        query.set_allocation(move.replacement.previous.raw());
         query.set_min_index(move.index);
         query.set_wait_ns(turn.config.pull_wait.count());
     }
@@ -86,60 +86,61 @@ void DataMoves::ask(Move& move, Post& post, Turn& turn) {
     move.asked = post.send(std::move(request), turn.config.pull_wait + grace, turn);
 }
 
-void DataMoves::rest(Move& move, Duration pause, Turn& turn) {
+void DataMigrations::rest(Move& move, Duration pause, Turn& turn) {
     move.phase = Phase::resting;
     move.next_at = after(turn.now, pause);
 }
 
-void DataMoves::give_up(Move& move, const std::string& reason, Turn& turn) {
-    if (move.phase == Phase::fetching) turn.ask(AbandonData{move.heir.id});
+void DataMigrations::give_up(Move& move, const std::string& reason, Turn& turn) {
+    if (move.phase == Phase::fetching) turn.ask(AbandonData{move.replacement.id});
     move.phase = Phase::over;
-    tell(move,
-         "Starts without the data of allocation " + move.heir.previous.text() + ": " + reason);
+    add_message(move, "Starts without the data of allocation " + move.replacement.previous.text() +
+                          ": " + reason);
 }
 
-void DataMoves::tell(const Move& move, std::string text) {
-    words_.push_back({move.heir.id, std::move(text)});
+void DataMigrations::add_message(const Move& move, std::string text) {
+    messages_.push_back({move.replacement.id, std::move(text)});
 }
 
-DataMoves::Move* DataMoves::find(Ticket ticket) {
+DataMigrations::Move* DataMigrations::find(Ticket ticket) {
     for (auto& [id, move] : moves_) {
         if (move.phase == Phase::asking && move.asked == ticket) return &move;
     }
     return nullptr;
 }
 
-DataMoves::Move* DataMoves::fetching(const Uuid& heir) {
-    const auto known = moves_.find(heir);
+DataMigrations::Move* DataMigrations::fetching(const Uuid& replacement) {
+    const auto known = moves_.find(replacement);
     const bool fetches = known != moves_.end() && known->second.phase == Phase::fetching;
     return fetches ? &known->second : nullptr;
 }
 
 // ---- responses from the servers
 
-bool DataMoves::on(const RequestFailed& news, Turn& turn) {
-    Move* const move = find(news.ticket);
+bool DataMigrations::on(const RequestFailed& event, Turn& turn) {
+    Move* const move = find(event.ticket);
     if (move == nullptr) return false;
     rest(*move, retry_delay(turn.config.retry_first, turn.config.report_retry, 2, turn.prng), turn);
     return true;
 }
 
-bool DataMoves::on(const ResponseReceived& news, Turn& turn) {
-    Move* const move = find(news.ticket);
+bool DataMigrations::on(const ResponseReceived& event, Turn& turn) {
+    Move* const move = find(event.ticket);
     if (move == nullptr) return false;
-    const schema::Response& response = *news.response;
+    const schema::Response& response = *event.response;
     if (response.has_failure() && !is(response, Errc::not_found)) {
         rest(*move, retry_delay(turn.config.retry_first, turn.config.report_retry, 2, turn.prng),
              turn);
     } else if (move->node) {
-        hear_of_node(*move, response, turn);
+        on_node_response(*move, response, turn);
     } else {
-        hear_of_allocation(*move, response, turn);
+        on_allocation_response(*move, response, turn);
     }
     return true;
 }
 
-void DataMoves::hear_of_allocation(Move& move, const schema::Response& response, Turn& turn) {
+void DataMigrations::on_allocation_response(Move& move, const schema::Response& response,
+                                            Turn& turn) {
     if (!response.has_allocation()) return give_up(move, "it has been removed", turn);
     const schema::Allocation& previous = response.allocation();
     if (is_out_of_reach(previous.client_status()))
@@ -152,45 +153,46 @@ void DataMoves::hear_of_allocation(Move& move, const schema::Response& response,
                          : give_up(move, "its record names no node", turn);
     }
     if (move.index == 0) {
-        tell(move, "Waits for the end of allocation " + move.heir.previous.text() +
-                       " on another node, to take over its data");
+        add_message(move, "Waits for the end of allocation " + move.replacement.previous.text() +
+                              " on another node, to take over its data");
     }
     move.index = response.index();
     rest(move, turn.config.retry_first, turn);
 }
 
-void DataMoves::hear_of_node(Move& move, const schema::Response& response, Turn& turn) {
+void DataMigrations::on_node_response(Move& move, const schema::Response& response, Turn& turn) {
     const std::string& status = response.node().status();
     if (!response.has_node() || status == "down" || status == "disconnected")
         return give_up(move, "its node does not answer", turn);
     move.phase = Phase::fetching;
-    move.tell_pause = first_told;
-    move.tell_at = after(turn.now, first_told);
-    turn.ask(FetchData{move.heir.id, move.heir.previous, *move.node});
+    move.progress_interval = first_progress_interval;
+    move.next_progress_at = after(turn.now, first_progress_interval);
+    turn.ask(FetchData{move.replacement.id, move.replacement.previous, *move.node});
     if (move.failures > 0) return;
-    tell(move, "Fetches the data of allocation " + move.heir.previous.text() + " from node " +
-                   response.node().name());
+    add_message(move, "Fetches the data of allocation " + move.replacement.previous.text() +
+                          " from node " + response.node().name());
 }
 
 // ---- events from the host
 
-void DataMoves::on(const DataFetched& news, Turn&) {
-    Move* const move = fetching(news.allocation);
+void DataMigrations::on(const DataFetched& event, Turn&) {
+    Move* const move = fetching(event.allocation);
     if (move == nullptr) return;
     move->phase = Phase::over;
-    tell(*move, "Has taken over the data of allocation " + move->heir.previous.text() + ": " +
-                    mebibytes(news.bytes) + (news.remark.empty() ? "" : "; " + news.remark));
+    add_message(*move, "Has taken over the data of allocation " +
+                           move->replacement.previous.text() + ": " + mebibytes(event.bytes) +
+                           (event.remark.empty() ? "" : "; " + event.remark));
 }
 
-void DataMoves::on(const DataFetchFailed& news, Turn& turn) {
-    Move* const move = fetching(news.allocation);
+void DataMigrations::on(const DataFetchFailed& event, Turn& turn) {
+    Move* const move = fetching(event.allocation);
     if (move == nullptr) return;
-    if (news.for_good) {
+    if (event.for_good) {
         move->phase = Phase::resting;  // the fetch has ended, so give_up() must not cancel it
-        return give_up(*move, news.reason, turn);
+        return give_up(*move, event.reason, turn);
     }
-    if (++move->failures == 1) tell(*move, "Fetches the data again: " + news.reason);
-    move->trouble = news.reason;
+    if (++move->failures == 1) add_message(*move, "Fetches the data again: " + event.reason);
+    move->timeout_reason = event.reason;
     move->node.reset();  // look the node up again: it may be down by now
     move->index = 0;
     rest(*move,
@@ -199,16 +201,16 @@ void DataMoves::on(const DataFetchFailed& news, Turn& turn) {
 }
 
 // The timeout is extended only when an attempt gets further than all earlier attempts.
-void DataMoves::on(const DataProgress& news, Turn& turn) {
-    Move* const move = fetching(news.allocation);
-    if (move == nullptr || news.bytes <= move->bytes) return;
-    move->bytes = news.bytes;
-    move->trouble = "nothing more came from its node";
+void DataMigrations::on(const DataProgress& event, Turn& turn) {
+    Move* const move = fetching(event.allocation);
+    if (move == nullptr || event.bytes <= move->bytes) return;
+    move->bytes = event.bytes;
+    move->timeout_reason = "nothing more came from its node";
     move->give_up_at = after(turn.now, turn.config.data_patience);
-    if (turn.now < move->tell_at) return;
-    move->tell_pause *= 2;  // back off, because a task keeps only a few events
-    move->tell_at = after(turn.now, move->tell_pause);
-    tell(*move, "Fetches the data: " + mebibytes(news.bytes) + " have arrived");
+    if (turn.now < move->next_progress_at) return;
+    move->progress_interval *= 2;  // back off, because a task keeps only a few events
+    move->next_progress_at = after(turn.now, move->progress_interval);
+    add_message(*move, "Fetches the data: " + mebibytes(event.bytes) + " have arrived");
 }
 
 }  // namespace drover::client

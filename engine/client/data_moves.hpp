@@ -14,41 +14,43 @@
 
 namespace drover::client {
 
-class DataMoves {
+class DataMigrations {
 public:
-    struct Heir {
+    struct Replacement {
         Uuid id;
         Uuid previous;
         std::string namespace_;
     };
     // Whether the replacement may start, with or without the data. The first call begins the
     // migration.
-    [[nodiscard]] bool is_over(const Heir& heir, Turn& turn);
+    [[nodiscard]] bool is_over(const Replacement& replacement, Turn& turn);
     // Cancels the migration, because the replacement has started or will never start.
-    void forget(const Uuid& heir, Turn& turn);
+    void forget(const Uuid& replacement, Turn& turn);
 
     // No request is sent until the node is registered.
     void advance(bool registered, Post& post, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline(bool registered) const;
 
     // Return true if the event belongs to a request that this class sent.
-    bool on(const ResponseReceived& news, Turn& turn);
-    bool on(const RequestFailed& news, Turn& turn);
-    void on(const DataFetched& news, Turn& turn);
-    void on(const DataFetchFailed& news, Turn& turn);
-    void on(const DataProgress& news, Turn& turn);
+    bool on(const ResponseReceived& event, Turn& turn);
+    bool on(const RequestFailed& event, Turn& turn);
+    void on(const DataFetched& event, Turn& turn);
+    void on(const DataFetchFailed& event, Turn& turn);
+    void on(const DataProgress& event, Turn& turn);
 
     // A progress message, to be recorded as an event on the replacement's tasks.
-    struct Word {
-        Uuid heir;
+    struct ProgressMessage {
+        Uuid replacement;
         std::string text;
     };
-    [[nodiscard]] std::vector<Word> take_words() { return std::exchange(words_, {}); }
+    [[nodiscard]] std::vector<ProgressMessage> take_messages() {
+        return std::exchange(messages_, {});
+    }
 
 private:
     enum class Phase : std::uint8_t { resting, asking, fetching, over };
     struct Move {
-        Heir heir;
+        Replacement replacement;
         Phase phase = Phase::resting;
         Instant next_at;     // when the next request is due
         Instant give_up_at;  // timeout; extended whenever more data arrives
@@ -56,24 +58,24 @@ private:
         std::optional<Uuid> node{};  // node of the ended allocation; its status is queried next
         std::uint64_t index{};       // index of the last response about the previous allocation
         std::uint32_t failures{};    // failed fetch attempts
-        std::string trouble = "it did not end in time";
-        std::uint64_t bytes{};  // most bytes received in any one attempt
-        Instant tell_at;        // when the next progress message is due
-        Duration tell_pause{};
+        std::string timeout_reason = "it did not end in time";
+        std::uint64_t bytes{};     // most bytes received in any one attempt
+        Instant next_progress_at;  // when the next progress message is due
+        Duration progress_interval{};
     };
     using Moves = std::map<Uuid, Move>;
 
     void ask(Move& move, Post& post, Turn& turn);
-    void hear_of_allocation(Move& move, const schema::Response& response, Turn& turn);
-    void hear_of_node(Move& move, const schema::Response& response, Turn& turn);
+    void on_allocation_response(Move& move, const schema::Response& response, Turn& turn);
+    void on_node_response(Move& move, const schema::Response& response, Turn& turn);
     void rest(Move& move, Duration pause, Turn& turn);
     void give_up(Move& move, const std::string& reason, Turn& turn);
-    void tell(const Move& move, std::string text);
+    void add_message(const Move& move, std::string text);
     [[nodiscard]] Move* find(Ticket ticket);
-    [[nodiscard]] Move* fetching(const Uuid& heir);
+    [[nodiscard]] Move* fetching(const Uuid& replacement);
 
     Moves moves_;
-    std::vector<Word> words_;
+    std::vector<ProgressMessage> messages_;
 };
 
 }  // namespace drover::client

@@ -56,33 +56,33 @@ void Client::Core::bound_ended(Turn& turn) {
     remove_ended(count - std::min(count, config_->ended_max), turn);
 }
 
-void Client::Core::on(const DisksMeasured& news, Turn& turn) {
-    for (const auto& [id, bytes] : news.bytes) {
+void Client::Core::on(const DisksMeasured& event, Turn& turn) {
+    for (const auto& [id, bytes] : event.bytes) {
         const auto found = runners_.find(id);
         if (found != runners_.end() && found->second.note_disk_use(bytes, turn))
             touched_.insert(id);
     }
-    const bool full = news.used_percent > config_->disk_percent_max ||
-                      news.inodes_percent > config_->inodes_percent_max;
+    const bool full = event.used_percent > config_->disk_percent_max ||
+                      event.inodes_percent > config_->inodes_percent_max;
     if (full) remove_ended(config_->removed_at_once, turn);
     bound_ended(turn);
 }
 
-void Client::Core::on(const GarbageAsked& news, Turn& turn) {
-    std::optional<Error> refusal;
-    if (!news.allocation) {
+void Client::Core::on(const GarbageAsked& event, Turn& turn) {
+    std::optional<Error> rejection;
+    if (!event.allocation) {
         remove_ended(runners_.size(), turn);
         for (const Uuid& id : orphaned_) touch(id)->remove(turn);
-    } else if (auto* runner = touch(*news.allocation); runner == nullptr) {
-        refusal = Error{Errc::not_found,
-                        "allocation " + news.allocation->text() + " is not on this node"};
+    } else if (auto* runner = touch(*event.allocation); runner == nullptr) {
+        rejection = Error{Errc::not_found,
+                          "allocation " + event.allocation->text() + " is not on this node"};
     } else if (!runner->all_tasks_dead()) {
-        refusal = Error{Errc::conflict,
-                        "allocation " + news.allocation->text() + " still runs; stop it first"};
+        rejection = Error{Errc::conflict,
+                          "allocation " + event.allocation->text() + " still runs; stop it first"};
     } else {
         runner->remove(turn);
     }
-    turn.ask(Answer{news.ask, std::move(refusal)});
+    turn.ask(Answer{event.ask, std::move(rejection)});
 }
 
 }  // namespace drover::client

@@ -11,7 +11,7 @@
 
 namespace drover::client {
 
-class JobShelf {
+class JobStore {
 public:
     // Returns the stored copy of `job` if there is one, and otherwise `job` itself.
     [[nodiscard]] SharedJobPtr known(SharedJobPtr job) const;

@@ -11,7 +11,7 @@ constexpr Duration interval = std::chrono::minutes{5};
 
 }  // namespace
 
-void LevelWatch::advance(Post& post, Turn& turn) {
+void FeatureLevelWatch::advance(Post& post, Turn& turn) {
     if (jobs_apart_ || asked_ || (again_at_ && turn.now < *again_at_)) return;
     schema::Request request;
     request.mutable_query()->mutable_upgrade_status();
@@ -19,17 +19,17 @@ void LevelWatch::advance(Post& post, Turn& turn) {
     asked_ = post.send(std::move(request), request_timeout, turn);
 }
 
-bool LevelWatch::on(const ResponseReceived& news, Turn& turn) {
-    if (asked_ != news.ticket) return false;
+bool FeatureLevelWatch::on(const ResponseReceived& event, Turn& turn) {
+    if (asked_ != event.ticket) return false;
     asked_.reset();
-    jobs_apart_ = news.response->upgrade_status().level() >= jobs_apart_level;
+    jobs_apart_ = event.response->upgrade_status().level() >= jobs_apart_level;
     // Retry soon if the server could not answer.
-    if (news.response->has_failure()) again_at_ = after(turn.now, turn.config.registration_retry);
+    if (event.response->has_failure()) again_at_ = after(turn.now, turn.config.registration_retry);
     return true;
 }
 
-bool LevelWatch::on(const RequestFailed& news, Turn& turn) {
-    if (asked_ != news.ticket) return false;
+bool FeatureLevelWatch::on(const RequestFailed& event, Turn& turn) {
+    if (asked_ != event.ticket) return false;
     asked_.reset();
     again_at_ = after(turn.now, turn.config.registration_retry);
     return true;

@@ -10,9 +10,9 @@
 
 namespace drover::client {
 
-class LevelWatch {
+class FeatureLevelWatch {
 public:
-    explicit LevelWatch(bool jobs_apart) : jobs_apart_{jobs_apart} {}
+    explicit FeatureLevelWatch(bool jobs_apart) : jobs_apart_{jobs_apart} {}
 
     // Sends a request if one is due. There is no timer: polls happen when the agent wakes up
     // anyway.
@@ -20,8 +20,8 @@ public:
     [[nodiscard]] bool jobs_apart() const { return jobs_apart_; }
 
     // Return true if the event belongs to a request that this class sent.
-    bool on(const ResponseReceived& news, Turn& turn);
-    bool on(const RequestFailed& news, Turn& turn);
+    bool on(const ResponseReceived& event, Turn& turn);
+    bool on(const RequestFailed& event, Turn& turn);
 
 private:
     bool jobs_apart_;  // stays true, because the feature level never decreases

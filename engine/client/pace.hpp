@@ -8,9 +8,9 @@
 
 namespace drover::client {
 
-class Pace {
+class RateLimiter {
 public:
-    explicit Pace(Instant now) : free_at_{now} {}
+    explicit RateLimiter(Instant now) : free_at_{now} {}
 
     // The earliest time at which the next message may be sent.
     [[nodiscard]] Instant free_at() const { return free_at_; }
@@ -21,8 +21,8 @@ public:
         const auto counted = static_cast<Duration::rep>(std::min(count, counted_max));
         owed_ = std::max(owed_ - (when - last_), Duration{}) + counted * cost;
         last_ = when;
-        const bool in_a_stream = owed_ > at_once * cost;
-        free_at_ = after(when, in_a_stream ? most : most / 10);
+        const bool is_sustained = owed_ > at_once * cost;
+        free_at_ = after(when, is_sustained ? most : most / 10);
     }
 
 private:

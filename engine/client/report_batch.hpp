@@ -101,7 +101,7 @@ private:
     std::optional<Flight> flight_;
     std::uint32_t failures_{};  // in a row
     std::optional<Instant> retry_at_;
-    Pace pace_;
+    RateLimiter pace_;
 };
 
 }  // namespace drover::client

@@ -7,7 +7,7 @@
 namespace drover::client {
 
 RollingRestart::RollingRestart(const schema::RollingRestartRecord& record)
-    : wish_{record.wish()}, last_wish_{record.wish()}, has_begun_{record.has_begun()} {
+    : request_id_{record.wish()}, last_request_id_{record.wish()}, has_begun_{record.has_begun()} {
     for (const auto& task : record.tasks()) {
         outdated_[task.key()] = static_cast<std::uint64_t>(task.value());
     }
@@ -15,7 +15,7 @@ RollingRestart::RollingRestart(const schema::RollingRestartRecord& record)
 
 schema::RollingRestartRecord RollingRestart::record() const {
     schema::RollingRestartRecord record;
-    record.set_wish(wish_);
+    record.set_wish(request_id_);
     record.set_has_begun(has_begun_);
     for (const auto& [name, attempt] : outdated_) {
         schema::IntPair& task = *record.add_tasks();
@@ -26,13 +26,13 @@ schema::RollingRestartRecord RollingRestart::record() const {
 }
 
 // The ID of a slot request is its wall-clock time, which orders it in the servers' queue.
-void RollingRestart::wish_anew(WallTime wall) {
+void RollingRestart::renew_request(WallTime wall) {
     const auto now = static_cast<std::uint64_t>(std::max<std::int64_t>(wall.value(), 0));
-    wish_ = last_wish_ = std::max(last_wish_ + 1, now);
+    request_id_ = last_request_id_ = std::max(last_request_id_ + 1, now);
 }
 
 bool RollingRestart::add(const TaskKey& key, WallTime wall) {
-    if (wish_ == 0) wish_anew(wall);
+    if (request_id_ == 0) renew_request(wall);
     return std::exchange(outdated_[key.task], key.attempt) != key.attempt;
 }
 
@@ -50,14 +50,14 @@ RollingRestart::Step RollingRestart::advance(std::uint64_t granted,
     if (has_begun_) judge(tasks, complaint, rules, turn, step);
     // A template change during a restart waits for a new slot. The exception is an allocation that
     // has missed its health deadline, because the change may fix it.
-    if (granted == wish_ && !outdated_.empty() && (!has_begun_ || is_overdue_)) {
+    if (granted == request_id_ && !outdated_.empty() && (!has_begun_ || is_overdue_)) {
         for (const auto& [name, attempt] : outdated_) step.restarts.push_back(name);
         outdated_.clear();
         has_begun_ = step.has_changed = true;
         is_overdue_ = false;
         health_.emplace(rules, turn.now);
     }
-    if (!has_begun_ && outdated_.empty()) wish_ = 0;
+    if (!has_begun_ && outdated_.empty()) request_id_ = 0;
     return step;
 }
 
@@ -75,7 +75,7 @@ void RollingRestart::judge(const std::vector<TaskFacts>& tasks, const std::strin
     health_.reset();
     has_begun_ = is_overdue_ = false;
     step.has_changed = true;
-    wish_anew(turn.wall);
+    renew_request(turn.wall);
 }
 
 std::optional<Instant> RollingRestart::deadline() const {

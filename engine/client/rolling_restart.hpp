@@ -23,7 +23,7 @@ public:
 
     // The ID of the current slot request. 0 if the allocation neither waits for a slot nor holds
     // one.
-    [[nodiscard]] std::uint64_t wish() const { return wish_; }
+    [[nodiscard]] std::uint64_t wish() const { return request_id_; }
     // Marks the files of this task attempt as outdated. Returns false if they were already marked.
     [[nodiscard]] bool add(const TaskKey& key, WallTime wall);
 
@@ -40,12 +40,12 @@ public:
     [[nodiscard]] std::optional<Instant> deadline() const;
 
 private:
-    void wish_anew(WallTime wall);
+    void renew_request(WallTime wall);
     void judge(const std::vector<TaskFacts>& tasks, const std::string& complaint,
                const HealthRules& rules, const Turn& turn, Step& step);
 
-    std::uint64_t wish_{};
-    std::uint64_t last_wish_{};
+    std::uint64_t request_id_{};
+    std::uint64_t last_request_id_{};
     std::map<std::string, std::uint64_t> outdated_;  // task name -> attempt with outdated files
     bool has_begun_{};
     bool is_overdue_{};

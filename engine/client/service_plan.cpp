@@ -65,9 +65,9 @@ public:
           assignment_{assignment},
           task_{owner.empty() ? nullptr : assignment.task(owner)},
           networks_{*config.node, *assignment.allocation(), owner, network},
-          known_{task_ ? task_environment(config, assignment, owner).interpolation
-                       : group_interpolation(config, assignment)} {
-        if (variables) known_.add_environment(*variables);
+          interpolation_{task_ ? task_environment(config, assignment, owner).interpolation
+                               : group_interpolation(config, assignment)} {
+        if (variables) interpolation_.add_environment(*variables);
     }
 
     [[nodiscard]] Result<ServiceInstance> instance_of(const schema::Service& written) const {
@@ -79,7 +79,7 @@ public:
             if (!service.canary_meta().empty()) *service.mutable_meta() = service.canary_meta();
         }
         const std::size_t written_bytes = service.ByteSizeLong();
-        fill_in_service(known_, service);
+        fill_in_service(interpolation_, service);
         if (service.ByteSizeLong() > written_bytes + service_growth_bytes_max) {
             return fail(Errc::invalid_argument,
                         "the values of its ${...} come to more than 256 KiB; name shorter ones");
@@ -131,7 +131,7 @@ private:
                            service.task_name(),
                            written};
         schema::ServiceCheck& check = target.check;
-        fill_in_check(known_, check);
+        fill_in_check(interpolation_, check);
         if (!check.task_name().empty()) target.task = check.task_name();
         if (instance.is_in_consul) target.consul_cluster = service.cluster();
         if (check.type() != "script") {
@@ -154,7 +154,7 @@ private:
     const Assignment& assignment_;
     TaskPtr task_;
     Networks networks_;
-    Interpolation known_;
+    Interpolation interpolation_;
 };
 
 }  // namespace

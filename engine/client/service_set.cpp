@@ -49,8 +49,8 @@ Registration::Health health_of(CheckStatus worst) {
 
 }  // namespace
 
-std::vector<std::string> ServiceSet::follow(Serving serving, const Assignment& assignment,
-                                            Turn& turn) {
+std::vector<std::string> ServiceSet::reconcile(Serving serving, const Assignment& assignment,
+                                               Turn& turn) {
     if (serving_ == serving) return {};
     serving_ = std::move(serving);
     instances_.clear();
@@ -64,7 +64,7 @@ std::vector<std::string> ServiceSet::follow(Serving serving, const Assignment& a
     if (serving_->is_group_open) add({});
     for (const ServingTask& task : serving_->tasks) add(task);
     announce(assignment.id(), turn);
-    follow_checks(turn);
+    reconcile_checks(turn);
     is_resumed_ = false;
     std::vector<std::string> fresh;
     for (const ServiceProblem& one : problems_) {
@@ -73,7 +73,7 @@ std::vector<std::string> ServiceSet::follow(Serving serving, const Assignment& a
     return fresh;
 }
 
-void ServiceSet::follow_checks(Turn& turn) {
+void ServiceSet::reconcile_checks(Turn& turn) {
     std::map<std::string, Check> before = std::exchange(checks_, {});
     due_.clear();
     for (const ServiceInstancePtr& instance : instances_) {
@@ -82,7 +82,7 @@ void ServiceSet::follow_checks(Turn& turn) {
             checks_.insert(before.extract(target->id));
             Check& check =
                 checks_.try_emplace(target->id, target, subject, is_resumed_, turn).first->second;
-            check.follow(subject, turn);
+            check.reconcile(subject, turn);
             if (const auto at = check.deadline()) due_.emplace(*at, target->id);
         }
     }
@@ -115,10 +115,10 @@ bool ServiceSet::probe_due(Turn& turn) {
     return has_changed;
 }
 
-bool ServiceSet::on(const ProbeEnded& news, Turn& turn) {
-    const auto found = checks_.find(news.key.check);
+bool ServiceSet::on(const ProbeEnded& event, Turn& turn) {
+    const auto found = checks_.find(event.key.check);
     if (found == checks_.end()) return false;
-    return change_check(found->first, found->second, [&] { found->second.on(news, turn); });
+    return change_check(found->first, found->second, [&] { found->second.on(event, turn); });
 }
 
 std::optional<Instant> ServiceSet::deadline() const {
@@ -126,7 +126,7 @@ std::optional<Instant> ServiceSet::deadline() const {
     return due_.begin()->first;
 }
 
-std::vector<CheckTargetPtr> ServiceSet::failed_for_good() const {
+std::vector<CheckTargetPtr> ServiceSet::needing_restart() const {
     std::vector<CheckTargetPtr> failed;
     for (const auto& [id, check] : checks_) {
         if (check.wants_restart()) failed.push_back(check.summary().target);
@@ -160,15 +160,15 @@ void ServiceSet::report(schema::ServiceReport& report) const {
             const CheckStatus status = checks_.at(target->id).summary().status;
             if (badness(status) > badness(worst)) worst = status;
         }
-        Registration& told = *report.add_instances();
-        told.set_id(instance->id);
-        told.set_service_name(service.name());
-        *told.mutable_tags() = service.tags();
-        told.set_address(instance->address);
-        told.set_port(instance->port);
-        told.set_health(health_of(worst));
-        told.set_weight(service.weights().passing());
-        told.set_warning_weight(service.weights().warning());
+        Registration& registration = *report.add_instances();
+        registration.set_id(instance->id);
+        registration.set_service_name(service.name());
+        *registration.mutable_tags() = service.tags();
+        registration.set_address(instance->address);
+        registration.set_port(instance->port);
+        registration.set_health(health_of(worst));
+        registration.set_weight(service.weights().passing());
+        registration.set_warning_weight(service.weights().warning());
     }
 }
 

@@ -44,18 +44,18 @@ public:
     explicit ServiceSet(bool is_resumed) : is_resumed_{is_resumed} {}
 
     // Updates the services to match `serving`, and returns the problems that are new.
-    [[nodiscard]] std::vector<std::string> follow(Serving serving, const Assignment& assignment,
-                                                  Turn& turn);
+    [[nodiscard]] std::vector<std::string> reconcile(Serving serving, const Assignment& assignment,
+                                                     Turn& turn);
     // False until the services have been computed for the first time.
     [[nodiscard]] bool is_known() const { return serving_.has_value(); }
 
     // Both return whether a status has changed, or a check wants a restart.
     [[nodiscard]] bool probe_due(Turn& turn);
-    [[nodiscard]] bool on(const ProbeEnded& news, Turn& turn);
+    [[nodiscard]] bool on(const ProbeEnded& event, Turn& turn);
     [[nodiscard]] std::optional<Instant> deadline() const;
 
     // Returns the checks that demand a restart. A check stays in the list until its tasks stop.
-    [[nodiscard]] std::vector<CheckTargetPtr> failed_for_good() const;
+    [[nodiscard]] std::vector<CheckTargetPtr> needing_restart() const;
     // Returns why the services make the allocation unhealthy, or an empty string if they do not.
     [[nodiscard]] std::string complaint() const;
     // Adds the services whose provider is "nomad" to `report`.
@@ -63,7 +63,7 @@ public:
     [[nodiscard]] std::vector<CheckSummary> checks() const;
 
 private:
-    void follow_checks(Turn& turn);
+    void reconcile_checks(Turn& turn);
     void announce(const Uuid& allocation, Turn& turn);
     template <class Change>
     bool change_check(const std::string& id, Check& check, Change change);

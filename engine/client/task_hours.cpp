@@ -19,7 +19,8 @@ std::optional<WallTime> next_of(const std::string& expression, const std::string
 
 }  // namespace
 
-Hours hours_of(const schema::TaskSchedule& schedule, const TimeZones& zones, WallTime now) {
+ScheduleWindow schedule_window(const schema::TaskSchedule& schedule, const TimeZones& zones,
+                               WallTime now) {
     const auto& cron = schedule.cron();
     const auto start = next_of(cron.start(), cron.timezone(), zones, now);
     const auto end = next_of(cron.end(), cron.timezone(), zones, now);

@@ -16,22 +16,22 @@ namespace drover::client {
 
 // The pause states reported in a task's state. An empty string means that the task runs normally.
 namespace hours {
-constexpr const char* paused_by_somebody = "force_pause";
-constexpr const char* let_run_by_somebody = "force_run";
+constexpr const char* force_pause = "force_pause";
+constexpr const char* force_run = "force_run";
 constexpr const char* outside = "scheduled_pause";
 constexpr const char* inside = "";
 }  // namespace hours
 
-[[nodiscard]] inline bool keeps_from_running(const std::string& told) {
-    return told == hours::paused_by_somebody || told == hours::outside;
+[[nodiscard]] inline bool keeps_from_running(const std::string& pause_state) {
+    return pause_state == hours::force_pause || pause_state == hours::outside;
 }
 
-struct Hours {
+struct ScheduleWindow {
     bool open = true;
     std::optional<WallTime> until;  // time of the next transition; nullopt means never
 };
 // If the schedule is invalid or its time zone is unknown on this host, the task may always run.
-[[nodiscard]] Hours hours_of(const schema::TaskSchedule& schedule, const TimeZones& zones,
-                             WallTime now);
+[[nodiscard]] ScheduleWindow schedule_window(const schema::TaskSchedule& schedule,
+                                             const TimeZones& zones, WallTime now);
 
 }  // namespace drover::client

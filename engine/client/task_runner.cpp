@@ -276,8 +276,8 @@ bool TaskRunner::change_hours(HoursAsked::Wish wish, const Assignment& assignmen
     using Wish = HoursAsked::Wish;
     if (is<Dead>() || kill_) return false;
     has_hours_ = true;
-    tell_hours(wish == Wish::pause ? hours::paused_by_somebody
-               : wish == Wish::run ? hours::let_run_by_somebody
+    tell_hours(wish == Wish::pause ? hours::force_pause
+               : wish == Wish::run ? hours::force_run
                                    : "",
                turn);
     keep_hours(assignment, turn);
@@ -295,13 +295,13 @@ void TaskRunner::keep_hours(const Assignment& assignment, Turn& turn) {
     look_at_hours_.reset();
     if (!has_hours_ || kill_ || is<Dead>()) return;
     const std::string& told = state().paused();
-    const bool forced = told == hours::paused_by_somebody || told == hours::let_run_by_somebody;
+    const bool forced = told == hours::force_pause || told == hours::force_run;
     const auto task = assignment.task(name_);
     if (!forced && !task->has_schedule()) tell_hours("", turn);
     if (!forced && task->has_schedule()) {
         static const TimeZones none;
-        const auto now =
-            hours_of(task->schedule(), turn.config.zones ? *turn.config.zones : none, turn.wall);
+        const auto now = schedule_window(task->schedule(),
+                                         turn.config.zones ? *turn.config.zones : none, turn.wall);
         if (now.open == paused_ || (told.empty() && !now.open)) {
             tell_hours(now.open ? hours::inside : hours::outside, turn);
         }

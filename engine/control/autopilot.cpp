@@ -9,20 +9,20 @@ namespace {
 
 constexpr Duration usual_interval = std::chrono::seconds{1};
 // The poll interval while a new server catches up, so that it is promoted without needless delay.
-constexpr Duration brisk_interval = std::chrono::milliseconds{100};
+constexpr Duration catch_up_interval = std::chrono::milliseconds{100};
 // A server that has been silent for longer than this does not count towards a reachable quorum.
 constexpr Duration reach = std::chrono::seconds{3};
 // A second server must be healthy for this long before it is promoted. Two voters are both needed
 // for a quorum, so if the second stopped right after joining, the first could not remove it.
-constexpr Duration trial_of_the_second = std::chrono::seconds{2};
+constexpr Duration second_voter_delay = std::chrono::seconds{2};
 
 }  // namespace
 
 // Silence is counted only while this server runs. After a suspend the clock has jumped forward, and
 // all other servers would otherwise appear to have been silent.
 void Autopilot::observe(Instant now, const std::vector<SeenServer>& servers) {
-    const Duration awake = std::min<Duration>(now - looked_, 2 * usual_interval);
-    looked_ = now;
+    const Duration awake = std::min<Duration>(now - last_poll_, 2 * usual_interval);
+    last_poll_ = now;
     std::map<std::uint64_t, Seen> seen;
     for (const SeenServer& server : servers) {
         const auto before = seen_.find(server.raft_id);
@@ -57,10 +57,10 @@ bool Autopilot::may_vote(Instant now, const SeenServer& server) const {
     const auto& since = seen_.at(server.raft_id).healthy_since;
     if (server.voter || !since) return false;
     if (now - *since >= config_.server_stabilization_time) return true;
-    return !server.came_back && (seen_.size() > 2 || now - *since >= trial_of_the_second);
+    return !server.came_back && (seen_.size() > 2 || now - *since >= second_voter_delay);
 }
 
-bool Autopilot::majority_in_reach(const std::vector<SeenServer>& servers) const {
+bool Autopilot::has_reachable_quorum(const std::vector<SeenServer>& servers) const {
     std::size_t voters = 0, heard = 0;
     for (const SeenServer& server : servers) {
         if (!server.voter) continue;
@@ -95,16 +95,17 @@ std::vector<std::uint64_t> Autopilot::dead(const std::vector<SeenServer>& server
     return removed;
 }
 
-MemberChanges Autopilot::look(Instant now, const std::vector<SeenServer>& servers) {
+MemberChanges Autopilot::poll(Instant now, const std::vector<SeenServer>& servers) {
     observe(now, servers);
-    next_look_ = now + usual_interval;
+    next_poll_ = now + usual_interval;
     MemberChanges changes;
     for (const SeenServer& server : servers) {
         if (may_vote(now, server)) changes.promote.push_back(server.raft_id);
-        if (!server.voter && !server.came_back) next_look_ = now + brisk_interval;
+        if (!server.voter && !server.came_back) next_poll_ = now + catch_up_interval;
     }
     if (!changes.promote.empty()) return changes;
-    if (config_.cleanup_dead_servers && majority_in_reach(servers)) changes.remove = dead(servers);
+    if (config_.cleanup_dead_servers && has_reachable_quorum(servers))
+        changes.remove = dead(servers);
     return changes;
 }
 

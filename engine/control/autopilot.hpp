@@ -53,10 +53,10 @@ class Autopilot {
 public:
     // `heartbeat` is the expected time between two messages from a healthy server.
     Autopilot(const AutopilotConfig& config, Duration heartbeat, Instant now)
-        : config_{config}, heartbeat_{heartbeat}, looked_{now}, next_look_{now} {}
+        : config_{config}, heartbeat_{heartbeat}, last_poll_{now}, next_poll_{now} {}
 
-    [[nodiscard]] MemberChanges look(Instant now, const std::vector<SeenServer>& servers);
-    [[nodiscard]] Instant next_look() const { return next_look_; }
+    [[nodiscard]] MemberChanges poll(Instant now, const std::vector<SeenServer>& servers);
+    [[nodiscard]] Instant next_poll() const { return next_poll_; }
     void configure(const AutopilotConfig& config) { config_ = config; }
 
     [[nodiscard]] bool is_healthy(const SeenServer& server, Duration silence) const;
@@ -71,13 +71,13 @@ private:
     };
     void observe(Instant now, const std::vector<SeenServer>& servers);
     [[nodiscard]] bool may_vote(Instant now, const SeenServer& server) const;
-    [[nodiscard]] bool majority_in_reach(const std::vector<SeenServer>& servers) const;
+    [[nodiscard]] bool has_reachable_quorum(const std::vector<SeenServer>& servers) const;
     [[nodiscard]] std::vector<std::uint64_t> dead(const std::vector<SeenServer>& servers) const;
 
     AutopilotConfig config_;
     Duration heartbeat_;
-    Instant looked_;
-    Instant next_look_;
+    Instant last_poll_;
+    Instant next_poll_;
     std::map<std::uint64_t, Seen> seen_;
 };
 

@@ -135,20 +135,20 @@ bool names(std::string_view list, std::string_view name) {
 }
 
 // The fields that the walk visits: those without effect, and messages that may contain such fields.
-struct Looked {
+struct VisitedFields {
     std::vector<const FieldDescriptor*> idle, inside;
 };
-using LookedByMessage = std::map<std::string_view, Looked>;
+using VisitedFieldsByMessage = std::map<std::string_view, VisitedFields>;
 
-void look_at(const Descriptor& type, LookedByMessage& all) {
-    if (!all.emplace(type.name(), Looked{}).second) return;
-    Looked looked;
+void collect_fields(const Descriptor& type, VisitedFieldsByMessage& all) {
+    if (!all.emplace(type.name(), VisitedFields{}).second) return;
+    VisitedFields looked;
     for (int i = 0; i < type.field_count(); ++i) {
         const FieldDescriptor* const field = type.field(i);
         if (!has_effect(*field).value_or(true)) {
             looked.idle.push_back(field);
         } else if (const Descriptor* const part = field->message_type()) {
-            look_at(*part, all);
+            collect_fields(*part, all);
             const bool worth_it = std::ranges::any_of(
                 table, [&](const Parts& parts) { return parts.message == part->name(); });
             if (worth_it) looked.inside.push_back(field);
@@ -157,18 +157,18 @@ void look_at(const Descriptor& type, LookedByMessage& all) {
     all[type.name()] = std::move(looked);
 }
 
-const LookedByMessage& looked_at() {
-    static const LookedByMessage all = [] {
-        LookedByMessage found;
-        look_at(*schema::Job::descriptor(), found);
+const VisitedFieldsByMessage& visited_fields() {
+    static const VisitedFieldsByMessage all = [] {
+        VisitedFieldsByMessage found;
+        collect_fields(*schema::Job::descriptor(), found);
         return found;
     }();
     return all;
 }
 
 std::string file_name(const FieldDescriptor& field) {
-    const std::string& told = field.options().GetExtension(schema::hcl);
-    return told.empty() || told == "-" ? field.name() : told;
+    const std::string& hcl_name = field.options().GetExtension(schema::hcl);
+    return hcl_name.empty() || hcl_name == "-" ? field.name() : hcl_name;
 }
 
 // Whether the field holds a non-zero value. Defaults that were filled in cause no warning.
@@ -198,7 +198,7 @@ std::string label_of(const Message& part, const FieldDescriptor& field) {
 }
 
 void walk(const Message& message, Findings findings) {
-    const Looked& looked = looked_at().at(message.GetDescriptor()->name());
+    const VisitedFields& looked = visited_fields().at(message.GetDescriptor()->name());
     for (const FieldDescriptor* const field : looked.idle) {
         if (!asks_for_something(message, *field)) continue;
         findings.warning(file_name(*field) + " has no effect in this release");
@@ -232,6 +232,8 @@ std::optional<bool> has_effect(const FieldDescriptor& field) {
     return works == idles ? std::nullopt : std::optional{works};
 }
 
-void warn_of_idle_parts(const schema::Job& job, const Findings& findings) { walk(job, findings); }
+void warn_of_ignored_fields(const schema::Job& job, const Findings& findings) {
+    walk(job, findings);
+}
 
 }  // namespace drover::jobspec

@@ -17,6 +17,6 @@ namespace drover::jobspec {
 [[nodiscard]] std::optional<bool> has_effect(const google::protobuf::FieldDescriptor& field);
 
 // Adds one warning, with the job-file name, for each field that is set but has no effect.
-void warn_of_idle_parts(const schema::Job& job, const Findings& findings);
+void warn_of_ignored_fields(const schema::Job& job, const Findings& findings);
 
 }  // namespace drover::jobspec

@@ -178,7 +178,7 @@ Validation validate(const schema::Job& job, const ValidationLimits& limits) {
 
 Validation review(const schema::Job& job, const ValidationLimits& limits) {
     Validation validation = validate(job, limits);
-    warn_of_idle_parts(job, Findings{validation, {}});
+    warn_of_ignored_fields(job, Findings{validation, {}});
     std::set<std::string> said;
     std::erase_if(validation.warnings, [&](const auto& one) { return !said.insert(one).second; });
     return validation;

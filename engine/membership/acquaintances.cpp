@@ -1,20 +1,20 @@
-// See acquaintances.hpp.
+// See member_table.hpp.
 #include "engine/membership/acquaintances.hpp"
 
 #include <algorithm>
 
 namespace drover::membership {
 
-bool Acquaintances::is_news(const Known& known, const Card& card, Source source) {
+bool MemberTable::is_newer(const Known& known, const Card& card, Source source) {
     if (card.told_at_ns > known.told_at_ns) return true;
     // Releases before 0.3.0 send no timestamp, and drop the timestamps of the cards that they
     // relay.
     const bool dated = card.told_at_ns != 0 || known.told_at_ns != 0;
-    if (source == Source::others) return !dated && !known.spoke_itself;
+    if (source == Source::others) return !dated && !known.is_first_hand;
     return card.told_at_ns == 0;
 }
 
-bool Acquaintances::hear(const Card& card, Source source) {
+bool MemberTable::hear(const Card& card, Source source) {
     const auto found = known_.find(card.id);
     if (found == known_.end()) {
         if (known_.size() >= count_max_) return false;
@@ -22,27 +22,27 @@ bool Acquaintances::hear(const Card& card, Source source) {
         return true;
     }
     Known& known = found->second;
-    if (!is_news(known, card, source)) return false;
+    if (!is_newer(known, card, source)) return false;
     const bool changed = known.card != card;
     known.card = card;
     known.told_at_ns = std::max(known.told_at_ns, card.told_at_ns);
-    known.spoke_itself = known.spoke_itself || source == Source::itself;
+    known.is_first_hand = known.is_first_hand || source == Source::itself;
     return changed;
 }
 
-const Card* Acquaintances::find(const Uuid& id) const {
+const Card* MemberTable::find(const Uuid& id) const {
     const auto found = known_.find(id);
     return found == known_.end() ? nullptr : &found->second.card;
 }
 
-std::vector<Card> Acquaintances::all() const {
+std::vector<Card> MemberTable::all() const {
     std::vector<Card> cards;
     cards.reserve(known_.size());
     for (const auto& [id, known] : known_) cards.push_back(known.card);
     return cards;
 }
 
-std::vector<Card> Acquaintances::latest(std::vector<Card> servers) const {
+std::vector<Card> MemberTable::latest(std::vector<Card> servers) const {
     for (Card& card : servers) {
         if (const Card* newer = find(card.id)) card = *newer;
     }

@@ -13,10 +13,10 @@ namespace drover::membership {
 
 enum class Source : std::uint8_t { itself, others };
 
-class Acquaintances {
+class MemberTable {
 public:
     // Servers beyond `count_max` are ignored, so that unauthenticated peers cannot exhaust memory.
-    explicit Acquaintances(std::size_t count_max) : count_max_{count_max} {}
+    explicit MemberTable(std::size_t count_max) : count_max_{count_max} {}
 
     // Records the card. Returns true if the list changed.
     bool hear(const Card& card, Source source);
@@ -31,9 +31,9 @@ private:
     struct Known {
         Card card;
         std::int64_t told_at_ns{};  // newest timestamp ever received
-        bool spoke_itself = false;
+        bool is_first_hand = false;
     };
-    [[nodiscard]] static bool is_news(const Known& known, const Card& card, Source source);
+    [[nodiscard]] static bool is_newer(const Known& known, const Card& card, Source source);
 
     std::size_t count_max_;
     std::map<Uuid, Known> known_;

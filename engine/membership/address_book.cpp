@@ -10,7 +10,7 @@ namespace {
 
 // Limits the peers that are neither members nor connected. The longest-silent peer is evicted
 // first.
-constexpr std::size_t strangers_max = 64;
+constexpr std::size_t non_members_max = 64;
 
 std::string node_of(const schema::ServerInfo& server) {
     const auto id = Uuid::from_raw(server.id());
@@ -58,7 +58,7 @@ void AddressBook::registered(Instant now, std::vector<ServerInfoPtr> rows) {
         peer.row = std::move(row);
     }
     for (auto& [id, peer] : peers_) choose(peer);
-    forget_strangers();
+    evict_non_members();
 }
 
 void AddressBook::said(Instant now, std::uint64_t id, const std::string& address,
@@ -72,7 +72,7 @@ void AddressBook::said(Instant now, std::uint64_t id, const std::string& address
         peer.heard_of = address;
     }
     choose(peer);
-    forget_strangers();
+    evict_non_members();
 }
 
 void AddressBook::heard_of(const schema::MemberList& others) {
@@ -92,7 +92,7 @@ void AddressBook::opened(Instant now, std::uint64_t id, const PeerConnection& co
     peer.best.node = connection.node;
     if (!connection.address.empty()) peer.said = connection.address;
     choose(peer);
-    if (!connection.dialled.empty() && claims(peer).front() == connection.dialled)
+    if (!connection.dialled.empty() && candidate_addresses(peer).front() == connection.dialled)
         peer.failure.reset();
 }
 
@@ -106,13 +106,13 @@ void AddressBook::closed(Instant now, std::uint64_t id, const PeerConnection& co
     choose(known->second);
     if (!connections.empty()) return;
     known->second.since = now;
-    forget_strangers();
+    evict_non_members();
 }
 
 void AddressBook::dial_failed(Instant now, const Place& place, const std::string& reason) {
     for (auto& [id, peer] : peers_) {
         if (peer.best.node != place.node) continue;
-        const std::vector<std::string> known = claims(peer);
+        const std::vector<std::string> known = candidate_addresses(peer);
         if (known.empty() || known.front() != place.address) continue;
         if (!peer.failure || peer.failure->address != place.address) {
             peer.failure = Failure{place.address, reason, now};
@@ -121,15 +121,15 @@ void AddressBook::dial_failed(Instant now, const Place& place, const std::string
     }
 }
 
-void AddressBook::forget_strangers() {
-    const auto is_stranger = [](const auto& entry) {
+void AddressBook::evict_non_members() {
+    const auto is_non_member = [](const auto& entry) {
         return !entry.second.row && entry.second.configured.empty() &&
                entry.second.connections.empty();
     };
-    while (std::ranges::count_if(peers_, is_stranger) > std::ptrdiff_t{strangers_max}) {
+    while (std::ranges::count_if(peers_, is_non_member) > std::ptrdiff_t{non_members_max}) {
         auto oldest = peers_.end();
         for (auto one = peers_.begin(); one != peers_.end(); ++one) {
-            if (!is_stranger(*one)) continue;
+            if (!is_non_member(*one)) continue;
             if (oldest == peers_.end() || one->second.since < oldest->second.since) oldest = one;
         }
         peers_.erase(oldest);
@@ -140,7 +140,7 @@ void AddressBook::forget_strangers() {
 
 // Returns the address advertised on the newest connection. Older connections may date from before
 // the server moved.
-std::string AddressBook::truth(const Peer& peer) {
+std::string AddressBook::connected_address(const Peer& peer) {
     for (auto one = peer.connections.rbegin(); one != peer.connections.rend(); ++one) {
         if (!one->address.empty()) return one->address;
     }
@@ -155,11 +155,11 @@ std::string AddressBook::reached_at(const Peer& peer) {
 }
 
 // Returns the peer's candidate addresses, best first and without duplicates.
-std::vector<std::string> AddressBook::claims(const Peer& peer) {
+std::vector<std::string> AddressBook::candidate_addresses(const Peer& peer) {
     std::vector<std::string> all;
     for (std::string address :
-         {truth(peer), peer.said, peer.row ? peer.row->address() : std::string{}, peer.heard_of,
-          peer.configured}) {
+         {connected_address(peer), peer.said, peer.row ? peer.row->address() : std::string{},
+          peer.heard_of, peer.configured}) {
         if (address.empty() || std::ranges::find(all, address) != all.end()) continue;
         all.push_back(std::move(address));
     }
@@ -167,8 +167,8 @@ std::vector<std::string> AddressBook::claims(const Peer& peer) {
 }
 
 // Returns the addresses to dial. A working address stays in use until the advertised address works.
-std::vector<std::string> AddressBook::wanted(const Peer& peer) {
-    std::vector<std::string> all = claims(peer);
+std::vector<std::string> AddressBook::addresses_to_dial(const Peer& peer) {
+    std::vector<std::string> all = candidate_addresses(peer);
     const std::string there = reached_at(peer);
     if (there.empty()) return all;
     if (there == all.front()) return {there};
@@ -176,7 +176,7 @@ std::vector<std::string> AddressBook::wanted(const Peer& peer) {
 }
 
 void AddressBook::choose(Peer& peer) {
-    const std::vector<std::string> all = wanted(peer);
+    const std::vector<std::string> all = addresses_to_dial(peer);
     peer.best.address = all.empty() ? std::string{} : all.front();
 }
 
@@ -190,7 +190,7 @@ std::vector<Place> AddressBook::places() const {
     std::vector<Place> all;
     for (const auto& [id, peer] : peers_) {
         if (id == self_->raft_id() || !stays(peer.row)) continue;
-        for (std::string& address : wanted(peer))
+        for (std::string& address : addresses_to_dial(peer))
             all.push_back({std::move(address), peer.best.node});
     }
     std::ranges::sort(all);
@@ -230,7 +230,7 @@ std::string AddressBook::one_way(Instant now, const Peer& peer) {
     const Failure& failure = *peer.failure;
     // Allow time to dial a peer that has just come back.
     if (now - std::max(failure.since, peer.since) < patience) return {};
-    if (failure.address != claims(peer).front()) return {};
+    if (failure.address != candidate_addresses(peer).front()) return {};
     return peer.row->name() + " says that it listens at " + failure.address +
            ", and no connection can be made there (" + failure.reason + "): open TCP port " +
            port_of(failure.address) + " on it, or set advertise.rpc";
@@ -240,7 +240,7 @@ std::string AddressBook::trouble(Instant now, const Peer& peer) {
     if (!stays(peer.row)) return {};
     if (!peer.connections.empty()) return one_way(now, peer);
     if (now - peer.since < patience) return {};
-    const std::vector<std::string> known = claims(peer);
+    const std::vector<std::string> known = candidate_addresses(peer);
     if (known.empty()) return peer.row->name() + " never said where it listens: start it";
     return peer.row->name() + " cannot be reached at " + known.front() +
            (peer.failure && peer.failure->address == known.front()
@@ -249,11 +249,11 @@ std::string AddressBook::trouble(Instant now, const Peer& peer) {
            ": start it, or open TCP port " + port_of(known.front()) + " on it";
 }
 
-std::optional<AddressBook::Standing> AddressBook::standing(Instant now, std::uint64_t id) const {
+std::optional<AddressBook::PeerStatus> AddressBook::standing(Instant now, std::uint64_t id) const {
     const auto known = peers_.find(id);
     if (known == peers_.end()) return std::nullopt;
     const Peer& peer = known->second;
-    return Standing{!peer.connections.empty(), peer.since, trouble(now, peer)};
+    return PeerStatus{!peer.connections.empty(), peer.since, trouble(now, peer)};
 }
 
 schema::MemberList AddressBook::members(Instant now, std::uint64_t leader) const {
@@ -273,7 +273,7 @@ schema::MemberList AddressBook::members(Instant now, std::uint64_t leader) const
     for (const auto& [id, peer] : peers_) {
         if (id == self_->raft_id() || !peer.row || peer.row->id().empty()) continue;
         schema::ServerMember& one = add(*peer.row, !peer.connections.empty());
-        if (const auto known = claims(peer); !known.empty())
+        if (const auto known = candidate_addresses(peer); !known.empty())
             one.mutable_server()->set_address(known.front());
         one.set_trouble(trouble(now, peer));
     }

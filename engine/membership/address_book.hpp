@@ -75,12 +75,12 @@ public:
     [[nodiscard]] bool misses_somebody() const;
     [[nodiscard]] std::vector<ServerInfoPtr> servers() const;
 
-    struct Standing {
+    struct PeerStatus {
         bool alive{};  // a connection is open
         Instant since;
         std::string trouble;  // a problem and its remedy, or empty
     };
-    [[nodiscard]] std::optional<Standing> standing(Instant now, std::uint64_t peer) const;
+    [[nodiscard]] std::optional<PeerStatus> standing(Instant now, std::uint64_t peer) const;
     [[nodiscard]] schema::MemberList members(Instant now, std::uint64_t leader) const;
 
     // A log line. One is produced when a connected server cannot be dialled, and one when it can be
@@ -110,15 +110,15 @@ private:
         Place best;  // where to send; the preferred address to dial
     };
 
-    [[nodiscard]] static std::string truth(const Peer& peer);
+    [[nodiscard]] static std::string connected_address(const Peer& peer);
     [[nodiscard]] static std::string reached_at(const Peer& peer);
-    [[nodiscard]] static std::vector<std::string> claims(const Peer& peer);
-    [[nodiscard]] static std::vector<std::string> wanted(const Peer& peer);
+    [[nodiscard]] static std::vector<std::string> candidate_addresses(const Peer& peer);
+    [[nodiscard]] static std::vector<std::string> addresses_to_dial(const Peer& peer);
     [[nodiscard]] static std::string one_way(Instant now, const Peer& peer);
     [[nodiscard]] static std::string trouble(Instant now, const Peer& peer);
     Peer& find(Instant now, std::uint64_t peer);
     static void choose(Peer& peer);
-    void forget_strangers();
+    void evict_non_members();
 
     ServerInfoPtr self_;
     std::map<std::uint64_t, Peer> peers_;

@@ -11,7 +11,7 @@ namespace {
 
 // How many retry intervals a server that has promised waits for the outcome, once another server of
 // the promised set belongs to a cluster.
-constexpr int word_patience = 5;
+constexpr int promise_timeout_retries = 5;
 
 bool contains(const std::vector<Card>& servers, const Uuid& id) {
     return std::any_of(servers.begin(), servers.end(),
@@ -234,7 +234,7 @@ bool Membership::free_to_join() {
         // Wait for that server's decision. If it names the promised cluster, this server forms it
         // too.
         if (!cluster_seen_) cluster_seen_ = now_;
-        return now_ - *cluster_seen_ >= config_.retry_interval * word_patience;
+        return now_ - *cluster_seen_ >= config_.retry_interval * promise_timeout_retries;
     }
     return false;
 }

@@ -102,7 +102,7 @@ private:
     Phase phase_ = Phase::gathering;
     Instant now_;
     Instant next_;
-    Acquaintances known_;  // without ourselves
+    MemberTable known_;  // without ourselves
     SilentAddresses silent_;
     std::optional<Promise> promise_;  // durable, except while a save is under way
     std::uint64_t highest_attempt_ = 0;

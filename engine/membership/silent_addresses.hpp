@@ -17,21 +17,21 @@ public:
     // Records a failure. Returns true if it should be logged now.
     [[nodiscard]] bool failed(const std::string& address, Instant now) {
         Silence& silence = silent_.try_emplace(address, Silence{now}).first->second;
-        if (silence.told || now - silence.since < worth_telling) return false;
-        return silence.told = true;
+        if (silence.reported || now - silence.since < worth_telling) return false;
+        return silence.reported = true;
     }
     [[nodiscard]] bool answered(const std::string& address) {
         const auto found = silent_.find(address);
         if (found == silent_.end()) return false;
-        const bool told = found->second.told;
+        const bool reported = found->second.reported;
         silent_.erase(found);
-        return told;
+        return reported;
     }
 
 private:
     struct Silence {
         Instant since;
-        bool told = false;
+        bool reported = false;
     };
     std::map<std::string, Silence> silent_;
 };

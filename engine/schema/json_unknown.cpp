@@ -18,33 +18,35 @@ bool asks_for_something(const JsonValue& json) {
     return true;
 }
 
-void look(const JsonValue& json, const google::protobuf::Descriptor& type, const std::string& at,
-          Paths& found);
+void find_unknown(const JsonValue& json, const google::protobuf::Descriptor& type,
+                  const std::string& at, Paths& found);
 
-void look_into(const JsonValue& json, const FieldPlan& plan, const std::string& at, Paths& found) {
+void find_unknown_in_field(const JsonValue& json, const FieldPlan& plan, const std::string& at,
+                           Paths& found) {
     const auto* const type = plan.field->message_type();
     if (type == nullptr || type == Value::descriptor()) return;
     if (plan.map_key != nullptr) {
         if (plan.map_value != nullptr || json.object() == nullptr) return;
-        for (const auto& [key, value] : *json.object()) look(value, *type, at + "." + key, found);
+        for (const auto& [key, value] : *json.object())
+            find_unknown(value, *type, at + "." + key, found);
     } else if (const auto* const items = json.array()) {
         for (std::size_t i = 0; i < items->size(); ++i) {
-            look((*items)[i], *type, at + "[" + std::to_string(i) + "]", found);
+            find_unknown((*items)[i], *type, at + "[" + std::to_string(i) + "]", found);
         }
     } else {
-        look(json, *type, at, found);
+        find_unknown(json, *type, at, found);
     }
 }
 
-void look(const JsonValue& json, const google::protobuf::Descriptor& type, const std::string& at,
-          Paths& found) {
+void find_unknown(const JsonValue& json, const google::protobuf::Descriptor& type,
+                  const std::string& at, Paths& found) {
     if (json.object() == nullptr) return;
     const MessagePlan& plan = plan_of(type);
     for (const auto& [name, value] : *json.object()) {
         const std::string path = at.empty() ? name : at + "." + name;
         const FieldPlan* const known = plan.find(name);
         if (known != nullptr && !known->hidden) {
-            look_into(value, *known, path, found);
+            find_unknown_in_field(value, *known, path, found);
         } else if (asks_for_something(value)) {
             found.push_back(path);
         }
@@ -56,7 +58,7 @@ void look(const JsonValue& json, const google::protobuf::Descriptor& type, const
 std::vector<std::string> unknown_members(const JsonValue& json,
                                          const google::protobuf::Descriptor& type) {
     Paths found;
-    look(json, type, {}, found);
+    find_unknown(json, type, {}, found);
     return found;
 }
 

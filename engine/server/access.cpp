@@ -67,15 +67,16 @@ void Server::Core::confirm_leadership(Step& step, RequestKey key) {
 
 void Server::Core::renew_lock(Step& step, RequestKey key) {
     const RequestPtr request = requests_.at(key).request;
-    const schema::Variable& wanted = request->change_variable().variable();
+    const schema::Variable& requested = request->change_variable().variable();
     const state::JobKey variable{
-        wanted.namespace_().empty() ? namespace_of(*request) : wanted.namespace_(), wanted.path()};
+        requested.namespace_().empty() ? namespace_of(*request) : requested.namespace_(),
+        requested.path()};
     const auto row = view().find<state::Variables>(variable);
     if (!row) return refuse(step, key, {Errc::not_found, "variable doesn't exist"});
     schema::Response response = new_response(*request);
     response.set_index(view().applied_index());
     schema::VariableWritten& written = *response.mutable_variable_written();
-    if (leadership_ && leadership_->expiries.renew(variable, wanted.lock().id(), step.now)) {
+    if (leadership_ && leadership_->expiries.renew(variable, requested.lock().id(), step.now)) {
         (*written.mutable_variable() = *row).clear_sealed();
     } else {
         written.set_conflict(true);

@@ -7,7 +7,7 @@
 
 namespace drover::server {
 
-void AppliedState::look() {
+void AppliedState::refresh_view() {
     state_.settle_digest();
     view_ = state_.view();
 }
@@ -23,7 +23,7 @@ state::ApplyResult AppliedState::apply(std::uint64_t index, const schema::Entry&
 void AppliedState::replace(LoadedSnapshot loaded) {
     state_ = std::move(loaded.state);
     kept_ = std::move(loaded.kept);
-    look();
+    refresh_view();
 }
 
 void AppliedState::keep(const std::vector<state::SnapshotSection>& unknown) {

@@ -21,10 +21,10 @@ public:
     // Returns the view as of the last refresh_view(). A refresh costs as much as applying an entry.
     [[nodiscard]] const state::StateView& view() const { return view_; }
     [[nodiscard]] state::StateConfig config() const { return config_; }
-    void look();
+    void refresh_view();
 
     // Defers digest updates. Call this before applying many entries with no refresh in between.
-    void hurry() { state_.put_off_digest(); }
+    void defer_digest() { state_.put_off_digest(); }
     // `foreseen` is the precomputed result of applying the entry, if the leader has one.
     state::ApplyResult apply(std::uint64_t index, const schema::Entry& entry,
                              std::optional<control::Foreseen> foreseen);

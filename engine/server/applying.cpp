@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t many_entries = 256;
 
 // The proposer has decoded its own entry in propose(). Every other server decodes it here.
-control::EntryPtr command_of(Step& step, const raft::Entry& entry, const Slots& slots) {
+control::EntryPtr command_of(Step& step, const raft::Entry& entry, const ProposalTracker& slots) {
     if (control::EntryPtr own = slots.entry_at(entry)) return own;
     auto parsed = std::make_shared<schema::Entry>();
     const std::string_view bytes = entry.payload();
@@ -34,12 +34,12 @@ bool holds_secrets(const schema::Entry& entry) {
 
 void Server::Core::apply_committed(Step& step, const std::vector<raft::Entry>& entries) {
     if (entries.empty()) return;
-    if (entries.size() >= many_entries && !is_watched()) state_.hurry();
+    if (entries.size() >= many_entries && !is_watched()) state_.defer_digest();
     for (const raft::Entry& entry : entries) {
         apply_one(step, entry);
         if (halted_) break;
     }
-    state_.look();
+    state_.refresh_view();
     if (halted_) return;
     raft_.applied(step.now, entries.back().index);
     again_ = again_ || leadership_.has_value();  // it may have been given something to do
@@ -79,7 +79,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
     }
     if (is_watched() || !result.changes.of<state::Servers>().empty() ||
         command->has_restore_state())
-        state_.look();
+        state_.refresh_view();
     parked_.changed(result.changes);
     if (command->has_restore_state() && result.outcome == state::Applied::done) {
         restored(step, result.unknown_sections);
@@ -104,7 +104,7 @@ void Server::Core::apply_command(Step& step, const raft::Entry& entry) {
 
 // Returns the request whose entry this is, for its answer. What can never happen is tried again.
 std::optional<RequestKey> Server::Core::settle_slots(Step& step, const raft::Entry& entry) {
-    const Slots::Settled settled = slots_.settle(entry);
+    const ProposalTracker::Settled settled = slots_.settle(entry);
     for (const RequestKey key : settled.never) {
         if (requests_.find(key) != nullptr) hold(step, key);
     }

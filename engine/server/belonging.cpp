@@ -1,11 +1,11 @@
-// See belonging.hpp.
+// See own_membership.hpp.
 #include "engine/server/belonging.hpp"
 
 #include <utility>
 
 namespace drover::server {
 
-bool Belonging::stay(Ticket asked) {
+bool OwnMembership::stay(Ticket asked) {
     if (leaving_ != asked) return false;
     leaving_.reset();
     return true;
@@ -13,24 +13,24 @@ bool Belonging::stay(Ticket asked) {
 
 // A notice older than the local log is ignored, since the server may have been added after it. A
 // joining server that has a row is affected only if it may not rejoin.
-Belonging::News Belonging::hear(const NoMember& told, const OwnLog& own) {
+OwnMembership::NoticeResult OwnMembership::hear(const NoMember& notice, const OwnLog& own) {
     if (outside_) {
-        if (told.index < own.committed) return News::none;
-        may_return_ = may_return_ && told.may_return;
-        return News::known;
+        if (notice.index < own.committed) return NoticeResult::none;
+        may_return_ = may_return_ && notice.may_return;
+        return NoticeResult::known;
     }
-    const bool forgotten = !told.may_return && own.has_row;
+    const bool forgotten = !notice.may_return && own.has_row;
     const bool concerned = own.member || forgotten;
-    return told.index > own.committed && concerned ? News::taken_out : News::none;
+    return notice.index > own.committed && concerned ? NoticeResult::taken_out : NoticeResult::none;
 }
 
-void Belonging::take_out(bool may_return, const std::string& how) {
+void OwnMembership::take_out(bool may_return, const std::string& how) {
     outside_ = true;
     may_return_ = may_return;
     how_ = how;
 }
 
-std::optional<Report> Belonging::take_line() {
+std::optional<Report> OwnMembership::take_log_line() {
     const auto how = std::exchange(how_, std::nullopt);
     if (!how || !outside_) return std::nullopt;
     if (leaves()) {

@@ -11,7 +11,7 @@
 
 namespace drover::server {
 
-class Belonging {
+class OwnMembership {
 public:
     // What the local log says about this server.
     struct OwnLog {
@@ -19,7 +19,7 @@ public:
         bool member{};
         bool has_row{};  // has a row in the servers table
     };
-    enum class News : std::uint8_t { none, known, taken_out };
+    enum class NoticeResult : std::uint8_t { none, known, taken_out };
 
     [[nodiscard]] bool outside() const { return outside_; }
     // Whether the server should ask to rejoin.
@@ -34,7 +34,7 @@ public:
 
     // Handles another server's notice that this server is not a member. The notice counts only if
     // it is newer than the local log. On `taken_out`, the caller must call take_out().
-    [[nodiscard]] News hear(const NoMember& told, const OwnLog& own);
+    [[nodiscard]] NoticeResult hear(const NoMember& notice, const OwnLog& own);
     // `how` is included in the log message.
     void take_out(bool may_return, const std::string& how);
     // Call this if the state at startup says that the server was removed but may rejoin.
@@ -42,7 +42,7 @@ public:
     void take_in() { outside_ = may_return_ = false; }
 
     // Returns, once, the log message that explains why the server is outside.
-    [[nodiscard]] std::optional<Report> take_line();
+    [[nodiscard]] std::optional<Report> take_log_line();
 
 private:
     bool outside_ = false;

@@ -80,10 +80,10 @@ void Server::Core::steer_members(Step& step) {
     };
     if (!leadership_) return;
     change(leadership_->steering.difference(step.now, group()));
-    if (step.now >= leadership_->steering.autopilot().next_look()) {
+    if (step.now >= leadership_->steering.autopilot().next_poll()) {
         leadership_->steering.configure(autopilot_config());
     }
-    change(leadership_->steering.autopilots_wish(step.now, group()));
+    change(leadership_->steering.autopilot_change(step.now, group()));
 }
 
 // ---- on every member
@@ -100,7 +100,7 @@ void Server::Core::apply_conf_change(Step& step, const raft::Entry& entry) {
     const auto outcome = raft_.apply_conf_change(step.now, *change);
     const state::Changes changes =
         state_.apply_departures(entry.index.value(), raft::departed(before, raft_.conf()));
-    state_.look();
+    state_.refresh_view();
     parked_.changed(changes);
     if (leadership_) leadership_->leader.applied_empty(entry.index.value());
     servers_changed(step);

@@ -138,7 +138,7 @@ void Server::Core::step(Instant now, WallTime wall, std::span<const Input> input
     work_as_leader(step);
     // All reads of one step share one question. Where it cannot even be asked, their timers ask
     // again.
-    if (const auto question = read_indexes_.take_question()) {
+    if (const auto question = read_indexes_.take_request()) {
         (void)raft_.read_index(step.now, *question);
     }
     drain(step);
@@ -192,7 +192,7 @@ void Server::Core::hear(Step& step, raft::RaftId from, const raft::Message& mess
 }
 
 void Server::Core::on(Step& step, const RequestReceived& input) {
-    if (says_that_it_leaves(*config_.self, *input.request)) belonging_.want_to_leave(input.ticket);
+    if (is_own_departure(*config_.self, *input.request)) belonging_.want_to_leave(input.ticket);
     accept(step, input.ticket, with_whole_job_id(view(), input.request));
 }
 
@@ -227,7 +227,7 @@ void Server::Core::on(Step& step, const SelfChanged& input) {
     self->set_level_min(config_.self->level_min());
     self->set_level_max(config_.self->level_max());
     config_.self = std::move(self);
-    registration_.tell_anew(step.now);
+    registration_.metadata_changed(step.now);
 }
 
 void Server::Core::pass_time(Step& step) {
@@ -257,7 +257,7 @@ void Server::Core::drain(Step& step) {
     finish_reads(step);
     tell_news(step);
     snapshots_.save_if_due(step, raft_, state_, config_, last_work_);
-    again_ = again_ || raft_.has_ready() || read_indexes_.has_question();
+    again_ = again_ || raft_.has_ready() || read_indexes_.has_open_request();
 }
 
 void Server::Core::halt(Step& step, std::string reason) {

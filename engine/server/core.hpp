@@ -76,7 +76,7 @@ private:
     struct Leadership {
         raft::Term term;
         control::Leader leader;
-        Steering steering;
+        MemberReconciler steering;
         std::optional<Instant> next_level_check;  // none: nothing changed that could raise it
         Expiries expiries;
         [[nodiscard]] Instant next_deadline() const;
@@ -222,20 +222,20 @@ private:
     std::optional<Leadership> leadership_;
     std::optional<raft::RaftId> known_leader_;
     KnownServers known_;
-    Belonging belonging_;
+    OwnMembership belonging_;
     Registration registration_;
-    GroupNews news_;
+    ClusterLogger news_;
     ClockSkew clock_skew_;
 
     acl::Authoriser authoriser_{config_.acl};
-    Slots slots_;
+    ProposalTracker slots_;
     Requests requests_;
     ParkedReads parked_;
     ReadIndexes read_indexes_;
     state::EventLog events_{config_.event_buffer_size};
 
     std::uint64_t last_work_ = 0;
-    PlanDesk plans_;
+    PlanTracker plans_;
     Snapshots snapshots_;
     SnapshotReceiving receiving_;
     std::optional<Incoming> incoming_;

@@ -55,10 +55,10 @@ Result<void> complete_role(const DraftContext& context, schema::AclRole& role) {
                     "role 0 invalid: at least one policy should be specified");
     if (auto good = check_link_count(role.policies_size(), "policies"); !good)
         return as_invalid("role 0", good);
-    schema::AclRole wanted = role;
+    schema::AclRole requested = role;
     role.clear_policies();
     std::set<std::string> named;
-    for (const auto& link : wanted.policies()) {
+    for (const auto& link : requested.policies()) {
         if (named.insert(link.name()).second) *role.add_policies() = link;
     }
     const auto stored = context.view.find<state::AclRoles>(state::to_uuid(role.id()));
@@ -222,8 +222,8 @@ Result<void> complete(const DraftContext& context, AclChange& change) {
 
 // Calls `add` with the row as stored after the write, if it exists.
 template <state::Plain Kind, class Add>
-void tell_row(const Written& written, const typename Kind::Row& wanted, Add add) {
-    if (const auto row = written.after.find<Kind>(Kind::key(wanted))) add(*row);
+void add_stored_row(const AppliedWrite& written, const typename Kind::Row& requested, Add add) {
+    if (const auto row = written.after.find<Kind>(Kind::key(requested))) add(*row);
 }
 
 }  // namespace
@@ -235,31 +235,33 @@ Result<Draft> draft_change_acl(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-void tell_acl(const Written& written) {
+void fill_acl_response(const AppliedWrite& written) {
     const AclChange& change = written.entry.change_acl();
     const state::StateView& after = written.after;
     schema::AclObjects& out = *written.response.mutable_acl();
-    const auto tell_token = [&](const std::string& accessor) {
+    const auto add_token = [&](const std::string& accessor) {
         if (const auto row = after.find<state::AclTokens>(state::to_uuid(accessor)))
             *out.add_tokens() = state::shown(after, *row);
     };
-    if (change.has_bootstrap()) tell_token(change.bootstrap().token().accessor_id());
-    if (change.has_put_token()) tell_token(change.put_token().accessor_id());
+    if (change.has_bootstrap()) add_token(change.bootstrap().token().accessor_id());
+    if (change.has_put_token()) add_token(change.put_token().accessor_id());
     if (change.has_exchange_one_time_token())
-        tell_token(change.exchange_one_time_token().accessor_id());
+        add_token(change.exchange_one_time_token().accessor_id());
     if (change.has_put_role()) {
-        tell_row<state::AclRoles>(written, change.put_role(),
-                                  [&](const auto& row) { *out.add_roles() = row; });
+        add_stored_row<state::AclRoles>(written, change.put_role(),
+                                        [&](const auto& row) { *out.add_roles() = row; });
     } else if (change.has_put_one_time_token()) {
-        tell_row<state::OneTimeTokens>(written, change.put_one_time_token(),
-                                       [&](const auto& row) { *out.add_one_time_tokens() = row; });
+        add_stored_row<state::OneTimeTokens>(
+            written, change.put_one_time_token(),
+            [&](const auto& row) { *out.add_one_time_tokens() = row; });
     } else if (change.has_put_auth_method()) {
-        tell_row<state::AuthMethods>(written, change.put_auth_method(), [&](const auto& row) {
+        add_stored_row<state::AuthMethods>(written, change.put_auth_method(), [&](const auto& row) {
             *out.add_auth_methods() = state::redacted(row);
         });
     } else if (change.has_put_binding_rule()) {
-        tell_row<state::BindingRules>(written, change.put_binding_rule(),
-                                      [&](const auto& row) { *out.add_binding_rules() = row; });
+        add_stored_row<state::BindingRules>(
+            written, change.put_binding_rule(),
+            [&](const auto& row) { *out.add_binding_rules() = row; });
     }
 }
 

@@ -111,7 +111,7 @@ Result<Draft> draft_change_variable(const DraftContext& context) {
 }
 
 // The response includes only items that the caller has just written, since it may lack read access.
-void tell_variable(const Written& written) {
+void fill_variable_response(const AppliedWrite& written) {
     const VariableChange& change = written.entry.change_variable();
     schema::VariableWritten& out = *written.response.mutable_variable_written();
     const auto row = written.after.find<state::Variables>(state::Variables::key(change.variable()));
@@ -121,14 +121,14 @@ void tell_variable(const Written& written) {
         out.mutable_variable()->clear_sealed();
 }
 
-void tell_variable_conflict(const Written& written, const acl::Caller& caller) {
-    const schema::Variable& wanted = written.entry.change_variable().variable();
+void fill_variable_conflict_response(const AppliedWrite& written, const acl::Caller& caller) {
+    const schema::Variable& requested = written.entry.change_variable().variable();
     written.response.mutable_variable_written()->set_conflict(true);
     schema::Variable& out = *written.response.mutable_variable_written()->mutable_variable();
-    const auto row = written.after.find<state::Variables>(state::Variables::key(wanted));
-    if (!row || (row->has_lock() && row->lock().id() != wanted.lock().id())) {
-        out.set_namespace_(wanted.namespace_());
-        out.set_path(wanted.path());
+    const auto row = written.after.find<state::Variables>(state::Variables::key(requested));
+    if (!row || (row->has_lock() && row->lock().id() != requested.lock().id())) {
+        out.set_namespace_(requested.namespace_());
+        out.set_path(requested.path());
         return;
     }
     out = *row;
@@ -156,7 +156,7 @@ Result<Draft> draft_change_root_key(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
-void tell_root_key(const Written& written) {
+void fill_root_key_response(const AppliedWrite& written) {
     schema::RootKeyList& out = *written.response.mutable_root_keys();
     const Uuid id = state::RootKeys::key(written.entry.change_root_key().add());
     if (const auto row = written.after.find<state::RootKeys>(id))

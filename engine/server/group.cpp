@@ -9,14 +9,14 @@
 namespace drover::server {
 namespace {
 
-Standing standing_of(const schema::ServerInfo& away) {
+MemberStatus member_status_of(const schema::ServerInfo& away) {
     switch (away.departure()) {
         case schema::LEFT:
-            return Standing::left;
+            return MemberStatus::left;
         case schema::FAILED:
-            return Standing::dead;
+            return MemberStatus::dead;
         default:
-            return Standing::comes;
+            return MemberStatus::comes;
     }
 }
 
@@ -56,21 +56,21 @@ std::set<raft::RaftId> members_without_row(const Group& group) {
     return without;
 }
 
-GroupSight sight_of(const Group& group) {
+GroupStatus group_status_of(const Group& group) {
     const raft::Raft& raft = group.raft;
-    GroupSight sight{raft.id(), group.outside, group.leader(), raft.term(), false, {}};
-    sight.settled = group.is_up_to_date() && group.is_member(raft.id());
-    const auto add = [&](raft::RaftId id, Standing standing) {
-        sight.servers.try_emplace(
+    GroupStatus status{raft.id(), group.outside, group.leader(), raft.term(), false, {}};
+    status.settled = group.is_up_to_date() && group.is_member(raft.id());
+    const auto add = [&](raft::RaftId id, MemberStatus standing) {
+        status.servers.try_emplace(
             id, GroupServer{group.known.title(id), standing, group.known.last_heard(id)});
     };
     for (const raft::RaftId id : raft.conf().members()) {
-        add(id, raft.conf().votes(id) ? Standing::voter : Standing::learner);
+        add(id, raft.conf().votes(id) ? MemberStatus::voter : MemberStatus::learner);
     }
     for (const state::ServerPtr& server : group.view.servers()) {
-        add(raft::RaftId{server->raft_id()}, standing_of(*server));
+        add(raft::RaftId{server->raft_id()}, member_status_of(*server));
     }
-    return sight;
+    return status;
 }
 
 // Ties go to a server heard from since the last quorum check. That is only a preference, because

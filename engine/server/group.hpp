@@ -40,7 +40,7 @@ struct Group {
 [[nodiscard]] bool everybody_speaks_protocol_3(const state::StateView& view);
 // Returns the members that have never registered in the servers table.
 [[nodiscard]] std::set<raft::RaftId> members_without_row(const Group& group);
-[[nodiscard]] GroupSight sight_of(const Group& group);
+[[nodiscard]] GroupStatus group_status_of(const Group& group);
 
 // ---- only on the leader
 

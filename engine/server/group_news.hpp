@@ -14,7 +14,7 @@
 
 namespace drover::server {
 
-enum class Standing : std::uint8_t {
+enum class MemberStatus : std::uint8_t {
     comes,  // registered, but not yet in the Raft configuration
     learner,
     voter,
@@ -24,12 +24,12 @@ enum class Standing : std::uint8_t {
 
 struct GroupServer {
     std::string title;  // "s2 (10.0.0.2:4647)"
-    Standing standing{};
+    MemberStatus standing{};
     Instant heard{};  // time of the last message from the server
 };
 
 // One server's current view of its Raft group.
-struct GroupSight {
+struct GroupStatus {
     raft::RaftId self;
     bool outside{};  // this server was removed or has left
     std::optional<raft::RaftId> leader;
@@ -38,33 +38,34 @@ struct GroupSight {
     std::map<raft::RaftId, GroupServer> servers;
 };
 
-class GroupNews {
+class ClusterLogger {
 public:
-    GroupNews(Instant now, Duration election_timeout)
+    ClusterLogger(Instant now, Duration election_timeout)
         : election_timeout_{election_timeout}, leaderless_since_{now} {}
 
-    [[nodiscard]] std::vector<Report> look(Instant now, const GroupSight& sight);
+    [[nodiscard]] std::vector<Report> poll(Instant now, const GroupStatus& status);
     void servers_changed() { servers_changed_ = true; }
     // Whether a poll may produce messages. Membership changes are held back until `all_known` is
     // true.
     [[nodiscard]] bool is_due(Instant now, std::optional<raft::RaftId> leader, raft::Term term,
                               bool all_known);
     // Returns when to poll even without a change. That is needed only while there is no leader.
-    [[nodiscard]] std::optional<Instant> next_look() const;
+    [[nodiscard]] std::optional<Instant> next_poll() const;
 
 private:
     // Whether this leader and term have already been logged.
     [[nodiscard]] bool knows(std::optional<raft::RaftId> leader, raft::Term term) const {
         return leader == leader_ && (!leader || term == term_);
     }
-    void tell_leader(Instant now, const GroupSight& sight);
-    void tell_loss(Instant now, const GroupSight& sight);
-    void tell_missing(Instant now, const GroupSight& sight, bool led);
-    void tell_servers(const GroupSight& sight);
-    void tell_change(const GroupSight& sight, raft::RaftId id, std::optional<Standing> before,
-                     std::optional<Standing> after, const std::string& title);
+    void log_leader(Instant now, const GroupStatus& status);
+    void log_leader_loss(Instant now, const GroupStatus& status);
+    void log_missing_voters(Instant now, const GroupStatus& status, bool led);
+    void log_members(const GroupStatus& status);
+    void log_member_change(const GroupStatus& status, raft::RaftId id,
+                           std::optional<MemberStatus> before, std::optional<MemberStatus> after,
+                           const std::string& title);
     void say(Severity severity, std::string text) { lines_.push_back({severity, std::move(text)}); }
-    [[nodiscard]] Duration patience() const;
+    [[nodiscard]] Duration quorum_warning_delay() const;
 
     Duration election_timeout_;
     bool servers_changed_ = true;  // since the last poll that saw all servers
@@ -75,8 +76,8 @@ private:
     std::string lost_;  // title of the previous leader, until its loss is logged
     Instant lost_heard_{};
     Instant leaderless_since_;
-    bool missing_told_ = false;
-    std::optional<std::map<raft::RaftId, GroupServer>> told_;
+    bool missing_logged_ = false;
+    std::optional<std::map<raft::RaftId, GroupServer>> logged_;
     std::vector<Report> lines_;  // messages of the current poll
 };
 

@@ -1,4 +1,4 @@
-// See job_trial.hpp.
+// See job_dry_run.hpp.
 #include "engine/server/job_trial.hpp"
 
 #include <utility>
@@ -9,12 +9,13 @@
 
 namespace drover::server {
 
-Result<JobTrial> try_job(const state::StateView& view, state::StateConfig state_config,
-                         const Config& config, RequestKey key, const schema::Request& request,
-                         const control::Mint& mint) {
-    const auto& wanted = request.plan_job();
-    if (!wanted.has_job()) return fail(Errc::invalid_argument, "job is missing");
-    auto admitted = admit_job(view, request, wanted.job(), config.job_max_count, config.job_bounds);
+Result<JobDryRun> dry_run_job(const state::StateView& view, state::StateConfig state_config,
+                              const Config& config, RequestKey key, const schema::Request& request,
+                              const control::Mint& mint) {
+    const auto& requested = request.plan_job();
+    if (!requested.has_job()) return fail(Errc::invalid_argument, "job is missing");
+    auto admitted =
+        admit_job(view, request, requested.job(), config.job_max_count, config.job_bounds);
     if (!admitted) return tl::unexpected{std::move(admitted.error())};
     const auto due = next_launch(admitted->job, config.control.zones.get(), mint.wall);
     if (!due) return tl::unexpected{due.error()};
@@ -30,8 +31,9 @@ Result<JobTrial> try_job(const state::StateView& view, state::StateConfig state_
         result.outcome != state::Applied::done) {
         return tl::unexpected{std::move(result.error)};
     }
-    return JobTrial{tried.view(), std::make_shared<const schema::Evaluation>(std::move(evaluation)),
-                    PlanForRequest{key, view.job(job), std::move(admitted->warnings), *due}};
+    return JobDryRun{tried.view(),
+                     std::make_shared<const schema::Evaluation>(std::move(evaluation)),
+                     PlanForRequest{key, view.job(job), std::move(admitted->warnings), *due}};
 }
 
 void fill_planned(schema::Response& response, const PlanForRequest& planned_for,

@@ -11,16 +11,16 @@
 
 namespace drover::server {
 
-struct JobTrial {
+struct JobDryRun {
     state::StateView after;
     std::shared_ptr<const schema::Evaluation> evaluation;  // to be scheduled on `after`
     PlanForRequest purpose;
 };
 
-[[nodiscard]] Result<JobTrial> try_job(const state::StateView& view,
-                                       state::StateConfig state_config, const Config& config,
-                                       RequestKey key, const schema::Request& request,
-                                       const control::Mint& mint);
+[[nodiscard]] Result<JobDryRun> dry_run_job(const state::StateView& view,
+                                            state::StateConfig state_config, const Config& config,
+                                            RequestKey key, const schema::Request& request,
+                                            const control::Mint& mint);
 
 void fill_planned(schema::Response& response, const PlanForRequest& planned_for,
                   const schema::SchedulerOutput& output);

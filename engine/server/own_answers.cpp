@@ -15,15 +15,15 @@ schema::AutopilotConfiguration stored_or(const state::StateView& view,
                                          const control::AutopilotConfig& own) {
     if (const auto stored = view.find<state::AutopilotSettings>(state::OnlyRow::only))
         return *stored;
-    schema::AutopilotConfiguration told;
-    told.set_cleanup_dead_servers(own.cleanup_dead_servers);
-    told.set_last_contact_threshold_ns(own.last_contact_threshold.count());
-    told.set_max_trailing_logs(own.max_trailing_logs);
-    told.set_min_quorum(own.min_quorum);
-    told.set_server_stabilization_time_ns(own.server_stabilization_time.count());
-    told.set_create_index(1);
-    told.set_modify_index(1);
-    return told;
+    schema::AutopilotConfiguration settings;
+    settings.set_cleanup_dead_servers(own.cleanup_dead_servers);
+    settings.set_last_contact_threshold_ns(own.last_contact_threshold.count());
+    settings.set_max_trailing_logs(own.max_trailing_logs);
+    settings.set_min_quorum(own.min_quorum);
+    settings.set_server_stabilization_time_ns(own.server_stabilization_time.count());
+    settings.set_create_index(1);
+    settings.set_modify_index(1);
+    return settings;
 }
 
 void add_gauge(schema::GaugeList& list, const std::string& name, std::size_t value) {
@@ -51,12 +51,12 @@ void add_lock_gauges(schema::GaugeList& list, const Expiries& expiries, Instant 
 
 control::AutopilotConfig Server::Core::autopilot_config() const {
     control::AutopilotConfig config = config_.control.autopilot;
-    const schema::AutopilotConfiguration told = stored_or(view(), config);
-    config.cleanup_dead_servers = told.cleanup_dead_servers();
-    config.last_contact_threshold = Duration{told.last_contact_threshold_ns()};
-    config.max_trailing_logs = told.max_trailing_logs();
-    config.min_quorum = told.min_quorum();
-    config.server_stabilization_time = Duration{told.server_stabilization_time_ns()};
+    const schema::AutopilotConfiguration settings = stored_or(view(), config);
+    config.cleanup_dead_servers = settings.cleanup_dead_servers();
+    config.last_contact_threshold = Duration{settings.last_contact_threshold_ns()};
+    config.max_trailing_logs = settings.max_trailing_logs();
+    config.min_quorum = settings.min_quorum();
+    config.server_stabilization_time = Duration{settings.server_stabilization_time_ns()};
     return config;
 }
 

@@ -1,6 +1,6 @@
 // This server's own membership: it registers, learns that it was removed, asks to rejoin, and logs
-// these events. belonging.hpp and registration.hpp make the decisions, and this file applies them.
-// See core.hpp.
+// these events. own_membership.hpp and registration.hpp make the decisions, and this file applies
+// them. See core.hpp.
 #include <utility>
 
 #include "engine/server/core.hpp"
@@ -12,8 +12,8 @@ void Server::Core::servers_changed(Step& step) {
     KnownServers::ById servers;
     // Server metadata from the host is used until the log replaces it or removes the server.
     const raft::ConfState& conf = raft_.conf();
-    for (const auto* told : {&config_.contacts, &config_.bootstrap}) {
-        for (const ServerInfoPtr& server : *told) {
+    for (const auto* configured : {&config_.contacts, &config_.bootstrap}) {
+        for (const ServerInfoPtr& server : *configured) {
             if (conf == raft::ConfState{} || conf.contains(raft::RaftId{server->raft_id()})) {
                 servers[server->raft_id()] = server;
             }
@@ -42,7 +42,7 @@ void Server::Core::make_self_known(Step& step) {
         case Registration::Need::question:
             break;
     }
-    const auto whom = registration_.whom_to_ask(group());
+    const auto whom = registration_.next_server_to_ask(group());
     if (!whom) return;
     // Any request serves as a probe: a server tells a non-member that it is outside, and whether it
     // may rejoin.
@@ -69,17 +69,17 @@ void Server::Core::tell_if_no_member(Step& step, raft::RaftId from) {
     step.emit(SendMessage{from, NoMember{raft::Index{view().applied_index()}, may_return}});
 }
 
-void Server::Core::on(Step& step, raft::RaftId from, const NoMember& told) {
+void Server::Core::on(Step& step, raft::RaftId from, const NoMember& notice) {
     const raft::RaftId self = raft_.id();
     const bool has_row = view().server(self.value()) != nullptr;
-    const auto news =
-        belonging_.hear(told, {raft_.commit_index(), group().is_member(self), has_row});
-    if (news == Belonging::News::none) return;
-    if (news == Belonging::News::taken_out) {
+    const auto result =
+        belonging_.hear(notice, {raft_.commit_index(), group().is_member(self), has_row});
+    if (result == OwnMembership::NoticeResult::none) return;
+    if (result == OwnMembership::NoticeResult::taken_out) {
         raft_.abstain(step.now);
         const schema::ServerInfo* const teller = known_.find(from);
-        leave(step, told.may_return,
-              "before index " + std::to_string(told.index.value()) + ", as " +
+        leave(step, notice.may_return,
+              "before index " + std::to_string(notice.index.value()) + ", as " +
                   (teller == nullptr ? "server " + std::to_string(from.value()) : teller->name()) +
                   " tells");
     }
@@ -100,12 +100,12 @@ void Server::Core::leave(Step& step, bool may_return, const std::string& how) {
 
 // Logs cluster changes. Few steps have any, so is_due() is checked first.
 void Server::Core::tell_news(Step& step) {
-    if (auto line = belonging_.take_line()) step.emit(std::move(*line));
+    if (auto line = belonging_.take_log_line()) step.emit(std::move(*line));
     if (raft_.conf() == raft::ConfState{}) return;  // no cluster has been formed yet
     const Group group = this->group();
     const bool settled = group.is_up_to_date() || group.outside;
     if (!news_.is_due(step.now, group.leader(), raft_.term(), settled)) return;
-    for (Report& line : news_.look(step.now, sight_of(group))) step.emit(std::move(line));
+    for (Report& line : news_.poll(step.now, group_status_of(group))) step.emit(std::move(line));
 }
 
 }  // namespace drover::server

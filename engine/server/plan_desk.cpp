@@ -1,22 +1,22 @@
-// Tracks the plans being computed. See plan_desk.hpp.
+// Tracks the plans being computed. See plan_tracker.hpp.
 #include "engine/server/plan_desk.hpp"
 
 #include <utility>
 
 namespace drover::server {
 
-std::optional<PlanPurpose> PlanDesk::take(WorkId work) {
+std::optional<PlanPurpose> PlanTracker::take(WorkId work) {
     auto found = computing_.extract(work);
     if (found.empty()) return std::nullopt;
     return std::move(found.mapped());
 }
 
-void PlanDesk::forget_lanes() {
+void PlanTracker::forget_lanes() {
     std::erase_if(computing_,
                   [](const auto& one) { return std::holds_alternative<PlanForLane>(one.second); });
 }
 
-void PlanDesk::ask(raft::RaftId leader, const PlanRequest& request) {
+void PlanTracker::ask(raft::RaftId leader, const PlanRequest& request) {
     Asked& asked = asked_[request.worker];
     const auto age = [](const PlanRequest& one) { return std::pair{one.term, one.work}; };
     if (age(asked.request) <= age(request)) asked = {leader, request};
@@ -24,7 +24,7 @@ void PlanDesk::ask(raft::RaftId leader, const PlanRequest& request) {
 
 // Within the leader's term, the state applied through the request's index is the state that the
 // leader intended.
-std::vector<PlanDesk::Asked> PlanDesk::take_due(raft::Term term, std::uint64_t applied) {
+std::vector<PlanTracker::Asked> PlanTracker::take_due(raft::Term term, std::uint64_t applied) {
     std::vector<Asked> due;
     for (auto at = asked_.begin(); at != asked_.end();) {
         const PlanRequest& request = at->second.request;

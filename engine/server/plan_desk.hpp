@@ -31,7 +31,7 @@ struct PlanForLeader {
 };
 using PlanPurpose = std::variant<PlanForLane, PlanForRequest, PlanForLeader>;
 
-class PlanDesk {
+class PlanTracker {
 public:
     struct Asked {
         raft::RaftId leader;

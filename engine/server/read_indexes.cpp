@@ -5,16 +5,16 @@
 
 namespace drover::server {
 
-bool ReadIndexes::need_question() {
-    if (open_question_) return false;
-    open_question_ = ++last_question_;
+bool ReadIndexes::open_request() {
+    if (open_request_) return false;
+    open_request_ = ++last_request_;
     return true;
 }
 
 std::uint64_t ReadIndexes::join(RequestKey read) {
-    ENSURE(open_question_.has_value());
-    asking_[*open_question_].insert(read);
-    return *open_question_;
+    ENSURE(open_request_.has_value());
+    asking_[*open_request_].insert(read);
+    return *open_request_;
 }
 
 void ReadIndexes::leave(RequestKey read, std::uint64_t question) {
@@ -30,13 +30,13 @@ std::vector<RequestKey> ReadIndexes::asking() const {
     return all;
 }
 
-std::optional<std::uint64_t> ReadIndexes::take_question() {
-    return std::exchange(open_question_, std::nullopt);
+std::optional<std::uint64_t> ReadIndexes::take_request() {
+    return std::exchange(open_request_, std::nullopt);
 }
 
 std::vector<RequestKey> ReadIndexes::confirm(const raft::ReadState& answer) {
     std::vector<RequestKey> reads;
-    if (answer.context > last_question_) return reads;  // the request predates a restart
+    if (answer.context > last_request_) return reads;  // the request predates a restart
     while (!asking_.empty() && asking_.begin()->first <= answer.context) {
         for (const RequestKey read : asking_.begin()->second) {
             confirmed_.insert({answer.index.value(), read});

@@ -29,7 +29,7 @@ void Server::Core::ask_read_index(Step& step, RequestKey key) {
         requests_.move(key, Phase::held);
         return requests_.wake_at(key, pending.hold_until);
     }
-    const bool first = read_indexes_.need_question();
+    const bool first = read_indexes_.open_request();
     const Instant again = step.now + read_retry_interval;
     requests_.move(key, Phase::reading);
     requests_.wake_at(key, std::min(pending.deadline, again));
@@ -176,7 +176,7 @@ void Server::Core::answer_query(Step& step, RequestKey key) {
 void Server::Core::plan_job(Step& step, RequestKey key) {
     const Pending& pending = requests_.at(key);
     auto trial =
-        try_job(view(), state_.config(), config_, key, *pending.request, {step.wall, id_prng_});
+        dry_run_job(view(), state_.config(), config_, key, *pending.request, {step.wall, id_prng_});
     if (!trial) return refuse(step, key, std::move(trial.error()));
     const WorkId work{++last_work_};
     plans_.begin(work, std::move(trial->purpose));

@@ -15,7 +15,7 @@ bool Registration::is_known(const Group& group, const schema::ServerInfo& self) 
 
 // A permanently removed server does not register again; only another party can add it. A leaving
 // server must not undo its departure by registering either.
-Registration::Need Registration::need(const Group& group, const Belonging& belonging,
+Registration::Need Registration::need(const Group& group, const OwnMembership& belonging,
                                       const schema::ServerInfo& self) const {
     if (under_way_) return Need::nothing;
     if (belonging.outside()) return belonging.wants_to_return() ? Need::question : Need::nothing;
@@ -24,7 +24,8 @@ Registration::Need Registration::need(const Group& group, const Belonging& belon
     return is_known(group, self) || said_that_it_goes ? Need::nothing : Need::registration;
 }
 
-Registration::Need Registration::due(Instant now, const Group& group, const Belonging& belonging,
+Registration::Need Registration::due(Instant now, const Group& group,
+                                     const OwnMembership& belonging,
                                      const schema::ServerInfo& self) {
     const Need needed = need(group, belonging, self);
     if (needed == Need::nothing) {
@@ -37,13 +38,14 @@ Registration::Need Registration::due(Instant now, const Group& group, const Belo
     return needed == Need::question ? needed : Need::nothing;
 }
 
-std::optional<Instant> Registration::next_deadline(const Group& group, const Belonging& belonging,
+std::optional<Instant> Registration::next_deadline(const Group& group,
+                                                   const OwnMembership& belonging,
                                                    const schema::ServerInfo& self) const {
     if (need(group, belonging, self) == Need::nothing) return std::nullopt;
     return next_try_;
 }
 
-std::optional<raft::RaftId> Registration::whom_to_ask(const Group& group) {
+std::optional<raft::RaftId> Registration::next_server_to_ask(const Group& group) {
     const auto next = group.known.next_after(last_asked_, group.raft.id());
     if (next) last_asked_ = *next;
     return next;
@@ -56,7 +58,7 @@ void Registration::end(Instant now) {
 
 void Registration::pause(Instant now) { next_try_ = now + interval; }
 
-void Registration::tell_anew(Instant now) {
+void Registration::metadata_changed(Instant now) {
     row_.reset();
     hurry(now);
 }

@@ -21,13 +21,13 @@ public:
     // Whether this server's row in the servers table is up to date.
     [[nodiscard]] bool is_known(const Group& group, const schema::ServerInfo& self) const;
     // Returns what to do now. On `registration`, the caller must call begin().
-    [[nodiscard]] Need due(Instant now, const Group& group, const Belonging& belonging,
+    [[nodiscard]] Need due(Instant now, const Group& group, const OwnMembership& belonging,
                            const schema::ServerInfo& self);
     [[nodiscard]] std::optional<Instant> next_deadline(const Group& group,
-                                                       const Belonging& belonging,
+                                                       const OwnMembership& belonging,
                                                        const schema::ServerInfo& self) const;
     // Picks the servers to ask in round-robin order.
-    [[nodiscard]] std::optional<raft::RaftId> whom_to_ask(const Group& group);
+    [[nodiscard]] std::optional<raft::RaftId> next_server_to_ask(const Group& group);
 
     [[nodiscard]] bool under_way() const { return under_way_; }
     void begin() { under_way_ = true; }
@@ -35,10 +35,10 @@ public:
     void hurry(Instant now) { next_try_ = std::min(next_try_, now); }
     void pause(Instant now);
     // Call this when the server's own metadata has changed.
-    void tell_anew(Instant now);
+    void metadata_changed(Instant now);
 
 private:
-    [[nodiscard]] Need need(const Group& group, const Belonging& belonging,
+    [[nodiscard]] Need need(const Group& group, const OwnMembership& belonging,
                             const schema::ServerInfo& self) const;
 
     Instant next_try_;

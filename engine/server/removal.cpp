@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* list_them = "`operator raft list-peers` lists them";
 // A server can be removed permanently only after it has stopped, that is, after this much silence.
-constexpr Duration silence_of_the_stopped = std::chrono::seconds{2};
+constexpr Duration stopped_after = std::chrono::seconds{2};
 
 template <class Server>
 bool has_id(const Server& server, const std::string& text) {
@@ -64,7 +64,7 @@ bool names(const schema::RemovePeerRequest& request, const schema::ServerInfo& s
 }
 
 // Finds the member that `operator raft remove-peer` names by ID or address.
-Result<raft::RaftId> peer_meant(const Group& group, const schema::RemovePeerRequest& named) {
+Result<raft::RaftId> resolve_peer(const Group& group, const schema::RemovePeerRequest& named) {
     if (named.id().empty() == named.address().empty()) {
         return fail(Errc::invalid_argument, "name the peer either by its id or by its address");
     }
@@ -99,13 +99,13 @@ Result<raft::RaftId> peer_meant(const Group& group, const schema::RemovePeerRequ
 }
 
 bool may_still_run(const Group& group, raft::RaftId id, Instant now) {
-    return group.known.heard_within(id, now, silence_of_the_stopped);
+    return group.known.heard_within(id, now, stopped_after);
 }
 
 // If several servers share the name, the silent one is chosen: a machine whose data directory was
 // wiped comes back as a new server with its old name.
-Result<raft::RaftId> server_meant(const Group& group, Instant now,
-                                  const schema::RemovePeerRequest& named) {
+Result<raft::RaftId> resolve_server(const Group& group, Instant now,
+                                    const schema::RemovePeerRequest& named) {
     std::vector<raft::RaftId> meant;
     for (const auto& [raft_id, server] : group.known.all()) {
         if (names(named, *server)) meant.emplace_back(raft_id);
@@ -128,7 +128,7 @@ Result<raft::RaftId> server_meant(const Group& group, Instant now,
 
 Result<Removal> decide_departure(const Group& group, Instant now,
                                  const schema::RemovePeerRequest& named) {
-    const auto meant = server_meant(group, now, named);
+    const auto meant = resolve_server(group, now, named);
     if (!meant) return tl::unexpected{meant.error()};
     const raft::RaftId id = *meant;
     const schema::ServerInfo& server = *group.known.find(id);
@@ -161,14 +161,14 @@ bool is_departure(const schema::Request& request) {
 }
 
 // A server that is shutting down names itself by ID, whereas operators use server names.
-bool says_that_it_leaves(const schema::ServerInfo& self, const schema::Request& request) {
+bool is_own_departure(const schema::ServerInfo& self, const schema::Request& request) {
     const schema::RemovePeerRequest& named = request.remove_peer();
     return named.departure() == schema::LEFT && has_id(self, named.id());
 }
 
 Result<Removal> decide_removal(const Group& group, Instant now, const schema::Request& request) {
     if (is_departure(request)) return decide_departure(group, now, request.remove_peer());
-    const auto id = peer_meant(group, request.remove_peer());
+    const auto id = resolve_peer(group, request.remove_peer());
     if (!id) return tl::unexpected{id.error()};
     if (*id == group.raft.id()) return Removal{Removal::Way::hand_over, *id};
     const state::ServerPtr row = group.view.server(id->value());

@@ -15,8 +15,7 @@ namespace drover::server {
 // Whether the request allows the server to rejoin, or identifies it by its `server members` name.
 [[nodiscard]] bool is_departure(const schema::Request& request);
 // Whether the request is this server's own announcement that it is leaving.
-[[nodiscard]] bool says_that_it_leaves(const schema::ServerInfo& self,
-                                       const schema::Request& request);
+[[nodiscard]] bool is_own_departure(const schema::ServerInfo& self, const schema::Request& request);
 
 struct Removal {
     enum class Way : std::uint8_t {

@@ -86,7 +86,7 @@ void Server::Core::route(Step& step, RequestKey key) {
     switch (route.way) {
         case Route::Way::refuse:
             return refuse(step, key, std::move(*route.why));
-        case Route::Way::read_at_once:
+        case Route::Way::stale_read:
             return finish_read(step, key);
         case Route::Way::read:
             return ask_read_index(step, key);
@@ -98,7 +98,7 @@ void Server::Core::route(Step& step, RequestKey key) {
             return tell_leader(step, key);
         case Route::Way::pass_on:
             return forward(step, key, route.to);
-        case Route::Way::pass_on_inside:
+        case Route::Way::forward_to_member:
             return forward_from_outside(step, key, route.to);
         case Route::Way::hold:
             return hold(step, key, std::move(route.why));
@@ -277,7 +277,8 @@ void Server::Core::answer_written(Step& step, RequestKey key, const schema::Entr
         }
         heard_of_node(step, *pending.request, response);
     } else if (entry.has_change_variable() && result.error.code == Errc::conflict) {
-        tell_variable_conflict({*pending.request, entry, view(), response}, *pending.caller);
+        fill_variable_conflict_response({*pending.request, entry, view(), response},
+                                        *pending.caller);
     } else {
         fill_refused(response, *pending.request, result.error);
     }

@@ -31,7 +31,7 @@ std::optional<Instant> Server::Core::next_deadline() const {
 std::optional<Instant> Server::Core::next_chore() const {
     std::optional<Instant> next = earlier(requests_.next_deadline(), snapshots_.next_deadline());
     if (leadership_) next = earlier(next, leadership_->next_deadline());
-    if (raft_.conf() != raft::ConfState{}) next = earlier(next, news_.next_look());
+    if (raft_.conf() != raft::ConfState{}) next = earlier(next, news_.next_poll());
     return earlier(next, registration_.next_deadline(group(), belonging_, *config_.self));
 }
 

@@ -12,18 +12,18 @@ namespace {
 
 using Way = Route::Way;
 
-Route refusal(Error why) { return {Way::refuse, {}, std::move(why)}; }
-Route refusal(Errc code, const char* message) { return refusal(Error{code, message}); }
+Route rejection(Error why) { return {Way::refuse, {}, std::move(why)}; }
+Route rejection(Errc code, const char* message) { return rejection(Error{code, message}); }
 
 Route route_of_hand_over(const schema::Request& request, const Group& group) {
-    const raft::RaftId wanted{request.transfer_leadership().raft_id()};
-    const bool anybody = wanted == raft::RaftId{};
+    const raft::RaftId requested{request.transfer_leadership().raft_id()};
+    const bool anybody = requested == raft::RaftId{};
     const auto leader = group.leader();
-    const bool done = leader && (anybody ? *leader != group.raft.id() : *leader == wanted);
+    const bool done = leader && (anybody ? *leader != group.raft.id() : *leader == requested);
     if (done) return {Way::name_leader};
     if (group.raft.leads()) return {Way::hand_over};
-    if (anybody) return refusal(Errc::no_leader, "this server is not the leader");
-    if (request.forwarded()) return refusal(Errc::not_leader, "this server is not the leader");
+    if (anybody) return rejection(Errc::no_leader, "this server is not the leader");
+    if (request.forwarded()) return rejection(Errc::not_leader, "this server is not the leader");
     return leader ? Route{Way::pass_on, *leader} : Route{Way::hold};
 }
 
@@ -32,18 +32,18 @@ Route route_of_write(const Pending& pending, const Group& group, bool ready) {
         if (auto may = check_departure(group.view); !may) {
             // Hold the request: a new cluster is about to agree on its feature level.
             if (group.view.feature_level() == 0) return {Way::hold, {}, std::move(may.error())};
-            return refusal(std::move(may.error()));
+            return rejection(std::move(may.error()));
         }
     }
     // Reject a write forwarded in another term: the forwarder treats the end of that term as proof
     // that the write never happens.
     const auto* const peer = std::get_if<PeerTicket>(&pending.origin);
     if (peer != nullptr && peer->term && *peer->term != group.raft.term()) {
-        return refusal(Errc::not_leader, "this server is no longer the leader of that term");
+        return rejection(Errc::not_leader, "this server is no longer the leader of that term");
     }
     if (ready) return {Way::write};
     if (pending.request->forwarded() && !group.raft.leads()) {
-        return refusal(Errc::not_leader, "this server is not the leader");
+        return rejection(Errc::not_leader, "this server is not the leader");
     }
     const auto leader = group.leader();
     const bool elsewhere = leader && *leader != group.raft.id();
@@ -54,11 +54,11 @@ Route route_of_write(const Pending& pending, const Group& group, bool ready) {
 
 Route route_of(const Pending& pending, const Group& group, bool ready) {
     const schema::Request& request = *pending.request;
-    if (request.has_query() && request.consistency() == schema::STALE) return {Way::read_at_once};
+    if (request.has_query() && request.consistency() == schema::STALE) return {Way::stale_read};
     if (group.outside) {
         const auto* const own = std::get_if<OwnWork>(&pending.origin);
-        if (own != nullptr && own->through) return {Way::pass_on_inside, *own->through};
-        return refusal(removed_from_group());
+        if (own != nullptr && own->through) return {Way::forward_to_member, *own->through};
+        return rejection(removed_from_group());
     }
     switch (request.body_case()) {
         case schema::Request::kQuery:
@@ -67,8 +67,8 @@ Route route_of(const Pending& pending, const Group& group, bool ready) {
         case schema::Request::kTransferLeadership:
             return route_of_hand_over(request, group);
         case schema::Request::BODY_NOT_SET:
-            return refusal(Errc::invalid_argument,
-                           "the request has no body that this release knows");
+            return rejection(Errc::invalid_argument,
+                             "the request has no body that this release knows");
         default:
             return route_of_write(pending, group, ready);
     }

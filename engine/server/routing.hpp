@@ -13,14 +13,14 @@ namespace drover::server {
 
 struct Route {
     enum class Way : std::uint8_t {
-        refuse,          // reject with the error in `why`
-        read_at_once,    // stale read from the local state
-        read,            // read once a read index is known
-        write,           // propose locally; this server is the leader
-        hand_over,       // transfer this server's leadership
-        name_leader,     // the transfer is complete; respond with the leader
-        pass_on,         // forward to the leader `to`
-        pass_on_inside,  // forward to the member `to`, because this server was removed
+        refuse,             // reject with the error in `why`
+        stale_read,         // stale read from the local state
+        read,               // read once a read index is known
+        write,              // propose locally; this server is the leader
+        hand_over,          // transfer this server's leadership
+        name_leader,        // the transfer is complete; respond with the leader
+        pass_on,            // forward to the leader `to`
+        forward_to_member,  // forward to the member `to`, because this server was removed
         hold,
     };
     Way way{};

@@ -55,7 +55,7 @@ ResponsePtr answer(const AnswerQuery& query, state::QueryBudget* budget) {
         response->set_snapshot_file(snapshot_file(*query.file));
         response->set_index(query.view.applied_index());
     } else if (query.events) {
-        state::tell_events(*query.events, namespace_of(*query.request), query.request->query(),
+        state::fill_events(*query.events, namespace_of(*query.request), query.request->query(),
                            query.caller.get(), *response);
     } else {
         state::query(query.view, namespace_of(*query.request), query.request->query(), *response,

@@ -1,16 +1,16 @@
-// Resolves proposals as entries commit. See slots.hpp.
+// Resolves proposals as entries commit. See proposal_tracker.hpp.
 #include "engine/server/slots.hpp"
 
 #include <utility>
 
 namespace drover::server {
 
-void Slots::put(const raft::Receipt& receipt, control::EntryPtr entry,
-                std::optional<RequestKey> asked) {
+void ProposalTracker::put(const raft::Receipt& receipt, control::EntryPtr entry,
+                          std::optional<RequestKey> asked) {
     slots_[{receipt.index.value(), receipt.term.value()}] = {std::move(entry), asked};
 }
 
-control::EntryPtr Slots::entry_at(const raft::Entry& committed) const {
+control::EntryPtr ProposalTracker::entry_at(const raft::Entry& committed) const {
     const auto own = slots_.find({committed.index.value(), committed.term.value()});
     return own == slots_.end() ? nullptr : own->second.entry;
 }
@@ -18,7 +18,7 @@ control::EntryPtr Slots::entry_at(const raft::Entry& committed) const {
 // A proposal with this index and term has committed. A proposal can never commit if it has this
 // index and another term, or a later index and an older term, because terms in a log never
 // decrease. Nothing else proves a proposal's outcome.
-Slots::Settled Slots::settle(const raft::Entry& committed) {
+ProposalTracker::Settled ProposalTracker::settle(const raft::Entry& committed) {
     const Place here{committed.index.value(), committed.term.value()};
     if (const auto own = slots_.find(here); own != slots_.end()) {
         // Proposals that this entry rules out are resolved by the first entry of this term or the
@@ -39,7 +39,7 @@ Slots::Settled Slots::settle(const raft::Entry& committed) {
     return settled;
 }
 
-std::vector<RequestKey> Slots::drop_through(std::uint64_t index) {
+std::vector<RequestKey> ProposalTracker::drop_through(std::uint64_t index) {
     std::vector<RequestKey> asked;
     while (!slots_.empty() && slots_.begin()->first.index <= index) {
         if (const auto& request = slots_.begin()->second.asked) asked.push_back(*request);

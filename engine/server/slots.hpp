@@ -14,7 +14,7 @@
 
 namespace drover::server {
 
-class Slots {
+class ProposalTracker {
 public:
     struct Settled {
         std::optional<RequestKey> committed;  // the request whose entry committed

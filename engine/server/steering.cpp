@@ -1,4 +1,4 @@
-// See steering.hpp.
+// See member_reconciler.hpp.
 #include "engine/server/steering.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ constexpr Duration comparison_interval = std::chrono::seconds{1};
 // A new server is added as a non-voter first, so that it cannot weaken the quorum while it catches
 // up. Raft protocol 2 has only voters, so a new server votes at once while any server uses protocol
 // 2.
-std::optional<MemberChange> Steering::difference(Instant now, const Group& group) {
+std::optional<MemberChange> MemberReconciler::difference(Instant now, const Group& group) {
     if (!next_comparison_ || now < *next_comparison_) return std::nullopt;
     next_comparison_.reset();
     for (const state::ServerPtr& server : group.view.servers()) {
@@ -35,9 +35,9 @@ std::optional<MemberChange> Steering::difference(Instant now, const Group& group
 
 // Dead servers are removed only from feature level 3 and Raft protocol 3 on. Only then can they
 // rejoin by themselves, and only then are servers identified by ID rather than by address.
-std::optional<MemberChange> Steering::autopilots_wish(Instant now, const Group& group) {
-    if (now < autopilot_.next_look()) return std::nullopt;
-    const control::MemberChanges due = autopilot_.look(now, seen_servers(group, now));
+std::optional<MemberChange> MemberReconciler::autopilot_change(Instant now, const Group& group) {
+    if (now < autopilot_.next_poll()) return std::nullopt;
+    const control::MemberChanges due = autopilot_.poll(now, seen_servers(group, now));
     if (!due.promote.empty()) {
         return MemberChange{raft::RaftId{due.promote.front()}, raft::ConfChangeKind::add_voter};
     }
@@ -49,8 +49,8 @@ std::optional<MemberChange> Steering::autopilots_wish(Instant now, const Group& 
                         schema::FAILED};
 }
 
-Instant Steering::next_deadline() const {
-    return std::min(autopilot_.next_look(), next_comparison_.value_or(Instant::max()));
+Instant MemberReconciler::next_deadline() const {
+    return std::min(autopilot_.next_poll(), next_comparison_.value_or(Instant::max()));
 }
 
 }  // namespace drover::server

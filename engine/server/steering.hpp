@@ -20,9 +20,9 @@ struct MemberChange {
     friend bool operator==(const MemberChange&, const MemberChange&) = default;
 };
 
-class Steering {
+class MemberReconciler {
 public:
-    Steering(control::Autopilot autopilot, Instant now)
+    MemberReconciler(control::Autopilot autopilot, Instant now)
         : autopilot_{std::move(autopilot)}, next_comparison_{now} {}
 
     void configure(const control::AutopilotConfig& config) { autopilot_.configure(config); }
@@ -33,7 +33,7 @@ public:
     // Returns the next change needed: adding a registered server, or removing one marked as
     // departed.
     [[nodiscard]] std::optional<MemberChange> difference(Instant now, const Group& group);
-    [[nodiscard]] std::optional<MemberChange> autopilots_wish(Instant now, const Group& group);
+    [[nodiscard]] std::optional<MemberChange> autopilot_change(Instant now, const Group& group);
     [[nodiscard]] Instant next_deadline() const;
 
 private:

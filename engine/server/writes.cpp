@@ -13,39 +13,39 @@ using Request = schema::Request;
 
 constexpr std::array writes{
     // ---- jobs
-    Write{Request::kRegisterJob, draft_register_job, tell_registered_job},
+    Write{Request::kRegisterJob, draft_register_job, fill_registered_job_response},
     Write{Request::kDeregisterJob, draft_deregister_job,
-          [](const Written& written) {
+          [](const AppliedWrite& written) {
               const auto& body = written.entry.deregister_job();
-              tell_job(written, {body.namespace_(), body.job_id()});
+              fill_job_response(written, {body.namespace_(), body.job_id()});
           }},
     Write{Request::kEvaluateJob, draft_evaluate_job,
-          [](const Written& written) {
-              tell_job(written,
-                       {namespace_of(written.request), written.request.evaluate_job().job_id()});
+          [](const AppliedWrite& written) {
+              fill_job_response(written, {namespace_of(written.request),
+                                          written.request.evaluate_job().job_id()});
           }},
-    Write{Request::kRevertJob, draft_revert_job, tell_registered_job},
+    Write{Request::kRevertJob, draft_revert_job, fill_registered_job_response},
     Write{Request::kSetJobStability, draft_set_job_stability,
-          [](const Written& written) {
+          [](const AppliedWrite& written) {
               const auto& body = written.entry.change_job_stability();
-              tell_job(written, {body.namespace_(), body.job_id()});
+              fill_job_response(written, {body.namespace_(), body.job_id()});
           }},
-    Write{Request::kTagJobVersion, draft_tag_job_version, tell_tagged_version},
+    Write{Request::kTagJobVersion, draft_tag_job_version, fill_tagged_version_response},
     Write{Request::kScaleJob, draft_scale_job,
-          [](const Written& written) {
-              tell_job(written,
-                       {namespace_of(written.request), written.request.scale_job().job_id()});
+          [](const AppliedWrite& written) {
+              fill_job_response(
+                  written, {namespace_of(written.request), written.request.scale_job().job_id()});
           }},
-    Write{Request::kDispatchJob, draft_dispatch_job, tell_dispatched_job},
-    Write{Request::kForcePeriodicJob, draft_force_periodic_job, tell_registered_job},
+    Write{Request::kDispatchJob, draft_dispatch_job, fill_dispatched_job_response},
+    Write{Request::kForcePeriodicJob, draft_force_periodic_job, fill_registered_job_response},
 
     // ---- allocations, services, deployments and evaluations
-    Write{Request::kStopAllocation, draft_stop_allocation, tell_stopped_allocation},
+    Write{Request::kStopAllocation, draft_stop_allocation, fill_stopped_allocation_response},
     Write{Request::kUpdateAllocations, draft_update_allocations},
     Write{Request::kRemoveService, draft_remove_service},
-    Write{Request::kUpdateDeployment, draft_update_deployment, tell_deployment},
+    Write{Request::kUpdateDeployment, draft_update_deployment, fill_deployment_response},
     Write{Request::kDeleteEvaluations, draft_delete_evaluations,
-          [](const Written& written) {
+          [](const AppliedWrite& written) {
               written.response.mutable_evaluations_deleted()->set_count(
                   static_cast<std::uint64_t>(written.entry.reap().evaluation_ids_size()));
           }},
@@ -54,28 +54,28 @@ constexpr std::array writes{
 
     // ---- nodes
     Write{Request::kRegisterNode, draft_register_node,
-          [](const Written& written) {
-              tell_node(written, written.entry.register_node().evaluations());
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.register_node().evaluations());
           }},
     Write{Request::kUpdateNodeStatus, draft_node_status,
-          [](const Written& written) {
-              tell_node(written, written.entry.change_node_status().evaluations());
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.change_node_status().evaluations());
           }},
     Write{Request::kUpdateNodeEligibility, draft_node_eligibility,
-          [](const Written& written) {
-              tell_node(written, written.entry.change_node_eligibility().evaluations());
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.change_node_eligibility().evaluations());
           }},
     Write{Request::kUpdateNodeDrain, draft_node_drain,
-          [](const Written& written) {
-              tell_node(written, written.entry.change_node_drain().evaluations());
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.change_node_drain().evaluations());
           }},
     Write{Request::kPurgeNode, draft_purge_node,
-          [](const Written& written) {
-              tell_node(written, written.entry.purge_node().evaluations());
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.purge_node().evaluations());
           }},
     Write{Request::kEvaluateNode, draft_evaluate_node,
-          [](const Written& written) {
-              tell_node(written, written.entry.upsert_evaluations().evaluations());
+          [](const AppliedWrite& written) {
+              fill_node_response(written, written.entry.upsert_evaluations().evaluations());
           }},
     Write{Request::kUpsertNodePool, draft_upsert_node_pool},
     Write{Request::kDeleteNodePool, draft_delete_node_pool},
@@ -83,9 +83,9 @@ constexpr std::array writes{
     Write{Request::kDeleteNamespace, draft_delete_namespace},
 
     // ---- ACLs and secrets
-    Write{Request::kChangeAcl, draft_change_acl, tell_acl},
-    Write{Request::kChangeVariable, draft_change_variable, tell_variable},
-    Write{Request::kChangeRootKey, draft_change_root_key, tell_root_key},
+    Write{Request::kChangeAcl, draft_change_acl, fill_acl_response},
+    Write{Request::kChangeVariable, draft_change_variable, fill_variable_response},
+    Write{Request::kChangeRootKey, draft_change_root_key, fill_root_key_response},
 
     // ---- the cluster
     Write{Request::kRegisterServer, draft_register_server},
@@ -94,18 +94,18 @@ constexpr std::array writes{
     Write{Request::kAutopilotHealth},
     Write{Request::kChangeAutopilot, draft_change_autopilot},
     Write{Request::kFinalizeUpgrade, draft_finalize_upgrade,
-          [](const Written& written) {
+          [](const AppliedWrite& written) {
               written.response.mutable_upgrade_finalized()->set_level(
                   written.after.feature_level());
           }},
     Write{Request::kRehearse, draft_rehearsal},
     Write{Request::kSetSchedulerConfiguration, draft_scheduler_configuration,
-          [](const Written& written) {
+          [](const AppliedWrite& written) {
               written.response.mutable_scheduler_configuration_set()->set_updated(true);
           }},
     Write{Request::kStageRestoration, draft_stage_restoration},
     Write{Request::kRestoreSnapshot, draft_restore_snapshot,
-          [](const Written& written) {
+          [](const AppliedWrite& written) {
               written.response.mutable_snapshot_restored()->set_index(
                   written.after.applied_index());
           }},
@@ -133,7 +133,8 @@ void fill_written(schema::Response& response, const schema::Request& request,
                   const schema::Entry& entry, const state::StateView& after) {
     response.set_index(after.applied_index());
     const Write* const write = find_write(request);
-    if (write != nullptr && write->tell != nullptr) write->tell({request, entry, after, response});
+    if (write != nullptr && write->fill_response != nullptr)
+        write->fill_response({request, entry, after, response});
 }
 
 }  // namespace drover::server

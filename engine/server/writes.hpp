@@ -9,7 +9,7 @@ namespace drover::server {
 
 // A request with its applied log entry. Any server that has applied the entry can build the
 // response.
-struct Written {
+struct AppliedWrite {
     const schema::Request& request;
     const schema::Entry& entry;
     const state::StateView& after;
@@ -21,7 +21,7 @@ struct Write {
     // Null if the request concerns Raft itself, so that no state entry is drafted for it.
     Result<Draft> (*draft)(const DraftContext& context) = nullptr;
     // Null if the response contains only the index.
-    void (*tell)(const Written& written) = nullptr;
+    void (*fill_response)(const AppliedWrite& written) = nullptr;
 };
 
 // Returns null for a read-only request.
@@ -29,20 +29,20 @@ struct Write {
 
 // ---- response builders, defined in written.cpp unless noted
 
-void tell_job(const Written& written, const state::JobKey& key);
-void tell_registered_job(const Written& written);
-void tell_dispatched_job(const Written& written);
-void tell_tagged_version(const Written& written);
-void tell_stopped_allocation(const Written& written);
-void tell_deployment(const Written& written);
-void tell_acl(const Written& written);       // draft_acl.cpp
-void tell_variable(const Written& written);  // draft_variable.cpp, like the next two
-void tell_root_key(const Written& written);
+void fill_job_response(const AppliedWrite& written, const state::JobKey& key);
+void fill_registered_job_response(const AppliedWrite& written);
+void fill_dispatched_job_response(const AppliedWrite& written);
+void fill_tagged_version_response(const AppliedWrite& written);
+void fill_stopped_allocation_response(const AppliedWrite& written);
+void fill_deployment_response(const AppliedWrite& written);
+void fill_acl_response(const AppliedWrite& written);       // draft_acl.cpp
+void fill_variable_response(const AppliedWrite& written);  // draft_variable.cpp, like the next two
+void fill_root_key_response(const AppliedWrite& written);
 // Builds the response to a check-and-set or lock conflict, with as much of the stored variable as
 // the caller may see.
-void tell_variable_conflict(const Written& written, const acl::Caller& caller);
+void fill_variable_conflict_response(const AppliedWrite& written, const acl::Caller& caller);
 template <class Evaluations>
-void tell_node(const Written& written, const Evaluations& evaluations) {
+void fill_node_response(const AppliedWrite& written, const Evaluations& evaluations) {
     schema::NodeWritten& node = *written.response.mutable_node_written();
     for (const auto& evaluation : evaluations) node.add_evaluation_ids(evaluation.id());
 }

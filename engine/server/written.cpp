@@ -27,7 +27,7 @@ const schema::Evaluation* first_evaluation(const schema::Entry& entry) {
 
 }  // namespace
 
-void tell_job(const Written& written, const state::JobKey& key) {
+void fill_job_response(const AppliedWrite& written, const state::JobKey& key) {
     schema::JobWritten& told = *written.response.mutable_job_written();
     if (const schema::Evaluation* const evaluation = first_evaluation(written.entry)) {
         told.set_evaluation_id(evaluation->id());
@@ -37,12 +37,12 @@ void tell_job(const Written& written, const state::JobKey& key) {
     told.set_job_modify_index(job ? job->job_modify_index() : written.after.applied_index());
 }
 
-void tell_registered_job(const Written& written) {
-    tell_job(written, state::key_of(written.entry.register_job().job()));
+void fill_registered_job_response(const AppliedWrite& written) {
+    fill_job_response(written, state::key_of(written.entry.register_job().job()));
 }
 
 // Of the child that this dispatch has made, or of that which an earlier one with its token made.
-void tell_dispatched_job(const Written& written) {
+void fill_dispatched_job_response(const AppliedWrite& written) {
     schema::JobDispatched& told = *written.response.mutable_job_dispatched();
     const schema::Job& made = written.entry.register_job().job();
     const state::StateView& after = written.after;
@@ -58,7 +58,7 @@ void tell_dispatched_job(const Written& written) {
     }
 }
 
-void tell_tagged_version(const Written& written) {
+void fill_tagged_version_response(const AppliedWrite& written) {
     const schema::JobVersionTagging& body = written.entry.tag_job_version();
     schema::JobVersionTagged& told = *written.response.mutable_job_version_tagged();
     told.set_name(body.has_tag() ? body.tag().name() : body.remove());
@@ -66,13 +66,13 @@ void tell_tagged_version(const Written& written) {
     told.set_tagged_time(body.tag().tagged_time());
 }
 
-void tell_stopped_allocation(const Written& written) {
+void fill_stopped_allocation_response(const AppliedWrite& written) {
     const schema::Evaluation* const evaluation = first_evaluation(written.entry);
     if (evaluation == nullptr) return;
     written.response.mutable_allocation_stopped()->set_evaluation_id(evaluation->id());
 }
 
-void tell_deployment(const Written& written) {
+void fill_deployment_response(const AppliedWrite& written) {
     const schema::DeploymentChange& change = written.entry.change_deployment();
     schema::DeploymentWritten& told = *written.response.mutable_deployment_written();
     told.set_deployment_modify_index(written.after.applied_index());

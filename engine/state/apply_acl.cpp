@@ -15,13 +15,13 @@ using Change = schema::AclChange;
 
 // A row with a create index is an update, which must not recreate a row that was deleted meanwhile.
 template <Plain Kind>
-Result<void> store(Context& context, const typename Kind::Row& wanted, const char* noun) {
-    if (!Kind::is_sound(wanted))
+Result<void> store(Context& context, const typename Kind::Row& requested, const char* noun) {
+    if (!Kind::is_sound(requested))
         return fail(Errc::invalid_argument, std::string{noun} + " has no id");
-    const auto* const stored = context.tables().of<Kind>().find(Kind::key(wanted));
-    if (stored == nullptr && wanted.create_index() != 0)
+    const auto* const stored = context.tables().of<Kind>().find(Kind::key(requested));
+    if (stored == nullptr && requested.create_index() != 0)
         return fail(Errc::not_found, std::string{noun} + " not found");
-    auto row = std::make_shared<typename Kind::Row>(wanted);
+    auto row = std::make_shared<typename Kind::Row>(requested);
     row->set_create_index(stored != nullptr ? (*stored)->create_index() : context.index());
     row->set_modify_index(context.index());
     context.write.put<Kind>(std::move(row));

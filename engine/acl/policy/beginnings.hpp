@@ -10,22 +10,22 @@
 
 namespace drover::acl {
 
-class Beginnings {
+class PrefixIndex {
 public:
     struct Text {
         std::string text;
         std::size_t number;  // an id that the caller assigns
     };
 
-    Beginnings() = default;
-    explicit Beginnings(std::vector<Text> texts) : texts_{std::move(texts)} {
+    PrefixIndex() = default;
+    explicit PrefixIndex(std::vector<Text> texts) : texts_{std::move(texts)} {
         std::ranges::stable_sort(texts_, {}, &Text::text);
         for (const Text& text : texts_) {
-            std::size_t before = shorter_.size();
+            std::size_t before = nearest_prefix_.size();
             while (before != 0 && !text.text.starts_with(texts_[before - 1].text)) {
-                before = shorter_[before - 1];
+                before = nearest_prefix_[before - 1];
             }
-            shorter_.push_back(before);
+            nearest_prefix_.push_back(before);
         }
     }
 
@@ -34,7 +34,7 @@ public:
     void visit(std::string_view name, Visit visit) const {
         const auto after = std::ranges::upper_bound(texts_, name, {}, &Text::text);
         for (auto at = static_cast<std::size_t>(after - texts_.begin()); at != 0;
-             at = shorter_[at - 1]) {
+             at = nearest_prefix_[at - 1]) {
             if (name.starts_with(texts_[at - 1].text)) visit(texts_[at - 1].number);
         }
     }
@@ -44,7 +44,7 @@ private:
     // For each text, 1 + the index of the nearest earlier text that is a prefix of it, or 0 if
     // there is no such text. All prefixes of a name lie on one such chain, which starts at the last
     // text that does not sort after the name.
-    std::vector<std::size_t> shorter_;
+    std::vector<std::size_t> nearest_prefix_;
 };
 
 }  // namespace drover::acl

@@ -16,11 +16,11 @@ public:
     [[nodiscard]] const std::string& pattern() const { return pattern_; }
     // The literal prefix before the first star, and the literal suffix after the last star. Both
     // are the whole pattern if it has no star.
-    [[nodiscard]] std::string_view beginning() const {
-        return std::string_view{pattern_}.substr(0, beginning_size_);
+    [[nodiscard]] std::string_view prefix() const {
+        return std::string_view{pattern_}.substr(0, prefix_size_);
     }
-    [[nodiscard]] std::string_view ending() const {
-        return std::string_view{pattern_}.substr(ending_start_);
+    [[nodiscard]] std::string_view suffix() const {
+        return std::string_view{pattern_}.substr(suffix_start_);
     }
     // The number of characters other than stars. Among the patterns that match a name, the pattern
     // with the highest count is the closest match.
@@ -28,8 +28,8 @@ public:
 
 private:
     std::string pattern_;
-    std::size_t beginning_size_;
-    std::size_t ending_start_;
+    std::size_t prefix_size_;
+    std::size_t suffix_start_;
     std::size_t literal_count_;
 };
 

@@ -143,7 +143,7 @@ private:
 
     std::vector<const Entry*> unnamed(const Entry& entry) {
         if (entry.labels.value_or(0) == 0) return inside(entry);
-        report(entry.name_range, entry.name + " has no names", "write " + entry.name + " { ... }");
+        report(entry.name_range, entry.name + " takes no name", "write " + entry.name + " { ... }");
         return {};
     }
 
@@ -166,7 +166,7 @@ private:
                            });
         if (!valid) {
             report(rule.name_range,
-                   "no " + std::string{naming.block} + " is called " + quoted(name),
+                   "invalid " + std::string{naming.block} + " name " + quoted(name),
                    std::string{naming.remedy});
         }
         return valid;
@@ -259,7 +259,7 @@ private:
         }
         if (policy.operator_capabilities.is_denied()) policy.level(Scope::operator_) = Level::deny;
         if (all.empty() && problems_.size() == problems_before) {
-            report(entry.name_range, entry.name + " says nothing", "write policy = \"read\"");
+            report(entry.name_range, entry.name + " is empty", "write policy = \"read\"");
         }
     }
 
@@ -267,18 +267,18 @@ private:
     hcl::Diagnostics problems_{};
 };
 
-struct Reading {
+struct ParsedPolicy {
     Policy policy;
     hcl::Diagnostics problems;
 };
 
-hcl::Outcome<Reading> read(std::string_view text) {
+hcl::Outcome<ParsedPolicy> read(std::string_view text) {
     const hcl::SourceText source{"policy", std::string{hcl::without_byte_order_mark(text)}};
     const auto top = read_text(source);
     if (!top) return tl::unexpected{top.error()};
     Reader reader{source};
     Policy policy = reader.read(*top);
-    return Reading{std::move(policy), std::move(reader).problems()};
+    return ParsedPolicy{std::move(policy), std::move(reader).problems()};
 }
 
 tl::unexpected<Error> refuse(const hcl::Diagnostics& problems) {
@@ -288,22 +288,22 @@ tl::unexpected<Error> refuse(const hcl::Diagnostics& problems) {
 }  // namespace
 
 Result<Policy> parse_policy(std::string_view text) {
-    auto reading = read(text);
-    if (!reading) return refuse(reading.error());
-    if (!reading->problems.empty()) return refuse(reading->problems);
+    auto parsed = read(text);
+    if (!parsed) return refuse(parsed.error());
+    if (!parsed->problems.empty()) return refuse(parsed->problems);
     const bool blank = text.find_first_not_of(" \t\r\n") == std::string_view::npos;
-    if (!blank && reading->policy == Policy{}) {
+    if (!blank && parsed->policy == Policy{}) {
         return fail(Errc::invalid_argument,
                     "policy: there is no rule in it; write one, such as "
                     "namespace \"default\" { policy = \"read\" }");
     }
-    return std::move(reading->policy);
+    return std::move(parsed->policy);
 }
 
 Result<Policy> parse_stored_policy(std::string_view text) {
-    auto reading = read(text);
-    if (!reading) return refuse(reading.error());
-    return std::move(reading->policy);
+    auto parsed = read(text);
+    if (!parsed) return refuse(parsed.error());
+    return std::move(parsed->policy);
 }
 
 }  // namespace drover::acl

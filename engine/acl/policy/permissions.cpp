@@ -105,9 +105,9 @@ bool Permissions::allows_operator(OperatorCapability capability) const {
     return management_ || operator_.allows(capability);
 }
 
-bool Permissions::reaches(Scope scope, Level wanted) const {
+bool Permissions::reaches(Scope scope, Level required) const {
     const Level level = levels_[static_cast<std::size_t>(scope)];
-    return management_ || (level != Level::deny && level >= wanted);
+    return management_ || (level != Level::deny && level >= required);
 }
 
 // A rule that names exactly this variable wins, even over a workload's implicit read access.

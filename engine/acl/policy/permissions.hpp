@@ -53,7 +53,7 @@ private:
     using PathRules = RuleTable<Capabilities<VariableCapability>>;
 
     Permissions() = default;
-    [[nodiscard]] bool reaches(Scope scope, Level wanted) const;
+    [[nodiscard]] bool reaches(Scope scope, Level required) const;
     [[nodiscard]] Capabilities<VariableCapability> of_variable(std::string_view namespace_,
                                                                std::string_view path) const;
 

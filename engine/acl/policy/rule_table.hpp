@@ -24,18 +24,18 @@ public:
 
     RuleTable() = default;
     explicit RuleTable(std::map<std::string, Value> rules) {
-        std::vector<Beginnings::Text> beginnings, endings;
+        std::vector<PrefixIndex::Text> prefixes, suffixes;
         for (auto& [name, value] : rules) {
             const Rule& rule = rules_.emplace_back(Rule{Glob{name}, std::move(value)});
-            const std::string_view beginning = rule.name.beginning();
-            if (beginning.empty()) {
-                endings.push_back({reversed(rule.name.ending()), rules_.size() - 1});
+            const std::string_view prefix = rule.name.prefix();
+            if (prefix.empty()) {
+                suffixes.push_back({reversed(rule.name.suffix()), rules_.size() - 1});
             } else {
-                beginnings.push_back({std::string{beginning}, rules_.size() - 1});
+                prefixes.push_back({std::string{prefix}, rules_.size() - 1});
             }
         }
-        by_beginning_ = Beginnings{std::move(beginnings)};
-        by_ending_ = Beginnings{std::move(endings)};
+        by_prefix_ = PrefixIndex{std::move(prefixes)};
+        by_suffix_ = PrefixIndex{std::move(suffixes)};
     }
 
     // Calls visit(value) for each rule.
@@ -50,8 +50,8 @@ public:
         const auto visit_match = [&](std::size_t number) {
             if (rules_[number].name.matches(name)) visit(rules_[number]);
         };
-        by_beginning_.visit(name, visit_match);
-        by_ending_.visit(reversed(name), visit_match);
+        by_prefix_.visit(name, visit_match);
+        by_suffix_.visit(reversed(name), visit_match);
     }
 
     // Returns the value of the exact match, or else of the closest pattern. Null if no rule
@@ -77,8 +77,8 @@ private:
     }
 
     std::vector<Rule> rules_;
-    Beginnings by_beginning_;
-    Beginnings by_ending_;  // indexes the patterns that start with a star
+    PrefixIndex by_prefix_;
+    PrefixIndex by_suffix_;  // indexes the patterns that start with a star
 };
 
 }  // namespace drover::acl

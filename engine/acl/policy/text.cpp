@@ -130,9 +130,9 @@ private:
     void skip_blanks() {
         while (!at_.at_end() && is_one_of(" \t\r\n")) at_.advance();
     }
-    bool take(char wanted) {
+    bool take(char expected) {
         skip_blanks();
-        if (at_.at_end() || at_.current() != wanted) return false;
+        if (at_.at_end() || at_.current() != expected) return false;
         at_.advance();
         return true;
     }

@@ -20,11 +20,11 @@ struct Vocabulary {
     std::span<const Word<Capability>> capabilities;
     std::span<const Word<Capabilities<Capability>>> policies;
 
-    // Holding all of `having` also grants `brings`. Implications are applied in one pass, so an
-    // entry must come after the entries that grant its `having`.
+    // Holding all of `required` also grants `implies`. Implications are applied in one pass, so an
+    // entry must come after the entries that grant its `required`.
     struct Implication {
-        Capabilities<Capability> having;
-        Capabilities<Capability> brings;
+        Capabilities<Capability> required;
+        Capabilities<Capability> implies;
     };
     std::span<const Implication> implications;
 };
@@ -47,8 +47,8 @@ const Vocabulary<OperatorCapability>& vocabulary();
 // capability that neither implies alone.
 template <class Capability>
 [[nodiscard]] Capabilities<Capability> with_implied(Capabilities<Capability> capabilities) {
-    for (const auto& [having, brings] : vocabulary<Capability>().implications) {
-        if (capabilities.includes(having)) capabilities |= brings;
+    for (const auto& [required, implies] : vocabulary<Capability>().implications) {
+        if (capabilities.includes(required)) capabilities |= implies;
     }
     return capabilities;
 }

@@ -29,8 +29,8 @@ Result<void> check_attachment(const Attachment& attachment) {
 }
 
 bool is_attached(const Attachment& attachment, const Workload& workload) {
-    const auto asks_for = [](const std::string& wanted, const std::string& label) {
-        return wanted.empty() || wanted == label;
+    const auto asks_for = [](const std::string& expected, const std::string& label) {
+        return expected.empty() || expected == label;
     };
     return !attachment.namespace_.empty() && check_attachment(attachment) &&
            attachment.namespace_ == workload.namespace_ && asks_for(attachment.job, workload.job) &&

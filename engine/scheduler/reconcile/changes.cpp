@@ -19,12 +19,12 @@ using google::protobuf::util::MessageDifferencer;
 
 // Only static ports are part of the job spec. The value of a dynamic port is assigned, and is
 // ignored.
-bool is_wish(const std::vector<MessageDifferencer::SpecificField>& parents) {
+bool is_static_port(const std::vector<MessageDifferencer::SpecificField>& parents) {
     return !parents.empty() && parents.back().field != nullptr &&
            parents.back().field->name() == "reserved_ports";
 }
 
-class WhatMayChange : public MessageDifferencer::IgnoreCriteria {
+class InPlaceFields : public MessageDifferencer::IgnoreCriteria {
 public:
     bool IsIgnored(const Message& /*before*/, const Message& /*after*/,
                    const FieldDescriptor* field,
@@ -36,7 +36,7 @@ public:
             if (whole) return false;
         }
         const auto change = change_of(field->full_name());
-        if (field->full_name() == "drover.schema.Port.value") return !is_wish(parents);
+        if (field->full_name() == "drover.schema.Port.value") return !is_static_port(parents);
         return change != Change::replaces && change != Change::by_parts;
     }
 };
@@ -55,7 +55,7 @@ public:
         differencer_.TreatAsMap(schema::TaskGroup::descriptor()->FindFieldByName("tasks"),
                                 schema::Task::descriptor()->FindFieldByName("name"));
         differencer_.set_message_field_comparison(MessageDifferencer::EQUIVALENT);
-        differencer_.AddIgnoreCriteria(new WhatMayChange);  // the differencer takes ownership
+        differencer_.AddIgnoreCriteria(new InPlaceFields);  // the differencer takes ownership
     }
     [[nodiscard]] bool same(const Message& before, const Message& after) {
         return differencer_.Compare(before, after);

@@ -12,10 +12,10 @@ namespace drover::scheduler {
 
 enum class Change : std::uint8_t {
     replaces,  // destructive update: the running allocations are replaced
-    told,      // in-place update: the new value applies without a restart
+    in_place,  // in-place update: the new value applies without a restart
     nothing,   // an identifier, or a field that the servers set
     by_parts,  // a message whose own fields are classified
-    apart,     // changes.cpp has a special rule for the field
+    special,   // changes.cpp has a special rule for the field
 };
 
 // Looks up a field by its full name, such as "drover.schema.Task.user". Returns nullopt if the

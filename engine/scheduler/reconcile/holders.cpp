@@ -91,9 +91,9 @@ Presence presence_of(const Contender& one, bool batch) {
     if (batch && has_done_its_work) return Presence::done;
     // An allocation that was disconnected counts as present only after it reports that it is
     // running.
-    const bool has_told = row.client_status == ClientStatus::running ||
-                          (row.client_status != ClientStatus::unknown && !last_unknown(row));
-    const bool is_there = has_told && !row.terminal() &&
+    const bool has_reported = row.client_status == ClientStatus::running ||
+                              (row.client_status != ClientStatus::unknown && !last_unknown(row));
+    const bool is_there = has_reported && !row.terminal() &&
                           (one.found == &Classes::untainted || one.found == &Classes::migrate ||
                            one.found == &Classes::reconnecting);
     return is_there ? Presence::there : Presence::absent;
@@ -160,20 +160,23 @@ bool later_wins(const Contender& earlier, const Contender& later, const std::str
                              : !replacement_wins(strategy, *earlier.row, *later.row);
 }
 
-Lot lot_of(const Contender& loser, const Contender& holder) {
+RivalOutcome outcome_of(const Contender& loser, const Contender& holder) {
     const auto& row = *loser.row;
-    if (loser.found == &Classes::lost || loser.found == &Classes::expiring) return Lot::lost;
-    if (row.server_terminal()) return Lot::over;
+    if (loser.found == &Classes::lost || loser.found == &Classes::expiring)
+        return RivalOutcome::lost;
+    if (row.server_terminal()) return RivalOutcome::over;
     if (row.client_terminal()) {
-        return row.client_status == ClientStatus::failed ? Lot::superseded : Lot::over;
+        return row.client_status == ClientStatus::failed ? RivalOutcome::superseded
+                                                         : RivalOutcome::over;
     }
     const bool is_outdated = loser.version() < holder.version();
     if (loser.presence == Presence::absent) {
         const bool may_win = !is_outdated && !should_migrate(row);
-        return may_win ? Lot::waits : Lot::superseded;
+        return may_win ? RivalOutcome::waits : RivalOutcome::superseded;
     }
-    if (is_outdated || loser.is_back() || holder.presence == Presence::done) return Lot::superseded;
-    return holder.is_back() ? Lot::outdone : Lot::duplicate;
+    if (is_outdated || loser.is_back() || holder.presence == Presence::done)
+        return RivalOutcome::superseded;
+    return holder.is_back() ? RivalOutcome::outdone : RivalOutcome::duplicate;
 }
 
 // Also checks the state history, because a reconnecting client overwrites the status "lost".
@@ -197,7 +200,7 @@ std::vector<Rival> settle_names(Classes& classes, const Contest& contest) {
         }
         for (; begin != end; ++begin) {
             if (begin == holder) continue;
-            rivals.push_back({begin->row, lot_of(*begin, *holder)});
+            rivals.push_back({begin->row, outcome_of(*begin, *holder)});
             (classes.*begin->found).erase(begin->row->id);
         }
     }

@@ -12,7 +12,7 @@
 namespace drover::scheduler {
 
 // The outcome for an allocation whose name is held by another allocation.
-enum class Lot : std::uint8_t {
+enum class RivalOutcome : std::uint8_t {
     waits,       // disconnected; if it reconnects, one of the two is chosen
     lost,        // disconnected for too long, or permanently
     over,        // already ended; nothing to do
@@ -23,7 +23,7 @@ enum class Lot : std::uint8_t {
 
 struct Rival {
     state::AllocationPtr allocation;
-    Lot lot{};
+    RivalOutcome lot{};
 };
 
 struct Contest {

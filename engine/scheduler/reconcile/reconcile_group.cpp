@@ -161,7 +161,7 @@ void GroupRun::settle_names() {
     const AllocationSet disconnecting = classes_.disconnecting;
     for (const auto& rival : scheduler::settle_names(classes_, contest)) {
         settle(rival);
-        if (rival.lot == Lot::waits && disconnecting.contains(rival.allocation->id)) {
+        if (rival.lot == RivalOutcome::waits && disconnecting.contains(rival.allocation->id)) {
             note_unknown(rival.allocation);
         }
     }
@@ -170,22 +170,22 @@ void GroupRun::settle_names() {
 void GroupRun::settle(const Rival& rival) {
     const auto& row = rival.allocation;
     switch (rival.lot) {
-        case Lot::waits:
+        case RivalOutcome::waits:
             waiting_.emplace(row->id, row);
             desired_.set_ignore(desired_.ignore() + 1);
             return;
-        case Lot::over:
+        case RivalOutcome::over:
             desired_.set_ignore(desired_.ignore() + 1);
             return;
-        case Lot::lost:
+        case RivalOutcome::lost:
             job_.result.stops.push_back({row, lost_with_node, "lost", {}});
             desired_.set_stop(desired_.stop() + 1);
             return;
-        case Lot::superseded:
+        case RivalOutcome::superseded:
             return stop(row, not_needed);
-        case Lot::outdone:
+        case RivalOutcome::outdone:
             return stop(row, "alloc not needed due to disconnected client reconnect");
-        case Lot::duplicate:
+        case RivalOutcome::duplicate:
             duplicates_.emplace(row->id, row);
             return;
     }

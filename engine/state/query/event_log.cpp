@@ -80,7 +80,7 @@ std::size_t keep_topics_only(Changes& changes) {
     return bytes;
 }
 
-IndexSource index_of_events(const StateView& view, const Question& question) {
+IndexSource index_of_events(const StateView& view, const ReadRequest& question) {
     std::uint64_t index = 1;
     for (const Table table : tables_of(question.query.events())) {
         index = std::max(index, view.table_index(table));
@@ -90,7 +90,7 @@ IndexSource index_of_events(const StateView& view, const Question& question) {
 
 // Subscribers also watch the ACL tables. Each wake-up authorises them again, so a revocation takes
 // effect at once.
-std::vector<WatchKey> wakes_of_events(const Question& question) {
+std::vector<WatchKey> wakes_of_events(const ReadRequest& question) {
     std::vector<Table> tables = tables_of(question.query.events());
     for (const Table rights : {Table::acl_tokens, Table::acl_policies, Table::acl_roles}) {
         if (std::ranges::count(tables, rights) == 0) tables.push_back(rights);
@@ -103,7 +103,7 @@ std::vector<WatchKey> wakes_of_events(const Question& question) {
 
 // The state holds no events, so this answer is empty. The server fills it from its event log.
 constexpr std::array event_read_table{
-    Read{Query::kEvents, [](const Asked& asked) { asked.response.mutable_events(); },
+    Read{Query::kEvents, [](const ReadContext& asked) { asked.response.mutable_events(); },
          index_of_events, wakes_of_events}};
 
 }  // namespace

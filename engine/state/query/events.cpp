@@ -98,7 +98,7 @@ std::string type_of_event(const EventTopic& topic, const Happening& happening, b
 struct EventReader {
     std::string_view namespace_;
     const schema::EventSubscription& subscription;
-    Sight sight;
+    AclFilter acl_filter;
 
     [[nodiscard]] bool wants(const Event& event) const {
         const std::string& own = event.namespace_();
@@ -127,7 +127,7 @@ void add_events(const EventTopic& topic, const Happening& happening, const Event
         if (!is_removal && modify_index(*row) != happening.index) continue;
         Event event = head_of(**row);
         event.set_topic(std::string{topic.name});
-        if (!reader.wants(event) || !reader.sight.sees(**row)) continue;
+        if (!reader.wants(event) || !reader.acl_filter.sees(**row)) continue;
         if (!seen.emplace(event.namespace_(), event.key()).second) continue;
         event.set_type(type_of_event(topic, happening, is_removal));
         if (event.type().empty()) continue;
@@ -142,9 +142,9 @@ void add_events(const EventTopic& topic, const Happening& happening, const Event
 
 }  // namespace
 
-void tell_events(const EventSlice& slice, std::string_view namespace_, const schema::Query& query,
+void fill_events(const EventSlice& slice, std::string_view namespace_, const schema::Query& query,
                  const acl::Caller* caller, schema::Response& response) {
-    const EventReader reader{namespace_, query.events(), Sight{caller, query}};
+    const EventReader reader{namespace_, query.events(), AclFilter{caller, query}};
     const std::vector<Table> tables = tables_of(query.events());
     schema::EventList& list = *response.mutable_events();
     response.set_index(slice.through);

@@ -86,7 +86,7 @@ private:
 };
 
 // Fills the response with the events of the slice that the query asks for and `caller` may see.
-void tell_events(const EventSlice& slice, std::string_view namespace_, const schema::Query& query,
+void fill_events(const EventSlice& slice, std::string_view namespace_, const schema::Query& query,
                  const acl::Caller* caller, schema::Response& response);
 
 }  // namespace drover::state

@@ -54,7 +54,7 @@ Shape value_shape(const schema::FieldPlan& map) {
     return {.open = true};
 }
 
-bool is_place(const std::string& text) {
+bool is_list_index(const std::string& text) {
     return !text.empty() && text.size() < 10 &&
            std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
@@ -74,7 +74,7 @@ Shape descend(const Shape& from, const std::string& part, const std::string& bef
     if (from.open) return from;
     if (from.map != nullptr) return value_shape(*from.map);
     if (from.list != nullptr) {
-        if (is_place(part)) return shape_of_one(*from.list);
+        if (is_list_index(part)) return shape_of_one(*from.list);
         refuse("\"" + part + "\" cannot follow " + before +
                ", which is a list: name a place in it, as in " + before + ".0, or write any " +
                before + " as one { one." + part + " == … }");
@@ -236,8 +236,8 @@ private:
     const JsonValue* part_of(const JsonValue& value, const std::string& part) {
         if (const auto* items = value.array()) {
             budget_.spend(1);
-            const std::size_t place = is_place(part) ? std::stoul(part) : items->size();
-            return place < items->size() ? &(*items)[place] : nullptr;
+            const std::size_t index = is_list_index(part) ? std::stoul(part) : items->size();
+            return index < items->size() ? &(*items)[index] : nullptr;
         }
         if (value.object() == nullptr) return nullptr;
         budget_.spend(1 + value.object()->size() * (16 + part.size() / 8) / 128);
@@ -249,8 +249,8 @@ private:
                       const NamedValue* names) {
         const bool wanted = expression.kind == Kind::some;
         const auto decides = [&](const JsonValue& key, const JsonValue& one) {
-            const NamedValue place{expression.key_name, key, names};
-            const NamedValue both{expression.value_name, one, &place};
+            const NamedValue index{expression.key_name, key, names};
+            const NamedValue both{expression.value_name, one, &index};
             return holds(*expression.parts.front(), &both) == wanted || budget_.is_over();
         };
         if (const auto* items = value.array()) {

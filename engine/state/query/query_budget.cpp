@@ -7,7 +7,7 @@
 namespace drover::state {
 namespace {
 
-constexpr std::uint64_t steps_between_looks = 16384;
+constexpr std::uint64_t steps_between_polls = 16384;
 constexpr std::uint64_t steps_to_copy_row = 100;
 
 }  // namespace
@@ -21,8 +21,8 @@ bool QueryBudget::begin_row() {
     return count(steps_to_copy_row);
 }
 
-void QueryBudget::look() {
-    next_look_ = total_ + steps_between_looks;
+void QueryBudget::poll_limits() {
+    next_poll_ = total_ + steps_between_polls;
     if (!is_over_) is_over_ = exceeds_total() || (cancelled_ && cancelled_());
 }
 

@@ -34,7 +34,7 @@ public:
     // Charges work that depends only on the size of the state. It counts only towards `total_max`.
     bool count(std::uint64_t steps) {
         total_ += steps;
-        if (total_ >= next_look_) look();
+        if (total_ >= next_poll_) poll_limits();
         return !is_over_;
     }
     bool begin_row();
@@ -45,14 +45,14 @@ public:
     [[nodiscard]] Error error() const;
 
 private:
-    void look();
+    void poll_limits();
 
     std::uint64_t total_max_ = UINT64_MAX;
     std::function<bool()> cancelled_;
     std::uint64_t allowed_ = steps_max;
     std::uint64_t spent_ = 0;
     std::uint64_t total_ = 0;
-    std::uint64_t next_look_ = 0;
+    std::uint64_t next_poll_ = 0;
     bool is_over_ = false;
 };
 

@@ -22,7 +22,7 @@ namespace drover::state {
 
 using schema::Query;
 
-struct Question {
+struct ReadRequest {
     std::string_view namespace_;  // in lists, "*" means all namespaces
     const Query& query;
 
@@ -32,13 +32,13 @@ struct Question {
 };
 
 // A query together with everything needed to answer it.
-struct Asked : Question {
+struct ReadContext : ReadRequest {
     const StateView& view;
     const Filter* filter;  // null if the query has no filter
     schema::Response& response;
     const acl::Caller* caller;  // null if no ACL filtering applies
     QueryBudget& budget;        // if exhausted, the response is discarded
-    Sight sight{caller, query};
+    AclFilter acl_filter{caller, query};
 
     // Whether the row belongs in the list: the caller may see it, and the filter matches.
     template <class Row>
@@ -54,10 +54,10 @@ struct IndexSource {
 
 struct Read {
     Query::KindCase kind;
-    void (*answer)(const Asked& asked);
-    IndexSource (*index)(const StateView& view, const Question& question);
+    void (*answer)(const ReadContext& asked);
+    IndexSource (*index)(const StateView& view, const ReadRequest& question);
     // Returns the keys that a blocking query watches. IndexSource::table is watched automatically.
-    std::vector<WatchKey> (*wakes)(const Question& question);
+    std::vector<WatchKey> (*wakes)(const ReadRequest& question);
     // For a list query, returns the row type against which filters are checked.
     const google::protobuf::Descriptor* (*listed)() = nullptr;
 };
@@ -87,15 +87,15 @@ void refuse(schema::Response& response, Errc code, std::string message);
 [[nodiscard]] schema::Allocation shown(const PackedAllocation& body);
 
 template <class Row>
-bool Asked::passes(const Row& row) const {
-    if (!budget.count(1) || !sight.sees(*row) || !budget.begin_row()) return false;
+bool ReadContext::passes(const Row& row) const {
+    if (!budget.count(1) || !acl_filter.sees(*row) || !budget.begin_row()) return false;
     if (filter == nullptr) return true;
     if constexpr (std::is_same_v<Row, AllocationPtr>) {
         return filter->matches(shown(row->body));
     } else if constexpr (std::is_same_v<Row, JobPtr>) {
         // A caller who may only list jobs is filtered on the stub, or a filter could reveal the
         // whole job character by character.
-        if (sight.sees_inside(row->namespace_())) return filter->matches(*row);
+        if (acl_filter.may_read_jobs(row->namespace_())) return filter->matches(*row);
         schema::Job stub;
         copy_job(*row, query, stub);
         return filter->matches(stub);
@@ -131,11 +131,11 @@ bool Asked::passes(const Row& row) const {
 
 // Returns the index of a whole table.
 template <Table table>
-IndexSource index_of_all(const StateView& view, const Question&) {
+IndexSource index_of_all(const StateView& view, const ReadRequest&) {
     return of_table(view, table);
 }
 template <Table table>
-std::vector<WatchKey> any_of(const Question&) {
+std::vector<WatchKey> any_of(const ReadRequest&) {
     return {watch_any(table)};
 }
 template <class Row>
@@ -147,7 +147,7 @@ const google::protobuf::Descriptor* rows_of() {
 
 // Returns the row key stored in the query's field `Named`.
 template <Plain Kind, auto Named>
-typename Kind::Key key_in(const Question& question) {
+typename Kind::Key key_in(const ReadRequest& question) {
     const auto& text = (question.query.*Named)();
     if constexpr (std::is_same_v<typename Kind::Key, JobKey>) {
         return question.job(text);
@@ -162,17 +162,17 @@ typename Kind::Key key_in(const Question& question) {
 template <Plain Kind, auto Named, auto Into, const char* noun>
 constexpr Read read_one(Query::KindCase kind) {
     return {kind,
-            [](const Asked& asked) {
+            [](const ReadContext& asked) {
                 const auto row = asked.view.find<Kind>(key_in<Kind, Named>(asked));
                 if (row)
                     *(asked.response.*Into)() = *row;
                 else
                     refuse(asked.response, Errc::not_found, std::string{noun} + " not found");
             },
-            [](const StateView& view, const Question& question) {
+            [](const StateView& view, const ReadRequest& question) {
                 return of_row(view, Kind::table, view.find<Kind>(key_in<Kind, Named>(question)));
             },
-            [](const Question& question) -> std::vector<WatchKey> {
+            [](const ReadRequest& question) -> std::vector<WatchKey> {
                 return {watch_row(Kind::table, key_in<Kind, Named>(question))};
             }};
 }

@@ -11,7 +11,7 @@ namespace {
 using Objects = schema::AclObjects;
 
 template <Plain Kind, class Add>
-void list_named(const Asked& asked, Add add) {
+void list_named(const ReadContext& asked, Add add) {
     std::vector<typename Kind::Pointer> rows;
     for (const typename Kind::Pointer& row : asked.view.tables().of<Kind>().all())
         rows.push_back(row);
@@ -22,7 +22,7 @@ void list_named(const Asked& asked, Add add) {
 }
 
 template <Plain Kind, class Wanted, class Add>
-void list_with_ids(const Asked& asked, Wanted wanted, Add add) {
+void list_with_ids(const ReadContext& asked, Wanted wanted, Add add) {
     Objects& out = *asked.response.mutable_acl();
     asked.response.set_next_token(list_by_id(
         asked.view.tables().of<Kind>(), asked.query,
@@ -35,9 +35,11 @@ void add_policy_stub(Objects& out, const schema::AclPolicy& policy) {
     stub.clear_rules();
 }
 
-void list_acl_policies(const Asked& asked) { list_named<AclPolicies>(asked, add_policy_stub); }
+void list_acl_policies(const ReadContext& asked) {
+    list_named<AclPolicies>(asked, add_policy_stub);
+}
 
-void list_own_policies(const Asked& asked) {
+void list_own_policies(const ReadContext& asked) {
     if (asked.caller == nullptr || asked.caller->may_do_everything())
         return list_acl_policies(asked);
     Objects& out = *asked.response.mutable_acl();
@@ -46,19 +48,19 @@ void list_own_policies(const Asked& asked) {
     }
 }
 
-void show_acl_policy(const Asked& asked) {
+void show_acl_policy(const ReadContext& asked) {
     const auto row = asked.view.find<AclPolicies>(asked.query.acl_policy());
     if (!row) return refuse(asked.response, Errc::not_found, "ACL policy not found");
     *asked.response.mutable_acl()->add_policies() = *row;
 }
 
-void list_roles(const Asked& asked) {
+void list_roles(const ReadContext& asked) {
     list_with_ids<AclRoles>(
         asked, [&](const auto& row) { return asked.passes(row); },
         [&](Objects& out, const auto& row) { *out.add_roles() = shown(asked.view, row); });
 }
 
-void show_role(const Asked& asked) {
+void show_role(const ReadContext& asked) {
     const auto row = asked.query.has_acl_role()
                          ? asked.view.find<AclRoles>(to_uuid(asked.query.acl_role()))
                          : role_by_name(asked.view, asked.query.acl_role_by_name());
@@ -73,18 +75,18 @@ schema::AclToken token_stub(const StateView& view, const schema::AclToken& token
 }
 
 // The filter sees the stub, so that it cannot be used to guess a secret.
-void list_tokens(const Asked& asked) {
+void list_tokens(const ReadContext& asked) {
     const bool only_global = asked.query.list_acl_tokens().only_global();
     list_with_ids<AclTokens>(
         asked,
         [&](const auto& row) {
-            return (row->global() || !only_global) && asked.sight.sees(*row) &&
+            return (row->global() || !only_global) && asked.acl_filter.sees(*row) &&
                    (asked.filter == nullptr || asked.filter->matches(token_stub(asked.view, *row)));
         },
         [&](Objects& out, const auto& row) { *out.add_tokens() = token_stub(asked.view, row); });
 }
 
-void show_token(const Asked& asked) {
+void show_token(const ReadContext& asked) {
     const bool has_token =
         asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::token;
     const bool is_anonymous =
@@ -97,7 +99,7 @@ void show_token(const Asked& asked) {
     *asked.response.mutable_acl()->add_tokens() = shown(asked.view, *row);
 }
 
-void list_auth_methods(const Asked& asked) {
+void list_auth_methods(const ReadContext& asked) {
     list_named<AuthMethods>(asked, [](Objects& out, const schema::AclAuthMethod& method) {
         schema::AclAuthMethod& stub = *out.add_auth_methods();
         stub.set_name(method.name());
@@ -108,7 +110,7 @@ void list_auth_methods(const Asked& asked) {
     });
 }
 
-void show_auth_method(const Asked& asked) {
+void show_auth_method(const ReadContext& asked) {
     const auto row = asked.view.find<AuthMethods>(asked.query.auth_method());
     if (!row) return refuse(asked.response, Errc::not_found, "ACL auth-method not found");
     const bool is_server =
@@ -116,13 +118,13 @@ void show_auth_method(const Asked& asked) {
     *asked.response.mutable_acl()->add_auth_methods() = is_server ? *row : redacted(*row);
 }
 
-void list_binding_rules(const Asked& asked) {
+void list_binding_rules(const ReadContext& asked) {
     list_with_ids<BindingRules>(
         asked, [&](const auto& row) { return asked.passes(row); },
         [](Objects& out, const auto& row) { *out.add_binding_rules() = row; });
 }
 
-void show_binding_rule(const Asked& asked) {
+void show_binding_rule(const ReadContext& asked) {
     const auto row = asked.view.find<BindingRules>(to_uuid(asked.query.binding_rule()));
     if (!row) return refuse(asked.response, Errc::not_found, "ACL binding rule not found");
     *asked.response.mutable_acl()->add_binding_rules() = *row;
@@ -130,14 +132,14 @@ void show_binding_rule(const Asked& asked) {
 
 // Returns the allocation of an access check, because the agent needs its node and tasks. A caller
 // who may not read the job gets only that outline.
-void show_checked_allocation(const Asked& asked) {
+void show_checked_allocation(const ReadContext& asked) {
     const std::string& id = asked.query.check_access().allocation_id();
     if (id.empty()) return;
     const AllocationPtr row = asked.view.allocation(to_uuid(id));
     if (!row) return refuse(asked.response, Errc::not_found, "alloc not found");
     schema::Allocation& out = *asked.response.mutable_allocation() = shown(row->body);
     *out.mutable_job() = *row->job;
-    if (asked.sight.sees(*row)) return;
+    if (asked.acl_filter.sees(*row)) return;
     schema::Allocation whole = std::move(out);
     out.Clear();
     out.set_id(whole.id());
@@ -167,7 +169,7 @@ void show_checked_allocation(const Asked& asked) {
 
 // ACL objects rarely change, so a blocking query simply watches the whole table.
 template <Table table>
-constexpr Read of(Query::KindCase kind, void (*answer)(const Asked&),
+constexpr Read of(Query::KindCase kind, void (*answer)(const ReadContext&),
                   const google::protobuf::Descriptor* (*listed)() = nullptr) {
     return {kind, answer, index_of_all<table>, any_of<table>, listed};
 }
@@ -175,13 +177,13 @@ constexpr Read of(Query::KindCase kind, void (*answer)(const Asked&),
 // A token shows the names of its roles, and a role shows the policies that still exist. So the
 // answer changes with the table that it links to.
 template <Table table, Table linked>
-constexpr Read of_linked(Query::KindCase kind, void (*answer)(const Asked&),
+constexpr Read of_linked(Query::KindCase kind, void (*answer)(const ReadContext&),
                          const google::protobuf::Descriptor* (*listed)() = nullptr) {
     return {kind, answer,
-            [](const StateView& view, const Question&) -> IndexSource {
+            [](const StateView& view, const ReadRequest&) -> IndexSource {
                 return {std::max(view.table_index(table), view.table_index(linked))};
             },
-            [](const Question&) -> std::vector<WatchKey> {
+            [](const ReadRequest&) -> std::vector<WatchKey> {
                 return {watch_any(table), watch_any(linked)};
             },
             listed};
@@ -209,12 +211,12 @@ constexpr std::array acl_read_table{
     // A blocking access check watches the ACL tables, so that it fails as soon as access is
     // revoked.
     Read{Query::kCheckAccess, show_checked_allocation,
-         [](const StateView& view, const Question&) -> IndexSource {
+         [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {
                  std::max({view.table_index(Table::acl_tokens), view.table_index(Table::acl_roles),
                            view.table_index(Table::acl_policies)})};
          },
-         [](const Question&) -> std::vector<WatchKey> {
+         [](const ReadRequest&) -> std::vector<WatchKey> {
              return {watch_any(Table::acl_tokens), watch_any(Table::acl_roles),
                      watch_any(Table::acl_policies)};
          }},

@@ -15,17 +15,19 @@ namespace {
 // Collects allocations into the response, with one copy of each job that they were placed for.
 class Collector {
 public:
-    explicit Collector(const Asked& asked)
-        : query_{asked.query}, sight_{asked.sight}, into_{*asked.response.mutable_allocations()} {}
+    explicit Collector(const ReadContext& asked)
+        : query_{asked.query},
+          acl_filter_{asked.acl_filter},
+          into_{*asked.response.mutable_allocations()} {}
 
     void add(const AllocationPtr& row) {
-        if (!sight_.sees(*row)) return;
+        if (!acl_filter_.sees(*row)) return;
         *into_.add_allocations() = shown(row->body);
         add_job(*row);
     }
     // Omits the placement metrics, which nodes do not need and lists do not show.
     void add_without_metrics(const AllocationPtr& row) {
-        if (!sight_.sees(*row)) return;
+        if (!acl_filter_.sees(*row)) return;
         AllocationChange change;
         change.set(schema::Allocation::kMetricsFieldNumber, "");
         *into_.add_allocations() = shown(change.applied_to(row->body));
@@ -38,7 +40,7 @@ private:
     }
 
     const Query& query_;
-    const Sight& sight_;
+    const AclFilter& acl_filter_;
     schema::AllocationList& into_;
     std::set<const schema::Job*> seen_;  // for lookups only, never iterated
 };
@@ -52,16 +54,16 @@ bool may_select_job(std::string_view filter) {
 }
 
 // Attaches the job before filtering. The copy is expensive, so only filters on the job use this.
-bool passes_with_job(const Asked& asked, const AllocationPtr& row) {
-    Asked unfiltered = asked;
+bool passes_with_job(const ReadContext& asked, const AllocationPtr& row) {
+    ReadContext unfiltered = asked;
     unfiltered.filter = nullptr;
     if (!unfiltered.passes(row)) return false;
     schema::Allocation whole = shown(row->body);
-    if (asked.sight.sees_inside(whole.namespace_())) *whole.mutable_job() = *row->job;
+    if (asked.acl_filter.may_read_jobs(whole.namespace_())) *whole.mutable_job() = *row->job;
     return asked.budget.count(whole.job().ByteSizeLong() / 16) && asked.filter->matches(whole);
 }
 
-void list_all(const Asked& asked) {
+void list_all(const ReadContext& asked) {
     Collector out{asked};
     const bool needs_job = asked.filter != nullptr && may_select_job(asked.query.filter());
     const auto wanted = [&](const AllocationPtr& row) {
@@ -73,14 +75,14 @@ void list_all(const Asked& asked) {
                    [&out](const AllocationPtr& row) { out.add_without_metrics(row); }));
 }
 
-void show_one(const Asked& asked) {
+void show_one(const ReadContext& asked) {
     const AllocationPtr row = asked.view.allocation(to_uuid(asked.query.allocation()));
     if (!row) return refuse(asked.response, Errc::not_found, "alloc not found");
     *asked.response.mutable_allocation() = shown(row->body);
     *asked.response.mutable_allocation()->mutable_job() = *row->job;
 }
 
-void list_of_job(const Asked& asked) {
+void list_of_job(const ReadContext& asked) {
     const JobKey key = asked.job(asked.query.job_allocations().job_id());
     const JobPtr current = asked.view.job(key);
     const bool all = asked.query.job_allocations().all() || !current;
@@ -92,14 +94,14 @@ void list_of_job(const Asked& asked) {
     }
 }
 
-void list_of_node(const Asked& asked) {
+void list_of_node(const ReadContext& asked) {
     Collector out{asked};
     for (const auto& row : asked.view.allocations_on(to_uuid(asked.query.node_allocations()))) {
         out.add(row);
     }
 }
 
-void list_without_metrics(const Asked& asked, const std::vector<AllocationPtr>& rows) {
+void list_without_metrics(const ReadContext& asked, const std::vector<AllocationPtr>& rows) {
     Collector out{asked};
     for (const AllocationPtr& row : rows) out.add_without_metrics(row);
 }
@@ -120,7 +122,7 @@ void fill_origin(const StateView& view, schema::StateOrigin& origin) {
 }
 
 // Lists the allocations assigned to a node, or only the changes if the node has a recent list.
-void list_work(const Asked& asked) {
+void list_work(const ReadContext& asked) {
     const Uuid id = to_uuid(asked.query.node_work().node_id());
     if (!asked.view.node(id)) return refuse(asked.response, Errc::not_found, "node not found");
     fill_origin(asked.view, *asked.response.mutable_allocations()->mutable_origin());
@@ -143,62 +145,62 @@ constexpr std::array reads{
     Read{Query::kListAllocations, list_all, index_of_all<Table::allocations>,
          any_of<Table::allocations>, rows_of<schema::Allocation>},
     Read{Query::kAllocation, show_one,
-         [](const StateView& view, const Question& question) -> IndexSource {
+         [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const AllocationPtr row = view.allocation(to_uuid(question.query.allocation()));
              if (row) return {row->body.modify_index()};
              return of_table(view, Table::allocations);
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::allocations, to_uuid(question.query.allocation()))};
          }},
     Read{Query::kJobAllocations, list_of_job,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              const JobKey key = question.job(question.query.job_allocations().job_id());
              return of_rows(view, Table::allocations, view.allocations_of(key));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_of_job(Table::allocations,
                                   question.job(question.query.job_allocations().job_id()))};
          }},
     Read{Query::kNodeAllocations, list_of_node,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::allocations,
                             view.allocations_on(to_uuid(question.query.node_allocations())));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_by(Table::allocations, WatchScope::node,
                               to_uuid(question.query.node_allocations()))};
          }},
     Read{Query::kEvaluationAllocations,
-         [](const Asked& asked) {
+         [](const ReadContext& asked) {
              list_without_metrics(asked, of_evaluation(asked.view, asked.query));
          },
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::allocations, of_evaluation(view, question.query));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_by(Table::allocations, WatchScope::evaluation,
                               to_uuid(question.query.evaluation_allocations()))};
          }},
     Read{Query::kDeploymentAllocations,
-         [](const Asked& asked) {
+         [](const ReadContext& asked) {
              list_without_metrics(asked, of_deployment(asked.view, asked.query));
          },
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::allocations, of_deployment(view, question.query));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_by(Table::allocations, WatchScope::deployment,
                               to_uuid(question.query.deployment_allocations()))};
          }},
     // Only server-side changes raise this index, so a client's own reports do not wake its watch.
     Read{Query::kNodeWork, list_work,
-         [](const StateView& view, const Question& question) -> IndexSource {
+         [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const NodeWork* const work =
                  view.work_of(to_uuid(question.query.node_work().node_id()));
              return {work != nullptr ? work->index() : 1};
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_by(Table::allocations, WatchScope::work,
                               to_uuid(question.query.node_work().node_id()))};
          }},

@@ -11,7 +11,7 @@ namespace {
 
 constexpr char node[] = "node";
 
-void list_nodes(const Asked& asked) {
+void list_nodes(const ReadContext& asked) {
     auto& out = *asked.response.mutable_nodes();
     asked.response.set_next_token(list_by_id(
         asked.view.tables().of<Nodes>(), asked.query,
@@ -19,7 +19,7 @@ void list_nodes(const Asked& asked) {
         [&out](const NodePtr& row) { *out.add_nodes() = *row; }));
 }
 
-void list_servers(const Asked& asked) {
+void list_servers(const ReadContext& asked) {
     auto& out = *asked.response.mutable_servers();
     for (const ServerPtr& row : asked.view.servers()) *out.add_servers() = *row;
 }
@@ -33,7 +33,7 @@ constexpr std::array of_nodes{
 constexpr std::array of_cluster{
     Read{Query::kListServers, list_servers, index_of_all<Table::servers>, any_of<Table::servers>},
     Read{Query::kSchedulerConfiguration,
-         [](const Asked& asked) {
+         [](const ReadContext& asked) {
              *asked.response.mutable_scheduler_configuration() =
                  effective_scheduler_configuration(asked.view);
          },

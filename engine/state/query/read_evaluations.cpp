@@ -12,7 +12,7 @@ constexpr char evaluation[] = "eval";
 constexpr char deployment[] = "deployment";
 
 template <Plain Kind, class Add>
-void list_all(const Asked& asked, Add add) {
+void list_all(const ReadContext& asked, Add add) {
     const auto wanted = [&](const typename Kind::Pointer& row) {
         return (asked.namespace_ == "*" || row->namespace_() == asked.namespace_) &&
                asked.passes(row);
@@ -21,25 +21,25 @@ void list_all(const Asked& asked, Add add) {
         list_by_id(asked.view.tables().of<Kind>(), asked.query, wanted, add));
 }
 
-void list_evaluations(const Asked& asked) {
+void list_evaluations(const ReadContext& asked) {
     auto& out = *asked.response.mutable_evaluations();
     list_all<Evaluations>(asked,
                           [&out](const EvaluationPtr& row) { *out.add_evaluations() = *row; });
 }
 
-void list_deployments(const Asked& asked) {
+void list_deployments(const ReadContext& asked) {
     auto& out = *asked.response.mutable_deployments();
     list_all<Deployments>(asked,
                           [&out](const DeploymentPtr& row) { *out.add_deployments() = *row; });
 }
 
-void list_evaluations_of_job(const Asked& asked) {
+void list_evaluations_of_job(const ReadContext& asked) {
     auto& out = *asked.response.mutable_evaluations();
     const JobKey key = asked.job(asked.query.job_evaluations());
     for (const EvaluationPtr& row : asked.view.evaluations_of(key)) *out.add_evaluations() = *row;
 }
 
-void list_deployments_of_job(const Asked& asked) {
+void list_deployments_of_job(const ReadContext& asked) {
     const JobKey key = asked.job(asked.query.job_deployments().job_id());
     const JobPtr current = asked.view.job(key);
     const bool all = asked.query.job_deployments().all() || !current;
@@ -51,7 +51,7 @@ void list_deployments_of_job(const Asked& asked) {
 }
 
 // If the job has no deployment, the response is empty. That is not an error.
-void show_latest_deployment(const Asked& asked) {
+void show_latest_deployment(const ReadContext& asked) {
     const DeploymentPtr row =
         asked.view.latest_deployment(asked.job(asked.query.job_latest_deployment()));
     if (row) *asked.response.mutable_deployment() = *row;
@@ -63,11 +63,11 @@ constexpr std::array reads{
     read_one<Evaluations, &Query::evaluation, &schema::Response::mutable_evaluation, evaluation>(
         Query::kEvaluation),
     Read{Query::kJobEvaluations, list_evaluations_of_job,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::evaluations,
                             view.evaluations_of(question.job(question.query.job_evaluations())));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {
                  watch_of_job(Table::evaluations, question.job(question.query.job_evaluations()))};
          }},
@@ -76,20 +76,20 @@ constexpr std::array reads{
     read_one<Deployments, &Query::deployment, &schema::Response::mutable_deployment, deployment>(
         Query::kDeployment),
     Read{Query::kJobDeployments, list_deployments_of_job,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              const JobKey key = question.job(question.query.job_deployments().job_id());
              return of_rows(view, Table::deployments, view.deployments_of(key));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_of_job(Table::deployments,
                                   question.job(question.query.job_deployments().job_id()))};
          }},
     Read{Query::kJobLatestDeployment, show_latest_deployment,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              const JobKey key = question.job(question.query.job_latest_deployment());
              return of_row(view, Table::deployments, view.latest_deployment(key));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_of_job(Table::deployments,
                                   question.job(question.query.job_latest_deployment()))};
          }},

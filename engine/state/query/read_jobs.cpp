@@ -11,7 +11,7 @@ namespace {
 
 constexpr char noun[] = "job";
 
-void list_jobs(const Asked& asked) {
+void list_jobs(const ReadContext& asked) {
     auto& out = *asked.response.mutable_jobs();
     asked.response.set_next_token(list_of_jobs(
         asked.view, asked.namespace_, asked.query,
@@ -19,7 +19,7 @@ void list_jobs(const Asked& asked) {
         [&](const JobPtr& row) { add_to_list(out, asked.view, asked.query, *row); }));
 }
 
-void list_versions(const Asked& asked) {
+void list_versions(const ReadContext& asked) {
     auto& out = *asked.response.mutable_jobs();
     for (const JobPtr& row : asked.view.job_versions(asked.job(asked.query.job_versions()))) {
         *out.add_jobs() = *row;
@@ -30,7 +30,7 @@ void list_versions(const Asked& asked) {
     refuse(asked.response, Errc::not_found, "job versions not found");
 }
 
-JobSubmissions::Pointer submission_of(const StateView& view, const Question& question) {
+JobSubmissions::Pointer submission_of(const StateView& view, const ReadRequest& question) {
     const auto& asked = question.query.job_submission();
     const JobKey key = question.job(asked.job_id());
     if (auto own = view.find<JobSubmissions>({key, asked.version()})) return own;
@@ -52,11 +52,11 @@ JobSubmissions::Pointer submission_of(const StateView& view, const Question& que
 
 constexpr std::array reads{
     Read{Query::kListJobs, list_jobs,
-         [](const StateView& view, const Question&) -> IndexSource {
+         [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {
                  std::max(view.table_index(Table::jobs), view.table_index(Table::job_summaries))};
          },
-         [](const Question&) -> std::vector<WatchKey> {
+         [](const ReadRequest&) -> std::vector<WatchKey> {
              return {watch_any(Table::jobs), watch_any(Table::job_summaries)};
          },
          rows_of<schema::Job>},
@@ -64,25 +64,25 @@ constexpr std::array reads{
     read_one<JobSummaries, &Query::job_summary, &schema::Response::mutable_job_summary, noun>(
         Query::kJobSummary),
     Read{Query::kJobVersions, list_versions,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::jobs,
                             view.job_versions(question.job(question.query.job_versions())));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::jobs, question.job(question.query.job_versions()))};
          }},
     Read{Query::kJobSubmission,
-         [](const Asked& asked) {
+         [](const ReadContext& asked) {
              const auto row = submission_of(asked.view, asked);
              if (!row) return refuse(asked.response, Errc::not_found, "job source not found");
              *asked.response.mutable_job_submission() = *row;
          },
-         [](const StateView& view, const Question& question) -> IndexSource {
+         [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const auto row = submission_of(view, question);
              if (row) return {row->job_modify_index()};
              return of_table(view, Table::job_submissions);
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {
                  watch_row(Table::jobs, question.job(question.query.job_submission().job_id()))};
          }},

@@ -12,42 +12,42 @@ namespace drover::state {
 namespace {
 
 template <class Rows, class Add>
-void list_names(const Asked& asked, const Rows& rows, Add add) {
+void list_names(const ReadContext& asked, const Rows& rows, Add add) {
     asked.response.set_next_token(list_by_name(
         rows, asked.query, [&asked](const auto& row) { return asked.passes(row); }, add));
 }
 
-void list_pools(const Asked& asked) {
+void list_pools(const ReadContext& asked) {
     auto& out = *asked.response.mutable_node_pools();
     list_names(asked, all_node_pools(asked.view.tables()),
                [&out](const NodePoolPtr& row) { *out.add_pools() = *row; });
 }
 
-void list_namespaces(const Asked& asked) {
+void list_namespaces(const ReadContext& asked) {
     auto& out = *asked.response.mutable_namespaces();
     list_names(asked, all_namespaces(asked.view.tables()),
                [&out](const NamespacePtr& row) { *out.add_namespaces() = *row; });
 }
 
 // If the pool does not exist, sets a "not found" error on the response and returns null.
-NodePoolPtr existing_pool(const Asked& asked, const std::string& name) {
+NodePoolPtr existing_pool(const ReadContext& asked, const std::string& name) {
     NodePoolPtr pool = find_node_pool(asked.view.tables(), name);
     if (!pool) refuse(asked.response, Errc::not_found, "node pool not found");
     return pool;
 }
 
-void show_pool(const Asked& asked) {
+void show_pool(const ReadContext& asked) {
     const NodePoolPtr pool = existing_pool(asked, asked.query.node_pool());
     if (pool) *asked.response.mutable_node_pool() = *pool;
 }
 
-void show_namespace(const Asked& asked) {
+void show_namespace(const ReadContext& asked) {
     const NamespacePtr row = find_namespace(asked.view.tables(), asked.query.namespace_());
     if (!row) return refuse(asked.response, Errc::not_found, "Namespace not found");
     *asked.response.mutable_namespace_() = *row;
 }
 
-void list_nodes_of_pool(const Asked& asked) {
+void list_nodes_of_pool(const ReadContext& asked) {
     const std::string& pool = asked.query.node_pool_nodes();
     if (!existing_pool(asked, pool)) return;
     auto& out = *asked.response.mutable_nodes();
@@ -61,7 +61,7 @@ void list_nodes_of_pool(const Asked& asked) {
 
 // Lists the jobs that name the pool. For the pool `all`, these are the jobs that may use every
 // node.
-void list_jobs_of_pool(const Asked& asked) {
+void list_jobs_of_pool(const ReadContext& asked) {
     const std::string& pool = asked.query.node_pool_jobs();
     if (!existing_pool(asked, pool)) return;
     auto& out = *asked.response.mutable_jobs();
@@ -75,27 +75,27 @@ constexpr std::array reads{
     Read{Query::kListNodePools, list_pools, index_of_all<Table::node_pools>,
          any_of<Table::node_pools>, rows_of<schema::NodePool>},
     Read{Query::kNodePool, show_pool,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::node_pools,
                            find_node_pool(view.tables(), question.query.node_pool()));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::node_pools, question.query.node_pool())};
          }},
     Read{Query::kNodePoolNodes, list_nodes_of_pool,
-         [](const StateView& view, const Question&) -> IndexSource {
+         [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {std::max(view.table_index(Table::node_pools), view.table_index(Table::nodes))};
          },
-         [](const Question&) -> std::vector<WatchKey> {
+         [](const ReadRequest&) -> std::vector<WatchKey> {
              return {watch_any(Table::nodes), watch_any(Table::node_pools)};
          },
          rows_of<schema::Node>},
     Read{Query::kNodePoolJobs, list_jobs_of_pool,
-         [](const StateView& view, const Question&) -> IndexSource {
+         [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {std::max({view.table_index(Table::node_pools), view.table_index(Table::jobs),
                                view.table_index(Table::job_summaries)})};
          },
-         [](const Question&) -> std::vector<WatchKey> {
+         [](const ReadRequest&) -> std::vector<WatchKey> {
              return {watch_any(Table::jobs), watch_any(Table::job_summaries),
                      watch_any(Table::node_pools)};
          },
@@ -103,11 +103,11 @@ constexpr std::array reads{
     Read{Query::kListNamespaces, list_namespaces, index_of_all<Table::namespaces>,
          any_of<Table::namespaces>, rows_of<schema::Namespace>},
     Read{Query::kNamespace, show_namespace,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::namespaces,
                            find_namespace(view.tables(), question.query.namespace_()));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::namespaces, question.query.namespace_())};
          }},
 };

@@ -10,7 +10,7 @@
 namespace drover::state {
 namespace {
 
-void show_scale(const Asked& asked) {
+void show_scale(const ReadContext& asked) {
     const JobPtr job = asked.view.job(asked.job(asked.query.job_scale()));
     if (!job) return refuse(asked.response, Errc::not_found, "job not found");
     *asked.response.mutable_job_scale() = scale_status(asked.view, *job);
@@ -23,12 +23,12 @@ std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view
 }
 
 // The type is matched by prefix, so "vertical" selects both vertical types.
-void list_policies(const Asked& asked) {
-    const schema::ListScalingPolicies& wish = asked.query.list_scaling_policies();
+void list_policies(const ReadContext& asked) {
+    const schema::ListScalingPolicies& options = asked.query.list_scaling_policies();
     const auto wanted = [&](const ScalingPolicyPtr& row) {
         return (asked.namespace_ == "*" || target_of(*row, "Namespace") == asked.namespace_) &&
-               (wish.job_id().empty() || target_of(*row, "Job") == wish.job_id()) &&
-               row->type().starts_with(wish.type()) && asked.sight.sees(*row);
+               (options.job_id().empty() || target_of(*row, "Job") == options.job_id()) &&
+               row->type().starts_with(options.type()) && asked.acl_filter.sees(*row);
     };
     auto& out = *asked.response.mutable_scaling_policies();
     asked.response.set_next_token(
@@ -36,7 +36,7 @@ void list_policies(const Asked& asked) {
                    [&out](const ScalingPolicyPtr& row) { *out.add_policies() = *row; }));
 }
 
-void show_policy(const Asked& asked) {
+void show_policy(const ReadContext& asked) {
     const auto row = asked.view.scaling_policy(to_uuid(asked.query.scaling_policy()));
     if (!row) return refuse(asked.response, Errc::not_found, "policy not found");
     *asked.response.mutable_scaling_policy() = *row;
@@ -46,12 +46,12 @@ void show_policy(const Asked& asked) {
 // watches all jobs.
 constexpr std::array reads{
     Read{Query::kJobScale, show_scale,
-         [](const StateView& view, const Question& question) -> IndexSource {
+         [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const JobPtr job = view.job(question.job(question.query.job_scale()));
              if (job) return {scale_status_index(view, *job)};
              return of_table(view, Table::jobs);
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              const JobKey key = question.job(question.query.job_scale());
              return {watch_row(Table::jobs, key), watch_row(Table::scaling_events, key),
                      watch_of_job(Table::allocations, key)};
@@ -59,7 +59,7 @@ constexpr std::array reads{
     Read{Query::kListScalingPolicies, list_policies, index_of_all<Table::jobs>,
          any_of<Table::jobs>},
     Read{Query::kScalingPolicy, show_policy,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::jobs,
                            view.scaling_policy(to_uuid(question.query.scaling_policy())));
          },

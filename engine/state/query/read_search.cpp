@@ -28,12 +28,12 @@ std::string found_id(const auto& row) { return to_uuid(row.id()).text(); }
 std::string found_id(const schema::ScalingPolicy& policy) { return policy.id(); }
 
 // The matches of one search, by context.
-class Findings {
+class SearchResults {
 public:
-    explicit Findings(const Asked& question)
+    explicit SearchResults(const ReadContext& question)
         : asked{question},
-          wish_{question.query.fuzzy_search()},
-          text_{in_lower_case(wish_.text())} {}
+          options_{question.query.fuzzy_search()},
+          text_{in_lower_case(options_.text())} {}
 
     [[nodiscard]] bool is_in_namespace(std::string_view namespace_) const {
         return asked.namespace_ == "*" || namespace_ == asked.namespace_;
@@ -41,15 +41,15 @@ public:
 
     // Rows hidden from the caller do not count towards the limit, or truncation would reveal them.
     template <class Rows, class Wanted, class Look>
-    void look_through(const char* context, const Rows& rows, Wanted wanted, Look look) {
+    void scan_rows(const char* context, const Rows& rows, Wanted wanted, Look visit) {
         bool& is_truncated = contexts_[context].is_truncated;
         std::int32_t looked_at = 0;
         for (const auto& row : rows) {
             if (!asked.budget.count(1)) return;
-            if (!wanted(*row) || !asked.sight.sees(*row)) continue;
+            if (!wanted(*row) || !asked.acl_filter.sees(*row)) continue;
             asked.budget.begin_row();
-            if (looked_at++ >= wish_.limit_query()) return void(is_truncated = true);
-            look(*row);
+            if (looked_at++ >= options_.limit_query()) return void(is_truncated = true);
+            visit(*row);
         }
     }
 
@@ -58,7 +58,7 @@ public:
         const std::size_t place = in_lower_case(name).find(text_);
         if (place == std::string::npos) return;
         Context& found = contexts_[context];
-        if (std::ssize(found.matches) >= wish_.limit_results())
+        if (std::ssize(found.matches) >= options_.limit_results())
             return void(found.is_truncated = true);
         std::size_t bytes = name.size();
         for (const std::string_view part : scope) bytes += part.size();
@@ -76,14 +76,14 @@ public:
         const std::string next = list_by_id(
             tree, page,
             [&](const auto& row) {
-                return is_in_namespace(namespace_of(*row)) && asked.sight.sees(*row);
+                return is_in_namespace(namespace_of(*row)) && asked.acl_filter.sees(*row);
             },
             [&](const auto& row) { found.matches.push_back({0, found_id(*row), {}}); });
         found.is_truncated = !next.empty();
     }
 
     // Writes the matches to the response, sorted by match position and then by name length.
-    void tell() {
+    void write_response() {
         auto& out = *asked.response.mutable_fuzzy_matches();
         for (auto& [name, found] : contexts_) {
             std::ranges::stable_sort(found.matches, {}, [](const Match& match) {
@@ -100,7 +100,7 @@ public:
         }
     }
 
-    const Asked& asked;
+    const ReadContext& asked;
 
 private:
     struct Match {
@@ -113,7 +113,7 @@ private:
         bool is_truncated = false;
     };
 
-    const schema::FuzzySearch& wish_;
+    const schema::FuzzySearch& options_;
     const std::string text_;
     std::map<std::string, Context> contexts_;
 };
@@ -128,7 +128,7 @@ constexpr std::array programs{
     Program{"exec", "command", "commands"}, Program{"raw_exec", "command", "commands"},
     Program{"java", "class", "classes"}};
 
-void look_into_task(Findings& findings, const schema::Task& task, Scope scope) {
+void search_task(SearchResults& findings, const schema::Task& task, Scope scope) {
     for (const auto& service : task.services()) findings.offer("services", service.name(), scope);
     const auto program = std::ranges::find(programs, task.driver(), &Program::driver);
     if (program == programs.end()) return;
@@ -138,7 +138,7 @@ void look_into_task(Findings& findings, const schema::Task& task, Scope scope) {
     }
 }
 
-void look_into_job(Findings& findings, const schema::Job& job) {
+void search_job(SearchResults& findings, const schema::Job& job) {
     const std::string& space = job.namespace_();
     findings.offer("jobs", job.name(), {space, job.id()});
     for (const auto& group : job.task_groups()) {
@@ -147,12 +147,12 @@ void look_into_job(Findings& findings, const schema::Job& job) {
             findings.offer("services", service.name(), {space, job.id(), group.name()});
         for (const auto& task : group.tasks()) {
             findings.offer("tasks", task.name(), {space, job.id(), group.name()});
-            look_into_task(findings, task, {space, job.id(), group.name(), task.name()});
+            search_task(findings, task, {space, job.id(), group.name(), task.name()});
         }
     }
 }
 
-void search_context(Findings& findings, const std::string& context) {
+void search_context(SearchResults& findings, const std::string& context) {
     const StateView& view = findings.asked.view;
     const auto any = [](const auto&) { return true; };
     const auto own_namespace = [](const auto& row) -> std::string_view { return row.namespace_(); };
@@ -160,33 +160,33 @@ void search_context(Findings& findings, const std::string& context) {
     if (context == "jobs") {
         // Searching inside a job needs read-job; list-jobs is not enough.
         const auto is_readable = [&](const schema::Job& job) {
-            return here(job) && findings.asked.sight.sees_inside(job.namespace_());
+            return here(job) && findings.asked.acl_filter.may_read_jobs(job.namespace_());
         };
-        findings.look_through("jobs", view.jobs(), is_readable,
-                              [&](const schema::Job& job) { look_into_job(findings, job); });
+        findings.scan_rows("jobs", view.jobs(), is_readable,
+                           [&](const schema::Job& job) { search_job(findings, job); });
     } else if (context == "allocs") {
-        findings.look_through(
+        findings.scan_rows(
             "allocs", view.allocations(), [&](const AllocationRow& row) { return here(row.body); },
             [&](const AllocationRow& row) {
                 findings.offer("allocs", row.body.name(), {row.body.namespace_(), row.id.text()});
             });
     } else if (context == "nodes") {
-        findings.look_through("nodes", view.nodes(), any, [&](const schema::Node& node) {
+        findings.scan_rows("nodes", view.nodes(), any, [&](const schema::Node& node) {
             findings.offer("nodes", node.name(), {to_uuid(node.id()).text()});
         });
     } else if (context == "node_pools") {
-        findings.look_through(
-            "node_pools", all_node_pools(view.tables()), any,
-            [&](const auto& pool) { findings.offer("node_pools", pool.name(), {pool.name()}); });
+        findings.scan_rows("node_pools", all_node_pools(view.tables()), any, [&](const auto& pool) {
+            findings.offer("node_pools", pool.name(), {pool.name()});
+        });
     } else if (context == "namespaces") {
-        findings.look_through(
+        findings.scan_rows(
             "namespaces", all_namespaces(view.tables()), any,
             [&](const auto& space) { findings.offer("namespaces", space.name(), {}); });
     } else if (context == "vars") {
-        findings.look_through(
-            "vars", view.tables().of<Variables>().all(), here, [&](const schema::Variable& row) {
-                findings.offer("vars", row.path(), {row.namespace_(), row.path()});
-            });
+        findings.scan_rows("vars", view.tables().of<Variables>().all(), here,
+                           [&](const schema::Variable& row) {
+                               findings.offer("vars", row.path(), {row.namespace_(), row.path()});
+                           });
     } else if (context == "evals") {
         findings.find_ids("evals", view.tables().of<Evaluations>(), own_namespace);
     } else if (context == "deployment") {
@@ -196,12 +196,12 @@ void search_context(Findings& findings, const std::string& context) {
     }
 }
 
-void search_names(const Asked& asked) {
+void search_names(const ReadContext& asked) {
     const auto& named = asked.query.fuzzy_search().contexts();
-    Findings findings{asked};
+    SearchResults findings{asked};
     for (const std::string& context : std::set<std::string>{named.begin(), named.end()})
         search_context(findings, context);
-    findings.tell();
+    findings.write_response();
 }
 
 constexpr std::array searched_tables{Table::jobs,        Table::allocations, Table::nodes,
@@ -210,13 +210,13 @@ constexpr std::array searched_tables{Table::jobs,        Table::allocations, Tab
 
 constexpr std::array reads{
     Read{Query::kFuzzySearch, search_names,
-         [](const StateView& view, const Question&) -> IndexSource {
+         [](const StateView& view, const ReadRequest&) -> IndexSource {
              std::uint64_t index = 0;
              for (const Table table : searched_tables)
                  index = std::max(index, view.table_index(table));
              return {index};
          },
-         [](const Question&) {
+         [](const ReadRequest&) {
              std::vector<WatchKey> keys;
              for (const Table table : searched_tables) keys.push_back(watch_any(table));
              return keys;

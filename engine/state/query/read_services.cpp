@@ -10,7 +10,7 @@
 namespace drover::state {
 namespace {
 
-void list_service_names(const Asked& asked) {
+void list_service_names(const ReadContext& asked) {
     const auto& table = asked.view.tables().of<Services>();
     const JobKey low = asked.job(asked.query.prefix());
     const auto range = asked.namespace_ == "*"
@@ -34,12 +34,12 @@ void list_service_names(const Asked& asked) {
 }
 
 // Page tokens have the form "namespace.id".
-void list_instances(const Asked& asked) {
+void list_instances(const ReadContext& asked) {
     const Query& query = asked.query;
     const JobKey service = asked.job(query.service());
     std::optional<InstanceKey> token;
-    if (const std::string& told = query.next_token(); !told.empty()) {
-        token = InstanceKey{service, told.substr(told.find('.') + 1)};
+    if (const std::string& page_token = query.next_token(); !page_token.empty()) {
+        token = InstanceKey{service, page_token.substr(page_token.find('.') + 1)};
     }
     auto& out = *asked.response.mutable_services();
     PageCounter page{query};
@@ -58,7 +58,7 @@ void list_instances(const Asked& asked) {
 
 // The settings table's index is included because a restore raises it, while restored rows may have
 // lower indexes.
-IndexSource index_of_service(const StateView& view, const Question& question) {
+IndexSource index_of_service(const StateView& view, const ReadRequest& question) {
     const auto rows = instances_of(view.tables(), question.job(question.query.service()));
     const std::uint64_t restored = view.table_index(Table::settings);
     if (rows.empty())
@@ -68,13 +68,13 @@ IndexSource index_of_service(const StateView& view, const Question& question) {
     return {index};
 }
 
-void add_instances_of(const Asked& asked, const Uuid& allocation) {
+void add_instances_of(const ReadContext& asked, const Uuid& allocation) {
     for (const Services::Pointer& row : instances_of(asked.view.tables(), allocation)) {
-        if (asked.sight.sees(*row)) *asked.response.mutable_services()->add_instances() = *row;
+        if (asked.acl_filter.sees(*row)) *asked.response.mutable_services()->add_instances() = *row;
     }
 }
 
-void list_instances_of_job(const Asked& asked) {
+void list_instances_of_job(const ReadContext& asked) {
     const JobKey key = asked.job(asked.query.job_services());
     if (!asked.view.job(key)) return refuse(asked.response, Errc::not_found, "job not found");
     asked.response.mutable_services();
@@ -82,7 +82,7 @@ void list_instances_of_job(const Asked& asked) {
         add_instances_of(asked, row->id);
 }
 
-void list_instances_of_allocation(const Asked& asked) {
+void list_instances_of_allocation(const ReadContext& asked) {
     const Uuid id = to_uuid(asked.query.allocation_services());
     if (!asked.view.allocation(id)) {
         return refuse(asked.response, Errc::not_found, "allocation not found");
@@ -93,11 +93,11 @@ void list_instances_of_allocation(const Asked& asked) {
 
 // The response also changes when the owning job or allocation is created or deleted.
 template <Table Owners>
-IndexSource index_with_owners(const StateView& view, const Question& /*question*/) {
+IndexSource index_with_owners(const StateView& view, const ReadRequest& /*question*/) {
     return {std::max(view.table_index(Table::services), view.table_index(Owners))};
 }
 template <Table Owners>
-std::vector<WatchKey> wakes_with_owners(const Question& /*question*/) {
+std::vector<WatchKey> wakes_with_owners(const ReadRequest& /*question*/) {
     return {watch_any(Table::services), watch_any(Owners)};
 }
 
@@ -105,7 +105,7 @@ constexpr std::array service_read_table{
     Read{Query::kListServices, list_service_names, index_of_all<Table::services>,
          any_of<Table::services>, rows_of<schema::ServiceRegistration>},
     Read{Query::kService, list_instances, index_of_service,
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::services, question.job(question.query.service())),
                      watch_any(Table::settings)};
          },

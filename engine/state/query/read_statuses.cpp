@@ -34,18 +34,18 @@ std::optional<Rank> rank_in(std::string_view token, bool oldest_first) {
     return Rank{index, token.substr(1, dot - 1), token.substr(dot + 1)};
 }
 
-std::vector<JobPtr> jobs_asked_for(const Asked& asked) {
-    const schema::JobStatusQuery& wish = asked.query.job_statuses();
+std::vector<JobPtr> jobs_asked_for(const ReadContext& asked) {
+    const schema::JobStatusQuery& options = asked.query.job_statuses();
     std::vector<JobPtr> jobs;
     const auto offer = [&](const JobPtr& job) {
         if (!job || (asked.namespace_ != "*" && job->namespace_() != asked.namespace_)) return;
-        if (!wish.include_children() && !job->parent_id().empty()) return;
+        if (!options.include_children() && !job->parent_id().empty()) return;
         if (job->id().starts_with(asked.query.prefix()) && asked.passes(job) &&
-            asked.sight.sees_inside(job->namespace_()))
+            asked.acl_filter.may_read_jobs(job->namespace_()))
             jobs.push_back(job);
     };
     std::set<JobKey> named;
-    for (const auto& name : wish.jobs()) named.insert({name.namespace_(), name.id()});
+    for (const auto& name : options.jobs()) named.insert({name.namespace_(), name.id()});
     for (const JobKey& key : named) offer(asked.view.job(key));
     if (!named.empty()) return jobs;
     for (const JobPtr& job : asked.view.jobs()) offer(job);
@@ -91,7 +91,7 @@ void show_status(const StateView& view, const schema::Job& job, schema::JobStatu
         *out.mutable_latest_deployment() = *deployment;
 }
 
-void list_statuses(const Asked& asked) {
+void list_statuses(const ReadContext& asked) {
     const bool oldest_first = asked.query.reverse();
     const auto precedes = [oldest_first](const Rank& a, const Rank& b) {
         return oldest_first ? a < b : b < a;
@@ -116,11 +116,11 @@ void list_statuses(const Asked& asked) {
 
 constexpr std::array reads{
     Read{Query::kJobStatuses, list_statuses,
-         [](const StateView& view, const Question&) -> IndexSource {
+         [](const StateView& view, const ReadRequest&) -> IndexSource {
              return {std::max({view.table_index(Table::jobs), view.table_index(Table::allocations),
                                view.table_index(Table::deployments)})};
          },
-         [](const Question&) -> std::vector<WatchKey> {
+         [](const ReadRequest&) -> std::vector<WatchKey> {
              return {watch_any(Table::jobs), watch_any(Table::allocations),
                      watch_any(Table::deployments)};
          },

@@ -9,20 +9,21 @@ namespace {
 
 // Hides the lock from non-management callers, because knowing a lock's ID is enough to use the
 // lock.
-schema::Variable shown_to(const Asked& asked, const schema::Variable& row) {
+schema::Variable shown_to(const ReadContext& asked, const schema::Variable& row) {
     schema::Variable out = row;
-    if (asked.sight.is_limited()) out.clear_lock();
+    if (asked.acl_filter.is_limited()) out.clear_lock();
     return out;
 }
 
 // Page tokens have the form "namespace.path".
-void list_variables(const Asked& asked) {
+void list_variables(const ReadContext& asked) {
     const auto& table = asked.view.tables().of<Variables>();
     const Query& query = asked.query;
     std::optional<JobKey> token;
-    if (const std::string& told = query.next_token(); !told.empty()) {
-        const auto dot = told.find('.');
-        token = JobKey{told.substr(0, dot), dot == std::string::npos ? "" : told.substr(dot + 1)};
+    if (const std::string& page_token = query.next_token(); !page_token.empty()) {
+        const auto dot = page_token.find('.');
+        token = JobKey{page_token.substr(0, dot),
+                       dot == std::string::npos ? "" : page_token.substr(dot + 1)};
     }
     const JobKey low = asked.job(query.prefix());
     const auto range = asked.namespace_ == "*"
@@ -31,7 +32,7 @@ void list_variables(const Asked& asked) {
     auto& out = *asked.response.mutable_variables();
     PageCounter page{query};
     walk(table, range, token, query.reverse(), [&](const JobKey& key, const auto& row) {
-        if (!key.id.starts_with(query.prefix()) || !asked.sight.sees(*row)) return true;
+        if (!key.id.starts_with(query.prefix()) || !asked.acl_filter.sees(*row)) return true;
         schema::Variable stub = shown_to(asked, *row);
         stub.clear_sealed();
         if (!asked.budget.begin_row()) return false;
@@ -46,13 +47,13 @@ void list_variables(const Asked& asked) {
     });
 }
 
-void show_variable(const Asked& asked) {
+void show_variable(const ReadContext& asked) {
     const auto row = asked.view.find<Variables>(asked.job(asked.query.variable()));
     if (!row) return refuse(asked.response, Errc::not_found, "variable not found");
     *asked.response.mutable_variable() = shown_to(asked, *row);
 }
 
-void list_root_keys(const Asked& asked) {
+void list_root_keys(const ReadContext& asked) {
     const bool is_server =
         asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::server;
     auto& out = *asked.response.mutable_root_keys();
@@ -66,11 +67,11 @@ constexpr std::array variable_read_table{
     Read{Query::kListVariables, list_variables, index_of_all<Table::variables>,
          any_of<Table::variables>, rows_of<schema::Variable>},
     Read{Query::kVariable, show_variable,
-         [](const StateView& view, const Question& question) {
+         [](const StateView& view, const ReadRequest& question) {
              return of_row(view, Table::variables,
                            view.find<Variables>(question.job(question.query.variable())));
          },
-         [](const Question& question) -> std::vector<WatchKey> {
+         [](const ReadRequest& question) -> std::vector<WatchKey> {
              return {watch_row(Table::variables, question.job(question.query.variable()))};
          }},
     Read{Query::kListRootKeys, list_root_keys, index_of_all<Table::root_keys>,

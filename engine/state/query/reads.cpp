@@ -27,7 +27,7 @@ const Read* find_read(const Query& query) {
     return found == all.end() ? nullptr : found->second;
 }
 
-IndexSource index_of(const StateView& view, const Question& question) {
+IndexSource index_of(const StateView& view, const ReadRequest& question) {
     const Read* const read = find_read(question.query);
     if (read != nullptr) return read->index(view, question);
     return {std::max<std::uint64_t>(view.applied_index(), 1)};
@@ -85,7 +85,7 @@ void query(const StateView& view, std::string_view namespace_, const Query& quer
     if (budget == nullptr) budget = &usual;
     response.set_index(watch_index(view, namespace_, query));
     // A filtered list is never reported as unchanged: permissions can change without its index.
-    response.set_filtered(Sight{caller, query}.is_limited());
+    response.set_filtered(AclFilter{caller, query}.is_limited());
     if (!response.filtered() && is_known(view, query, response.index()))
         return response.set_unchanged(true);
     const Read* const read = find_read(query);

@@ -1,4 +1,4 @@
-// See sight.hpp.
+// See acl_filter.hpp.
 #include "engine/state/query/sight.hpp"
 
 #include <algorithm>
@@ -14,66 +14,66 @@ std::string_view namespace_of_target(const schema::ScalingPolicy& policy) {
     return {};
 }
 
-bool Sight::allows(const schema::Job& row) const {
+bool AclFilter::allows(const schema::Job& row) const {
     return limited_->permissions->allows(
         row.namespace_(), shows_whole_jobs_ ? Capability::read_job : Capability::list_jobs);
 }
 
-bool Sight::allows(const AllocationRow& row) const {
+bool AclFilter::allows(const AllocationRow& row) const {
     return limited_->permissions->allows(row.body.namespace_(), Capability::read_job);
 }
 
-bool Sight::allows(const schema::Evaluation& row) const {
+bool AclFilter::allows(const schema::Evaluation& row) const {
     return limited_->permissions->allows(row.namespace_(), Capability::read_job);
 }
 
-bool Sight::allows(const schema::Deployment& row) const {
+bool AclFilter::allows(const schema::Deployment& row) const {
     return limited_->permissions->allows(row.namespace_(), Capability::read_job);
 }
 
-bool Sight::allows(const schema::Node&) const {
+bool AclFilter::allows(const schema::Node&) const {
     return limited_->permissions->may_read(acl::Scope::node);
 }
 
-bool Sight::allows(const schema::NodePool& row) const {
+bool AclFilter::allows(const schema::NodePool& row) const {
     return limited_->permissions->allows_node_pool(row.name(), acl::NodePoolCapability::read);
 }
 
-bool Sight::allows(const schema::Namespace& row) const {
+bool AclFilter::allows(const schema::Namespace& row) const {
     return limited_->permissions->allows_anything_in(row.name());
 }
 
-bool Sight::allows(const schema::ScalingPolicy& row) const {
+bool AclFilter::allows(const schema::ScalingPolicy& row) const {
     return limited_->permissions->allows(namespace_of_target(row),
                                          Capability::list_scaling_policies);
 }
 
-bool Sight::allows(const schema::Variable& row) const {
+bool AclFilter::allows(const schema::Variable& row) const {
     return limited_->permissions->allows_variable(row.namespace_(), row.path(),
                                                   acl::VariableCapability::list);
 }
 
-bool Sight::allows(const schema::ServiceRegistration& row) const {
+bool AclFilter::allows(const schema::ServiceRegistration& row) const {
     if (limited_->kind == acl::Caller::Kind::workload)
         return !limited_->permissions->denies(row.namespace_());
     return limited_->permissions->allows(row.namespace_(), Capability::read_job);
 }
 
-bool Sight::allows(const schema::AclPolicy& row) const {
+bool AclFilter::allows(const schema::AclPolicy& row) const {
     return std::ranges::binary_search(limited_->policies, row.name());
 }
 
-bool Sight::allows(const schema::AclRole& row) const {
+bool AclFilter::allows(const schema::AclRole& row) const {
     return std::ranges::find(limited_->roles, to_uuid(row.id())) != limited_->roles.end();
 }
 
-bool Sight::allows(const schema::AclToken& row) const {
+bool AclFilter::allows(const schema::AclToken& row) const {
     return limited_->kind == acl::Caller::Kind::token && limited_->id == to_uuid(row.accessor_id());
 }
 
 // Users need to see the auth methods to log in, and the list shows only their names and types.
-bool Sight::allows(const schema::AclAuthMethod&) { return true; }
+bool AclFilter::allows(const schema::AclAuthMethod&) { return true; }
 
-bool Sight::allows(const schema::AclBindingRule&) { return false; }
+bool AclFilter::allows(const schema::AclBindingRule&) { return false; }
 
 }  // namespace drover::state

@@ -10,16 +10,16 @@
 namespace drover::state {
 
 // Listing a row type that has no allows() overload is a compile error.
-class Sight {
+class AclFilter {
 public:
     // A null `caller` may see everything.
-    Sight(const acl::Caller* caller, const schema::Query& query)
+    AclFilter(const acl::Caller* caller, const schema::Query& query)
         : limited_{caller != nullptr && !caller->sees_everything() ? caller : nullptr},
           shows_whole_jobs_{!query.has_job_stubs()} {}
 
     [[nodiscard]] bool is_limited() const { return limited_ != nullptr; }
     // Whether the caller may read the namespace's jobs, and not only list them.
-    [[nodiscard]] bool sees_inside(std::string_view namespace_) const {
+    [[nodiscard]] bool may_read_jobs(std::string_view namespace_) const {
         return limited_ == nullptr ||
                limited_->permissions->allows(namespace_, acl::NamespaceCapability::read_job);
     }

@@ -30,11 +30,11 @@ struct Watch {
     MemberChanges wait(Duration time) {
         const Instant end = now + time;
         while (now < end) {
-            now = std::min(end, std::max(now + 1ms, autopilot.next_look()));
+            now = std::min(end, std::max(now + 1ms, autopilot.next_poll()));
             for (SeenServer& server : servers) {
                 if (!silent.contains(server.raft_id)) server.heard = now - 50ms;
             }
-            MemberChanges changes = autopilot.look(now, servers);
+            MemberChanges changes = autopilot.poll(now, servers);
             if (!(changes == MemberChanges{})) return changes;
         }
         return {};
@@ -98,7 +98,7 @@ TEST(Autopilot, a_suspended_leader_removes_no_server) {
     Watch watch{{voter(1), voter(2), voter(3)}};
     ASSERT_EQ(watch.wait(5s), MemberChanges{});
     watch.now += 1h;
-    EXPECT_EQ(watch.autopilot.look(watch.now, watch.servers), MemberChanges{});
+    EXPECT_EQ(watch.autopilot.poll(watch.now, watch.servers), MemberChanges{});
     EXPECT_EQ(watch.wait(2min), MemberChanges{});
 }
 

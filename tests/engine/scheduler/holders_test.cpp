@@ -25,7 +25,7 @@ struct Duel {
     One first;   // placed earlier
     One second;  // placed later, with the same name
     bool second_holds;
-    Lot lot;  // the loser's outcome
+    RivalOutcome lot;  // the loser's outcome
     const char* strategy = "keep_original";
     bool batch = false;
 };
@@ -45,35 +45,48 @@ TEST(Holders, exactly_one_allocation_holds_a_shared_name) {
     constexpr auto cut = &Classes::disconnecting;
     constexpr auto back = &Classes::reconnecting;
     const Duel duels[]{
-        {"cut off, with a stand-in", {"running", cut}, {}, true, Lot::waits},
-        {"nobody has heard of it yet", {"unknown", back}, {}, true, Lot::waits},
-        {"both cut off: the last one", {"unknown"}, {"running", cut}, true, Lot::waits},
-        {"its time is over", {"unknown", &Classes::expiring}, {}, true, Lot::lost},
-        {"the stand-in was lost", {"unknown"}, {"running", &Classes::lost}, true, Lot::waits},
-        {"back, and wanted", {"running", back}, {}, false, Lot::outdone},
-        {"back, and not wanted", {"running", back}, {}, true, Lot::superseded, "keep_replacement"},
+        {"cut off, with a stand-in", {"running", cut}, {}, true, RivalOutcome::waits},
+        {"nobody has heard of it yet", {"unknown", back}, {}, true, RivalOutcome::waits},
+        {"both cut off: the last one", {"unknown"}, {"running", cut}, true, RivalOutcome::waits},
+        {"its time is over", {"unknown", &Classes::expiring}, {}, true, RivalOutcome::lost},
+        {"the stand-in was lost",
+         {"unknown"},
+         {"running", &Classes::lost},
+         true,
+         RivalOutcome::waits},
+        {"back, and wanted", {"running", back}, {}, false, RivalOutcome::outdone},
+        {"back, and not wanted",
+         {"running", back},
+         {},
+         true,
+         RivalOutcome::superseded,
+         "keep_replacement"},
         {"back, and the stand-in has failed",
          {"running", back},
          {"failed"},
          false,
-         Lot::superseded,
+         RivalOutcome::superseded,
          "keep_replacement"},
         {"back, but of an older version",
          {"running", back},
          {"running", there, 1},
          true,
-         Lot::superseded},
-        {"a canary that was promoted", {}, {"running", there, 1}, true, Lot::superseded},
-        {"one that failed at its promotion", {}, {"failed", there, 1}, false, Lot::superseded},
-        {"a service that ended by itself", {"complete"}, {}, true, Lot::over},
+         RivalOutcome::superseded},
+        {"a canary that was promoted", {}, {"running", there, 1}, true, RivalOutcome::superseded},
+        {"one that failed at its promotion",
+         {},
+         {"failed", there, 1},
+         false,
+         RivalOutcome::superseded},
+        {"a service that ended by itself", {"complete"}, {}, true, RivalOutcome::over},
         {"work that is done, while another one does it",
          {"complete"},
          {},
          false,
-         Lot::superseded,
+         RivalOutcome::superseded,
          "keep_original",
          true},
-        {"two for no reason", {}, {}, false, Lot::duplicate},
+        {"two for no reason", {}, {}, false, RivalOutcome::duplicate},
     };
     for (const Duel& duel : duels) {
         const auto first = row_for(duel.first, 1), second = row_for(duel.second, 2);

@@ -16,50 +16,53 @@ using namespace std::chrono_literals;
 using raft::Index;
 using raft::RaftId;
 
-TEST(Belonging, a_removal_notice_counts_only_if_newer_than_the_local_log) {
-    using News = Belonging::News;
+TEST(OwnMembership, a_removal_notice_counts_only_if_newer_than_the_local_log) {
+    using NoticeResult = OwnMembership::NoticeResult;
     struct Row {
         const char* why;
         NoMember told;
-        Belonging::OwnLog own;
-        News news;
+        OwnMembership::OwnLog own;
+        NoticeResult news;
     };
     const Row rows[]{
         {"a member that missed its removal",
          {Index{9}, false},
          {Index{8}, true, true},
-         News::taken_out},
-        {"it was added since", {Index{8}, false}, {Index{8}, true, true}, News::none},
-        {"still on its way in", {Index{9}, true}, {Index{8}, false, true}, News::none},
+         NoticeResult::taken_out},
+        {"it was added since", {Index{8}, false}, {Index{8}, true, true}, NoticeResult::none},
+        {"still on its way in", {Index{9}, true}, {Index{8}, false, true}, NoticeResult::none},
         {"on its way in, and then forgotten",
          {Index{9}, false},
          {Index{8}, false, true},
-         News::taken_out},
-        {"nobody ever knew it", {Index{9}, false}, {Index{8}, false, false}, News::none},
+         NoticeResult::taken_out},
+        {"nobody ever knew it", {Index{9}, false}, {Index{8}, false, false}, NoticeResult::none},
     };
     for (const Row& row : rows) {
-        Belonging belonging;
+        OwnMembership belonging;
         EXPECT_EQ(belonging.hear(row.told, row.own), row.news) << row.why;
         EXPECT_FALSE(belonging.outside()) << row.why;
     }
 }
 
-TEST(Belonging, a_removed_server_asks_to_rejoin_until_it_is_pruned) {
-    Belonging belonging;
+TEST(OwnMembership, a_removed_server_asks_to_rejoin_until_it_is_pruned) {
+    OwnMembership belonging;
     belonging.take_out(true, "by a test");
     EXPECT_TRUE(belonging.wants_to_return());
-    EXPECT_EQ(belonging.hear({Index{7}, false}, {Index{8}, false, true}), Belonging::News::none);
+    EXPECT_EQ(belonging.hear({Index{7}, false}, {Index{8}, false, true}),
+              OwnMembership::NoticeResult::none);
     EXPECT_TRUE(belonging.wants_to_return()) << "what is older than the own log says nothing";
-    EXPECT_EQ(belonging.hear({Index{8}, false}, {Index{8}, false, true}), Belonging::News::known);
+    EXPECT_EQ(belonging.hear({Index{8}, false}, {Index{8}, false, true}),
+              OwnMembership::NoticeResult::known);
     EXPECT_FALSE(belonging.wants_to_return());
-    EXPECT_EQ(belonging.hear({Index{9}, true}, {Index{8}, false, true}), Belonging::News::known);
+    EXPECT_EQ(belonging.hear({Index{9}, true}, {Index{8}, false, true}),
+              OwnMembership::NoticeResult::known);
     EXPECT_FALSE(belonging.wants_to_return()) << "who was removed for good does not come back";
     belonging.take_in();
     EXPECT_FALSE(belonging.outside());
 }
 
-TEST(Belonging, a_leaving_server_stays_out_unless_the_leave_was_rejected) {
-    Belonging belonging;
+TEST(OwnMembership, a_leaving_server_stays_out_unless_the_leave_was_rejected) {
+    OwnMembership belonging;
     belonging.want_to_leave(Ticket{5});
     EXPECT_FALSE(belonging.stay(Ticket{6}));
     belonging.take_out(true, "by a test");
@@ -68,7 +71,7 @@ TEST(Belonging, a_leaving_server_stays_out_unless_the_leave_was_rejected) {
     EXPECT_TRUE(belonging.wants_to_return());
 }
 
-TEST(Belonging, the_reason_and_remedy_are_logged_once) {
+TEST(OwnMembership, the_reason_and_remedy_are_logged_once) {
     struct Row {
         bool leaves;
         bool may_return;
@@ -77,14 +80,14 @@ TEST(Belonging, the_reason_and_remedy_are_logged_once) {
     for (const Row& row : {Row{true, true, "it comes back when it starts"},
                            Row{false, true, "it asks to be taken in again"},
                            Row{false, false, "empty its data directory first"}}) {
-        Belonging belonging;
+        OwnMembership belonging;
         if (row.leaves) belonging.want_to_leave(Ticket{5});
         belonging.take_out(row.may_return, "by the entry at index 7");
-        const auto line = belonging.take_line();
+        const auto line = belonging.take_log_line();
         ASSERT_TRUE(line);
         EXPECT_NE(line->text.find(row.says), std::string::npos) << line->text;
         EXPECT_NE(line->text.find("by the entry at index 7"), std::string::npos) << line->text;
-        EXPECT_FALSE(belonging.take_line());
+        EXPECT_FALSE(belonging.take_log_line());
     }
 }
 
@@ -92,27 +95,27 @@ using Need = Registration::Need;
 
 TEST(Registration, a_server_registers_once_there_is_a_leader_and_again_when_its_row_is_wrong) {
     SeenGroup seen{{RaftId{1}}};
-    const Belonging belonging;
+    const OwnMembership belonging;
     schema::ServerInfo self = server_info(1);
     Registration registration{Instant{}};
-    EXPECT_EQ(registration.due(Instant{}, seen.look(), belonging, self), Need::nothing);
-    EXPECT_EQ(registration.next_deadline(seen.look(), belonging, self), Instant{1s});
+    EXPECT_EQ(registration.due(Instant{}, seen.group(), belonging, self), Need::nothing);
+    EXPECT_EQ(registration.next_deadline(seen.group(), belonging, self), Instant{1s});
     seen.lead();
     registration.hurry(Instant{});
-    EXPECT_EQ(registration.due(Instant{}, seen.look(), belonging, self), Need::registration);
+    EXPECT_EQ(registration.due(Instant{}, seen.group(), belonging, self), Need::registration);
     registration.begin();
-    EXPECT_EQ(registration.due(Instant{5s}, seen.look(), belonging, self), Need::nothing);
+    EXPECT_EQ(registration.due(Instant{5s}, seen.group(), belonging, self), Need::nothing);
     registration.end(Instant{5s});
-    EXPECT_EQ(registration.due(Instant{5s}, seen.look(), belonging, self), Need::nothing);
-    EXPECT_EQ(registration.due(Instant{6s}, seen.look(), belonging, self), Need::registration);
+    EXPECT_EQ(registration.due(Instant{5s}, seen.group(), belonging, self), Need::nothing);
+    EXPECT_EQ(registration.due(Instant{6s}, seen.group(), belonging, self), Need::registration);
 
     seen.add_row(1);
-    EXPECT_TRUE(registration.is_known(seen.look(), self));
-    EXPECT_EQ(registration.next_deadline(seen.look(), belonging, self), std::nullopt);
-    EXPECT_EQ(registration.due(Instant{6s}, seen.look(), belonging, self), Need::nothing);
+    EXPECT_TRUE(registration.is_known(seen.group(), self));
+    EXPECT_EQ(registration.next_deadline(seen.group(), belonging, self), std::nullopt);
+    EXPECT_EQ(registration.due(Instant{6s}, seen.group(), belonging, self), Need::nothing);
     self.set_address("10.0.0.99:4647");
-    registration.tell_anew(Instant{6s});
-    EXPECT_EQ(registration.due(Instant{6s}, seen.look(), belonging, self), Need::registration);
+    registration.metadata_changed(Instant{6s});
+    EXPECT_EQ(registration.due(Instant{6s}, seen.group(), belonging, self), Need::registration);
 }
 
 TEST(Registration, a_server_that_moves_tells_the_others) {
@@ -139,19 +142,19 @@ TEST(Registration, a_removed_or_stranded_server_asks_each_server_in_turn) {
     SeenGroup seen{{RaftId{2}, RaftId{3}}, {RaftId{1}}};
     for (const std::uint64_t id : {1, 2, 3}) seen.add_row(id);
     const schema::ServerInfo self = server_info(1);
-    Belonging belonging;
+    OwnMembership belonging;
     Registration registration{Instant{}};
-    EXPECT_EQ(registration.due(Instant{}, seen.look(), belonging, self), Need::question)
+    EXPECT_EQ(registration.due(Instant{}, seen.group(), belonging, self), Need::question)
         << "without a vote and a leader it may have been removed";
     seen.outside = true;
     belonging.take_out(true, "by a test");
-    EXPECT_EQ(registration.due(Instant{}, seen.look(), belonging, self), Need::nothing);
-    EXPECT_EQ(registration.due(Instant{1s}, seen.look(), belonging, self), Need::question);
+    EXPECT_EQ(registration.due(Instant{}, seen.group(), belonging, self), Need::nothing);
+    EXPECT_EQ(registration.due(Instant{1s}, seen.group(), belonging, self), Need::question);
     for (const std::uint64_t id : {2, 3, 2}) {
-        EXPECT_EQ(registration.whom_to_ask(seen.look()), RaftId{id});
+        EXPECT_EQ(registration.next_server_to_ask(seen.group()), RaftId{id});
     }
     belonging.take_out(false, "by a test");
-    EXPECT_EQ(registration.due(Instant{9s}, seen.look(), belonging, self), Need::nothing);
+    EXPECT_EQ(registration.due(Instant{9s}, seen.group(), belonging, self), Need::nothing);
 }
 
 }  // namespace

@@ -18,14 +18,14 @@ std::string title(std::uint64_t number) {
 }
 
 // Server 1's view of a group of `voters` servers, all of which it has just heard from.
-struct Onlooker {
-    explicit Onlooker(std::uint64_t voters = 3) {
+struct ServerView {
+    explicit ServerView(std::uint64_t voters = 3) {
         sight.self = raft::RaftId{1};
         sight.settled = true;
         sight.term = raft::Term{7};
-        for (std::uint64_t id = 1; id <= voters; ++id) put(id, Standing::voter);
+        for (std::uint64_t id = 1; id <= voters; ++id) put(id, MemberStatus::voter);
     }
-    void put(std::uint64_t id, Standing standing) {
+    void put(std::uint64_t id, MemberStatus standing) {
         sight.servers[raft::RaftId{id}] = {title(id), standing, now};
     }
     void drop(std::uint64_t id) { sight.servers.erase(raft::RaftId{id}); }
@@ -36,31 +36,31 @@ struct Onlooker {
     void led_by_nobody() { sight.leader.reset(); }
     void hear(std::uint64_t id) { sight.servers.at(raft::RaftId{id}).heard = now; }
 
-    std::vector<std::string> look() {
+    std::vector<std::string> poll() {
         std::vector<std::string> lines;
-        for (const Report& line : news.look(now, sight)) lines.push_back(line.text);
+        for (const Report& line : news.poll(now, sight)) lines.push_back(line.text);
         return lines;
     }
     // Polls every 100 ms for `time`, and returns the messages.
     std::vector<std::string> wait(Duration time) {
         std::vector<std::string> lines;
         for (const Instant end = now + time; now < end; now += 100ms) {
-            for (std::string& line : look()) lines.push_back(std::move(line));
+            for (std::string& line : poll()) lines.push_back(std::move(line));
         }
         return lines;
     }
 
     Instant now{1h};
-    GroupSight sight;
-    GroupNews news{now, election_timeout};
+    GroupStatus sight;
+    ClusterLogger news{now, election_timeout};
 };
 
 using Lines = std::vector<std::string>;
 
-TEST(GroupNews, a_healthy_election_is_two_lines) {
-    Onlooker server;
+TEST(ClusterLogger, a_healthy_election_is_two_lines) {
+    ServerView server;
     server.led_by(2, 7);
-    EXPECT_EQ(server.look(), Lines{"s2 (10.0.0.2:4647) leads the cluster now, in term 7"});
+    EXPECT_EQ(server.poll(), Lines{"s2 (10.0.0.2:4647) leads the cluster now, in term 7"});
     EXPECT_EQ(server.wait(1500ms), Lines{});
     server.led_by_nobody();
     EXPECT_EQ(server.wait(300ms),
@@ -69,14 +69,14 @@ TEST(GroupNews, a_healthy_election_is_two_lines) {
     server.sight.term = raft::Term{8};  // an election starts
     EXPECT_EQ(server.wait(100ms), Lines{});
     server.led_by(1, 8);
-    EXPECT_EQ(server.look(), Lines{"this server leads the cluster now: term 8, 3 voters"});
+    EXPECT_EQ(server.poll(), Lines{"this server leads the cluster now: term 8, 3 voters"});
     EXPECT_EQ(server.wait(10min), Lines{});
 }
 
-TEST(GroupNews, leadership_that_is_handed_over_is_one_line) {
-    Onlooker server;
+TEST(ClusterLogger, leadership_that_is_handed_over_is_one_line) {
+    ServerView server;
     server.led_by(2, 7);
-    server.look();
+    server.poll();
     server.hear(2);
     server.led_by_nobody();
     EXPECT_EQ(server.wait(200ms), Lines{});
@@ -84,10 +84,10 @@ TEST(GroupNews, leadership_that_is_handed_over_is_one_line) {
     EXPECT_EQ(server.wait(1min), Lines{"s3 (10.0.0.3:4647) leads the cluster now, in term 8"});
 }
 
-TEST(GroupNews, a_leader_without_a_quorum_names_the_missing_servers) {
-    Onlooker server;
+TEST(ClusterLogger, a_leader_without_a_quorum_names_the_missing_servers) {
+    ServerView server;
     server.led_by(1, 7);
-    server.look();
+    server.poll();
     server.now += 20s;
     server.hear(2);
     server.now += 1500ms;
@@ -102,10 +102,10 @@ TEST(GroupNews, a_leader_without_a_quorum_names_the_missing_servers) {
                                        "cluster now: term 9, 3 voters"});
 }
 
-TEST(GroupNews, a_follower_without_a_leader_names_the_silent_servers) {
-    Onlooker server{5};
+TEST(ClusterLogger, a_follower_without_a_leader_names_the_silent_servers) {
+    ServerView server{5};
     server.led_by(2, 7);
-    server.look();
+    server.poll();
     server.now += 2s;
     server.led_by_nobody();
     ASSERT_EQ(server.wait(1s).size(), 1U);
@@ -118,63 +118,63 @@ TEST(GroupNews, a_follower_without_a_leader_names_the_silent_servers) {
               "from here"});
 }
 
-TEST(GroupNews, a_server_that_never_finds_a_leader_says_so) {
-    Onlooker server;
+TEST(ClusterLogger, a_server_that_never_finds_a_leader_says_so) {
+    ServerView server;
     for (auto& [id, other] : server.sight.servers) other.heard = {};
     const Lines lines = server.wait(1h);
     ASSERT_EQ(lines.size(), 1U);
     EXPECT_NE(lines[0].find("2 are needed, and 1 is in reach"), std::string::npos) << lines[0];
 }
 
-TEST(GroupNews, each_membership_change_is_logged_once) {
+TEST(ClusterLogger, each_membership_change_is_logged_once) {
     struct Case {
-        std::function<void(Onlooker&)> happens;
+        std::function<void(ServerView&)> happens;
         Lines said;
     };
     const Case cases[] = {
-        {[](Onlooker& one) { one.put(4, Standing::comes); }, {}},
-        {[](Onlooker& one) { one.put(4, Standing::learner); },
+        {[](ServerView& one) { one.put(4, MemberStatus::comes); }, {}},
+        {[](ServerView& one) { one.put(4, MemberStatus::learner); },
          {"s4 (10.0.0.4:4647) was added to the cluster; it votes once it has caught up"}},
-        {[](Onlooker& one) { one.put(4, Standing::voter); },
+        {[](ServerView& one) { one.put(4, MemberStatus::voter); },
          {"s4 (10.0.0.4:4647) votes now; 4 voters, and a majority is 3"}},
-        {[](Onlooker& one) { one.put(4, Standing::dead); },
+        {[](ServerView& one) { one.put(4, MemberStatus::dead); },
          {"s4 (10.0.0.4:4647) has not answered for a long time, is considered dead and was "
           "removed; 3 voters, "
           "and a majority is 2. Start it, and it is taken in again; if it is gone for good, "
           "start another one in its place"}},
-        {[](Onlooker& one) { one.put(4, Standing::comes); }, {}},
-        {[](Onlooker& one) { one.put(4, Standing::learner); },
+        {[](ServerView& one) { one.put(4, MemberStatus::comes); }, {}},
+        {[](ServerView& one) { one.put(4, MemberStatus::learner); },
          {"s4 (10.0.0.4:4647) came back; it votes once it has been healthy for a while"}},
-        {[](Onlooker& one) { one.put(4, Standing::left); },
+        {[](ServerView& one) { one.put(4, MemberStatus::left); },
          {"s4 (10.0.0.4:4647) left the cluster; 3 voters, and a majority is 2"}},
-        {[](Onlooker& one) { one.drop(4); },
+        {[](ServerView& one) { one.drop(4); },
          {"s4 (10.0.0.4:4647) was forgotten: it does not come back by itself"}},
-        {[](Onlooker& one) { one.drop(3); },
+        {[](ServerView& one) { one.drop(3); },
          {"s3 (10.0.0.3:4647) was removed from the cluster for good; 2 voters, and a majority "
           "is 2"}},
-        {[](Onlooker& one) { one.put(1, Standing::learner); },
+        {[](ServerView& one) { one.put(1, MemberStatus::learner); },
          {"this server no longer has a vote; 1 voter, and a majority is 1"}},
-        {[](Onlooker& one) { one.put(1, Standing::voter); },
+        {[](ServerView& one) { one.put(1, MemberStatus::voter); },
          {"this server votes now; 2 voters, and a majority is 2"}},
     };
-    Onlooker server;
+    ServerView server;
     server.led_by(2, 7);
-    server.look();
+    server.poll();
     for (const Case& one : cases) {
         one.happens(server);
         EXPECT_EQ(server.wait(5s), one.said);
     }
 }
 
-TEST(GroupNews, a_rejoined_server_logs_its_return) {
-    Onlooker server;
+TEST(ClusterLogger, a_rejoined_server_logs_its_return) {
+    ServerView server;
     server.led_by(2, 7);
-    server.look();
+    server.poll();
     server.sight.outside = true;
     server.led_by_nobody();
     EXPECT_EQ(server.wait(1h), Lines{});
     server.sight.outside = false;
-    server.put(1, Standing::learner);
+    server.put(1, MemberStatus::learner);
     server.led_by(2, 7);
     EXPECT_EQ(server.wait(1h),
               (Lines{"s2 (10.0.0.2:4647) leads the cluster now, in term 7",

@@ -20,13 +20,13 @@ TEST(Group, a_removed_server_has_no_leader) {
     SeenGroup seen{{RaftId{1}}};
     seen.add_row(1);
     seen.lead();
-    EXPECT_EQ(seen.look().leader(), RaftId{1});
-    EXPECT_EQ(leader_info(seen.look()).name(), "s1.global");
-    EXPECT_EQ(raft_state(seen.look(), server_info(1)).role(), "leader");
+    EXPECT_EQ(seen.group().leader(), RaftId{1});
+    EXPECT_EQ(leader_info(seen.group()).name(), "s1.global");
+    EXPECT_EQ(raft_state(seen.group(), server_info(1)).role(), "leader");
     seen.outside = true;
-    EXPECT_EQ(seen.look().leader(), std::nullopt);
-    EXPECT_EQ(leader_info(seen.look()).raft_id(), 0U);
-    EXPECT_EQ(raft_state(seen.look(), server_info(1)).role(), "removed");
+    EXPECT_EQ(seen.group().leader(), std::nullopt);
+    EXPECT_EQ(leader_info(seen.group()).raft_id(), 0U);
+    EXPECT_EQ(raft_state(seen.group(), server_info(1)).role(), "removed");
 }
 
 TEST(KnownServers, detects_changes_and_formats_titles) {
@@ -60,7 +60,7 @@ TEST(Removal, a_shared_name_selects_the_silent_server) {
     successor.set_name("s2.global");
     seen.add_row(successor);
     const auto decide = [&](const std::string& name) {
-        return decide_removal(seen.look(), Instant{9s}, departure(name, schema::LEFT));
+        return decide_removal(seen.group(), Instant{9s}, departure(name, schema::LEFT));
     };
     EXPECT_FALSE(decide("s2")) << "both are silent";
     seen.known.hear(RaftId{3}, Instant{9s});
@@ -78,7 +78,7 @@ TEST(Removal, a_leader_transfers_first_and_a_pruned_server_must_have_stopped) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
     for (const std::uint64_t id : {1, 2}) seen.add_row(id);
     const auto way = [&](const std::string& name, schema::Departure why, Instant now) {
-        return decide_removal(seen.look(), now, departure(name, why))->way;
+        return decide_removal(seen.group(), now, departure(name, why))->way;
     };
     EXPECT_EQ(way("s1", schema::LEFT, Instant{}), Removal::Way::hand_over);
     seen.known.hear(RaftId{2}, Instant{1s});
@@ -90,9 +90,9 @@ TEST(Removal, a_leader_transfers_first_and_a_pruned_server_must_have_stopped) {
     for (const std::uint64_t id : {1, 2}) alone.add_row(id);
     alone.set_level(3);
     alone.mark(2, schema::LEFT);
-    EXPECT_EQ(decide_removal(alone.look(), Instant{}, departure("s2", schema::LEFT))->way,
+    EXPECT_EQ(decide_removal(alone.group(), Instant{}, departure("s2", schema::LEFT))->way,
               Removal::Way::done);
-    EXPECT_FALSE(decide_removal(alone.look(), Instant{}, departure("s1", schema::LEFT)));
+    EXPECT_FALSE(decide_removal(alone.group(), Instant{}, departure("s1", schema::LEFT)));
 }
 
 TEST(Removal, a_peer_is_named_as_its_raft_protocol_knows_it) {
@@ -108,56 +108,56 @@ TEST(Removal, a_peer_is_named_as_its_raft_protocol_knows_it) {
         by_address.mutable_remove_peer()->set_address(server_info(id).address());
         const schema::Request& right = id == 2 ? by_address : by_id;
         const schema::Request& wrong = id == 2 ? by_id : by_address;
-        const auto removal = decide_removal(seen.look(), Instant{}, right);
+        const auto removal = decide_removal(seen.group(), Instant{}, right);
         ASSERT_TRUE(removal);
         EXPECT_EQ(removal->id, RaftId{id});
         EXPECT_EQ(removal->way, Removal::Way::configuration);
-        EXPECT_FALSE(decide_removal(seen.look(), Instant{}, wrong));
+        EXPECT_FALSE(decide_removal(seen.group(), Instant{}, wrong));
     }
 }
 
-Steering steering() { return {{control::AutopilotConfig{}, 100ms, Instant{}}, Instant{}}; }
+MemberReconciler steering() { return {{control::AutopilotConfig{}, 100ms, Instant{}}, Instant{}}; }
 
-TEST(Steering, a_new_server_votes_at_once_only_with_raft_protocol_2) {
+TEST(MemberReconciler, a_new_server_votes_at_once_only_with_raft_protocol_2) {
     using Kind = raft::ConfChangeKind;
     for (const std::uint32_t protocol : {2, 3}) {
         SeenGroup seen{{RaftId{1}}};
         schema::ServerInfo self = server_info(1);
         self.set_raft_protocol(protocol);
         seen.add_row(self);
-        Steering members = steering();
-        EXPECT_EQ(members.difference(Instant{}, seen.look()), std::nullopt);
+        MemberReconciler members = steering();
+        EXPECT_EQ(members.difference(Instant{}, seen.group()), std::nullopt);
         seen.add_row(2);
-        EXPECT_EQ(members.difference(Instant{}, seen.look()), std::nullopt)
+        EXPECT_EQ(members.difference(Instant{}, seen.group()), std::nullopt)
             << "nobody said that the table has changed";
         members.compare_again(Instant{});
         const MemberChange added{RaftId{2}, protocol == 2 ? Kind::add_voter : Kind::add_learner};
-        EXPECT_EQ(members.difference(Instant{}, seen.look()), added);
-        EXPECT_EQ(members.difference(Instant{500ms}, seen.look()), std::nullopt);
-        EXPECT_EQ(members.difference(Instant{1s}, seen.look()), added) << "it was refused";
+        EXPECT_EQ(members.difference(Instant{}, seen.group()), added);
+        EXPECT_EQ(members.difference(Instant{500ms}, seen.group()), std::nullopt);
+        EXPECT_EQ(members.difference(Instant{1s}, seen.group()), added) << "it was refused";
     }
 }
 
-TEST(Steering, a_member_marked_as_departed_is_removed) {
+TEST(MemberReconciler, a_member_marked_as_departed_is_removed) {
     SeenGroup seen{{RaftId{1}, RaftId{2}, RaftId{3}}};
     for (const std::uint64_t id : {1, 2, 3}) seen.add_row(id);
     seen.set_level(3);
     seen.mark(2, schema::LEFT);
-    EXPECT_EQ(steering().difference(Instant{}, seen.look()),
+    EXPECT_EQ(steering().difference(Instant{}, seen.group()),
               (MemberChange{RaftId{2}, raft::ConfChangeKind::remove, schema::LEFT}));
 }
 
-TEST(Steering, dead_servers_are_removed_only_if_they_can_rejoin) {
+TEST(MemberReconciler, dead_servers_are_removed_only_if_they_can_rejoin) {
     for (const std::uint32_t level : {2, 3}) {
         SeenGroup seen{{RaftId{1}}, {RaftId{2}}};
         for (const std::uint64_t id : {1, 2}) seen.add_row(id);
         seen.set_level(level);
         seen.lead();
-        Steering members = steering();
+        MemberReconciler members = steering();
         std::optional<MemberChange> wish;
         for (Instant now{}; now < Instant{2min} && !wish; now = members.next_deadline()) {
-            (void)members.difference(now, seen.look());
-            wish = members.autopilots_wish(now, seen.look());
+            (void)members.difference(now, seen.group());
+            wish = members.autopilot_change(now, seen.group());
         }
         const MemberChange removed{RaftId{2}, raft::ConfChangeKind::remove, schema::FAILED};
         EXPECT_EQ(wish, level == 3 ? std::optional{removed} : std::nullopt);
@@ -167,17 +167,17 @@ TEST(Steering, dead_servers_are_removed_only_if_they_can_rejoin) {
 TEST(FeatureLevel, rises_to_the_common_level_once_all_servers_have_registered) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
     seen.add_row(1);
-    EXPECT_EQ(next_common_level(seen.look()), std::nullopt);
-    EXPECT_FALSE(check_finalization(seen.look()));
+    EXPECT_EQ(next_common_level(seen.group()), std::nullopt);
+    EXPECT_FALSE(check_finalization(seen.group()));
     schema::ServerInfo old = server_info(2);
     old.set_level_max(2);
     seen.add_row(old);
-    EXPECT_TRUE(check_finalization(seen.look()));
-    EXPECT_EQ(next_common_level(seen.look()), 2U);
+    EXPECT_TRUE(check_finalization(seen.group()));
+    EXPECT_EQ(next_common_level(seen.group()), 2U);
     seen.set_level(2);
-    EXPECT_EQ(next_common_level(seen.look()), std::nullopt);
+    EXPECT_EQ(next_common_level(seen.group()), std::nullopt);
     EXPECT_FALSE(check_departure(seen.view)) << "marks need level 3";
-    const schema::UpgradeStatus status = upgrade_status(seen.look());
+    const schema::UpgradeStatus status = upgrade_status(seen.group());
     EXPECT_EQ(status.level(), 2U);
     EXPECT_EQ(status.next_level(), 3U);
     EXPECT_FALSE(status.ready());

@@ -23,8 +23,9 @@ raft::Entry entry(std::uint64_t index, std::uint64_t term) {
     return {raft::Term{term}, raft::Index{index}, raft::EntryKind::normal, {}};
 }
 
-TEST(Slots, an_entry_that_commits_in_its_term_proves_one_write_and_says_nothing_of_the_others) {
-    Slots slots;
+TEST(ProposalTracker,
+     an_entry_that_commits_in_its_term_proves_one_write_and_says_nothing_of_the_others) {
+    ProposalTracker slots;
     slots.put(receipt(5, 2), nullptr, 50);
     slots.put(receipt(6, 2), nullptr, 60);
     const auto settled = slots.settle(entry(5, 2));
@@ -32,8 +33,8 @@ TEST(Slots, an_entry_that_commits_in_its_term_proves_one_write_and_says_nothing_
     EXPECT_TRUE(settled.never.empty());
 }
 
-TEST(Slots, an_entry_of_a_later_term_proves_that_older_writes_never_happen) {
-    Slots slots;
+TEST(ProposalTracker, an_entry_of_a_later_term_proves_that_older_writes_never_happen) {
+    ProposalTracker slots;
     slots.put(receipt(5, 2), nullptr, 50);
     slots.put(receipt(6, 2), nullptr, 60);
     slots.put(receipt(7, 3), nullptr, 70);
@@ -43,8 +44,8 @@ TEST(Slots, an_entry_of_a_later_term_proves_that_older_writes_never_happen) {
     EXPECT_EQ(slots.settle(entry(7, 3)).committed, 70U);
 }
 
-TEST(Slots, a_log_that_is_gone_proves_nothing_about_what_it_held) {
-    Slots slots;
+TEST(ProposalTracker, a_log_that_is_gone_proves_nothing_about_what_it_held) {
+    ProposalTracker slots;
     slots.put(receipt(5, 2), nullptr, 50);
     slots.put(receipt(9, 2), nullptr, 90);
     EXPECT_EQ(slots.drop_through(8), std::vector<RequestKey>{50});
@@ -118,7 +119,7 @@ TEST(AppliedState, the_view_changes_only_on_refresh) {
     AppliedState state{state::State{}, {}, nullptr};
     state.apply_empty(1);
     EXPECT_EQ(state.view().applied_index(), 0U);
-    state.look();
+    state.refresh_view();
     EXPECT_EQ(state.view().applied_index(), 1U);
     state.keep({{"of_a_later_release", {"record"}}});
     const SaveSnapshot file = state.snapshot({raft::Index{1}, raft::Term{1}, {}}, "0.3.0");
@@ -127,12 +128,12 @@ TEST(AppliedState, the_view_changes_only_on_refresh) {
     EXPECT_EQ(file.view.applied_index(), 1U);
 }
 
-TEST(JobTrial, a_job_is_tried_on_a_copy_of_the_state) {
+TEST(JobDryRun, a_job_is_tried_on_a_copy_of_the_state) {
     const state::StateView view = state::State{}.view();
     Prng prng{1};
     schema::Request request;
     const auto attempt = [&] {
-        return try_job(view, {}, Config{}, 7, request, {WallTime{1}, prng});
+        return dry_run_job(view, {}, Config{}, 7, request, {WallTime{1}, prng});
     };
     EXPECT_FALSE(attempt());
     *request.mutable_plan_job()->mutable_job() = service_job("web", 2);
@@ -148,12 +149,12 @@ TEST(JobTrial, a_job_is_tried_on_a_copy_of_the_state) {
 
 TEST(ReadIndexes, reads_of_one_step_share_a_request_and_accept_any_later_response) {
     ReadIndexes reads{100};
-    EXPECT_TRUE(reads.need_question());
+    EXPECT_TRUE(reads.open_request());
     EXPECT_EQ(reads.join(1), 101U);
-    EXPECT_FALSE(reads.need_question());
+    EXPECT_FALSE(reads.open_request());
     EXPECT_EQ(reads.join(2), 101U);
-    EXPECT_EQ(reads.take_question(), 101U);
-    EXPECT_TRUE(reads.need_question());
+    EXPECT_EQ(reads.take_request(), 101U);
+    EXPECT_TRUE(reads.open_request());
     EXPECT_EQ(reads.join(3), 102U);
 
     EXPECT_TRUE(reads.confirm({raft::Index{7}, 103}).empty());  // from before a restart
@@ -197,7 +198,7 @@ TEST(OwnSnapshots, a_snapshot_that_could_not_be_saved_is_tried_again_later) {
     EXPECT_TRUE(snapshots.due(config, 25));
 }
 
-TEST(PlanDesk, a_plan_request_waits_for_its_index_and_expires_with_its_term) {
+TEST(PlanTracker, a_plan_request_waits_for_its_index_and_expires_with_its_term) {
     const auto wish = [](std::uint64_t term, std::uint64_t work, std::uint64_t index) {
         PlanRequest request;
         request.term = raft::Term{term};
@@ -205,7 +206,7 @@ TEST(PlanDesk, a_plan_request_waits_for_its_index_and_expires_with_its_term) {
         request.index = raft::Index{index};
         return request;
     };
-    PlanDesk desk;
+    PlanTracker desk;
     desk.ask(raft::RaftId{1}, wish(4, 2, 30));
     desk.ask(raft::RaftId{1}, wish(4, 1, 10));  // a late, older request
     EXPECT_TRUE(desk.take_due(raft::Term{4}, 29).empty());
@@ -217,8 +218,8 @@ TEST(PlanDesk, a_plan_request_waits_for_its_index_and_expires_with_its_term) {
     EXPECT_TRUE(desk.take_due(raft::Term{4}, 40).empty()) << "it was forgotten with its term";
 }
 
-TEST(PlanDesk, stepping_down_drops_only_the_plans_of_lanes) {
-    PlanDesk desk;
+TEST(PlanTracker, stepping_down_drops_only_the_plans_of_lanes) {
+    PlanTracker desk;
     desk.begin(WorkId{1}, PlanForLane{7});
     desk.begin(WorkId{2}, PlanForRequest{8, nullptr, "", {}});
     desk.forget_lanes();

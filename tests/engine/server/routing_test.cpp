@@ -34,7 +34,7 @@ TEST(Routing, a_leader_writes_once_it_is_ready_and_only_in_the_term_that_was_mea
     seen.lead();
     const raft::Term term = seen.raft.term();
     const auto way = [&](const Origin& origin, bool ready) {
-        return route_of(pending(origin, passed_on(write())), seen.look(), ready).way;
+        return route_of(pending(origin, passed_on(write())), seen.group(), ready).way;
     };
     EXPECT_EQ(way(Ticket{1}, true), Way::write);
     EXPECT_EQ(way(Ticket{1}, false), Way::hold);
@@ -45,13 +45,13 @@ TEST(Routing, a_leader_writes_once_it_is_ready_and_only_in_the_term_that_was_mea
 TEST(Routing, a_follower_forwards_only_requests_not_yet_forwarded) {
     SeenGroup seen{{RaftId{1}, RaftId{2}}};
     const auto route = [&](schema::Request request) {
-        return route_of(pending(Ticket{1}, std::move(request)), seen.look(), false);
+        return route_of(pending(Ticket{1}, std::move(request)), seen.group(), false);
     };
     EXPECT_EQ(route(write()).way, Way::hold);
     EXPECT_EQ(route(transfer_to(2)).way, Way::hold);
     const raft::Message heartbeat{RaftId{2}, RaftId{1}, raft::Term{2}, raft::MsgHeartbeat{}};
     seen.raft.receive(Instant{}, heartbeat);
-    ASSERT_EQ(seen.look().leader(), RaftId{2});
+    ASSERT_EQ(seen.group().leader(), RaftId{2});
     EXPECT_EQ(route(write()).way, Way::pass_on);
     EXPECT_EQ(route(write()).to, RaftId{2});
     EXPECT_EQ(route(passed_on(write())).why->code, Errc::not_leader);
@@ -66,13 +66,13 @@ TEST(Routing, a_removed_server_serves_stale_reads_and_forwards_its_registration)
     SeenGroup seen{{RaftId{2}}};
     seen.outside = true;
     const auto route = [&](Origin origin, schema::Request request) {
-        return route_of(pending(origin, std::move(request)), seen.look(), false);
+        return route_of(pending(origin, std::move(request)), seen.group(), false);
     };
-    EXPECT_EQ(route(Ticket{1}, stale(read_job("web"))).way, Way::read_at_once);
+    EXPECT_EQ(route(Ticket{1}, stale(read_job("web"))).way, Way::stale_read);
     EXPECT_EQ(route(Ticket{1}, read_job("web")).why->code, Errc::no_leader);
     EXPECT_EQ(route(OwnWork{}, write()).why->code, Errc::no_leader);
     const Route through = route(OwnWork{RaftId{2}}, write());
-    EXPECT_EQ(through.way, Way::pass_on_inside);
+    EXPECT_EQ(through.way, Way::forward_to_member);
     EXPECT_EQ(through.to, RaftId{2});
 }
 

@@ -74,7 +74,7 @@ struct SeenGroup {
             }
         }
     }
-    [[nodiscard]] Group look() const { return {raft, view, known, outside}; }
+    [[nodiscard]] Group group() const { return {raft, view, known, outside}; }
 
     raft::Raft raft;
     state::State state;

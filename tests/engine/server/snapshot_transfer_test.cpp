@@ -237,7 +237,7 @@ TEST(Snapshots, what_a_follower_needs_after_its_snapshot_stays_in_the_log) {
         seen.settle();
         AppliedState state{state::State{}, {}, nullptr};
         for (std::uint64_t index = 1; index <= 20; ++index) state.apply_empty(index);
-        state.look();
+        state.refresh_view();
         Config config;
         config.self = std::make_shared<const schema::ServerInfo>(server_info(1));
         config.snapshot_threshold_entries = 10;
