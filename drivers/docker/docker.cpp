@@ -9,19 +9,20 @@ namespace drover::drivers {
 namespace {
 
 constexpr const char* driver_name = "docker";
-constexpr const char* usual_socket = "unix:///var/run/docker.sock";
+constexpr const char* default_socket = "unix:///var/run/docker.sock";
 
 std::string variable_or_empty(const char* name) {
-    const char* told = std::getenv(name);
-    return told == nullptr ? "" : told;
+    const char* configured = std::getenv(name);
+    return configured == nullptr ? "" : configured;
 }
 
-// Where the block names no endpoint, the variables of Docker's own command count.
-EngineAddress read_address(ConfigReader& reader, const Config& options,
-                           std::vector<std::string>& warnings) {
+// Without an `endpoint` option, DOCKER_HOST and DOCKER_CERT_PATH apply, as in the Docker CLI.
+RuntimeAddress read_address(ConfigReader& reader, const Config& options,
+                            std::vector<std::string>& warnings) {
     const auto endpoint = reader.text("endpoint");
-    const std::string told = endpoint.value_or(variable_or_empty("DOCKER_HOST"));
-    EngineAddress address = address_in(reader, "endpoint", told.empty() ? usual_socket : told);
+    const std::string configured = endpoint.value_or(variable_or_empty("DOCKER_HOST"));
+    RuntimeAddress address =
+        address_in(reader, "endpoint", configured.empty() ? default_socket : configured);
     reader.accept("tls");
     address.authority = text_in(options, {"tls", "ca"});
     address.certificate = text_in(options, {"tls", "cert"});
@@ -42,7 +43,7 @@ EngineAddress read_address(ConfigReader& reader, const Config& options,
     return address;
 }
 
-std::vector<ClientOption> older_names() {
+std::vector<ClientOption> legacy_client_options() {
     return {{"docker.endpoint", "endpoint"},
             {"docker.auth.config", "auth.config"},
             {"docker.auth.helper", "auth.helper"},
@@ -110,13 +111,14 @@ DriverKind docker::kind() {
     }
     return {.name = driver_name,
             .options = std::move(options),
-            .client_options = older_names(),
-            .check = [](const Config& told) -> Result<void> {
-                return docker_options_of(told).map([](const PluginOptions&) {});
+            .client_options = legacy_client_options(),
+            .check = [](const Config& configured) -> Result<void> {
+                return docker_options_of(configured).map([](const PluginOptions&) {});
             },
-            .make = [](const Config& told) -> std::unique_ptr<Driver> {
-                // The agent has refused invalid options by now.
-                return std::make_unique<Docker>(docker_options_of(told).value_or(PluginOptions{}));
+            .make = [](const Config& configured) -> std::unique_ptr<Driver> {
+                // check() has already rejected invalid options.
+                return std::make_unique<Docker>(
+                    docker_options_of(configured).value_or(PluginOptions{}));
             }};
 }
 
@@ -124,30 +126,31 @@ Docker::Docker(PluginOptions options)
     : ContainerDriver{driver_name, std::move(options.containers)},
       policy_{std::move(options.policy)} {}
 
-Result<ContainerOrder> Docker::order_of(const TaskSpec& spec) const {
-    TaskDraft draft{"task \"" + spec.task + "\": docker config", spec, policy_};
-    read_shared_keys(draft);
-    const auto attempts = draft.reader.number("container_exists_attempts");
-    draft.order.name_attempts = static_cast<int>(
+Result<ContainerSpec> Docker::order_of(const TaskSpec& spec) const {
+    ContainerBuilder builder{"task \"" + spec.task + "\": docker config", spec, policy_};
+    read_shared_keys(builder);
+    const auto attempts = builder.reader.number("container_exists_attempts");
+    builder.order.name_attempts = static_cast<int>(
         std::clamp<std::int64_t>(attempts.value_or(policy_.name_attempts), 1, 100));
-    if (spec.limits.has_gpu && !draft.host.contains("Runtime")) {
-        draft.host["Runtime"] = policy_.gpu_runtime;
+    if (spec.limits.has_gpu && !builder.host.contains("Runtime")) {
+        builder.host["Runtime"] = policy_.gpu_runtime;
     }
-    const std::string isolation = draft.reader.text("isolation").value_or("");
+    const std::string isolation = builder.reader.text("isolation").value_or("");
     if (!isolation.empty() && isolation != "default") {
-        draft.reader.refuse("isolation", "is for Windows; remove it");
+        builder.reader.refuse("isolation", "is for Windows; remove it");
     }
-    draft.order.advertises_ipv6 = draft.reader.truth("advertise_ipv6_address").value_or(false);
-    if (std::exchange(draft.order.image.any_certificate, false)) {
-        draft.order.warnings.emplace_back(
+    builder.order.advertises_ipv6 = builder.reader.truth("advertise_ipv6_address").value_or(false);
+    if (std::exchange(builder.order.image.any_certificate, false)) {
+        builder.order.warnings.emplace_back(
             "\"auth.tls_verify\" has no effect: name the registry in Docker's insecure-registries");
     }
-    return draft.take_order();
+    return builder.take_spec();
 }
 
-Result<void> Docker::enter_network(const TaskSpec& spec, ContainerOrder& order,
+Result<void> Docker::enter_network(const TaskSpec& spec, ContainerSpec& order,
                                    const std::string& folder) {
-    // Docker refuses a name for a container that joins another, and gives it the other's.
+    // Docker rejects a host name for a container that joins another container's network, and uses
+    // that container's name instead. So the helper gets the host name.
     const auto name = order.body.extract("Hostname");
     auto joiner = start_network_joiner(engine(), spec, order.image.name, folder,
                                        name ? text_in(name.mapped(), {}) : "");

@@ -1,4 +1,4 @@
-// Tasks as containers of Docker.
+// The docker driver runs tasks as Docker containers.
 #pragma once
 
 #include "drivers/shared/container/plugin_options.hpp"
@@ -6,7 +6,7 @@
 
 namespace drover::drivers {
 
-// From the plugin block of the agent's configuration.
+// Parses the driver's plugin block of the agent configuration.
 [[nodiscard]] Result<PluginOptions> docker_options_of(const Config& options);
 
 class Docker : public ContainerDriver {
@@ -16,8 +16,8 @@ public:
     DriverFingerprint fingerprint() override;
 
 protected:
-    Result<ContainerOrder> order_of(const TaskSpec& spec) const override;
-    Result<void> enter_network(const TaskSpec& spec, ContainerOrder& order,
+    Result<ContainerSpec> order_of(const TaskSpec& spec) const override;
+    Result<void> enter_network(const TaskSpec& spec, ContainerSpec& order,
                                const std::string& folder) override;
     void remove_network_helpers(const TaskSpec& spec) override;
 

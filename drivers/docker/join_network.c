@@ -1,6 +1,6 @@
-// Docker lets a container join the network of another container, and of nothing else. This program
-// is that other container: it enters the network namespace that is mounted as
-// /drover-network, and stays until it is killed. It needs no library, so that it runs in any image.
+// The entrypoint of the network helper container (network_joiner.hpp). It enters the network
+// namespace that is mounted at /drover-network and sleeps until it is killed. It uses no library,
+// so that it runs in any image.
 #if defined(__x86_64__)
 enum { call_openat = 257, call_setns = 308, call_ppoll = 271, call_capset = 126, call_exit = 231 };
 static long call(long number, long a, long b, long c, long d) {
@@ -38,7 +38,7 @@ void _start(void) {
     if (network < 0 || call(call_setns, network, network_namespace, 0, 0) != 0) {
         call(call_exit, 1, 0, 0, 0);
     }
-    // It needs no capability from here on.
+    // Drop all capabilities.
     static const unsigned header[2] = {0x20080522, 0}, none[6] = {0};
     call(call_capset, (long)header, (long)none, 0, 0);
     while (1) call(call_ppoll, 0, 0, 0, 0);

@@ -9,7 +9,7 @@
 #include "drivers/shared/container/container_labels.hpp"
 #include "drivers/shared/os/posix.hpp"
 
-// The program that join_network.c is compiled to.
+// Embeds the compiled join_network.c.
 __asm__(
     ".section .rodata\n"
     ".global drover_join_network\n"
@@ -27,8 +27,8 @@ namespace {
 
 constexpr const char* program = "join-network";
 constexpr const char* joiner_label = "drover.joins";
-constexpr auto patience = std::chrono::seconds{10};
-constexpr auto moment = std::chrono::milliseconds{2};
+constexpr auto join_timeout = std::chrono::seconds{10};
+constexpr auto poll_interval = std::chrono::milliseconds{2};
 
 std::string owner_of(const TaskSpec& spec) { return spec.alloc_id + "/" + spec.task; }
 
@@ -43,8 +43,9 @@ ino_t namespace_at(const std::string& path) {
     return ::stat(path.c_str(), &info) == 0 ? info.st_ino : 0;
 }
 
-Result<void> wait_for(EngineApi& engine, const std::string& container, const std::string& network) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
+Result<void> wait_for(RuntimeApi& engine, const std::string& container,
+                      const std::string& network) {
+    const auto deadline = std::chrono::steady_clock::now() + join_timeout;
     const auto state = engine.get("/containers/" + container + "/json");
     if (!state) return tl::unexpected{state.error()};
     const std::string place =
@@ -52,17 +53,17 @@ Result<void> wait_for(EngineApi& engine, const std::string& container, const std
     while (namespace_at(place) != namespace_at(network)) {
         const bool ended = namespace_at(place) == 0;
         if (ended || std::chrono::steady_clock::now() > deadline) {
-            // A busy machine may do it the next time.
+            // Return a retryable error, since the machine may only be busy.
             return fail(Errc::timed_out, "the container cannot join the network at " + network);
         }
-        std::this_thread::sleep_for(moment);
+        std::this_thread::sleep_for(poll_interval);
     }
     return {};
 }
 
 }  // namespace
 
-Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec,
+Result<std::string> start_network_joiner(RuntimeApi& engine, const TaskSpec& spec,
                                          const std::string& image, const std::string& folder,
                                          const std::string& hostname) {
     if (auto written = write_program(folder); !written) return tl::unexpected{written.error()};
@@ -73,7 +74,7 @@ Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec
         {"CapAdd", ConfigValue::List{"SYS_ADMIN"}},
         {"Binds", ConfigValue::List{folder + "/" + program + ":/drover-join:ro",
                                     network + ":/drover-network:ro"}}};
-    // The image's health check would run with the capability above.
+    // Disable the image's health check, which would run with SYS_ADMIN.
     const ConfigValue::Object no_check{{"Test", ConfigValue::List{"NONE"}}};
     ConfigValue::Object labels = labels_of(spec, {});
     labels[joiner_label] = owner_of(spec);
@@ -95,7 +96,7 @@ Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec
     return tl::unexpected{ready.error()};
 }
 
-void remove_network_joiners(EngineApi& engine, const TaskSpec& spec) {
+void remove_network_joiners(RuntimeApi& engine, const TaskSpec& spec) {
     const ConfigValue::List labels{std::string{joiner_label} + "=" + owner_of(spec)};
     const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
     const auto found = engine.get("/containers/json?all=1&filters=" + url_escape(filters));

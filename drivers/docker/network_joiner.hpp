@@ -1,5 +1,5 @@
-// A helper container in the network that an allocation has already. The task's container joins it
-// there, which is the only way that Docker offers.
+// Runs a helper container in an allocation's existing network namespace. Docker cannot join a
+// namespace by path, so the task's container joins the helper's network instead.
 #pragma once
 
 #include <string>
@@ -9,14 +9,15 @@
 
 namespace drover::drivers {
 
-// Starts it and waits until it is in the network. It must run as long as the container that joins
-// it, or Docker has no statistics for that one. Docker gives that container its `hostname`.
-[[nodiscard]] Result<std::string> start_network_joiner(EngineApi& engine, const TaskSpec& spec,
+// Starts the helper and waits until it has joined the namespace. The helper must run as long as the
+// task's container, or Docker reports no statistics for that container. The task's container
+// inherits `hostname` from the helper.
+[[nodiscard]] Result<std::string> start_network_joiner(RuntimeApi& engine, const TaskSpec& spec,
                                                        const std::string& image,
                                                        const std::string& folder,
                                                        const std::string& hostname = "");
 
-// All of this task. The sweep for dangling containers finds those that the engine fails to remove.
-void remove_network_joiners(EngineApi& engine, const TaskSpec& spec);
+// Removes all helpers of the task. The sweep for dangling containers catches any failed removal.
+void remove_network_joiners(RuntimeApi& engine, const TaskSpec& spec);
 
 }  // namespace drover::drivers

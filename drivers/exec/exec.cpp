@@ -34,7 +34,7 @@ DriverKind exec::kind() {
                 return exec_options_of(options).map([](const ExecOptions&) {});
             },
             .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // The agent has refused invalid options by now.
+                // check() has already rejected invalid options.
                 return std::make_unique<Exec>(exec_options_of(options).value_or(ExecOptions{}));
             }};
 }

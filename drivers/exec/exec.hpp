@@ -1,5 +1,6 @@
-// Tasks as processes that see a root, processes and shared memory of their own, and hold few of
-// root's powers. The config block: command, args, work_dir, pid_mode, ipc_mode, cap_add, cap_drop.
+// The exec driver runs tasks as isolated processes, with their own root, PID and IPC namespaces and
+// limited capabilities. Its config keys are command, args, work_dir, pid_mode, ipc_mode, cap_add
+// and cap_drop.
 #pragma once
 
 #include <mutex>
@@ -18,7 +19,7 @@ struct ExecOptions {
     ExecutorLaunch launch{};
 };
 
-// From the plugin block of the agent's configuration.
+// Parses the driver's plugin block of the agent configuration.
 [[nodiscard]] Result<ExecOptions> exec_options_of(const Config& options);
 
 class Exec : public ProcessDriver {

@@ -10,14 +10,14 @@ namespace {
 constexpr const char* driver_name = "java";
 constexpr const char* missing = "no java in the agent's PATH; install a Java runtime";
 
-// The version in `openjdk version "17.0.15" 2025-04-15`.
+// Extracts the version from a line such as `openjdk version "17.0.15" 2025-04-15`.
 std::string quoted(const std::string& line) {
     const std::size_t begin = line.find('"');
     if (begin == std::string::npos) return {};
     return line.substr(begin + 1, line.find('"', begin + 1) - begin - 1);
 }
 
-// Options that mean nothing without isolation are not ignored.
+// Rejects the keys that need isolation, rather than silently ignoring them.
 void refuse_isolation(ConfigReader& reader) {
     for (const char* key : {"pid_mode", "ipc_mode", "cap_add", "cap_drop"}) {
         if (reader.has(key)) reader.refuse(key, "needs an agent that runs as root and isolates");
@@ -46,7 +46,7 @@ DriverKind java::kind() {
                 return java_options_of(options).map([](const JavaOptions&) {});
             },
             .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // The agent has refused invalid options by now.
+                // check() has already rejected invalid options.
                 return std::make_unique<Java>(java_options_of(options).value_or(JavaOptions{}));
             }};
 }
@@ -59,7 +59,7 @@ Java::Java(JavaOptions options)
     if (isolates_ && !program_.empty()) show_runtime();
 }
 
-// Tasks see the runtime at its place on the host, wherever that is.
+// Mounts the Java installation into isolated tasks at the same path as on the host.
 void Java::show_runtime() {
     program_ = real_path(program_);
     const std::string home = std::filesystem::path{program_}.parent_path().parent_path().string();
@@ -105,14 +105,15 @@ Result<void> Java::allow(const TaskOrder&) const {
 DriverFingerprint Java::fingerprint() {
     using Health = DriverFingerprint::Health;
     if (program_.empty()) return {Health::undetected, missing, {}};
-    const std::string told = version_text(program_, "-version");
-    if (told.empty()) return {Health::undetected, program_ + " -version fails; repair it", {}};
+    const std::string version_output = version_text(program_, "-version");
+    if (version_output.empty())
+        return {Health::undetected, program_ + " -version fails; repair it", {}};
     return {Health::healthy,
             "Healthy",
             {{"driver.java", "1"},
-             {"driver.java.version", quoted(line_of(told, 0))},
-             {"driver.java.runtime", line_of(told, 1)},
-             {"driver.java.vm", line_of(told, 2)}}};
+             {"driver.java.version", quoted(line_of(version_output, 0))},
+             {"driver.java.runtime", line_of(version_output, 1)},
+             {"driver.java.vm", line_of(version_output, 2)}}};
 }
 
 DriverCapabilities Java::capabilities() const {

@@ -1,5 +1,6 @@
-// Java programs, isolated as tasks of exec are where the agent may do that. The config block:
-// class, class_path, jar_path, jvm_options, args, work_dir, pid_mode, ipc_mode, cap_add, cap_drop.
+// The java driver runs Java programs, isolated like exec tasks if the agent has the privileges. Its
+// config keys are class, class_path, jar_path, jvm_options, args, work_dir, pid_mode, ipc_mode,
+// cap_add and cap_drop.
 #pragma once
 
 #include <string>
@@ -15,7 +16,7 @@ struct JavaOptions {
     ExecutorLaunch launch{};
 };
 
-// From the plugin block of the agent's configuration.
+// Parses the driver's plugin block of the agent configuration.
 [[nodiscard]] Result<JavaOptions> java_options_of(const Config& options);
 
 class Java : public ProcessDriver {
@@ -34,7 +35,7 @@ private:
 
     JavaOptions options_;
     bool isolates_ = false;
-    std::string program_;  // the virtual machine's; empty when this host has none
+    std::string program_;  // path of `java`; empty if it is not installed
 };
 
 namespace java {

@@ -9,7 +9,7 @@
 namespace drover::drivers::nvidia {
 namespace {
 
-// What we use of the library's interface. Every function returns 0 where it succeeds.
+// Declares the parts of the NVML API that are used here. Every NVML function returns 0 on success.
 using Handle = void*;
 struct Memory {
     unsigned long long total, free, used;
@@ -37,11 +37,12 @@ public:
 
     [[nodiscard]] bool ready() const { return ready_; }
 
-    // False where the library has no such function, or it fails.
+    // Returns false if the function is missing from the library or fails.
     template <class... Arguments>
     [[nodiscard]] bool call(const char* name, Arguments... arguments) const {
         auto* const function =
-            reinterpret_cast<int (*)(Arguments...)>(::dlsym(opened_, name));  // as dlsym(3) says
+            // POSIX allows this cast
+            reinterpret_cast<int (*)(Arguments...)>(::dlsym(opened_, name));
         return function != nullptr && function(arguments...) == 0;
     }
     template <class... First>
@@ -114,7 +115,7 @@ std::vector<DeviceGroup> Finder::find() {
     return groups;
 }
 
-// The first is read by container engines, the second by programs of the host.
+// Container runtimes read NVIDIA_VISIBLE_DEVICES, and host programs read CUDA_VISIBLE_DEVICES.
 std::vector<std::pair<std::string, std::string>> Finder::environment_for(
     const std::vector<std::string>& ids) const {
     std::string list;

@@ -1,5 +1,5 @@
-// Graphics processors of NVIDIA, as the library that comes with their driver tells of them. It is
-// loaded when an agent starts: machines without it have no such devices.
+// Detects NVIDIA GPUs through NVML, the library that ships with NVIDIA's driver. The library is
+// loaded when the agent starts, and a machine without it reports no GPUs.
 #pragma once
 
 #include <memory>
@@ -9,11 +9,11 @@
 
 namespace drover::drivers::nvidia {
 
-constexpr const char* usual_library = "libnvidia-ml.so.1";
+constexpr const char* default_library = "libnvidia-ml.so.1";
 
 class Finder : public DeviceFinder {
 public:
-    explicit Finder(std::string library = usual_library) : library_{std::move(library)} {}
+    explicit Finder(std::string library = default_library) : library_{std::move(library)} {}
 
     std::vector<DeviceGroup> find() override;
     std::vector<std::pair<std::string, std::string>> environment_for(

@@ -11,7 +11,7 @@ namespace {
 constexpr const char* driver_name = "podman";
 constexpr std::int64_t most_by_default = 1'048'576;
 
-std::string usual_socket() {
+std::string default_socket() {
     if (::geteuid() == 0) return "unix:///run/podman/podman.sock";
     return "unix:///run/user/" + std::to_string(::geteuid()) + "/podman/podman.sock";
 }
@@ -28,96 +28,100 @@ std::int64_t process_ids() {
     return text ? std::atoll(text->c_str()) : most_by_default;
 }
 
-// Podman asks for a million of each where it is told nothing, and fails where it may not raise its
-// own limits so far. It never has more processes than the kernel has numbers for them.
-std::map<std::string, std::int64_t> usual_limits() {
+// Returns default ulimits that Podman can set. Its own default is about a million for each, which
+// fails if it may not raise its limits that far. nproc is also capped by the kernel's pid_max.
+std::map<std::string, std::int64_t> default_ulimits() {
     return {{"nofile", std::min(hard_limit(RLIMIT_NOFILE), most_by_default)},
             {"nproc", std::min({hard_limit(RLIMIT_NPROC), process_ids(), most_by_default})}};
 }
 
-// What Podman's jobs call by names of their own.
-void read_own_keys(TaskDraft& draft) {
-    ConfigReader& reader = draft.reader;
-    draft.copy_text("working_dir", draft.config, "WorkingDir");
-    if (const auto bytes = draft.size("memory_reservation")) {
-        draft.host["MemoryReservation"] = *bytes;
+// Reads the config keys that only the podman driver has.
+void read_own_keys(ContainerBuilder& builder) {
+    ConfigReader& reader = builder.reader;
+    builder.copy_text("working_dir", builder.config, "WorkingDir");
+    if (const auto bytes = builder.size("memory_reservation")) {
+        builder.host["MemoryReservation"] = *bytes;
     }
-    if (const auto bytes = draft.size("memory_swap")) draft.host["MemorySwap"] = *bytes;
+    if (const auto bytes = builder.size("memory_swap")) builder.host["MemorySwap"] = *bytes;
     if (const auto share = reader.number("memory_swappiness")) {
-        draft.host["MemorySwappiness"] = *share;
+        builder.host["MemorySwappiness"] = *share;
     }
     ConfigValue::Object in_memory;
-    for (const std::string& place : draft.texts("tmpfs")) {
+    for (const std::string& place : builder.texts("tmpfs")) {
         const auto colon = place.find(':');
         in_memory[place.substr(0, colon)] =
             colon == std::string::npos ? std::string{} : place.substr(colon + 1);
     }
-    if (!in_memory.empty()) draft.host["Tmpfs"] = std::move(in_memory);
-    const ConfigValue host{draft.host};
+    if (!in_memory.empty()) builder.host["Tmpfs"] = std::move(in_memory);
+    const ConfigValue host{builder.host};
     ConfigValue::List options = list_in(host, {"SecurityOpt"});
     if (const auto profile = reader.text("apparmor_profile"); profile && !profile->empty()) {
         options.emplace_back("apparmor=" + *profile);
     }
-    for (const std::string& label : draft.texts("selinux_opts")) {
+    for (const std::string& label : builder.texts("selinux_opts")) {
         options.emplace_back("label=" + label);
     }
-    if (!options.empty()) draft.host["SecurityOpt"] = std::move(options);
+    if (!options.empty()) builder.host["SecurityOpt"] = std::move(options);
     const std::string users = reader.text("userns").value_or("");
     if (users.find('/') != std::string::npos || users.starts_with("container:")) {
         reader.refuse("userns", "must not join another's users, as \"" + users + "\" does");
     }
-    if (!users.empty()) draft.host["UsernsMode"] = users;
-    reader.accept("socket");  // PodmanEngines has chosen this engine by it
+    if (!users.empty()) builder.host["UsernsMode"] = users;
+    reader.accept("socket");  // PodmanRuntimes has already used this key
 }
 
-// Podman's version of Docker's API knows its own init only. Another is mounted, and runs first.
-void read_init_path(TaskDraft& draft) {
-    const std::string path = draft.reader.text("init_path").value_or("");
+// Podman's Docker-compatible API supports only the built-in init, so a custom init is mounted into
+// the container and prepended to the entrypoint.
+void read_init_path(ContainerBuilder& builder) {
+    const std::string path = builder.reader.text("init_path").value_or("");
     if (path.empty()) return;
-    if (!truth_in(draft.host, {"Init"})) return draft.accept_idle("init_path", "set init = true");
+    if (!bool_in(builder.host, {"Init"}))
+        return builder.accept_with_warning("init_path", "set init = true");
     if (!path.starts_with('/') || path.find(':') != std::string::npos) {
-        draft.reader.refuse("init_path", "must be an absolute path without a colon");
+        builder.reader.refuse("init_path", "must be an absolute path without a colon");
     }
-    if (!draft.policy.volumes) {
-        draft.reader.refuse("init_path", "needs volumes { enabled = true } in this node's plugin");
+    if (!builder.policy.volumes) {
+        builder.reader.refuse("init_path",
+                              "needs volumes { enabled = true } in this node's plugin");
     }
-    draft.host.erase("Init");
-    draft.order.init_program = "/run/task-init";
-    draft.order.binds.push_back({path, draft.order.init_program, "ro"});
+    builder.host.erase("Init");
+    builder.order.init_program = "/run/task-init";
+    builder.order.binds.push_back({path, builder.order.init_program, "ro"});
 }
 
-// Nomad's plugin calls the files that it reads the output from "nomad".
-void rename_log_driver(TaskDraft& draft) {
-    if (text_in(draft.host, {"LogConfig", "Type"}) != "nomad") return;
-    std::get<Config>(draft.host["LogConfig"].value)["Type"] = "k8s-file";
+// Nomad's Podman plugin calls its file-based log driver "nomad". Podman's equivalent is k8s-file.
+void rename_log_driver(ContainerBuilder& builder) {
+    if (text_in(builder.host, {"LogConfig", "Type"}) != "nomad") return;
+    std::get<Config>(builder.host["LogConfig"].value)["Type"] = "k8s-file";
 }
 
-// Podman calls the network of the mode "bridge" "default".
-void rename_bridge_endpoint(TaskDraft& draft) {
-    const ConfigValue config{draft.config};
+// In mode "bridge", Podman expects the endpoint under the network name "default".
+void rename_bridge_endpoint(ContainerBuilder& builder) {
+    const ConfigValue config{builder.config};
     const ConfigValue* endpoint =
         find_in(config, {"NetworkingConfig", "EndpointsConfig", "bridge"});
     if (endpoint == nullptr) return;
-    draft.config["NetworkingConfig"] = Config{{"EndpointsConfig", Config{{"default", *endpoint}}}};
+    builder.config["NetworkingConfig"] =
+        Config{{"EndpointsConfig", Config{{"default", *endpoint}}}};
 }
 
-// The options of each engine that the plugin block names, in its order.
-Result<std::vector<PluginOptions>> engines_of(const Config& options) {
+// Returns the options of each `socket` block, in order.
+Result<std::vector<PluginOptions>> runtimes_of(const Config& options) {
     const auto common = podman_options_of(options);
     if (!common) return tl::unexpected{common.error()};
     std::vector<PluginOptions> engines;
     for (const Config& block : blocks_in(options, "socket")) {
         ConfigReader reader{"plugin \"podman\": socket", block};
         PluginOptions one = *common;
-        const std::string name = reader.text("name").value_or(default_podman_engine);
-        one.containers.engine_name = name;
+        const std::string name = reader.text("name").value_or(default_podman_runtime);
+        one.containers.runtime_name = name;
         one.containers.address =
             address_in(reader, "socket_path", reader.text("socket_path").value_or(""));
         for (const PluginOptions& other : engines) {
-            if (other.containers.engine_name == name) {
+            if (other.containers.runtime_name == name) {
                 reader.refuse("name", "is \"" + name + "\" in two blocks; rename one");
             }
-            // Each would take the other's containers for dangling ones, and remove them.
+            // Two drivers on one socket would remove each other's containers as dangling.
             if (other.containers.address == one.containers.address) {
                 reader.refuse("socket_path", "is the same in two blocks; remove one");
             }
@@ -136,19 +140,19 @@ Result<PluginOptions> podman_options_of(const Config& options) {
     PluginOptions read;
     read_plugin(reader, options, read);
     const auto socket = reader.text("socket_path");
-    read.containers.address = address_in(reader, "socket_path", socket.value_or(usual_socket()));
-    read.containers.engine_name = default_podman_engine;
+    read.containers.address = address_in(reader, "socket_path", socket.value_or(default_socket()));
+    read.containers.runtime_name = default_podman_runtime;
     reader.accept("socket");
     if (socket && reader.has("socket")) {
-        reader.refuse("socket_path", "must not stand beside socket blocks; move it into one");
+        reader.refuse("socket_path", "cannot be combined with socket blocks; move it into one");
     }
     read.containers.call_timeout =
-        reader.duration("client_http_timeout").value_or(EngineApi::usual_timeout);
+        reader.duration("client_http_timeout").value_or(RuntimeApi::default_timeout);
     read.policy.dns_servers = reader.texts("dns_servers");
-    read.containers.tells_oom = false;
+    read.containers.reports_oom = false;
     read.containers.checks_bind_sources = false;
     read.containers.follow_drops_lines = true;
-    read.policy.ulimits = usual_limits();
+    read.policy.ulimits = default_ulimits();
     read.policy.runtimes = {"crun", "runc"};
     for (const Config& logging : blocks_in(options, "logging")) {
         const ConfigValue block{logging};
@@ -173,13 +177,13 @@ DriverKind podman::kind() {
         {"socket", Form::blocks, true, {{"name", Form::text}, {"socket_path", Form::text}}});
     return {.name = driver_name,
             .options = std::move(options),
-            .check = [](const Config& told) -> Result<void> {
-                return engines_of(told).map([](const auto&) {});
+            .check = [](const Config& configured) -> Result<void> {
+                return runtimes_of(configured).map([](const auto&) {});
             },
-            .make = [](const Config& told) -> std::unique_ptr<Driver> {
-                // The agent has refused invalid options by now.
-                return std::make_unique<PodmanEngines>(
-                    engines_of(told).value_or(std::vector<PluginOptions>(1)));
+            .make = [](const Config& configured) -> std::unique_ptr<Driver> {
+                // check() has already rejected invalid options.
+                return std::make_unique<PodmanRuntimes>(
+                    runtimes_of(configured).value_or(std::vector<PluginOptions>(1)));
             }};
 }
 
@@ -187,22 +191,22 @@ Podman::Podman(PluginOptions options)
     : ContainerDriver{driver_name, std::move(options.containers)},
       policy_{std::move(options.policy)} {}
 
-Result<ContainerOrder> Podman::order_of(const TaskSpec& spec) const {
-    TaskDraft draft{"task \"" + spec.task + "\": podman config", spec, policy_};
-    read_shared_keys(draft);
-    read_own_keys(draft);
-    read_init_path(draft);
-    rename_log_driver(draft);
-    rename_bridge_endpoint(draft);
-    if (std::string& path = draft.order.namespace_path; !path.empty()) {
-        draft.host["NetworkMode"] = "ns:" + path;
+Result<ContainerSpec> Podman::order_of(const TaskSpec& spec) const {
+    ContainerBuilder builder{"task \"" + spec.task + "\": podman config", spec, policy_};
+    read_shared_keys(builder);
+    read_own_keys(builder);
+    read_init_path(builder);
+    rename_log_driver(builder);
+    rename_bridge_endpoint(builder);
+    if (std::string& path = builder.order.namespace_path; !path.empty()) {
+        builder.host["NetworkMode"] = "ns:" + path;
         path.clear();
     }
-    return draft.take_order();
+    return builder.take_spec();
 }
 
-// Podman 4 serves Docker's call by polling without a pause: one task keeps a core busy, and a
-// hundred lock other clients out of its database. Its own call takes an interval.
+// Podman 4 implements Docker's wait call by busy polling: one task occupies a core, and a hundred
+// lock other clients out of Podman's database. The native call accepts a polling interval.
 std::string Podman::wait_path(const std::string& container) const {
     return "/v4.0.0/libpod/containers/" + container + "/wait?interval=500ms";
 }
@@ -215,7 +219,7 @@ DriverFingerprint Podman::fingerprint() {
     found.attributes["driver.podman"] = "1";
     found.attributes["driver.podman.version"] = text_in(*info, {"version", "Version"});
     found.attributes["driver.podman.cgroupVersion"] = text_in(*info, {"host", "cgroupVersion"});
-    const bool rootless = truth_in(*info, {"host", "security", "rootless"});
+    const bool rootless = bool_in(*info, {"host", "security", "rootless"});
     found.attributes["driver.podman.rootless"] = rootless ? "true" : "false";
     return found;
 }

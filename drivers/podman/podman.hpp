@@ -1,4 +1,4 @@
-// Tasks as containers of Podman, with root or without.
+// Runs tasks as containers of one Podman service, rootful or rootless.
 #pragma once
 
 #include "drivers/shared/container/plugin_options.hpp"
@@ -6,7 +6,7 @@
 
 namespace drover::drivers {
 
-// From the plugin block of the agent's configuration.
+// Parses the driver's plugin block of the agent configuration.
 [[nodiscard]] Result<PluginOptions> podman_options_of(const Config& options);
 
 class Podman : public ContainerDriver {
@@ -16,7 +16,7 @@ public:
     DriverFingerprint fingerprint() override;
 
 protected:
-    Result<ContainerOrder> order_of(const TaskSpec& spec) const override;
+    Result<ContainerSpec> order_of(const TaskSpec& spec) const override;
     [[nodiscard]] std::string wait_path(const std::string& container) const override;
 
 private:

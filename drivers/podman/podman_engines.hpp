@@ -1,5 +1,5 @@
-// The driver "podman" of a node: one engine for each socket of its plugin block, such as one for
-// each user. It passes every call to the engine that the task's config or its handle names.
+// The podman driver. It has one Podman service per `socket` block, for example one per user, and
+// forwards each call to the service that the task's config or handle names.
 #pragma once
 
 #include <memory>
@@ -11,12 +11,12 @@
 
 namespace drover::drivers {
 
-inline constexpr const char* default_podman_engine = "default";
+inline constexpr const char* default_podman_runtime = "default";
 
-class PodmanEngines : public Driver {
+class PodmanRuntimes : public Driver {
 public:
-    // `engines` holds at least one. A task that names none runs on "default", or else on the first.
-    explicit PodmanEngines(std::vector<PluginOptions> engines);
+    // `engines` must not be empty. A task that names no socket uses "default", or else the first.
+    explicit PodmanRuntimes(std::vector<PluginOptions> engines);
 
     Result<StartedTask> start(const TaskSpec& spec, ExitCallback on_exit) override;
     Result<std::optional<StartedTask>> attach(const TaskSpec& spec, ExitCallback on_exit) override;
@@ -28,7 +28,8 @@ public:
     Result<TaskStatus> inspect(const TaskHandle& handle) override;
     Result<std::unique_ptr<ExecSession>> exec(const TaskHandle& handle, const ExecCommand& command,
                                               ExecReceiver receiver) override;
-    // The driver is healthy while any engine is. Each has attributes below "driver.podman.NAME".
+    // The driver is healthy if any service is. Each service's attributes are under
+    // "driver.podman.NAME".
     DriverFingerprint fingerprint() override;
     void serve_node(const std::string& id) override;
     [[nodiscard]] DriverCapabilities capabilities() const override;
@@ -36,10 +37,11 @@ public:
 
 private:
     [[nodiscard]] Result<Podman*> named(const std::string& name) const;
-    [[nodiscard]] Result<Podman*> engine_of(const TaskSpec& spec) const;
-    [[nodiscard]] Result<Podman*> engine_of(const TaskHandle& handle) const;
+    [[nodiscard]] Result<Podman*> runtime_of(const TaskSpec& spec) const;
+    [[nodiscard]] Result<Podman*> runtime_of(const TaskHandle& handle) const;
 
-    std::vector<std::pair<std::string, std::unique_ptr<Podman>>> engines_;  // the default first
+    // the default service comes first
+    std::vector<std::pair<std::string, std::unique_ptr<Podman>>> runtimes_;
 };
 
 }  // namespace drover::drivers

@@ -5,16 +5,17 @@
 namespace drover::drivers {
 namespace {
 
-constexpr std::int64_t memory_mib_usual = 512;
+constexpr std::int64_t default_memory_mib = 512;
 
-// A comma in a value of QEMU's options is written twice.
+// Escapes a QEMU option value by doubling its commas.
 std::string quoted(const std::string& text) {
     std::string quoted;
     for (const char c : text) quoted += c == ',' ? ",," : std::string{c};
     return quoted;
 }
 
-// Where the allocation's port arrives: on the host, or in the allocation's own network.
+// Returns the port on which QEMU must listen for a label: the host port, or the mapped port if the
+// allocation has its own network namespace.
 int arriving_port(const TaskSpec& spec, const std::string& label) {
     for (const TaskPort& port : spec.network.ports) {
         if (port.label != label) continue;
@@ -74,7 +75,7 @@ Machine Machine::read(ConfigReader& reader) {
 std::vector<std::string> command_line(const Machine& machine, const TaskSpec& spec,
                                       ConfigReader& reader) {
     const std::int64_t memory =
-        spec.limits.memory_mib > 0 ? spec.limits.memory_mib : memory_mib_usual;
+        spec.limits.memory_mib > 0 ? spec.limits.memory_mib : default_memory_mib;
     std::vector<std::string> line{
         "-machine",  "type=" + quoted(machine.type) + ",accel=" + quoted(machine.accelerator),
         "-name",     quoted(spec.task),

@@ -1,4 +1,4 @@
-// The config block of a qemu task, and the command line that it makes.
+// Parses the config block of a qemu task and builds the QEMU command line.
 #pragma once
 
 #include <map>
@@ -10,7 +10,7 @@
 
 namespace drover::drivers {
 
-// In the task's directory, which is where the emulator starts.
+// Both paths are relative to the task directory, which is the emulator's working directory.
 constexpr const char* monitor_socket = "qemu-monitor.sock";
 constexpr const char* guest_agent_socket = "qga.sock";
 
@@ -23,12 +23,12 @@ struct Machine {
     bool graceful_shutdown = false;
     bool guest_agent = false;
     std::vector<std::string> arguments;
-    std::map<std::string, std::string> ports;  // of the machine, by the label of the group's
+    std::map<std::string, std::string> ports;  // guest port by port label
 
     [[nodiscard]] static Machine read(ConfigReader& reader);
 };
 
-// Refuses a port that the group's network does not have.
+// Records an error in `reader` for a port label that the group's network does not define.
 [[nodiscard]] std::vector<std::string> command_line(const Machine& machine, const TaskSpec& spec,
                                                     ConfigReader& reader);
 

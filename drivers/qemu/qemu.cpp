@@ -12,8 +12,8 @@ namespace drover::drivers {
 namespace {
 
 constexpr const char* driver_name = "qemu";
-constexpr const char* usual_emulator = "qemu-system-x86_64";
-// What the emulator may take beside its machine's memory. Up to 1 GiB of it holds translated code.
+constexpr const char* default_emulator = "qemu-system-x86_64";
+// Memory allowed for the emulator on top of the guest's. Translated code takes up to 1 GiB of it.
 constexpr std::int64_t emulator_mib = 1280;
 
 std::string above(const std::string& path) {
@@ -28,8 +28,8 @@ bool lies_in(const std::string& path, const std::string& folder) {
     return !folder.empty() && (path == folder || path.starts_with(folder + "/"));
 }
 
-// What a task calls `path`, on the host; empty when it does not exist. An isolated one has its own
-// directories at the top.
+// Resolves a path of the task on the host, or returns an empty string if it does not exist. For an
+// isolated task, absolute paths are looked up in the task's own directories first.
 std::string found_on_host(const std::string& path, const TaskSpec& spec, bool isolated) {
     if (!path.starts_with('/')) return real_path(spec.task_dir + "/" + path);
     if (isolated) {
@@ -87,7 +87,7 @@ DriverKind qemu::kind() {
                 return qemu_options_of(options).map([](const QemuOptions&) {});
             },
             .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // The agent has refused invalid options by now.
+                // check() has already rejected invalid options.
                 return std::make_unique<Qemu>(qemu_options_of(options).value_or(QemuOptions{}));
             }};
 }
@@ -125,14 +125,14 @@ Result<StartedTask> Qemu::start(const TaskSpec& spec, ExitCallback on_exit) {
 Result<std::unique_ptr<ExecSession>> Qemu::exec(const TaskHandle&, const ExecCommand&,
                                                 ExecReceiver) {
     return fail(Errc::unsupported,
-                "a task of qemu is a machine of its own, in which the agent cannot run commands; "
-                "log in to it through one of its ports");
+                "the qemu driver cannot run commands inside a virtual machine; log in to the guest "
+                "through one of its ports");
 }
 
-// Next to nothing of /etc: the emulator owns files as root does, to use the operator's images.
+// Most of /etc is hidden, because the emulator gets CAP_DAC_OVERRIDE to use the operator's images.
 void Qemu::isolate(const TaskSpec& spec, TaskOrder& order) const {
     IsolationOptions options;
-    options.host_paths = usual_host_paths();
+    options.host_paths = default_host_paths();
     options.host_paths.erase("/etc");
     options.host_paths.emplace("/etc/alternatives", "/etc/alternatives");
     Isolation isolation = isolation_of(spec, options);
@@ -146,8 +146,8 @@ void Qemu::isolate(const TaskSpec& spec, TaskOrder& order) const {
     order.isolation = std::move(isolation);
     order.directory = "/";
     if (order.user.empty()) order.user = "root";
-    // For disks made of folders: the emulator takes /var/tmp for none and for /tmp, and this root
-    // lacks it.
+    // For directory-backed disks, QEMU uses /var/tmp if TMPDIR is unset or /tmp, and the isolated
+    // root has no /var/tmp.
     const bool told = std::ranges::any_of(order.environment, [](const std::string& variable) {
         return variable.starts_with("TMPDIR=");
     });
@@ -175,7 +175,7 @@ Result<void> Qemu::describe(const TaskSpec& spec, TaskOrder& order) const {
 
 Result<void> Qemu::allow(const TaskOrder&) const { return {}; }
 
-// Those that tasks may name and the host has.
+// Returns the emulators that are both allowed and installed.
 std::vector<std::string> Qemu::emulators() const {
     std::vector<std::string> found = options_.emulators_allowed.empty()
                                          ? host_programs("qemu-system-")
@@ -188,10 +188,10 @@ DriverFingerprint Qemu::fingerprint() {
     using Health = DriverFingerprint::Health;
     const auto found = emulators();
     const std::string usual =
-        holds(found, usual_emulator) || found.empty() ? usual_emulator : found.front();
+        holds(found, default_emulator) || found.empty() ? default_emulator : found.front();
     const std::string told =
         found.empty() ? "" : version_text(find_host_program(usual), "--version");
-    // "QEMU emulator version 7.2.17 (Debian ...)"
+    // The output looks like "QEMU emulator version 7.2.17 (Debian ...)".
     constexpr std::string_view before = "version ";
     const std::size_t begin = told.find(before);
     if (begin == std::string::npos)

@@ -1,7 +1,7 @@
-// Virtual machines of QEMU. The emulator itself is isolated where the agent may do that: whatever
-// an image or an argument names, it reaches the allocation's directory and the operator's images
-// alone. The config block: image_path, emulator, machine_type, drive_interface, accelerator,
-// graceful_shutdown, guest_agent, port_map, args.
+// The qemu driver runs tasks as virtual machines. If the agent has the privileges, the emulator is
+// isolated too, so an image or argument can reach only the allocation directory and image_paths.
+// The config keys are image_path, emulator, machine_type, drive_interface, accelerator,
+// graceful_shutdown, guest_agent, port_map and args.
 #pragma once
 
 #include <string>
@@ -14,12 +14,13 @@ namespace drover::drivers {
 
 struct QemuOptions {
     std::vector<std::string> image_paths;
-    std::vector<std::string> arguments_allowed;  // "-smp"; empty: all
-    std::vector<std::string> emulators_allowed;  // empty: all whose names begin with "qemu-system-"
+    std::vector<std::string> arguments_allowed;  // flags such as "-smp"; empty allows all
+    // empty allows all names that start with "qemu-system-"
+    std::vector<std::string> emulators_allowed;
     ExecutorLaunch launch{};
 };
 
-// From the plugin block of the agent's configuration.
+// Parses the driver's plugin block of the agent configuration.
 [[nodiscard]] Result<QemuOptions> qemu_options_of(const Config& options);
 
 class Qemu : public ProcessDriver {
@@ -27,7 +28,7 @@ public:
     explicit Qemu(QemuOptions options);
 
     Result<StartedTask> start(const TaskSpec& spec, ExitCallback on_exit) override;
-    // Refused: a process beside the emulator would not be in the machine.
+    // Always fails, because a process next to the emulator would not run inside the guest.
     Result<std::unique_ptr<ExecSession>> exec(const TaskHandle& handle, const ExecCommand& command,
                                               ExecReceiver receiver) override;
     DriverFingerprint fingerprint() override;

@@ -15,8 +15,8 @@ bool is_denied(const std::string& name, const std::vector<std::string>& globs) {
     });
 }
 
-// Folders of groups that the operator keeps: a path for version 2, and for version 1 one by
-// controller, as {"memory": "path"}.
+// Returns the directories of operator-managed cgroups that the task joins: one path for cgroup v2,
+// or one per controller for v1, such as {"memory": "path"}.
 std::vector<std::string> joined_groups(ConfigReader& reader) {
     const std::string root = "/sys/fs/cgroup/";
     std::vector<std::string> folders;
@@ -62,8 +62,8 @@ DriverKind raw_exec::kind() {
                 return {};
             },
             .make = [](const Config& options) -> std::unique_ptr<Driver> {
-                // The agent has refused invalid options by now. Without that check the driver stays
-                // disabled.
+                // check() has already rejected invalid options. If it was skipped, invalid options
+                // leave the driver disabled.
                 return std::make_unique<RawExec>(
                     raw_exec_options_of(options).value_or(RawExecOptions{}));
             }};

@@ -1,5 +1,6 @@
-// Tasks as plain processes of the host, without isolation: each under an executor that outlives the
-// agent. The config block: command, args, work_dir, oom_score_adj, denied_envvars.
+// The raw_exec driver runs tasks as host processes without isolation, each under an executor that
+// outlives the agent. Its config keys are command, args, work_dir, oom_score_adj and
+// denied_envvars.
 #pragma once
 
 #include <string>
@@ -13,13 +14,13 @@ namespace drover::drivers {
 
 struct RawExecOptions {
     bool enabled = false;
-    std::vector<std::string> denied_envvars;  // globs: "AWS_*"
+    std::vector<std::string> denied_envvars;  // glob patterns, such as "AWS_*"
     DeniedUsers denied_users{};
-    bool no_cgroups = false;  // nothing limits its tasks
+    bool no_cgroups = false;  // run tasks without cgroups, and so without limits
     ExecutorLaunch launch{};
 };
 
-// From the plugin block of the agent's configuration.
+// Parses the driver's plugin block of the agent configuration.
 [[nodiscard]] Result<RawExecOptions> raw_exec_options_of(const Config& options);
 
 class RawExec : public ProcessDriver {

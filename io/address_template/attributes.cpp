@@ -90,7 +90,8 @@ std::string size_of(const IpNetwork& network) {
     return free == 128 ? "340282366920938463463374607431768211456" : decimal(Wide{1} << free);
 }
 
-// Without the network's own address and the one for broadcasts, where it has them.
+// Returns the first or last address of the network, excluding the network and broadcast addresses
+// if it has them.
 Ip usable(const IpNetwork& network, bool first) {
     const Ip end = first ? network.first() : network.last();
     if (network.base.v6 || network.length >= 31) return end;
@@ -131,11 +132,11 @@ std::optional<bool> is_of_rfc(const Ip& ip, const std::string& rfc) {
 }
 
 bool is_forwardable(const Ip& ip) {
-    static const Blocks kept_back{
+    static const Blocks unforwardable{
         "0.0.0.0/8",       "127.0.0.0/8",    "169.254.0.0/16", "192.0.0.0/24", "192.0.2.0/24",
         "198.51.100.0/24", "203.0.113.0/24", "240.0.0.0/4",    "::/127",       "::ffff:0:0/96",
         "2001:db8::/32",   "2001:10::/28",   "fe80::/10"};
-    return !is_in(kept_back, ip);
+    return !is_in(unforwardable, ip);
 }
 
 std::optional<std::string> attribute_of(const InterfaceAddress& address, const std::string& name) {

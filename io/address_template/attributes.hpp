@@ -1,4 +1,4 @@
-// What the templates of addresses can ask of one address of an interface. Pure.
+// Computes the attributes and flags of an interface address for address templates. No I/O.
 #pragma once
 
 #include <optional>
@@ -10,19 +10,22 @@ namespace drover::io {
 
 __extension__ using Wide = unsigned __int128;
 
-// An IPv4 address is a number below 2^32. What does not fit into the family wraps.
+// Convert between addresses and numbers. An IPv4 address is a number below 2^32; a number that is
+// too large for the address family wraps around.
 [[nodiscard]] Wide number_of(const Ip& ip);
 [[nodiscard]] Ip ip_of(Wide number, bool v6);
 
-// In one of the blocks that the RFC with this number sets aside; none: no such RFC is known here.
+// Whether the address is in a block that the given RFC reserves. Returns nullopt for an unknown
+// RFC.
 [[nodiscard]] std::optional<bool> is_of_rfc(const Ip& ip, const std::string& rfc);
-// May leave its link: not set aside for a host, a link, documentation or the future.
+// Whether routers may forward the address: it is not reserved for loopback, link-local use,
+// documentation or future use.
 [[nodiscard]] bool is_forwardable(const Ip& ip);
 
-// "address", "network", "mask_bits" ...; none: there is no such attribute.
+// Returns an attribute such as "address", "network" or "mask_bits", or nullopt for an unknown name.
 [[nodiscard]] std::optional<std::string> attribute_of(const InterfaceAddress& address,
                                                       const std::string& name);
-// "up", "loopback", "forwardable" ...; none: there is no such flag.
+// Tests a flag such as "up", "loopback" or "forwardable". Returns nullopt for an unknown flag.
 [[nodiscard]] std::optional<bool> has_flag(const InterfaceAddress& address,
                                            const std::string& flag);
 

@@ -18,7 +18,7 @@ namespace {
 
 using List = InterfaceList;
 using Value = TemplateValue;
-using Refused = TemplateRefused;
+using Failure = TemplateError;
 
 std::vector<std::string> split(const std::string& text, char separator) {
     std::vector<std::string> parts;
@@ -31,7 +31,7 @@ std::vector<std::string> split(const std::string& text, char separator) {
     return parts;
 }
 
-// Names of attributes, selectors and criteria may have capitals, and blanks around them.
+// Names of attributes, selectors and sort keys ignore case and surrounding spaces.
 std::string plain_name(std::string text) {
     text.erase(text.find_last_not_of(' ') + 1);
     text.erase(0, text.find_first_not_of(' '));
@@ -45,7 +45,7 @@ std::int64_t whole_number(const std::string& text, const std::string& function) 
     const char* const end = text.data() + text.size();
     const auto read = std::from_chars(text.data() + sign, end, number);
     if (read.ec != std::errc{} || read.ptr != end)
-        throw Refused{function + " \"" + text + "\": write a whole number"};
+        throw Failure{function + " \"" + text + "\": write a whole number"};
     return number;
 }
 
@@ -58,20 +58,20 @@ public:
         if (found == known().end()) {
             std::string names;
             for (const auto& [one, function] : known()) names += (names.empty() ? "" : ", ") + one;
-            throw Refused{"there is no function " + name + "; there are " + names};
+            throw Failure{"there is no function " + name + "; there are " + names};
         }
-        const auto& [texts, takes_list, carry_out] = found->second;
+        const auto& [texts, takes_list, evaluate] = found->second;
         if (arguments.size() != texts + (takes_list ? 1 : 0)) {
-            throw Refused{name + " takes " + std::to_string(texts) + " arguments in quotes" +
+            throw Failure{name + " takes " + std::to_string(texts) + " arguments in quotes" +
                           (takes_list ? ", after a list of interfaces and a |" : "")};
         }
         List list;
         if (takes_list) {
             auto* const given = std::get_if<List>(&arguments.back());
             if (given == nullptr) {
-                throw Refused{name +
-                              " needs a list of interfaces before its |, such as GetAllInterfaces "
-                              "gives"};
+                throw Failure{
+                    name +
+                    " needs a list of interfaces as its input, as in GetAllInterfaces | ..."};
             }
             list = std::move(*given);
             arguments.pop_back();
@@ -79,10 +79,10 @@ public:
         std::vector<std::string> words;
         for (auto& one : arguments) {
             auto* const text = std::get_if<std::string>(&one);
-            if (text == nullptr) throw Refused{name + " takes texts, not a list of interfaces"};
+            if (text == nullptr) throw Failure{name + " takes strings, not a list of interfaces"};
             words.push_back(std::move(*text));
         }
-        return carry_out(*this, std::move(list), words);
+        return evaluate(*this, std::move(list), words);
     }
 
 private:
@@ -90,7 +90,7 @@ private:
     struct Function {
         std::size_t texts;
         bool takes_list;
-        std::function<Value(const Functions&, List, const Words&)> carry_out;
+        std::function<Value(const Functions&, List, const Words&)> evaluate;
     };
 
     static const std::map<std::string, Function>& known() {
@@ -207,7 +207,7 @@ private:
         return list;
     }
 
-    // Private or public ones that other machines can reach, the likeliest first.
+    // Returns the private or public addresses that other machines can reach, best candidate first.
     [[nodiscard]] List of_kind(bool is_private) const {
         List list = interfaces_.addresses;
         std::erase_if(list, [&](const InterfaceAddress& one) {
@@ -244,14 +244,14 @@ private:
     static std::string read(const InterfaceAddress& one, const std::string& attribute) {
         auto value = attribute_of(one, plain_name(attribute));
         if (!value) {
-            throw Refused{"there is no attribute \"" + attribute +
+            throw Failure{"there is no attribute \"" + attribute +
                           "\"; address, name, network, mask_bits, netmask, type, size, "
-                          "first_usable, last_usable, broadcast and others can be asked for"};
+                          "first_usable, last_usable, broadcast are among the valid attributes"};
         }
         return *value;
     }
 
-    // Later criteria decide where the earlier ones see no difference.
+    // Sorts by a comma-separated list of keys. Later keys break ties of earlier ones.
     [[nodiscard]] List sorted(List list, const std::string& criteria) const {
         auto each = split(criteria, ',');
         std::ranges::reverse(each);
@@ -262,7 +262,8 @@ private:
                 criterion.substr(descends || criterion.starts_with('+') ? 1 : 0);
             const auto smaller = order_by(key);
             std::ranges::stable_sort(list, [&](const auto& a, const auto& b) {
-                // Addresses and sizes of two families are not compared: IPv4 comes first.
+                // Addresses and sizes are only compared within one address family. IPv4 sorts
+                // first.
                 if (a.ip.v6 != b.ip.v6 && (key == "address" || key == "size")) return b.ip.v6;
                 return descends ? smaller(b, a) : smaller(a, b);
             });
@@ -285,9 +286,9 @@ private:
         if (key == "size")
             return by([](const auto& one) { return one.prefix_length - one.ip.bits(); });
         if (key == "type") return by([](const auto& one) { return one.ip.v6; });
-        throw Refused{"sort \"" + key +
-                      "\": write address, default, name, port, private, size or type, with a - "
-                      "before it for the other way round"};
+        throw Failure{"sort \"" + key +
+                      "\": write address, default, name, port, private, size or type, with a "
+                      "leading - for descending order"};
     }
 
     static List filtered(List list, const Words& words, bool keep) {
@@ -300,14 +301,14 @@ private:
     static Filter filter(const std::string& selector, const std::string& value) {
         if (selector == "name" || selector == "address") {
             const auto pattern = std::make_shared<re2::RE2>(value, re2::RE2::Quiet);
-            if (!pattern->ok()) throw Refused{selector + " \"" + value + "\": " + pattern->error()};
+            if (!pattern->ok()) throw Failure{selector + " \"" + value + "\": " + pattern->error()};
             return [pattern, is_name = selector == "name"](const auto& one) {
                 return re2::RE2::PartialMatch(is_name ? one.device : one.ip.text(), *pattern) ||
                        (!is_name && re2::RE2::PartialMatch(read(one, "string"), *pattern));
             };
         }
         if (selector == "port" || selector == "size") {
-            // A size is the length of the prefix. One that no prefix has counts addresses.
+            // A size up to 128 is a prefix length. A larger size is a number of addresses.
             const bool is_prefix =
                 selector == "size" && value.size() <= 3 && whole_number(value, "size") <= 128;
             return [attribute = is_prefix ? "mask_bits" : selector, value](const auto& one) {
@@ -316,7 +317,7 @@ private:
         }
         std::vector<Filter> each;
         for (const auto& word : split(value, '|')) each.push_back(filter_word(selector, word));
-        // All the flags, but one of the networks, types or RFCs.
+        // An address must have all listed flags, but needs to match only one network, type or RFC.
         if (selector.starts_with("flag")) {
             return [each](const auto& one) {
                 return std::ranges::all_of(each, [&](const Filter& fits) { return fits(one); });
@@ -330,20 +331,21 @@ private:
     static Filter filter_word(const std::string& selector, const std::string& word) {
         if (selector == "flag" || selector == "flags") {
             if (!has_flag({}, word)) {
-                throw Refused{"there is no flag \"" + word +
+                throw Failure{"there is no flag \"" + word +
                               "\"; up, down, forwardable, broadcast, loopback, multicast, "
-                              "point-to-point, global unicast and link-local unicast are some"};
+                              "point-to-point, global unicast and link-local unicast are among the "
+                              "valid flags"};
             }
             return [word](const auto& one) { return *has_flag(one, word); };
         }
         if (selector == "network") {
             const auto network = IpNetwork::parse(word);
-            if (!network) throw Refused{"network \"" + word + "\": write one such as 10.0.0.0/8"};
+            if (!network) throw Failure{"network \"" + word + "\": write one such as 10.0.0.0/8"};
             return [network](const auto& one) { return network->contains(one.ip); };
         }
         if (selector == "rfc" || selector == "rfcs") {
             if (!is_of_rfc({}, word))
-                throw Refused{"rfc \"" + word + "\": write a number, such as 1918, 4193 or 6890"};
+                throw Failure{"rfc \"" + word + "\": write a number, such as 1918, 4193 or 6890"};
             return [word](const auto& one) { return *is_of_rfc(one.ip, word); };
         }
         if (selector == "type") {
@@ -353,15 +355,15 @@ private:
             if (type == "ipv4") return [](const auto& one) { return !one.ip.v6; };
             if (type == "ipv6") return [](const auto& one) { return one.ip.v6; };
             if (type == "unix") return [](const auto&) { return false; };
-            throw Refused{"type \"" + word + "\": write IPv4, IPv6 or IP"};
+            throw Failure{"type \"" + word + "\": write IPv4, IPv6 or IP"};
         }
-        throw Refused{"nothing can be chosen by \"" + selector +
+        throw Failure{"unknown selector \"" + selector +
                       "\"; write address, flags, name, network, port, rfc, size or type"};
     }
 
     static List unique(List list, const std::string& what) {
         if (what != "address" && what != "name")
-            throw Refused{"unique \"" + what + "\": write address or name"};
+            throw Failure{"unique \"" + what + "\": write address or name"};
         std::set<std::string> seen;
         std::erase_if(
             list, [&](const auto& one) { return !seen.insert(*attribute_of(one, what)).second; });
@@ -370,7 +372,7 @@ private:
 
     static List limited(List list, const std::string& text) {
         const std::int64_t count = whole_number(text, "limit");
-        if (count < 0) throw Refused{"limit " + text + ": write a number from 0 on"};
+        if (count < 0) throw Failure{"limit " + text + ": must not be negative"};
         if (static_cast<std::size_t>(count) < list.size())
             list.resize(static_cast<std::size_t>(count));
         return list;
@@ -378,8 +380,9 @@ private:
 
     static List after(List list, const std::string& text) {
         const auto size = static_cast<std::int64_t>(list.size());
-        const std::int64_t told = whole_number(text, "offset");
-        const std::int64_t from = std::clamp<std::int64_t>(told < 0 ? size + told : told, 0, size);
+        const std::int64_t offset = whole_number(text, "offset");
+        const std::int64_t from =
+            std::clamp<std::int64_t>(offset < 0 ? size + offset : offset, 0, size);
         list.erase(list.begin(), list.begin() + from);
         return list;
     }
@@ -388,7 +391,7 @@ private:
         const auto& [operation, text] = std::pair{words[0], words[1]};
         const std::int64_t by = whole_number(text, "math \"" + operation + "\"");
         if (operation != "address" && operation != "network" && operation != "mask")
-            throw Refused{"math \"" + operation + "\": write address, network or mask"};
+            throw Failure{"math \"" + operation + "\": write address, network or mask"};
         for (auto& one : list) {
             const IpNetwork network{one.ip, one.prefix_length};
             if (operation == "address") {
@@ -399,8 +402,8 @@ private:
                     ip_of(number_of(network.first()) + (static_cast<Wide>(by) & inside), one.ip.v6);
             } else {
                 if (by < 0 || by > one.ip.bits())
-                    throw Refused{"math \"mask\" \"" + text +
-                                  "\": write a length of a prefix, such as 24"};
+                    throw Failure{"math \"mask\" \"" + text +
+                                  "\": write a prefix length, such as 24"};
                 one.ip = IpNetwork{one.ip, static_cast<int>(by)}.first();
                 one.prefix_length = std::min(one.prefix_length, static_cast<int>(by));
             }

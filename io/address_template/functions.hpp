@@ -1,5 +1,5 @@
-// The functions of address templates: lists of this machine's addresses, what chooses among them,
-// and what makes text of them. Pure.
+// Implements the functions of address templates, which list, filter, sort and format this machine's
+// addresses. No I/O.
 #pragma once
 
 #include <string>
@@ -10,15 +10,15 @@
 
 namespace drover::io {
 
-// Thrown where a template cannot be carried out; interface_template.cpp makes a Result of it.
-struct TemplateRefused {
+// Thrown if a template cannot be evaluated. template.cpp converts the exception to a Result.
+struct TemplateError {
     std::string message;
 };
 
 using InterfaceList = std::vector<InterfaceAddress>;
 using TemplateValue = std::variant<std::string, InterfaceList>;
 
-// What stood before a | is the last argument.
+// The value that is piped into the function is its last argument.
 [[nodiscard]] TemplateValue call_template_function(const Interfaces& interfaces,
                                                    const std::string& name,
                                                    std::vector<TemplateValue> arguments);

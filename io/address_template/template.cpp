@@ -13,9 +13,9 @@ namespace drover::io {
 namespace {
 
 using Value = TemplateValue;
-using Refused = TemplateRefused;
+using Failure = TemplateError;
 
-// What is written between the braces.
+// Parses and evaluates the pipeline between {{ and }}.
 class Pipeline {
 public:
     Pipeline(const std::string& text, const Interfaces& interfaces)
@@ -58,13 +58,13 @@ private:
         const char first = text_[at_];
         if (first == '"' || first == '`') return quoted(first);
         if (skip('(')) {
-            if (++depth_ > depth_max) throw Refused{"parentheses are nested more than 32 deep"};
+            if (++depth_ > depth_max) throw Failure{"parentheses are nested more than 32 deep"};
             Value inside = pipeline();
             --depth_;
-            if (!skip(')')) throw Refused{"a ( has no )"};
+            if (!skip(')')) throw Failure{"a ( has no )"};
             return inside;
         }
-        if (first == '.') {  // what a pipeline begins with where nothing else is said
+        if (first == '.') {  // "." stands for all interfaces
             ++at_;
             return call_template_function(interfaces_, "GetAllInterfaces", {});
         }
@@ -86,7 +86,7 @@ private:
             content += text_[at_];
         }
         if (at_++ == text_.size())
-            throw Refused{"a text has no end: a " + std::string{mark} + " is missing"};
+            throw Failure{"unterminated string: the closing " + std::string{mark} + " is missing"};
         return content;
     }
 
@@ -104,15 +104,14 @@ private:
 
     [[noreturn]] void unexpected() const {
         const std::string rest = at_ < text_.size() ? "\"" + text_.substr(at_) + "\"" : "the end";
-        throw Refused{rest +
-                      " is not expected there: write functions with texts in quotes, and | between "
-                      "them"};
+        throw Failure{
+            rest + " is not expected here: quote string arguments, and separate functions with |"};
     }
 
     const std::string& text_;
     const Interfaces& interfaces_;
     std::size_t at_{0};
-    static constexpr int depth_max = 32;  // jobs write such pipelines too
+    static constexpr int depth_max = 32;  // limits recursion, since templates also come from jobs
     int depth_{0};
 };
 
@@ -136,18 +135,18 @@ Result<std::string> expand_template(const std::string& text, const Interfaces& i
             result += trimmed(text.substr(at, open - at), trims_next, trims);
             if (open == text.size()) return result;
             const std::size_t close = text.find("}}", open);
-            if (close == std::string::npos) throw Refused{"a {{ has no }}"};
+            if (close == std::string::npos) throw Failure{"a {{ has no }}"};
             trims_next = text[close - 1] == '-';
             const std::size_t from = open + (trims ? 3 : 2);
             const std::size_t to = std::max(from, close - (trims_next ? 1 : 0));
             const std::string inside = text.substr(from, to - from);
             const Value value = Pipeline{inside, interfaces}.value();
             if (std::holds_alternative<InterfaceList>(value))
-                throw Refused{"this gives a list of interfaces: end it with | attr \"address\""};
+                throw Failure{"this gives a list of interfaces: end it with | attr \"address\""};
             result += std::get<std::string>(value);
             at = close + 2;
         }
-    } catch (const Refused& refused) {
+    } catch (const Failure& refused) {
         return fail(Errc::invalid_argument, refused.message);
     }
 }

@@ -1,8 +1,8 @@
-// Addresses that are looked up where the configuration is read: `{{ GetPrivateIP }}`, `{{
-// GetDefaultInterfaces | include "type" "IPv4" | attr "address" }}`. Pure.
+// Expands address templates in the configuration, such as `{{ GetPrivateIP }}` or
+// `{{ GetDefaultInterfaces | include "type" "IPv4" | attr "address" }}`. No I/O.
 //
-// Between the braces stands a pipeline of functions: some give a list of this machine's addresses,
-// some choose among them or sort them, and `attr` and `join` make text of them.
+// The braces hold a pipeline of functions. Some functions list this machine's addresses, some
+// filter or sort the list, and `attr` and `join` turn it into text.
 #pragma once
 
 #include <string>
@@ -15,8 +15,8 @@ namespace drover::io {
 [[nodiscard]] inline bool is_template(const std::string& text) {
     return text.find("{{") != std::string::npos;
 }
-// The text with what its templates stand for; it may be empty, where no address fits. Errors name
-// the function or argument and what can stand there.
+// Returns the text with its templates expanded. The result is empty if no address matches. An error
+// names the function or argument and its valid values.
 [[nodiscard]] Result<std::string> expand_template(const std::string& text,
                                                   const Interfaces& interfaces);
 

@@ -1,4 +1,4 @@
-// Who this machine is, kept in a file of its own.
+// Stores an ID, such as the node ID, in a file of its own.
 #pragma once
 
 #include <filesystem>
@@ -9,7 +9,8 @@
 
 namespace drover::agent {
 
-// The UUID in the file, minted when there is no file. A damaged one is refused with the remedy.
+// Returns the UUID in the file, or generates and stores one if the file is missing. If the file is
+// corrupt, the error message ends with `remedy`.
 [[nodiscard]] Result<Uuid> load_identity(const std::filesystem::path& file,
                                          const std::string& remedy);
 

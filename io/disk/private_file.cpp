@@ -16,8 +16,8 @@ constexpr mode_t file_mode = 0600;
 constexpr mode_t directory_mode = 0700;
 constexpr mode_t of_others = 0077;
 
-// Gone meanwhile is closed too.
-Result<void> close_one(const std::filesystem::path& path, bool is_directory) {
+// Removes the permissions of group and others. A path that no longer exists counts as success.
+Result<void> make_path_private(const std::filesystem::path& path, bool is_directory) {
     struct stat info{};
     const mode_t mode = is_directory ? directory_mode : file_mode;
     const bool closed = ::lstat(path.c_str(), &info) == 0
@@ -49,20 +49,20 @@ void prepare_private(const std::filesystem::path& file) {
     if (made >= 0) {
         ::close(made);
     } else if (errno == EEXIST) {
-        (void)close_one(file, false);
+        (void)make_path_private(file, false);
     }
 }
 
 Result<void> close_to_others(const std::filesystem::path& directory) {
     namespace fs = std::filesystem;
-    if (auto closed = close_one(directory, true); !closed) return closed;
+    if (auto closed = make_path_private(directory, true); !closed) return closed;
     std::error_code error;
     fs::recursive_directory_iterator entries{directory, error};
     for (; !error && entries != fs::recursive_directory_iterator{}; entries.increment(error)) {
         std::error_code gone;
         const fs::file_status status = entries->symlink_status(gone);
         if (gone || fs::is_symlink(status)) continue;
-        if (auto closed = close_one(entries->path(), fs::is_directory(status)); !closed) {
+        if (auto closed = make_path_private(entries->path(), fs::is_directory(status)); !closed) {
             return closed;
         }
     }

@@ -1,6 +1,6 @@
-// Who may read what an agent keeps: the user that it runs as, and nobody else, whatever the umask.
-// Jobs, and with them their secrets, lie in its log, its snapshots and its records alike. Every
-// file and directory that `io` makes is made here.
+// Creates files and directories that only the agent's user can read, regardless of the umask. The
+// Raft log, snapshots and client records all contain jobs, and so their secrets. All code in `io`
+// creates its files and directories through these functions.
 #pragma once
 
 #include <filesystem>
@@ -9,15 +9,17 @@
 
 namespace drover::io {
 
-// ::open() with these flags, O_CREAT and O_CLOEXEC; one that others could read is closed to them.
+// Calls ::open() with `flags`, O_CREAT and O_CLOEXEC. An existing file that other users can access
+// is changed to mode 0600.
 [[nodiscard]] int open_private(const std::filesystem::path& file, int flags);
-// ::mkdir(): 0, or -1 and errno.
+// Like ::mkdir(), returns 0, or -1 and sets errno.
 [[nodiscard]] int make_private_directory(const std::filesystem::path& directory);
-// For whoever opens the file itself afterwards, and may not have it opened before: to close a file
-// again drops the locks that this process has on it. What goes wrong shows when it is opened.
+// Creates the file, or restricts its mode, for a caller that opens it later. An existing file is
+// not opened, because closing it would release this process's locks on it. Errors surface when the
+// caller opens the file.
 void prepare_private(const std::filesystem::path& file);
-// The directory and all below it, as earlier releases and other programs left it. Links are neither
-// followed nor changed.
+// Recursively removes the permissions of group and others, which earlier releases or other programs
+// may have left. Symlinks are neither followed nor changed.
 [[nodiscard]] Result<void> close_to_others(const std::filesystem::path& directory);
 
 }  // namespace drover::io

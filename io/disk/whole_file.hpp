@@ -1,4 +1,4 @@
-// Reads a file that has a meaning only as a whole, such as a configuration or a certificate.
+// Reads a file that must not be truncated, such as a configuration file or a certificate.
 #pragma once
 
 #include <filesystem>
@@ -8,7 +8,7 @@
 
 namespace drover::io {
 
-// As read_file(), but a file with more than `size_max` bytes is an error and is not cut.
+// Like read_file(), but returns an error if the file is larger than `size_max` bytes.
 [[nodiscard]] inline Result<std::string> read_whole_file(const std::filesystem::path& file,
                                                          std::size_t size_max) {
     auto bytes = read_file(file, 0, size_max + 1);

@@ -11,8 +11,8 @@ constexpr std::string_view unix_scheme = "unix://";
 
 }  // namespace
 
-Result<HttpPlace> parse_http_place(const std::string& address) {
-    HttpPlace place;
+Result<HttpEndpoint> parse_http_endpoint(const std::string& address) {
+    HttpEndpoint place;
     if (address.starts_with(unix_scheme)) {
         place.unix_path = address.substr(unix_scheme.size());
         place.host_header = "localhost";

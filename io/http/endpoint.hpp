@@ -1,5 +1,4 @@
-// Where an agent answers HTTP, as people write it: "http://host:port", "https://host:port" or
-// "unix:///path".
+// Parses the address of an HTTP server: "http://host:port", "https://host:port" or "unix:///path".
 #pragma once
 
 #include <string>
@@ -9,14 +8,14 @@
 
 namespace drover::io {
 
-struct HttpPlace {
-    std::string unix_path;  // not empty: a Unix socket
+struct HttpEndpoint {
+    std::string unix_path;  // empty unless the endpoint is a Unix socket
     bool encrypted{};
     HostPort tcp;
     std::string host_header;
 };
 
-// Errors name the address and say what to write.
-[[nodiscard]] Result<HttpPlace> parse_http_place(const std::string& address);
+// An error names the address and the expected forms.
+[[nodiscard]] Result<HttpEndpoint> parse_http_endpoint(const std::string& address);
 
 }  // namespace drover::io

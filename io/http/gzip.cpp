@@ -1,4 +1,4 @@
-// See http_gzip.hpp.
+// See gzip.hpp.
 #include "io/http/gzip.hpp"
 
 #define ZLIB_CONST
@@ -13,9 +13,9 @@
 namespace drover::io {
 
 bool accepts_gzip(const HttpFields& request_headers) {
-    const std::string* const told = find_header(request_headers, "Accept-Encoding");
-    if (told == nullptr) return false;
-    for (const auto& [coding, parameters] : boost::beast::http::ext_list{*told}) {
+    const std::string* const header = find_header(request_headers, "Accept-Encoding");
+    if (header == nullptr) return false;
+    for (const auto& [coding, parameters] : boost::beast::http::ext_list{*header}) {
         if (!boost::beast::iequals(coding, "gzip")) continue;
         for (const auto& [name, value] : parameters) {
             if (boost::beast::iequals(name, "q"))
@@ -32,13 +32,13 @@ struct Gzip::Impl {
         stream.next_in = reinterpret_cast<const Bytef*>(plain.data());
         stream.avail_in = static_cast<uInt>(plain.size());
         std::string packed;
-        std::array<char, std::size_t{16} << 10> room;
+        std::array<char, std::size_t{16} << 10> buffer;
         do {
-            stream.next_out = reinterpret_cast<Bytef*>(room.data());
-            stream.avail_out = static_cast<uInt>(room.size());
+            stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
+            stream.avail_out = static_cast<uInt>(buffer.size());
             const int outcome = ::deflate(&stream, flush);
             ENSURE(outcome != Z_STREAM_ERROR);
-            packed.append(room.data(), room.size() - stream.avail_out);
+            packed.append(buffer.data(), buffer.size() - stream.avail_out);
         } while (stream.avail_out == 0);
         return packed;
     }

@@ -1,5 +1,5 @@
-// The gzip coding of HTTP bodies, by zlib at its fastest level. The server compresses an answer
-// that has the header "Vary: Accept-Encoding", if the request accepts gzip.
+// Compresses HTTP bodies with gzip, at zlib's fastest level. The server compresses a response that
+// has the header "Vary: Accept-Encoding" if the request accepts gzip.
 #pragma once
 
 #include <memory>
@@ -10,16 +10,16 @@
 
 namespace drover::io {
 
-// Whether the Accept-Encoding of a request names gzip, with a weight above 0.
+// Whether the request's Accept-Encoding header lists gzip with a weight above 0.
 [[nodiscard]] bool accepts_gzip(const HttpFields& request_headers);
 
-// A smaller body gains next to nothing. A larger whole one would hold up the other work of its
-// thread; long lists come as streams, which are compressed piece by piece.
+// Compressing a smaller body saves almost nothing, and a larger one would block the thread for too
+// long. Long lists are streamed, and streams are compressed chunk by chunk.
 [[nodiscard]] constexpr bool is_worth_gzip(std::size_t bytes) {
     return bytes >= 256 && bytes <= std::size_t{4} << 20;
 }
 
-// One body after the other; it holds some 256 KiB. One thread at a time may use it.
+// Compresses one body at a time and holds about 256 KiB of state. Not thread-safe.
 class Gzip {
 public:
     Gzip();
@@ -27,9 +27,9 @@ public:
     Gzip(const Gzip&) = delete;
     Gzip& operator=(const Gzip&) = delete;
 
-    // A reader can unpack all of `plain` from what was returned so far.
+    // Compresses and flushes `plain`, so that the receiver can decompress everything added so far.
     [[nodiscard]] std::string add(std::string_view plain);
-    // Ends the body. The next call begins a new one.
+    // Ends the body. The next call starts a new body.
     [[nodiscard]] std::string finish(std::string_view plain = {});
 
 private:

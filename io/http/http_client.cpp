@@ -30,7 +30,7 @@ using ResponseParser = http::response_parser<http::buffer_body>;
 }  // namespace
 
 struct HttpClient::Impl {
-    Impl(HttpClientOptions chosen, HttpPlace where, HttpsDial how)
+    Impl(HttpClientOptions chosen, HttpEndpoint where, HttpsDial how)
         : options{std::move(chosen)}, place{std::move(where)}, dial{std::move(how)} {}
 
     enum class Attempt : std::uint8_t { first, again };
@@ -58,7 +58,7 @@ struct HttpClient::Impl {
     Failure failure(const ErrorCode& error, const char* doing, Errc code) const;
 
     const HttpClientOptions options;
-    const HttpPlace place;
+    const HttpEndpoint place;
     const HttpsDial dial;
     asio::io_context loop;
     std::optional<TlsSocket> socket;
@@ -165,7 +165,7 @@ Result<HttpResponse> HttpClient::Impl::perform(const std::string& method, const 
     if (malformed) {
         return fail(Errc::invalid_argument, "request for \"" + target +
                                                 "\": a path begins with / and holds no space, and "
-                                                "no header holds an end of line");
+                                                "a header must not contain a line break");
     }
     const std::string bytes = encode(method, target, body, headers);
     const bool repeatable = method == "GET" || method == "HEAD";
@@ -260,7 +260,7 @@ HttpClient::HttpClient(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 HttpClient::~HttpClient() = default;
 
 Result<std::unique_ptr<HttpClient>> HttpClient::create(HttpClientOptions options) {
-    Result<HttpPlace> place = parse_http_place(options.address);
+    Result<HttpEndpoint> place = parse_http_endpoint(options.address);
     if (!place) return tl::unexpected<Error>{place.error()};
     auto dial = HttpsDial::prepare(options.https, *place);
     if (!dial) return tl::unexpected<Error>{dial.error()};

@@ -118,7 +118,7 @@ void HttpServer::Impl::accept(Acceptor& acceptor) {
 void HttpServer::Impl::admit(HttpLoop& loop, HttpSocket socket, std::string remote,
                              const asio::ip::address& from) {
     if (loop.stopping) return;
-    Seats::Seat seat = seats.take(from);
+    ConnectionLimit::Slot seat = seats.take(from);
     const bool is_surplus = seat == nullptr;
     if (is_surplus) seat = refusals.take(from);
     const auto session = std::make_shared<HttpSession>(*this, loop, std::move(socket),
@@ -246,7 +246,7 @@ HttpResponder::State::~State() {
 
 Result<void> HttpBody::write(std::string chunk) const {
     if (state_->finished || state_->exchange->gone) {
-        return fail(Errc::not_found, "the reader has gone");
+        return fail(Errc::not_found, "the client has disconnected");
     }
     const std::size_t size = chunk.size();
     if (size == 0) return {};  // an empty chunk would mean the end

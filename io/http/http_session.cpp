@@ -87,7 +87,7 @@ std::string chunk_head(std::size_t size) {
 }  // namespace
 
 HttpSession::HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket socket,
-                         std::string remote, Seats::Seat seat)
+                         std::string remote, ConnectionLimit::Slot seat)
     : server_{server},
       loop_{loop},
       seat_{std::move(seat)},
@@ -118,7 +118,7 @@ void HttpSession::start(bool encrypted, bool is_surplus) {
         HttpSocket::wait_read, [self = shared_from_this()](const boost::system::error_code& error) {
             if (self->closed_) return;
             if (error) return self->close();
-            self->socket_.is_greeted_in_tls() ? self->encrypt() : self->turn_away_plain_speech();
+            self->socket_.starts_with_tls() ? self->encrypt() : self->turn_away_plain_speech();
         });
 }
 
@@ -226,9 +226,10 @@ void HttpSession::refuse_body(const WantedBody& wanted, unsigned status) {
         return wanted.then(status, "the request's body exceeds " + size_text(wanted.bytes_max) +
                                        ", the limit of this route");
     }
-    wanted.then(status, "too many large requests are under way on this agent: it holds bodies of " +
-                            size_text(options.bodies_bytes_max) + " in all, and one body above " +
-                            size_text(options.body_bytes_max) + "; try again later");
+    wanted.then(status,
+                "too many large requests are in progress on this agent: it holds bodies of " +
+                    size_text(options.bodies_bytes_max) + " in all, and one body above " +
+                    size_text(options.body_bytes_max) + "; try again later");
 }
 
 // Returns the body.
@@ -422,7 +423,7 @@ void HttpSession::end_stream() {
 
 void HttpSession::upgrade(const std::shared_ptr<WebSocket::State>& to) {
     if (!handshake_) {
-        to->finish({1006, "the asker speaks plain HTTP"});
+        to->finish({1006, "the client sent plain HTTP"});
         return answer({400,
                        {{"Content-Type", "text/plain; charset=utf-8"}},
                        "this path is for web sockets: the request has no Upgrade header"});

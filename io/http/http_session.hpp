@@ -90,7 +90,7 @@ struct HttpBody::State {
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
 public:
     HttpSession(HttpServer::Impl& server, HttpLoop& loop, HttpSocket socket, std::string remote,
-                Seats::Seat seat);
+                ConnectionLimit::Slot seat);
 
     // `is_surplus`: its address has too many connections, and it is only told so.
     void start(bool encrypted, bool is_surplus);
@@ -156,7 +156,7 @@ private:
 
     HttpServer::Impl& server_;
     HttpLoop& loop_;
-    const Seats::Seat seat_;
+    const ConnectionLimit::Slot seat_;
     TlsSocket socket_;
     const std::string remote_;
     asio::steady_timer timer_;
@@ -195,9 +195,9 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
     void shut_down();
 
     HttpServerOptions options;
-    Seats seats;
+    ConnectionLimit seats;
     // A refusal holds a connection for a moment as well. Beyond these it is closed without a word.
-    Seats refusals{32};
+    ConnectionLimit refusals{32};
     const std::shared_ptr<HeldBodies> bodies = std::make_shared<HeldBodies>();
     Handler handler;
     std::string address;

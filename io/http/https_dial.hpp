@@ -1,5 +1,5 @@
-// What the clients of an HTTPS address need for the handshake. For the files of this folder: it
-// names Asio.
+// Prepares the TLS handshake for the HTTP and WebSocket clients. This header exposes Asio, so only
+// `io` may include it.
 #pragma once
 
 #include "io/http/endpoint.hpp"
@@ -10,9 +10,9 @@ namespace drover::io {
 
 class HttpsDial {
 public:
-    // Errors name the file that cannot be used.
+    // Loads the TLS files if the endpoint uses HTTPS. An error names the unusable file.
     [[nodiscard]] static Result<HttpsDial> prepare(const HttpsOptions& options,
-                                                   const HttpPlace& place) {
+                                                   const HttpEndpoint& place) {
         HttpsDial dial;
         if (!place.encrypted) return dial;
         auto loaded = Credentials::load(options.files);
@@ -25,12 +25,12 @@ public:
     }
 
     [[nodiscard]] bool encrypts() const { return credentials_ != nullptr; }
-    // The handshake comes next.
+    // Switches the socket to TLS. The caller must then perform the handshake.
     void begin(TlsSocket& socket) const { socket.encrypt(*credentials_, TlsSide::dials, demands_); }
 
 private:
     std::shared_ptr<const Credentials> credentials_;
-    TlsDemands demands_;
+    PeerRequirements demands_;
 };
 
 }  // namespace drover::io

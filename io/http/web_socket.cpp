@@ -11,9 +11,9 @@ namespace asio = boost::asio;
 namespace websocket = boost::beast::websocket;
 using boost::system::error_code;
 
-// A sign of life finds out that the other side has gone, also while nothing is read from it. It is
-// a pong that nobody has asked for: a ping must be answered, and where both sides are held up
-// writing, neither could go on reading before it has done so.
+// Keepalives detect a dead peer even while nothing is being read. They are unsolicited pongs, not
+// pings: a ping must be answered before reading continues, which would deadlock if both sides were
+// blocked writing.
 constexpr auto ping_interval = std::chrono::seconds{5};
 constexpr auto handshake_timeout = std::chrono::seconds{10};
 constexpr std::size_t write_buffer_size = std::size_t{64} << 10;
@@ -30,7 +30,7 @@ WebSocket::State::Line::Line(TlsSocket socket)
     stream.text(true);
 }
 
-// ---- the handle: any thread
+// ---- WebSocket: callable from any thread
 
 void WebSocket::State::post(std::function<void()> work) const {
     if (const std::shared_ptr<void> alive = owner.lock()) asio::post(loop, std::move(work));
@@ -43,7 +43,7 @@ Result<void> WebSocket::write(std::string message) const {
     if (before > 0 && before + size > web_socket_waiting_max) {
         state_->refused = true;
         state_->waiting -= size;
-        // It may all have drained in between: then nobody else would tell of it.
+        // The queue may have drained meanwhile, in which case nothing else would call on_writable.
         state_->post([state = state_] { state->write_next(); });
         return fail(Errc::overloaded,
                     "the reader is slow: " + std::to_string(before) + " bytes already wait for it");
@@ -70,7 +70,7 @@ void WebSocket::close(std::uint16_t code, std::string reason) const {
     });
 }
 
-// ---- the state: the loop
+// ---- WebSocket::State: runs on the event loop
 
 void WebSocket::State::opened(std::shared_ptr<Line> with) {
     if (over) return;
@@ -133,7 +133,8 @@ void WebSocket::State::shut() {
     websocket::close_reason reason{static_cast<websocket::close_code>(closing->code)};
     const std::string& text = closing->reason;
     std::size_t size = std::min(text.size(), reason.reason.max_size());
-    while (size > 0 && size < text.size() && (text[size] & 0xc0) == 0x80) --size;  // whole letters
+    // Do not split a UTF-8 character.
+    while (size > 0 && size < text.size() && (text[size] & 0xc0) == 0x80) --size;
     reason.reason.assign(text.data(), size);
     line->stream.async_close(reason, [self = shared_from_this(), on = line](const error_code&) {
         self->finish(*self->closing);
@@ -141,7 +142,7 @@ void WebSocket::State::shut() {
 }
 
 void WebSocket::State::broke(const error_code& error) {
-    if (shutting) return;  // it ends when that is done
+    if (shutting) return;  // the close handshake calls finish()
     if (error != websocket::error::closed) return finish({1006, error.message()});
     const websocket::close_reason told = line->stream.reason();
     finish({told.code, std::string{told.reason.data(), told.reason.size()}});

@@ -1,5 +1,5 @@
-// A web socket: whole messages in both directions, over a connection that began as an HTTP request.
-// HttpResponder::upgrade makes one of a request, WebSocketClient asks for one.
+// A WebSocket connection that sends and receives whole messages. A server creates one with
+// HttpResponder::upgrade, and a client with WebSocketClient.
 #pragma once
 
 #include <cstddef>
@@ -13,28 +13,28 @@
 namespace drover::io {
 
 struct WebSocketEnd {
-    std::uint16_t code{};  // as in RFC 6455; 1006: the connection broke
+    std::uint16_t code{};  // close code of RFC 6455; 1006 means that the connection was lost
     std::string reason;
 };
 
-// Called on the thread of the connection, and must not block.
+// Handlers run on the connection's thread and must not block.
 struct WebSocketHandlers {
-    // The next message comes only after next(): a slow receiver slows the sender down.
+    // Called once per call of next(), so a slow receiver applies backpressure to the sender.
     std::function<void(std::string message)> on_message;
-    // Everything written so far has left after a write was refused.
+    // Called after a rejected write, once the send queue has drained.
     std::function<void()> on_writable;
-    // Last call, however it ended.
+    // Called last, whatever ended the connection.
     std::function<void(WebSocketEnd end)> on_end;
 };
 
-// Copyable, from any thread; operations on one that has ended do nothing.
+// A copyable, thread-safe handle. Operations on a closed socket have no effect.
 class WebSocket {
 public:
-    // Errc::overloaded: too much waits for a slow reader, nothing was taken; try again when told.
-    // Errc::not_found: it has ended.
+    // Queues a message. Returns Errc::overloaded if the send queue is full (retry after
+    // on_writable), or Errc::not_found if the socket is closed.
     [[nodiscard]] Result<void> write(std::string message) const;
     void next() const;
-    // After what was written. Of the reason, the first 123 bytes arrive.
+    // Closes the socket after the queued messages are sent. The reason is truncated to 123 bytes.
     void close(std::uint16_t code, std::string reason) const;
 
     struct State;
@@ -45,6 +45,6 @@ private:
 };
 
 constexpr std::size_t web_socket_message_max = std::size_t{4} << 20;
-constexpr std::size_t web_socket_waiting_max = std::size_t{1} << 20;  // written, and not yet sent
+constexpr std::size_t web_socket_waiting_max = std::size_t{1} << 20;  // send queue limit, in bytes
 
 }  // namespace drover::io

@@ -21,7 +21,7 @@ using boost::system::error_code;
 using Generic = asio::generic::stream_protocol;
 using Line = WebSocket::State::Line;
 
-// Runs one operation to its end, or gives up on it.
+// Runs one asynchronous operation to completion. On timeout, calls `give_up` to cancel it.
 template <class Start>
 error_code run(asio::io_context& loop, Duration timeout, const std::function<void()>& give_up,
                Start start) {
@@ -32,7 +32,7 @@ error_code run(asio::io_context& loop, Duration timeout, const std::function<voi
         done = true;
     });
     loop.restart();
-    // One by one: timers of the web socket may go on for a while.
+    // Run handlers one at a time, because the WebSocket's timers can keep the loop from returning.
     const auto end = std::chrono::steady_clock::now() + timeout;
     while (!done && loop.run_one_until(end) > 0) {
     }
@@ -43,7 +43,7 @@ error_code run(asio::io_context& loop, Duration timeout, const std::function<voi
     return asio::error::timed_out;
 }
 
-std::vector<Generic::endpoint> endpoints_of(const HttpPlace& place, asio::io_context& loop,
+std::vector<Generic::endpoint> endpoints_of(const HttpEndpoint& place, asio::io_context& loop,
                                             error_code& error) {
     std::vector<Generic::endpoint> endpoints;
     if (!place.unix_path.empty()) {
@@ -57,8 +57,8 @@ std::vector<Generic::endpoint> endpoints_of(const HttpPlace& place, asio::io_con
     return endpoints;
 }
 
-// Encrypted, where the address says so.
-Result<TlsSocket> connect(const HttpClientOptions& options, const HttpPlace& place,
+// Connects to the endpoint, and performs the TLS handshake for an HTTPS address.
+Result<TlsSocket> connect(const HttpClientOptions& options, const HttpEndpoint& place,
                           asio::io_context& loop) {
     const auto dial = HttpsDial::prepare(options.https, place);
     if (!dial) return tl::unexpected{dial.error()};
@@ -70,7 +70,7 @@ Result<TlsSocket> connect(const HttpClientOptions& options, const HttpPlace& pla
             socket.next_layer().async_connect(endpoint, std::move(done));
         });
         if (error) continue;
-        error_code ignored;  // a Unix socket has no such option
+        error_code ignored;  // setting TCP_NODELAY fails on a Unix socket
         socket.next_layer().set_option(asio::ip::tcp::no_delay{true}, ignored);
         if (!dial->encrypts()) return socket;
         dial->begin(socket);
@@ -99,7 +99,7 @@ struct WebSocketClient::Impl {
 Result<WebSocketClient::Answer> WebSocketClient::open(const HttpClientOptions& options,
                                                       const std::string& target,
                                                       WebSocketHandlers handlers) {
-    const auto place = parse_http_place(options.address);
+    const auto place = parse_http_endpoint(options.address);
     if (!place) return tl::unexpected{place.error()};
     auto impl = std::make_shared<Impl>();
     auto socket = connect(options, *place, impl->loop);
@@ -134,7 +134,7 @@ Result<WebSocketClient::Answer> WebSocketClient::open(const HttpClientOptions& o
     impl->guard.emplace(impl->loop.get_executor());
     asio::post(impl->loop, [state = impl->state, line] { state->opened(line); });
     impl->thread = std::thread{[raw = impl.get()] {
-        sigset_t all;  // signals are for the program's own threads
+        sigset_t all;  // leave signal handling to the program's other threads
         ::sigfillset(&all);
         ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
         raw->loop.run();

@@ -1,4 +1,4 @@
-// Asks an agent for a web socket and runs it on a thread of its own.
+// Opens a WebSocket connection to an agent and runs it on a dedicated thread.
 #pragma once
 
 #include <memory>
@@ -12,13 +12,14 @@ namespace drover::io {
 class WebSocketClient {
 public:
     struct Answer {
-        std::unique_ptr<WebSocketClient> client;  // none: the agent answered otherwise
+        std::unique_ptr<WebSocketClient> client;  // null if the agent declined the upgrade
         HttpResponse refusal;
     };
-    // Errors as HttpClient's: nobody could be asked. Handlers run from now on.
+    // Returns the same errors as HttpClient if no response arrives. Handlers may run as soon as the
+    // connection is open.
     [[nodiscard]] static Result<Answer> open(const HttpClientOptions& options,
                                              const std::string& target, WebSocketHandlers handlers);
-    // Cuts the connection. No handler runs after it returns.
+    // Drops the connection. No handler runs after the destructor returns.
     ~WebSocketClient();
     WebSocketClient(const WebSocketClient&) = delete;
     WebSocketClient& operator=(const WebSocketClient&) = delete;

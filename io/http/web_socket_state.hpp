@@ -1,4 +1,5 @@
-// The inside of a WebSocket. It lives on one loop, which its owner (a server or a client) runs.
+// Holds the internal state of a WebSocket. The state lives on one event loop, which the owning
+// server or client runs.
 #pragma once
 
 #include <atomic>
@@ -17,7 +18,8 @@ namespace drover::io {
 struct WebSocket::State : std::enable_shared_from_this<WebSocket::State> {
     using Stream = boost::beast::websocket::stream<TlsSocket, false>;
 
-    // What ends with the connection. Operations that are under way hold it, never the handles.
+    // Holds the resources that are freed with the connection. Pending operations keep them alive;
+    // WebSocket handles do not.
     struct Line {
         explicit Line(TlsSocket socket);
         Stream stream;
@@ -28,10 +30,10 @@ struct WebSocket::State : std::enable_shared_from_this<WebSocket::State> {
     State(std::weak_ptr<void> runs_loop, boost::asio::io_context& where, WebSocketHandlers given)
         : owner{std::move(runs_loop)}, loop{where}, handlers{std::move(given)} {}
 
-    // Any thread. The work runs on the loop, in the order of the calls.
+    // Runs `work` on the event loop, in call order. Callable from any thread.
     void post(std::function<void()> work) const;
 
-    // The loop.
+    // The following functions must be called on the event loop.
     void opened(std::shared_ptr<Line> with);
     void read();
     void write_next();
@@ -41,13 +43,13 @@ struct WebSocket::State : std::enable_shared_from_this<WebSocket::State> {
     void finish(WebSocketEnd end);
 
     const std::weak_ptr<void> owner;
-    boost::asio::io_context& loop;  // valid while the owner can be locked
+    boost::asio::io_context& loop;  // valid while owner.lock() succeeds
     std::atomic<std::size_t> waiting = 0;
     std::atomic<bool> refused = false;
     std::atomic<bool> over = false;
 
     WebSocketHandlers handlers;
-    std::function<void()> on_over;  // for the owner
+    std::function<void()> on_over;  // notifies the owner that the connection has ended
     std::shared_ptr<Line> line;
     std::deque<std::string> messages;
     std::optional<WebSocketEnd> closing;

@@ -4,7 +4,7 @@
 
 namespace drover::io {
 
-Seats::Seat Seats::take(const boost::asio::ip::address& address) {
+ConnectionLimit::Slot ConnectionLimit::take(const boost::asio::ip::address& address) {
     const boost::asio::ip::address whose = plain(address);
     const bool is_localhost = whose == boost::asio::ip::address_v4::loopback() ||
                               whose == boost::asio::ip::address_v6::loopback();

@@ -1,6 +1,6 @@
-// How many connections one address may have at a time, so that no single machine takes them all.
-// 127.0.0.1 and ::1 are not counted: a process of this machine can have as many addresses as it
-// likes. For the files of this folder: it names Asio.
+// Limits concurrent connections per remote address, so that one machine cannot use them all.
+// 127.0.0.1 and ::1 are exempt, since a local process can use any number of addresses anyway. This
+// header exposes Asio, so only `io` may include it.
 #pragma once
 
 #include <boost/asio/ip/address.hpp>
@@ -11,15 +11,15 @@
 
 namespace drover::io {
 
-class Seats {
+class ConnectionLimit {
 public:
-    // 0: as many as it likes.
-    explicit Seats(std::size_t per_address) : per_address_{per_address} {}
+    // A limit of 0 means unlimited.
+    explicit ConnectionLimit(std::size_t per_address) : per_address_{per_address} {}
 
-    // One connection's place, which is free again when the last copy goes.
-    using Seat = std::shared_ptr<const void>;
-    // Null where the address has as many as it may. Any thread.
-    [[nodiscard]] Seat take(const boost::asio::ip::address& address);
+    // A connection slot, which is released when its last copy is destroyed.
+    using Slot = std::shared_ptr<const void>;
+    // Returns null if the address has reached its limit. Thread-safe.
+    [[nodiscard]] Slot take(const boost::asio::ip::address& address);
 
 private:
     struct Taken {

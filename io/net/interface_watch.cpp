@@ -16,8 +16,7 @@ namespace drover::io {
 namespace {
 
 constexpr int quiet_ms = 100;
-constexpr int notices_max =
-    20;  // in a row: where it never gets quiet, it is looked at all the same
+constexpr int events_max = 20;  // re-read after this many events even if they keep coming
 
 }  // namespace
 
@@ -46,21 +45,22 @@ Result<std::unique_ptr<InterfaceWatch>> InterfaceWatch::start(Interfaces known,
 InterfaceWatch::~InterfaceWatch() {
     ::eventfd_write(end_, 1);
     thread_.join();
-    ::close(notices_);
+    ::close(netlink_fd_);
     ::close(end_);
 }
 
-// False: the end has come.
+// Waits for change events and then for a pause in them. Returns false on shutdown.
 bool InterfaceWatch::wait_for_quiet() const {
     std::array<char, 8192> notice{};
     int timeout = -1;
-    for (int seen = 0; seen < notices_max;) {
-        std::array<pollfd, 2> both{pollfd{notices_, POLLIN, 0}, pollfd{end_, POLLIN, 0}};
+    for (int seen = 0; seen < events_max;) {
+        std::array<pollfd, 2> both{pollfd{netlink_fd_, POLLIN, 0}, pollfd{end_, POLLIN, 0}};
         const int ready = ::poll(both.data(), both.size(), timeout);
         if (both[1].revents != 0) return false;
         if (ready == 0) return true;
-        // What they say does not matter, nor whether some were lost: everything is read anew.
-        while (::recv(notices_, notice.data(), notice.size(), 0) > 0 || errno == ENOBUFS) errno = 0;
+        // Discard the events. Lost events do not matter either, since all interfaces are re-read.
+        while (::recv(netlink_fd_, notice.data(), notice.size(), 0) > 0 || errno == ENOBUFS)
+            errno = 0;
         timeout = quiet_ms;
         ++seen;
     }
@@ -68,7 +68,7 @@ bool InterfaceWatch::wait_for_quiet() const {
 }
 
 void InterfaceWatch::run() {
-    // What changed between the owner's look and this thread's beginning brings no notice.
+    // Read once before waiting: a change before the netlink socket was opened produces no event.
     do {
         auto now = read_interfaces();
         if (!now || *now == known_) continue;

@@ -1,5 +1,5 @@
-// Notices that this machine's addresses or default routes have changed: a new lease, a new
-// interface.
+// Watches this machine's addresses and default routes for changes, such as a new DHCP lease or a
+// new interface.
 #pragma once
 
 #include <functional>
@@ -13,12 +13,13 @@ namespace drover::io {
 
 class InterfaceWatch {
 public:
-    // `known` is what the owner goes by so far. Told on a thread of its own, once it has been quiet
-    // for a moment: an address that is replaced goes before the next one comes.
+    // The callback runs on the watch's thread when the interfaces differ from the last seen state,
+    // initially `known`. Changes are debounced, because a replaced address disappears before its
+    // successor appears.
     using OnChange = std::function<void(const Interfaces& now)>;
     [[nodiscard]] static Result<std::unique_ptr<InterfaceWatch>> start(Interfaces known,
                                                                        OnChange on_change);
-    // Nobody is told any more once it returns.
+    // The callback is not called after the destructor returns.
     ~InterfaceWatch();
     InterfaceWatch(const InterfaceWatch&) = delete;
     InterfaceWatch& operator=(const InterfaceWatch&) = delete;
@@ -27,15 +28,15 @@ private:
     InterfaceWatch(Interfaces known, OnChange on_change, int notices, int end)
         : known_{std::move(known)},
           on_change_{std::move(on_change)},
-          notices_{notices},
+          netlink_fd_{notices},
           end_{end} {}
     void run();
     [[nodiscard]] bool wait_for_quiet() const;
 
     Interfaces known_;
     OnChange on_change_;
-    int notices_;  // a socket on which the kernel tells that something has changed
-    int end_;      // readable once the thread is to end
+    int netlink_fd_;  // netlink socket that receives change events
+    int end_;         // eventfd that stops the thread
     std::thread thread_;
 };
 

@@ -1,4 +1,5 @@
-// The kernel is asked by netlink: /proc tells neither a route's preferred source nor all next hops.
+// Reads interfaces through netlink, because /proc shows neither a route's preferred source address
+// nor all of its next hops.
 #include "io/net/interfaces.hpp"
 
 #include <linux/netlink.h>
@@ -63,35 +64,35 @@ std::optional<Ip> ip_in(const Attributes& attributes, unsigned key, unsigned cha
     return ip;
 }
 
-tl::unexpected<Error> refused(const char* what, int error) {
+tl::unexpected<Error> list_error(const char* what, int error) {
     return fail(Errc::internal,
                 std::string{"cannot list "} + what + ": " + std::generic_category().message(error));
 }
 
-// All that the kernel has of one kind; `Body` is what its messages begin with.
+// Dumps all netlink objects of one kind. `Body` is the fixed header of their messages.
 template <class Body>
 Result<void> list(const Socket& socket, std::uint16_t request, const char* what,
                   const std::function<void(const Body&, const Attributes&)>& each) {
     struct {
         nlmsghdr header;
         Body body;
-    } question{};
-    question.header.nlmsg_len = NLMSG_LENGTH(sizeof(Body));
-    question.header.nlmsg_type = request;
-    question.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-    if (::send(socket.number(), &question, question.header.nlmsg_len, 0) < 0)
-        return refused(what, errno);
+    } dump_request{};
+    dump_request.header.nlmsg_len = NLMSG_LENGTH(sizeof(Body));
+    dump_request.header.nlmsg_type = request;
+    dump_request.header.nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+    if (::send(socket.number(), &dump_request, dump_request.header.nlmsg_len, 0) < 0)
+        return list_error(what, errno);
     alignas(nlmsghdr) std::array<char, 65536> buffer{};
     while (true) {
         const ssize_t got = ::recv(socket.number(), buffer.data(), buffer.size(), 0);
         if (got < 0 && errno == EINTR) continue;
-        if (got <= 0) return refused(what, got < 0 ? errno : EPIPE);
+        if (got <= 0) return list_error(what, got < 0 ? errno : EPIPE);
         auto left = static_cast<unsigned>(got);
         const auto* one = reinterpret_cast<const nlmsghdr*>(buffer.data());
         for (; NLMSG_OK(one, left); one = NLMSG_NEXT(one, left)) {
             if (one->nlmsg_type == NLMSG_DONE) return {};
             if (one->nlmsg_type == NLMSG_ERROR)
-                return refused(what, -static_cast<const nlmsgerr*>(NLMSG_DATA(one))->error);
+                return list_error(what, -static_cast<const nlmsgerr*>(NLMSG_DATA(one))->error);
             const auto* body = static_cast<const Body*>(NLMSG_DATA(one));
             const std::size_t head = NLMSG_ALIGN(sizeof(Body));
             const auto* first =
@@ -110,12 +111,12 @@ using Devices = std::map<std::uint32_t, Device>;
 std::optional<InterfaceAddress> address_of(const ifaddrmsg& body, const Attributes& attributes,
                                            const Devices& devices) {
     const auto device = devices.find(body.ifa_index);
-    // On a point-to-point link IFA_ADDRESS is the other end.
+    // On a point-to-point link, IFA_ADDRESS is the peer's address, so prefer IFA_LOCAL.
     auto ip = ip_in(attributes, IFA_LOCAL, body.ifa_family);
     if (!ip) ip = ip_in(attributes, IFA_ADDRESS, body.ifa_family);
     if (!ip || device == devices.end()) return std::nullopt;
     const std::uint32_t flags = number_in(attributes, IFA_FLAGS) | body.ifa_flags;
-    // What means "temporary" for IPv6 means "another one of this network" for IPv4.
+    // The IFA_F_TEMPORARY bit means "secondary address" for IPv4, so it counts only for IPv6.
     const std::uint32_t passing =
         IFA_F_DEPRECATED | IFA_F_TENTATIVE | IFA_F_DADFAILED | (ip->v6 ? IFA_F_TEMPORARY : 0U);
     return InterfaceAddress{device->second.name, device->second.flags, *ip, body.ifa_prefixlen,
@@ -127,7 +128,7 @@ std::optional<DefaultRoute> route_of(const rtmsg& body, const Attributes& attrib
     if (body.rtm_dst_len != 0 || body.rtm_type != RTN_UNICAST || body.rtm_table != RT_TABLE_MAIN)
         return std::nullopt;
     std::uint32_t index = number_in(attributes, RTA_OIF);
-    // Several next hops share one route: the first stands for all.
+    // For a multipath route, use the device of the first next hop.
     const auto hops = attributes.find(RTA_MULTIPATH);
     if (index == 0 && hops != attributes.end() && hops->second.size() >= sizeof(rtnexthop)) {
         rtnexthop hop{};
@@ -145,7 +146,7 @@ std::optional<DefaultRoute> route_of(const rtmsg& body, const Attributes& attrib
 
 Result<Interfaces> read_interfaces() {
     const Socket socket{AF_NETLINK, SOCK_RAW, NETLINK_ROUTE};
-    if (socket.number() < 0) return refused("network interfaces", errno);
+    if (socket.number() < 0) return list_error("network interfaces", errno);
     Devices devices;
     Interfaces found;
     auto listed = list<ifinfomsg>(socket, RTM_GETLINK, "network interfaces",
@@ -189,7 +190,7 @@ bool has_ipv6() {
     return ::bind(socket.number(), reinterpret_cast<const sockaddr*>(&any), sizeof any) == 0;
 }
 
-std::optional<Chosen> choose_address(const Interfaces& interfaces, Families families) {
+std::optional<ChosenAddress> choose_address(const Interfaces& interfaces, Families families) {
     std::vector<InterfaceAddress> fit;
     for (const auto& one : interfaces.addresses) {
         const bool dialable = !one.ip.is_loopback() && !one.ip.is_unspecified() &&
@@ -219,9 +220,9 @@ std::optional<Chosen> choose_address(const Interfaces& interfaces, Families fami
         const bool has_source = std::any_of(best, fit.end(), [&](const InterfaceAddress& one) {
             return one.ip == route.source && one.ip.v6 == best->ip.v6;
         });
-        return Chosen{has_source ? *route.source : best->ip, best->device, {}};
+        return ChosenAddress{has_source ? *route.source : best->ip, best->device, {}};
     }
-    Chosen chosen{fit.front().ip, fit.front().device, {}};
+    ChosenAddress chosen{fit.front().ip, fit.front().device, {}};
     for (std::size_t i = 1; i < fit.size(); ++i) {
         if (!fit[i].ip.is_link_local()) chosen.others.push_back(fit[i].ip);
     }

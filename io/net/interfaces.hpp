@@ -1,4 +1,4 @@
-// This machine's addresses, and which of them others are told.
+// Lists this machine's addresses and chooses the address to advertise.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,10 @@ namespace drover::io {
 
 struct InterfaceAddress {
     std::string device;
-    unsigned flags{};  // IFF_UP and the like, of the device
+    unsigned flags{};  // the device's flags, such as IFF_UP
     Ip ip;
     int prefix_length{};
-    // Not for long, or not yet: an IPv6 address that is temporary, deprecated or still being
-    // probed.
+    // Whether this is a temporary, deprecated or tentative IPv6 address.
     bool passing{};
 
     friend auto operator<=>(const InterfaceAddress&, const InterfaceAddress&) = default;
@@ -27,37 +26,40 @@ struct DefaultRoute {
     std::string device;
     bool v6{};
     std::uint32_t metric{};
-    std::optional<Ip> source;  // where the route names one
+    std::optional<Ip> source;  // preferred source address, if the route has one
 
     friend auto operator<=>(const DefaultRoute&, const DefaultRoute&) = default;
 };
 
 struct Interfaces {
-    std::vector<InterfaceAddress> addresses;   // by device, in the order of the kernel's numbers
+    std::vector<InterfaceAddress> addresses;   // sorted by interface index
     std::vector<DefaultRoute> default_routes;  // IPv4 first, then by metric
 
     friend bool operator==(const Interfaces&, const Interfaces&) = default;
 };
 
 [[nodiscard]] Result<Interfaces> read_interfaces();
-// Whether one socket can listen for both families.
+// Whether IPv6 is available, so that one socket can listen on both address families.
 [[nodiscard]] bool has_ipv6();
 
-// What others can dial by the socket that listens.
+// The address families on which the listening socket accepts connections.
 enum class Families : std::uint8_t { both, ipv4, ipv6_first };
 
-struct Chosen {
+struct ChosenAddress {
     Ip ip;
     std::string device;
-    // Without a default route the choice is a guess: those that would have served as well.
+    // Lists the other candidates if there is no default route, since the choice is then a guess.
     std::vector<Ip> others;
 };
-// Of the device with the default route, else the first that is neither loopback nor link-local; a
-// link-local IPv4 address where there is nothing else. None: this machine has a loopback at most.
-[[nodiscard]] std::optional<Chosen> choose_address(const Interfaces& interfaces, Families families);
+// Chooses an address of the device that has the default route, or else the first address that is
+// neither loopback nor link-local. A link-local IPv4 address is the last resort. Returns nullopt if
+// no address qualifies.
+[[nodiscard]] std::optional<ChosenAddress> choose_address(const Interfaces& interfaces,
+                                                          Families families);
 
-// What to go by after a change. An address that is replaced takes the default route along, and both
-// come back: until then its device counts as having it. None: there is no address to tell now.
+// Returns the interface state to use after a change, or nullopt if there is currently no address to
+// advertise. Replacing an address briefly removes the default route too, so the previous default
+// routes are kept while there are none.
 [[nodiscard]] std::optional<Interfaces> settled(const Interfaces& before, Interfaces now);
 
 }  // namespace drover::io

@@ -1,4 +1,4 @@
-// IP addresses and networks as values. Pure.
+// Value types for IP addresses and networks. No I/O.
 #pragma once
 
 #include <array>
@@ -12,9 +12,9 @@ namespace drover::io {
 
 struct Ip {
     bool v6{};
-    std::array<std::uint8_t, 16> bytes{};  // in network order; an IPv4 address takes the first four
+    std::array<std::uint8_t, 16> bytes{};  // network byte order; IPv4 uses the first four bytes
 
-    // "10.0.0.1", "fd00::1"; no brackets, no port, no zone.
+    // Parses "10.0.0.1" or "fd00::1". Brackets, ports and zones are not accepted.
     [[nodiscard]] static std::optional<Ip> parse(const std::string& text);
     [[nodiscard]] std::string text() const;
     [[nodiscard]] int bits() const { return v6 ? 128 : 32; }
@@ -22,7 +22,8 @@ struct Ip {
 
     [[nodiscard]] bool is_unspecified() const { return *this == Ip{v6, {}}; }
     [[nodiscard]] bool is_loopback() const;
-    // Of use on one link only. An IPv6 one cannot even be dialled without naming the interface.
+    // A link-local address is valid on one link only. Dialing an IPv6 one requires an interface
+    // name.
     [[nodiscard]] bool is_link_local() const;
 
     friend auto operator<=>(const Ip&, const Ip&) = default;
@@ -30,9 +31,9 @@ struct Ip {
 
 struct IpNetwork {
     Ip base;
-    int length{};  // of the prefix, in bits
+    int length{};  // prefix length in bits
 
-    // "10.0.0.0/8"; an address alone is a network of one.
+    // Parses "10.0.0.0/8". An address without a prefix length is a single-host network.
     [[nodiscard]] static std::optional<IpNetwork> parse(const std::string& text);
     [[nodiscard]] std::string text() const { return base.text() + "/" + std::to_string(length); }
     [[nodiscard]] bool contains(const Ip& ip) const;

@@ -36,10 +36,11 @@ error_code open(Tcp::acceptor& acceptor, const Tcp::endpoint& endpoint) {
     return error;
 }
 
-// A program that an agent was just starting when it was killed holds the agent's port for a moment.
-error_code open_soon(Tcp::acceptor& acceptor, const Tcp::endpoint& endpoint) {
-    constexpr auto patience = std::chrono::seconds{2};
-    const auto deadline = std::chrono::steady_clock::now() + patience;
+// Retries while the port is in use. If an agent is killed while it spawns a process, the child
+// holds the agent's listening socket for a moment.
+error_code open_with_retry(Tcp::acceptor& acceptor, const Tcp::endpoint& endpoint) {
+    constexpr auto timeout = std::chrono::seconds{2};
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
     error_code error = open(acceptor, endpoint);
     while (error == asio::error::address_in_use && std::chrono::steady_clock::now() < deadline) {
         std::this_thread::sleep_for(std::chrono::milliseconds{20});
@@ -68,9 +69,9 @@ Result<void> listen_on(Tcp::acceptor& acceptor, const std::string& where) {
             resolver.resolve(parts->host, parts->port, Tcp::resolver::passive, error);
         if (!error) host = found.begin()->endpoint().address();
     }
-    if (!error) error = open_soon(acceptor, {host, port});
+    if (!error) error = open_with_retry(acceptor, {host, port});
     if (host == asio::ip::address_v6::any() && lacks_ipv6(error)) {
-        error = open_soon(acceptor, {asio::ip::address_v4::any(), port});
+        error = open_with_retry(acceptor, {asio::ip::address_v4::any(), port});
     }
     if (!error) return {};
     return fail(Errc::internal, "cannot listen on " + where + ": " + error.message() +

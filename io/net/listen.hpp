@@ -1,5 +1,5 @@
-// What all listening TCP sockets have in common, and which addresses this machine has. For the
-// files of this folder: it names Asio.
+// Opens listening TCP sockets and lists this machine's addresses. This header exposes Asio, so only
+// `io` may include it.
 #pragma once
 
 #include <boost/asio/ip/tcp.hpp>
@@ -10,13 +10,12 @@
 
 namespace drover::io {
 
-// Listens on "host:port". "[::]:port" and ":port" take all addresses of the machine: those of both
-// families where the kernel has IPv6, those of IPv4 elsewhere. The error names the remedy.
+// Listens on "host:port". "[::]:port" and ":port" bind all IPv4 and IPv6 addresses, or all IPv4
+// addresses if the kernel lacks IPv6.
 [[nodiscard]] Result<void> listen_on(boost::asio::ip::tcp::acceptor& acceptor,
                                      const std::string& where);
 
-// As people write it: a socket for both families shows IPv4 inside of IPv6. And without the number
-// of an interface.
+// Normalizes an address: converts an IPv4-mapped IPv6 address to IPv4 and drops the scope ID.
 [[nodiscard]] boost::asio::ip::address plain(const boost::asio::ip::address& address);
 [[nodiscard]] std::string text_of(const boost::asio::ip::tcp::endpoint& endpoint);
 

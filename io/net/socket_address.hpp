@@ -1,4 +1,4 @@
-// An IP address and a port, as the system calls for sockets take them.
+// Wraps an IP address and port as a sockaddr for socket system calls.
 #pragma once
 
 #include <netinet/in.h>
@@ -12,7 +12,7 @@
 namespace drover::agent {
 
 struct SocketAddress {
-    SocketAddress() = default;  // for a call that fills it in
+    SocketAddress() = default;  // for use as an output parameter
     SocketAddress(const io::Ip& ip, std::uint16_t port) {
         if (ip.v6) {
             sockaddr_in6 address{};

@@ -14,7 +14,7 @@ namespace drover::agent {
 namespace {
 
 constexpr int serial_shift = 32;
-constexpr std::uint64_t bell_mark = UINT64_MAX;
+constexpr std::uint64_t wakeup_tag = UINT64_MAX;
 constexpr int events_per_turn = 256;
 
 }  // namespace
@@ -26,10 +26,10 @@ SocketLoop::Descriptor::~Descriptor() {
 SocketLoop::SocketLoop(Duration rest)
     : rest_{rest},
       poll_{::epoll_create1(EPOLL_CLOEXEC)},
-      bell_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
-    // Every write is an edge, so the bell need not be read.
-    epoll_event event{EPOLLIN | EPOLLET, {.u64 = bell_mark}};
-    ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, bell_.get(), &event);
+      wakeup_fd_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)} {
+    // The eventfd is edge-triggered and every write is an edge, so it never needs to be read.
+    epoll_event event{EPOLLIN | EPOLLET, {.u64 = wakeup_tag}};
+    ::epoll_ctl(poll_.get(), EPOLL_CTL_ADD, wakeup_fd_.get(), &event);
     thread_ = std::thread{[this] { run(); }};
 }
 
@@ -42,7 +42,7 @@ void SocketLoop::post(Task task) {
         posted_.push_back(std::move(task));
         if (posted_.size() > 1) return;
     }
-    ::eventfd_write(bell_.get(), 1);
+    ::eventfd_write(wakeup_fd_.get(), 1);
 }
 
 void SocketLoop::stop() {
@@ -52,7 +52,7 @@ void SocketLoop::stop() {
         is_stopped_ = true;
         dropped.swap(posted_);
     }
-    ::eventfd_write(bell_.get(), 1);
+    ::eventfd_write(wakeup_fd_.get(), 1);
     if (thread_.joinable()) thread_.join();
 }
 
@@ -73,7 +73,7 @@ void SocketLoop::forget(int descriptor) {
 }
 
 SocketLoop::Timer SocketLoop::after(Duration delay, Task task) {
-    constexpr Duration longest = std::chrono::hours{24 * 365};  // more could overflow
+    constexpr Duration longest = std::chrono::hours{24 * 365};  // a longer delay could overflow
     const Timer timer{Clock::now() + std::clamp(delay, Duration{}, longest), ++serial_};
     timers_.emplace(timer, std::move(task));
     return timer;
@@ -97,7 +97,7 @@ bool SocketLoop::run_posted() {
     return true;
 }
 
-// A timer that one of these sets waits for the next turn.
+// Runs the timers that are due. A timer that their callbacks set runs in the next iteration.
 void SocketLoop::run_timers() {
     const Clock::time_point now = Clock::now();
     while (!timers_.empty() && timers_.begin()->first.first <= now) {
@@ -116,7 +116,7 @@ void SocketLoop::run() {
             const std::uint64_t mark = event.data.u64;
             const auto found = watched_.find(static_cast<int>(mark & UINT32_MAX));
             if (found == watched_.end() || found->second.serial != mark >> serial_shift) continue;
-            const auto on_ready = found->second.on_ready;  // it may forget itself
+            const auto on_ready = found->second.on_ready;  // copied: the callback may call forget()
             (*on_ready)(event.events);
         }
     }

@@ -1,5 +1,5 @@
-// One thread that waits for many sockets and timers. It takes plain descriptors, because libcurl
-// opens and closes its own.
+// A single-threaded epoll loop for sockets and timers. It takes raw file descriptors, because
+// libcurl opens and closes its own sockets.
 #pragma once
 
 #include <chrono>
@@ -21,27 +21,27 @@ class SocketLoop {
 public:
     using Clock = std::chrono::steady_clock;
     using Task = std::function<void()>;
-    using OnReady = std::function<void(std::uint32_t events)>;  // those of epoll
+    using OnReady = std::function<void(std::uint32_t events)>;  // `events` is an epoll event mask
     using Timer = std::pair<Clock::time_point, std::uint64_t>;
 
-    // With `rest` the thread sleeps so long after its work, and then finds more to do at once.
+    // If `rest` is set, the thread sleeps that long before each wait, so that events are batched.
     explicit SocketLoop(Duration rest = {});
     ~SocketLoop();
     SocketLoop(const SocketLoop&) = delete;
     SocketLoop& operator=(const SocketLoop&) = delete;
 
-    // From any thread. Tasks run in order; after stop() they are dropped.
+    // Queues a task from any thread. Tasks run in order and are dropped after stop().
     void post(Task task);
-    // From another thread. Nothing runs after it returns.
+    // Stops the loop; no callback runs after this returns. Must not be called on the loop's thread.
     void stop();
 
-    // ---- on the loop's thread, or after stop()
+    // ---- Call the following on the loop's thread, or after stop().
 
-    // A second call for the same descriptor replaces the first. False: the kernel refuses.
+    // Watches a descriptor, replacing any earlier watch of it. Returns false if epoll_ctl fails.
     bool watch(int descriptor, std::uint32_t events, OnReady on_ready);
-    // Before the descriptor is closed.
+    // Stops watching a descriptor. Call this before closing the descriptor.
     void forget(int descriptor);
-    // Sockets that are ready are served before timers that are due.
+    // Runs `task` after `delay`. Ready sockets are served before due timers.
     Timer after(Duration delay, Task task);
     void cancel(const Timer& timer) { timers_.erase(timer); }
 
@@ -59,7 +59,7 @@ private:
         int number_;
     };
     struct Watched {
-        std::uint32_t serial;  // tells it from an earlier descriptor of the same number
+        std::uint32_t serial;  // distinguishes the watch from an earlier one on a reused descriptor
         std::shared_ptr<OnReady> on_ready;
     };
 
@@ -69,11 +69,11 @@ private:
     void run_timers();
 
     const Duration rest_;
-    const Descriptor poll_, bell_;
+    const Descriptor poll_, wakeup_fd_;
     std::unordered_map<int, Watched> watched_;
     std::map<Timer, Task> timers_;
     std::uint64_t serial_{};
-    std::mutex mutex_;  // guards the two below
+    std::mutex mutex_;  // guards posted_ and is_stopped_
     std::vector<Task> posted_;
     bool is_stopped_{};
     std::thread thread_;

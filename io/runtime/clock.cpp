@@ -24,7 +24,7 @@ Result<std::uint64_t> entropy_seed() {
     // Requests of up to 256 bytes are never cut short once the system's pool is ready.
     while (::getrandom(&seed, sizeof seed, 0) != static_cast<ssize_t>(sizeof seed)) {
         if (errno != EINTR) {
-            return fail(Errc::internal, "the operating system gave no entropy: " +
+            return fail(Errc::internal, "cannot get random bytes from the operating system: " +
                                             std::generic_category().message(errno));
         }
     }

@@ -7,10 +7,10 @@
 namespace drover::agent {
 
 DriverThreads::DriverThreads(std::size_t regular, Duration moment, Limits limits)
-    : regular_{std::max<std::size_t>(regular, 1)}, moment_{moment}, limits_{limits} {
+    : regular_{std::max<std::size_t>(regular, 1)}, stall_timeout_{moment}, limits_{limits} {
     const std::lock_guard lock{mutex_};
     for (std::size_t i = 0; i < regular_; ++i) add_thread();
-    overseer_ = std::thread{[this] { oversee(); }};
+    monitor_ = std::thread{[this] { oversee(); }};
 }
 
 DriverThreads::~DriverThreads() { stop(); }
@@ -25,14 +25,14 @@ void DriverThreads::deliver(Lane lane, std::string owner, Work work, std::stop_t
     {
         const std::lock_guard lock{mutex_};
         if (stopping_) return;
-        // The first urgent work does not even wait for the overseer.
+        // If all threads are busy, the first urgent item gets a new thread without the usual delay.
         const bool is_first = queues_.empty() || queues_.begin()->first.first != Lane::urgent;
         const bool all_busy = running_[0] + running_[1] + running_[2] >= threads_.size();
         if (lane == Lane::urgent && is_first && all_busy) add_thread();
         queues_[{lane, std::move(owner)}].waiting.push_back(
             {++delivered_, std::move(work), std::move(given_up)});
     }
-    work_came_.notify_one();
+    work_available_.notify_one();
     queue_filled_.notify_one();
 }
 
@@ -40,7 +40,7 @@ std::size_t& DriverThreads::running_in(Lane lane) {
     return running_.at(static_cast<std::size_t>(lane));
 }
 
-// Urgent work first, then that of the owner who has the fewest threads, then the oldest.
+// Prefers urgent work, then the owner with the fewest running items, then the oldest item.
 DriverThreads::Queues::iterator DriverThreads::next_queue() {
     const auto rank = [](Queues::iterator one) {
         return std::tuple{one->first.first != Lane::urgent, one->second.running,
@@ -50,15 +50,15 @@ DriverThreads::Queues::iterator DriverThreads::next_queue() {
     for (auto one = queues_.begin(); one != queues_.end(); ++one) {
         const Lane lane = one->first.first;
         const Limit& limit = limits_.at(static_cast<std::size_t>(lane));
-        if (one->second.waiting.empty() || one->second.running >= limit.of_one_owner ||
-            running_in(lane) >= limit.in_all)
+        if (one->second.waiting.empty() || one->second.running >= limit.per_owner ||
+            running_in(lane) >= limit.total)
             continue;
         if (best == queues_.end() || rank(one) < rank(best)) best = one;
     }
     return best;
 }
 
-void DriverThreads::hurry_given_up() {
+void DriverThreads::promote_canceled() {
     std::deque<Waiting> hurried;
     for (auto& [key, queue] : queues_) {
         for (Waiting& one : queue.waiting) {
@@ -73,7 +73,7 @@ void DriverThreads::hurry_given_up() {
     });
     auto& urgent = queues_[{Lane::urgent, {}}].waiting;
     for (Waiting& one : hurried) urgent.push_back(std::move(one));
-    work_came_.notify_all();
+    work_available_.notify_all();
 }
 
 std::size_t DriverThreads::threads() const {
@@ -87,10 +87,10 @@ void DriverThreads::run() {
         auto queue = queues_.end();
         const auto called = [&] { return stopping_ || (queue = next_queue()) != queues_.end(); };
         if (threads_.size() <= regular_) {
-            work_came_.wait(lock, called);
+            work_available_.wait(lock, called);
         } else if (!called()) {
             const auto self = threads_.find(std::this_thread::get_id());
-            left_.push_back(std::move(self->second));
+            exited_.push_back(std::move(self->second));
             threads_.erase(self);
             queue_filled_.notify_one();
             return;
@@ -103,26 +103,27 @@ void DriverThreads::run() {
         ++running_in(queue->first.first);
         lock.unlock();
         work();
-        work = nullptr;  // what it holds may be large: let it go before waiting
+        work = nullptr;  // free the captured data, which may be large, before waiting
         lock.lock();
         --running_in(queue->first.first);
         if (--queue->second.running == 0 && queue->second.waiting.empty()) queues_.erase(queue);
     }
 }
 
-// A thread joins only for work that may begin, so the limits of the lanes bound their number.
+// Adds a thread when the pool stalls. Threads are added only for work that is within its lane's
+// limits, so those limits also bound the number of threads.
 void DriverThreads::oversee() {
     std::unique_lock lock{mutex_};
     while (!stopping_) {
-        queue_filled_.wait(lock,
-                           [this] { return stopping_ || taken_ != delivered_ || !left_.empty(); });
+        queue_filled_.wait(
+            lock, [this] { return stopping_ || taken_ != delivered_ || !exited_.empty(); });
         const std::uint64_t before = taken_;
-        queue_filled_.wait_for(lock, moment_, [this] { return stopping_; });
+        queue_filled_.wait_for(lock, stall_timeout_, [this] { return stopping_; });
         if (stopping_) return;
-        hurry_given_up();
+        promote_canceled();
         const bool all_busy = running_[0] + running_[1] + running_[2] >= threads_.size();
         if (taken_ == before && all_busy && next_queue() != queues_.end()) add_thread();
-        auto left = std::exchange(left_, {});
+        auto left = std::exchange(exited_, {});
         lock.unlock();
         join(std::move(left));
         lock.lock();
@@ -140,15 +141,15 @@ void DriverThreads::stop() {
         const std::lock_guard lock{mutex_};
         stopping_ = true;
     }
-    work_came_.notify_all();
+    work_available_.notify_all();
     queue_filled_.notify_all();
-    if (overseer_.joinable()) overseer_.join();
-    // Nobody joins or leaves any more.
+    if (monitor_.joinable()) monitor_.join();
+    // The set of threads no longer changes.
     std::vector<std::thread> all;
     {
         const std::lock_guard lock{mutex_};
         for (auto& [id, thread] : threads_) all.push_back(std::move(thread));
-        for (auto& thread : left_) all.push_back(std::move(thread));
+        for (auto& thread : exited_) all.push_back(std::move(thread));
     }
     join(std::move(all));
 }

@@ -1,10 +1,10 @@
-// Threads for what a node agent asks of its machine: starting and ending processes, building and
-// removing directories. Any of it may hang, on a process that does not answer or on a disk that is
-// gone, and must not hold up the rest: where work waits and none is taken for a moment, another
-// thread joins the regular ones, and leaves when there is nothing more to do.
+// A thread pool for blocking work on a client, such as starting and stopping processes or creating
+// and removing directories. Any item may hang, on an unresponsive process or a lost disk, and must
+// not block the others. If queued work makes no progress for a moment, the pool adds a thread,
+// which exits once it is idle.
 //
-// Each lane has a limit of its own, so work that hangs in one lane takes no thread from another.
-// Within a lane the same holds for each owner, such as a job or a driver.
+// Each lane has its own concurrency limit, so hung work in one lane cannot starve another. Within a
+// lane, each owner (such as a job or a driver) also has a limit.
 #pragma once
 
 #include <array>
@@ -29,28 +29,28 @@ class DriverThreads {
 public:
     using Work = std::function<void()>;
     enum class Lane : std::uint8_t {
-        urgent,  // stops and signals; it goes before the others
+        urgent,  // stops and signals; runs before the other lanes
         general,
         starts,
     };
-    // How much work of a lane may run at once.
+    // The maximum number of concurrent items in a lane: in total, and per owner.
     struct Limit {
-        std::size_t in_all, of_one_owner;
+        std::size_t total, per_owner;
     };
-    using Limits = std::array<Limit, 3>;  // by lane
-    static constexpr Limits usual_limits{{{32, 16}, {32, 16}, {128, 16}}};
+    using Limits = std::array<Limit, 3>;  // indexed by Lane
+    static constexpr Limits default_limits{{{32, 16}, {32, 16}, {128, 16}}};
 
     explicit DriverThreads(std::size_t regular = 4, Duration moment = std::chrono::milliseconds{50},
-                           Limits limits = usual_limits);
+                           Limits limits = default_limits);
     ~DriverThreads();
     DriverThreads(const DriverThreads&) = delete;
     DriverThreads& operator=(const DriverThreads&) = delete;
 
-    // The work of one owner begins in order. Work that is `given_up` while it waits moves to the
-    // urgent lane, so it must look at that token first.
+    // Queues work. Items of one owner start in order. An item whose stop token is triggered while
+    // it is queued moves to the urgent lane and still runs, so it must check the token first.
     void deliver(Lane lane, std::string owner, Work work, std::stop_token given_up = {});
     void deliver(Work work) { deliver(Lane::general, {}, std::move(work)); }
-    // Finishes what has begun and drops the rest; no work runs after it returns.
+    // Waits for running work and drops queued work. No work runs after this returns.
     void stop();
     [[nodiscard]] std::size_t threads() const;
 
@@ -66,28 +66,28 @@ private:
     };
     using Queues = std::map<std::pair<Lane, std::string>, Queue>;
 
-    // These four need the mutex.
+    // The next four functions require mutex_ to be held.
     void add_thread();
-    [[nodiscard]] Queues::iterator next_queue();  // the end where nothing may begin now
+    [[nodiscard]] Queues::iterator next_queue();  // returns end() if no work may start now
     [[nodiscard]] std::size_t& running_in(Lane lane);
-    void hurry_given_up();
+    void promote_canceled();
     void run();
     void oversee();
     void join(std::vector<std::thread> threads) const;
 
     const std::size_t regular_;
-    const Duration moment_;
+    const Duration stall_timeout_;
     const Limits limits_;
     mutable std::mutex mutex_;
-    std::condition_variable work_came_;
-    std::condition_variable queue_filled_;  // for the overseer
-    Queues queues_;                         // each has work that waits or runs
-    std::array<std::size_t, 3> running_{};  // by lane
+    std::condition_variable work_available_;
+    std::condition_variable queue_filled_;  // wakes the thread that runs oversee()
+    Queues queues_;                         // only queues with waiting or running work
+    std::array<std::size_t, 3> running_{};  // indexed by Lane
     std::uint64_t delivered_ = 0, taken_ = 0;
     bool stopping_ = false;
     std::map<std::thread::id, std::thread> threads_;
-    std::vector<std::thread> left_;  // to be joined
-    std::thread overseer_;
+    std::vector<std::thread> exited_;  // exited threads that still have to be joined
+    std::thread monitor_;
 };
 
 }  // namespace drover::agent

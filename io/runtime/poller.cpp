@@ -13,24 +13,24 @@ using Clock = std::chrono::steady_clock;
 }  // namespace
 
 struct Rounds::Turn::Item {
-    Look look;
-    Clock::time_point due;  // its place in the queue
+    Callback look;
+    Clock::time_point due;  // the item's key in Queue::waiting
     bool over{false};
     bool again{false};
-    std::optional<std::thread::id> looking{};  // who does
+    std::optional<std::thread::id> running_on{};  // the thread that is running the callback
 };
 
 struct Rounds::Turn::Queue {
     std::mutex mutex;
-    std::condition_variable news;  // an earlier look is due, or the end
-    std::condition_variable done;  // a look has ended
+    std::condition_variable wakeup;  // signaled when an item is queued, and on shutdown
+    std::condition_variable done;    // signaled when a callback returns
     std::multimap<Clock::time_point, std::shared_ptr<Item>> waiting;
     bool stopping{false};
 
     void put(const std::shared_ptr<Item>& item, Clock::time_point due) {
         item->due = due;
         waiting.emplace(due, item);
-        news.notify_one();
+        wakeup.notify_one();
     }
     bool take_out(const std::shared_ptr<Item>& item) {
         const auto [begin, end] = waiting.equal_range(item->due);
@@ -46,22 +46,22 @@ struct Rounds::Turn::Queue {
         std::unique_lock lock{mutex};
         while (!stopping) {
             if (waiting.empty()) {
-                news.wait(lock);
+                wakeup.wait(lock);
             } else if (const auto due = waiting.begin()->first; due > Clock::now()) {
-                news.wait_until(lock, due);
+                wakeup.wait_until(lock, due);
             } else {
-                look_at(waiting.extract(waiting.begin()).mapped(), lock);
+                invoke(waiting.extract(waiting.begin()).mapped(), lock);
             }
         }
     }
 
-    void look_at(const std::shared_ptr<Item>& item, std::unique_lock<std::mutex>& lock) {
-        item->looking = std::this_thread::get_id();
+    void invoke(const std::shared_ptr<Item>& item, std::unique_lock<std::mutex>& lock) {
+        item->running_on = std::this_thread::get_id();
         item->again = false;
         lock.unlock();
         const std::optional<Duration> next = item->look();
         lock.lock();
-        item->looking.reset();
+        item->running_on.reset();
         item->over = item->over || !next;
         if (!item->over) put(item, Clock::now() + (item->again ? Duration{0} : *next));
         done.notify_all();
@@ -75,13 +75,13 @@ Rounds::Turn::~Turn() {
     std::unique_lock lock{queue_->mutex};
     item_->over = true;
     queue_->take_out(item_);
-    if (item_->looking == std::this_thread::get_id()) return;
-    queue_->done.wait(lock, [this] { return !item_->looking; });
+    if (item_->running_on == std::this_thread::get_id()) return;
+    queue_->done.wait(lock, [this] { return !item_->running_on; });
 }
 
 void Rounds::Turn::soon() const {
     const std::lock_guard lock{queue_->mutex};
-    if (item_->looking) {
+    if (item_->running_on) {
         item_->again = true;
     } else if (queue_->take_out(item_)) {
         queue_->put(item_, Clock::now());
@@ -98,11 +98,11 @@ Rounds::~Rounds() {
         const std::lock_guard lock{queue_->mutex};
         queue_->stopping = true;
     }
-    queue_->news.notify_all();
+    queue_->wakeup.notify_all();
     for (std::thread& thread : threads_) thread.join();
 }
 
-std::unique_ptr<Rounds::Turn> Rounds::begin(Look look) {
+std::unique_ptr<Rounds::Turn> Rounds::begin(Callback look) {
     auto item = std::make_shared<Turn::Item>();
     item->look = std::move(look);
     const std::lock_guard lock{queue_->mutex};

@@ -1,6 +1,5 @@
-// Calls functions again and again, for things that cannot announce a change, such as a file that
-// grows. A few threads serve all of them, however many there are. It never blocks on one for long:
-// the functions must return at once.
+// Calls functions periodically, to poll things that have no change notification, such as a growing
+// file. A few threads serve all registered functions, so the functions must not block.
 #pragma once
 
 #include <chrono>
@@ -16,17 +15,18 @@ namespace drover::agent {
 
 class Rounds {
 public:
-    // Must not block. Returns the time until its next call, or nothing when it is done.
-    using Look = std::function<std::optional<Duration>()>;
+    // Must not block. Returns the delay until the next call, or nullopt to stop polling.
+    using Callback = std::function<std::optional<Duration>()>;
 
-    // Its destructor ends the calls and waits for one that is running, unless that very call
-    // destroys it. It may outlive the Rounds.
+    // A handle for one polled function. The destructor cancels polling and waits for a running
+    // call, unless that call itself destroys the handle. A handle may outlive the Poller.
     class Turn {
     public:
         ~Turn();
         Turn(const Turn&) = delete;
         Turn& operator=(const Turn&) = delete;
-        // Has the function called now, and once more if it is running.
+        // Calls the function as soon as possible. If it is running, it is called again when it
+        // returns.
         void soon() const;
 
     private:
@@ -43,8 +43,8 @@ public:
     Rounds(const Rounds&) = delete;
     Rounds& operator=(const Rounds&) = delete;
 
-    // The first call comes at once.
-    [[nodiscard]] std::unique_ptr<Turn> begin(Look look);
+    // Starts polling. The first call is scheduled immediately.
+    [[nodiscard]] std::unique_ptr<Turn> begin(Callback look);
 
 private:
     std::shared_ptr<Turn::Queue> queue_;

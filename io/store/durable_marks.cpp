@@ -1,6 +1,5 @@
-// See durable_ends.hpp. The mark has a CRC-32C, then for each file its number and size of eight
-// bytes each, then zeros up to its fixed length. A mark that does not match its checksum is not
-// used.
+// See durable_marks.hpp. The mark file holds a CRC-32C, then an 8-byte file number and an 8-byte
+// size per file, then zero padding to a fixed length. A mark with a bad checksum is ignored.
 #include "io/store/durable_marks.hpp"
 
 #include <charconv>
@@ -17,11 +16,11 @@ namespace {
 constexpr const char* mark_name = "ENDS";
 constexpr std::size_t checksum_size = 4;
 constexpr std::size_t entry_size = 16;
-constexpr std::size_t files_max = 24;  // far more than a store has at a time
+constexpr std::size_t files_max = 24;  // far more log and manifest files than a store has at once
 
 }  // namespace
 
-std::optional<std::uint64_t> DurableEnds::number_of(const std::filesystem::path& file) {
+std::optional<std::uint64_t> DurableMarks::number_of(const std::filesystem::path& file) {
     const std::string name = file.filename().string();
     constexpr std::string_view manifest = "MANIFEST-", log = ".log";
     std::string_view digits = name;
@@ -39,24 +38,24 @@ std::optional<std::uint64_t> DurableEnds::number_of(const std::filesystem::path&
     return number;
 }
 
-std::shared_ptr<DurableEnds> DurableEnds::of(const std::filesystem::path& directory) {
+std::shared_ptr<DurableMarks> DurableMarks::of(const std::filesystem::path& directory) {
     static std::mutex mutex;
-    static std::map<std::filesystem::path, std::weak_ptr<DurableEnds>> open;
+    static std::map<std::filesystem::path, std::weak_ptr<DurableMarks>> open;
     const std::lock_guard lock{mutex};
     std::erase_if(open, [](const auto& entry) { return entry.second.expired(); });
     auto ends = open[directory].lock();
     if (!ends) {
-        ends.reset(new DurableEnds{directory});
+        ends.reset(new DurableMarks{directory});
         open[directory] = ends;
     }
     return ends;
 }
 
-DurableEnds::DurableEnds(const std::filesystem::path& directory) : sizes_{read(directory)} {
+DurableMarks::DurableMarks(const std::filesystem::path& directory) : sizes_{read(directory)} {
     if (auto opened = MarkFile::open(directory / mark_name)) mark_ = std::move(*opened);
 }
 
-DurableEnds::Sizes DurableEnds::read(const std::filesystem::path& directory) {
+DurableMarks::Sizes DurableMarks::read(const std::filesystem::path& directory) {
     const auto bytes = MarkFile::read(directory / mark_name);
     Sizes sizes;
     if (!bytes || !*bytes || (*bytes)->size() < checksum_size) return sizes;
@@ -71,7 +70,7 @@ DurableEnds::Sizes DurableEnds::read(const std::filesystem::path& directory) {
     return sizes;
 }
 
-std::uint64_t DurableEnds::known(const std::filesystem::path& file) {
+std::uint64_t DurableMarks::known(const std::filesystem::path& file) {
     const auto number = number_of(file);
     if (!number) return 0;
     const Sizes sizes = read(file.parent_path());
@@ -79,7 +78,7 @@ std::uint64_t DurableEnds::known(const std::filesystem::path& file) {
     return found == sizes.end() ? 0 : found->second;
 }
 
-void DurableEnds::set(std::uint64_t number, std::uint64_t size) {
+void DurableMarks::set(std::uint64_t number, std::uint64_t size) {
     const std::lock_guard lock{mutex_};
     if (size == 0) {
         if (sizes_.erase(number) == 0) return;
@@ -96,7 +95,7 @@ void DurableEnds::set(std::uint64_t number, std::uint64_t size) {
     entries.resize(files_max * entry_size, '\0');
     std::string bytes;
     storage::put_u32(bytes, storage::crc32c(entries));
-    // Without a mark the store still works; it only notices less after a crash.
+    // The store works without the mark file, but detects less data loss after a crash.
     if (!mark_->write(bytes + entries)) mark_.reset();
 }
 

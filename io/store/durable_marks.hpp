@@ -1,7 +1,7 @@
-// Records how far a store's write-ahead logs and its manifest are durable. RocksDB reads both up to
-// the last good record, so a lost end looks as if it had never been written; with this record the
-// store notices it. It lies in a mark (mark_file.hpp) beside the files, and never keeps a store
-// from being written.
+// Records how many bytes of each write-ahead log and manifest of a store are durable. RocksDB reads
+// these files up to the last valid record, so it cannot tell a lost tail from one that was never
+// written; these sizes let the store detect the loss. They are kept in a mark file (mark_file.hpp)
+// in the store's directory. Failing to write the mark never fails a store write.
 #pragma once
 
 #include <cstdint>
@@ -15,22 +15,22 @@
 
 namespace drover::io {
 
-class DurableEnds {
+class DurableMarks {
 public:
-    // The record of a store's directory, shared by all its open files. Where no mark can be
-    // written, the store works without one.
-    [[nodiscard]] static std::shared_ptr<DurableEnds> of(const std::filesystem::path& directory);
-    // The durable size of a file of a store; 0 where it is not known.
+    // Returns the instance for a store directory, which all of its open files share. If the mark
+    // file cannot be written, the store works without it.
+    [[nodiscard]] static std::shared_ptr<DurableMarks> of(const std::filesystem::path& directory);
+    // Returns the durable size of a store file, or 0 if it is unknown.
     [[nodiscard]] static std::uint64_t known(const std::filesystem::path& file);
-    // The number in "000012.log" or "MANIFEST-000012".
+    // Extracts the file number from a name such as "000012.log" or "MANIFEST-000012".
     [[nodiscard]] static std::optional<std::uint64_t> number_of(const std::filesystem::path& file);
 
-    // So many bytes of the file are durable. Zero forgets the file: it is new, or removed.
+    // Records that `size` bytes of the file are durable. Pass 0 for a new or deleted file.
     void set(std::uint64_t number, std::uint64_t size);
 
 private:
-    using Sizes = std::map<std::uint64_t, std::uint64_t>;  // by the file's number
-    explicit DurableEnds(const std::filesystem::path& directory);
+    using Sizes = std::map<std::uint64_t, std::uint64_t>;  // durable size by file number
+    explicit DurableMarks(const std::filesystem::path& directory);
     [[nodiscard]] static Sizes read(const std::filesystem::path& directory);
 
     std::mutex mutex_;

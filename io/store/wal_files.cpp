@@ -34,19 +34,19 @@ constexpr std::size_t buffer_size = 1 << 20;       // written at once
 
 bool is_log(const std::string& file) { return file.ends_with(".log"); }
 // Logs and manifests: records that are appended one by one.
-bool only_grows(const std::string& file) { return DurableEnds::number_of(file).has_value(); }
+bool only_grows(const std::string& file) { return DurableMarks::number_of(file).has_value(); }
 
 // Records how much of one file is durable. Making one forgets what was recorded of the file before.
 class DurableEnd {
 public:
     explicit DurableEnd(const std::filesystem::path& file)
-        : ends_{DurableEnds::of(file.parent_path())}, number_{*DurableEnds::number_of(file)} {
+        : ends_{DurableMarks::of(file.parent_path())}, number_{*DurableMarks::number_of(file)} {
         ends_->set(number_, 0);
     }
     void set(std::uint64_t size) const { ends_->set(number_, size); }
 
 private:
-    std::shared_ptr<DurableEnds> ends_;
+    std::shared_ptr<DurableMarks> ends_;
     std::uint64_t number_;
 };
 
@@ -231,10 +231,10 @@ std::string first_bytes(const std::filesystem::path& file) {
 // The next log that has records, if there is one. All records of this log were durable before the
 // first record of the next.
 std::string successor(const std::filesystem::path& file) {
-    const auto number = DurableEnds::number_of(file);
+    const auto number = DurableMarks::number_of(file);
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{file.parent_path(), error}) {
-        const auto other = DurableEnds::number_of(entry.path());
+        const auto other = DurableMarks::number_of(entry.path());
         if (!is_log(entry.path()) || !number || !other || *other <= *number) continue;
         if (first_bytes(entry.path()).find_first_not_of('\0') != std::string::npos)
             return entry.path().filename();
@@ -251,7 +251,7 @@ Result<std::uint64_t> end_of_file(const std::string& file) {
     if (!content) return tl::unexpected{content.error()};
     const auto end = end_of_records(*content);
     if (!end) return tl::unexpected{end.error()};
-    const std::uint64_t known = DurableEnds::known(file);
+    const std::uint64_t known = DurableMarks::known(file);
     if (end->size < known) {
         return fail(Errc::corrupt, "its records end at byte " + std::to_string(end->size) +
                                        ", and " + std::to_string(known) + " bytes were durable");

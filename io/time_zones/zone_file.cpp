@@ -9,7 +9,7 @@ namespace drover::io {
 namespace {
 
 constexpr std::size_t header_size = 44;
-constexpr std::int64_t end_s = 4'102'444'800;  // 2100 begins
+constexpr std::int64_t end_s = 4'102'444'800;  // 2100-01-01 00:00 UTC
 constexpr int last_year = 2099;
 constexpr std::size_t type_size = 6;
 
@@ -17,10 +17,10 @@ std::int64_t big_endian(std::string_view bytes, std::size_t at, std::size_t size
     std::uint64_t value = 0;
     for (std::size_t i = 0; i < size; ++i) value = value << 8U | std::uint8_t(bytes[at + i]);
     const auto unused = static_cast<unsigned>(64 - 8 * size);
-    return static_cast<std::int64_t>(value << unused) >> unused;  // with its sign
+    return static_cast<std::int64_t>(value << unused) >> unused;  // sign-extend
 }
 
-// The numbers of a block's parts stand in the header before it.
+// The element counts of a TZif data block, as given in its header.
 struct Block {
     std::size_t utc_marks{}, standard_marks{}, leaps{}, times{}, types{}, letters{};
     std::size_t time_size{};
@@ -44,7 +44,7 @@ std::optional<Block> read_header(std::string_view bytes, std::size_t time_size) 
     return block;
 }
 
-// Leaves out what changes nothing that a clock shows.
+// Appends a transition, unless it leaves the UTC offset unchanged.
 void add(TimeZone& zone, const TimeZoneChange& change) {
     if (change.from_s >= end_s) return;
     if (change.from_s <= zone.back().from_s) {
@@ -54,7 +54,7 @@ void add(TimeZone& zone, const TimeZoneChange& change) {
     }
 }
 
-// The listed changes; `last_s` is when the last of them was.
+// Reads the explicit transitions, and sets `last_s` to the time of the last one.
 std::optional<TimeZone> read_changes(const Block& block, std::string_view bytes,
                                      std::int64_t& last_s) {
     const std::size_t types_at = block.times * (block.time_size + 1);
@@ -81,7 +81,8 @@ int year_of(std::int64_t second) {
 std::optional<TimeZone> parse_zone_file(std::string_view bytes) {
     auto block = read_header(bytes, 4);
     if (!block) return std::nullopt;
-    const bool has_second = bytes[4] >= '2';  // the same again, without an end in 2038
+    // From version 2, a second block repeats the data with 64-bit times.
+    const bool has_second = bytes[4] >= '2';
     if (has_second) {
         bytes.remove_prefix(header_size + block->size());
         block = read_header(bytes, 8);
@@ -96,7 +97,7 @@ std::optional<TimeZone> parse_zone_file(std::string_view bytes) {
     if (!rule.starts_with('\n') || !rule.ends_with('\n') || rule.size() < 2) return std::nullopt;
     rule = rule.substr(1, rule.size() - 2);
     if (rule.empty() || last_s >= end_s) return zone;
-    // The year of the last change may have more of them.
+    // The rule may add transitions in the year of the last explicit one.
     const int first_year = last_s > 0 ? year_of(last_s) - 1 : 1970;
     const auto later = changes_by_rule(rule, first_year, last_year);
     if (!later) return std::nullopt;

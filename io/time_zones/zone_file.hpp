@@ -1,4 +1,4 @@
-// A file of the IANA time zone database, as RFC 8536 describes it.
+// Parses a TZif file (RFC 8536) of the IANA time zone database.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace drover::io {
 
-// What the zone's clocks show from 1970 until 2100. None where the bytes are no such file.
+// Returns the zone's UTC offsets from 1970 until 2100, or nullopt if the file is invalid.
 [[nodiscard]] std::optional<TimeZone> parse_zone_file(std::string_view bytes);
 
 }  // namespace drover::io

@@ -11,11 +11,11 @@ using std::chrono::sys_days;
 
 constexpr std::int32_t hour = 3600;
 
-// When in a year the clock changes, in the time that it shows until then.
+// The date and time of a yearly transition, in the local time that applies before it.
 struct YearlyMoment {
     enum class Form : char { month = 'M', day_without_leap = 'J', day = '0' };
     Form form{};
-    int month{}, week{}, weekday{};  // the fifth week is the last
+    int month{}, week{}, weekday{};  // week 5 means the last week of the month
     int day_of_year{};
     std::int32_t second = 2 * hour;
 
@@ -43,7 +43,7 @@ std::int64_t YearlyMoment::in(int year) const {
     return std::chrono::seconds{day.time_since_epoch()}.count() + second;
 }
 
-// Takes the text apart from its front; each returns false where something else stands there.
+// Parses a TZ rule from left to right. Each function returns false if the input does not match.
 class RuleReader {
 public:
     explicit RuleReader(std::string_view rest) : rest_{rest} {}
@@ -56,7 +56,7 @@ public:
         return true;
     }
 
-    // CEST or <+0330>.
+    // Skips a zone abbreviation, such as CEST or <+0330>.
     bool skip_name() {
         const bool quoted = take('<');
         const std::size_t end = quoted ? rest_.find('>') : rest_.find_first_of("+-,0123456789");
@@ -78,7 +78,7 @@ public:
         return digits > 0 && least <= value && value <= most;
     }
 
-    // [+-]hours[:minutes[:seconds]]
+    // Parses [+-]hours[:minutes[:seconds]].
     bool time(std::int32_t& seconds) {
         const bool negative = take('-');
         if (!negative) (void)take('+');
@@ -121,7 +121,7 @@ std::int64_t beginning_of(int year) {
 
 std::optional<TimeZone> changes_by_rule(std::string_view rule, int first_year, int last_year) {
     RuleReader reader{rule};
-    std::int32_t west = 0;  // the text counts from Greenwich to the west
+    std::int32_t west = 0;  // POSIX offsets are positive west of Greenwich
     if (!reader.skip_name() || !reader.time(west)) return std::nullopt;
     const std::int32_t usual = -west;
     if (reader.at_end()) return TimeZone{{beginning_of(first_year), usual}};
@@ -130,7 +130,7 @@ std::optional<TimeZone> changes_by_rule(std::string_view rule, int first_year, i
     YearlyMoment begin;
     YearlyMoment end;
     if (!reader.skip_name()) return std::nullopt;
-    // An hour more than usual, unless the text says otherwise.
+    // Daylight saving time is one hour ahead unless the rule gives an offset.
     RuleReader with_offset = reader;
     if (with_offset.time(summer_west)) {
         reader = with_offset;

@@ -1,5 +1,5 @@
-// The rule that a time zone follows once its listed changes are over, as POSIX writes it in TZ:
-// CET-1CEST,M3.5.0,M10.5.0/3.
+// Expands a POSIX TZ rule, such as CET-1CEST,M3.5.0,M10.5.0/3. A time zone follows this rule after
+// its last explicit transition.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,9 @@
 
 namespace drover::io {
 
-// The changes of every year from `first_year` to `last_year`, in order; one, at the beginning of
-// the first year, where the clock stays as it is. None where the text is no such rule.
+// Returns the transitions from `first_year` to `last_year`, in order. A rule without daylight
+// saving time yields one entry at the start of `first_year`. Returns nullopt if the rule is
+// invalid.
 [[nodiscard]] std::optional<TimeZone> changes_by_rule(std::string_view rule, int first_year,
                                                       int last_year);
 

@@ -1,5 +1,4 @@
-// What a certificate says of its owner: read from a file, or told by the other end of an encrypted
-// connection.
+// Describes an X.509 certificate that was read from a file or presented by a TLS peer.
 #pragma once
 
 #include <string>
@@ -12,19 +11,20 @@
 namespace drover::io {
 
 struct Certificate {
-    std::string name{};    // the common name of its owner
-    std::string issuer{};  // the common name of who signed it
+    std::string name{};    // subject common name
+    std::string issuer{};  // issuer common name
     std::string serial{};  // hexadecimal
     std::vector<std::string> dns_names{};
-    std::vector<std::string> addresses{};  // IP
-    std::vector<std::string> uses{};       // such as "TLS Web Server Authentication"; empty: any
+    std::vector<std::string> addresses{};  // IP addresses among the subject alternative names
+    // Extended key usages, such as "TLS Web Server Authentication". Empty means any usage.
+    std::vector<std::string> uses{};
     WallTime begins{}, ends{};
-    bool is_authority{};  // it may sign others
+    bool is_authority{};  // whether this is a CA certificate
 
     friend bool operator==(const Certificate&, const Certificate&) = default;
 };
 
-// Every certificate of a PEM text, in order. None at all is an error.
+// Returns all certificates in a PEM text, in order, or an error if there are none.
 [[nodiscard]] Result<std::vector<Certificate>> read_certificates(std::string_view pem);
 
 }  // namespace drover::io

@@ -18,7 +18,7 @@ using openssl::KeyPtr;
 using openssl::X509Ptr;
 
 constexpr std::size_t serial_size = 16;
-constexpr std::chrono::minutes clocks_differ{1};  // by so much on the machines of a cluster
+constexpr std::chrono::minutes clock_skew{1};  // certificates are backdated by this much
 
 tl::unexpected<Error> failed(const std::string& doing) {
     return fail(Errc::internal, "error " + doing + ": " + openssl::take_reason());
@@ -36,7 +36,7 @@ std::string pem_of(EVP_PKEY* key) {
     return openssl::text_in(memory.get());
 }
 
-bool name_owner(X509* certificate, const Subject& subject) {
+bool set_subject(X509* certificate, const Subject& subject) {
     X509_NAME* const name = ::X509_get_subject_name(certificate);
     const std::array<std::pair<const char*, const std::string*>, 8> parts{
         {{"C", &subject.country},
@@ -61,19 +61,19 @@ X509Ptr begin(const Subject& subject, EVP_PKEY* key, WallTime now, std::chrono::
     X509Ptr made{::X509_new()};
     std::array<unsigned char, serial_size> serial{};
     if (!made || ::RAND_bytes(serial.data(), serial.size()) != 1) return nullptr;
-    serial.front() &= 0x7fU;  // it is a number above zero
+    serial.front() &= 0x7fU;  // a serial number must be positive
     BIGNUM* const number = ::BN_bin2bn(serial.data(), serial.size(), nullptr);
     ::BN_to_ASN1_INTEGER(number, ::X509_get_serialNumber(made.get()));
     ::BN_free(number);
     std::time_t since =
-        std::chrono::duration_cast<std::chrono::seconds>(Duration{now.value()} - clocks_differ)
+        std::chrono::duration_cast<std::chrono::seconds>(Duration{now.value()} - clock_skew)
             .count();
     ::X509_set_version(made.get(), X509_VERSION_3);
     ::X509_time_adj_ex(::X509_getm_notBefore(made.get()), 0, 0, &since);
     ::X509_time_adj_ex(::X509_getm_notAfter(made.get()), static_cast<int>(valid.count()), 0,
                        &since);
     ::X509_set_pubkey(made.get(), key);
-    return name_owner(made.get(), subject) ? std::move(made) : nullptr;
+    return set_subject(made.get(), subject) ? std::move(made) : nullptr;
 }
 
 bool extend(X509* certificate, X509* issuer, int what, const std::string& value) {
@@ -86,8 +86,9 @@ bool extend(X509* certificate, X509* issuer, int what, const std::string& value)
     return added;
 }
 
-// Names come from people: they are put in as they are, not as part of a text with a meaning.
-Result<void> name_places(X509* certificate, const CertificateWish& wish) {
+// Adds the subject alternative names. They are user input, so they are added as raw values and
+// never pass through OpenSSL's configuration syntax.
+Result<void> add_alt_names(X509* certificate, const CertificateWish& wish) {
     const std::unique_ptr<GENERAL_NAMES, openssl::Free<::GENERAL_NAMES_free>> names{
         sk_GENERAL_NAME_new_null()};
     const auto add = [&](int type, ASN1_STRING* value, const void* bytes, std::size_t size) {
@@ -98,24 +99,25 @@ Result<void> name_places(X509* certificate, const CertificateWish& wish) {
     };
     for (const auto& one : wish.dns_names) {
         const bool is_usable = !one.empty() && one.find_first_of(" \t\r\n,/:") == std::string::npos;
-        if (!is_usable) return fail(Errc::invalid_argument, "\"" + one + "\" is no DNS name");
+        if (!is_usable)
+            return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid DNS name");
         add(GEN_DNS, ::ASN1_IA5STRING_new(), one.data(), one.size());
     }
     for (const auto& one : wish.addresses) {
         std::array<unsigned char, 16> bytes{};
         const bool is_v4 = ::inet_pton(AF_INET, one.c_str(), bytes.data()) == 1;
         if (!is_v4 && ::inet_pton(AF_INET6, one.c_str(), bytes.data()) != 1)
-            return fail(Errc::invalid_argument, "\"" + one + "\" is no IP address");
+            return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid IP address");
         add(GEN_IPADD, ::ASN1_OCTET_STRING_new(), bytes.data(), is_v4 ? 4 : 16);
     }
     if (::X509_add1_ext_i2d(certificate, NID_subject_alt_name, names.get(), 0, 0) != 1)
-        return failed("naming the owner of a certificate");
+        return failed("adding subject alternative names to a certificate");
     return {};
 }
 
 }  // namespace
 
-Result<KeyPair> make_authority(const AuthorityWish& wish, WallTime now) {
+Result<KeyPair> make_authority(const AuthoritySpec& wish, WallTime now) {
     const KeyPtr key{::EVP_EC_gen("P-256")};
     if (!key) return failed("making a key");
     const X509Ptr made = begin(wish.subject, key.get(), now, wish.valid);
@@ -129,7 +131,7 @@ Result<KeyPair> make_authority(const AuthorityWish& wish, WallTime now) {
     std::string domains;
     for (const auto& one : wish.domains) {
         if (one.find_first_of(" ,;:\n") != std::string::npos)
-            return fail(Errc::invalid_argument, "\"" + one + "\" is no domain");
+            return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid domain");
         domains += (domains.empty() ? "critical,permitted;DNS:" : ",permitted;DNS:") + one;
     }
     if (!domains.empty())
@@ -163,10 +165,10 @@ Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateWish
     if (issuers.empty()) return fail(Errc::invalid_argument, "the CA's file holds no certificate");
     X509* const issuer = issuers.front().get();
     const KeyPtr issuer_key = openssl::key_in(authority.key);
-    if (!issuer_key) return fail(Errc::invalid_argument, "the file of the CA's key holds no key");
+    if (!issuer_key) return fail(Errc::invalid_argument, "the CA's key file holds no private key");
     if (::X509_check_private_key(issuer, issuer_key.get()) != 1) {
         (void)openssl::take_reason();
-        return fail(Errc::invalid_argument, "this key is not the CA's");
+        return fail(Errc::invalid_argument, "the key does not match the CA's certificate");
     }
     const KeyPtr key{::EVP_EC_gen("P-256")};
     if (!key) return failed("making a key");
@@ -181,8 +183,8 @@ Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateWish
         extend(made.get(), issuer, NID_subject_key_identifier, "hash") &&
         extend(made.get(), issuer, NID_authority_key_identifier, "keyid");
     if (!extended) return failed("making a certificate");
-    if (auto named = name_places(made.get(), wish); !named) return tl::unexpected{named.error()};
-    // An Edwards key brings its own digest.
+    if (auto named = add_alt_names(made.get(), wish); !named) return tl::unexpected{named.error()};
+    // Ed25519 and Ed448 signatures take no separate digest.
     const int kind = ::EVP_PKEY_get_base_id(issuer_key.get());
     const bool is_edwards = kind == EVP_PKEY_ED25519 || kind == EVP_PKEY_ED448;
     if (::X509_sign(made.get(), issuer_key.get(), is_edwards ? nullptr : ::EVP_sha256()) == 0)

@@ -1,4 +1,4 @@
-// Makes certificates and their keys: for a cluster that has no CA yet, and for tests.
+// Generates CAs, certificates and keys, for clusters that have no CA yet and for tests.
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,7 @@
 
 namespace drover::io {
 
-// A certificate and its private key, as PEM.
+// A certificate and its private key, in PEM format.
 struct KeyPair {
     std::string certificate{};
     std::string key{};
@@ -22,24 +22,25 @@ struct Subject {
     std::string organization{}, organizational_unit{};
 };
 
-struct AuthorityWish {
+struct AuthoritySpec {
     Subject subject{};
     std::chrono::days valid{1825};
-    // It signs for these domains alone; empty: for any.
+    // Name constraints: the CA may sign only for these domains. Empty means any domain.
     std::vector<std::string> domains{};
 };
-[[nodiscard]] Result<KeyPair> make_authority(const AuthorityWish& wish, WallTime now);
-// The domains to which the first certificate of a PEM text is limited; empty: it signs for any.
+[[nodiscard]] Result<KeyPair> make_authority(const AuthoritySpec& wish, WallTime now);
+// Returns the domains that the name constraints of the first certificate in `pem` permit. Empty
+// means any domain.
 [[nodiscard]] std::vector<std::string> permitted_domains(const std::string& pem);
 
 struct CertificateWish {
     std::string common_name{};
     std::vector<std::string> dns_names{};
-    std::vector<std::string> addresses{};  // IP
+    std::vector<std::string> addresses{};  // IP addresses
     std::chrono::days valid{365};
-    bool for_listening = true;  // else its owner only dials
+    bool for_listening = true;  // false issues a client-only certificate
 };
-// Errors name what cannot be used.
+// Generates a key and a certificate that `authority` signs. An error names the invalid input.
 [[nodiscard]] Result<KeyPair> sign_certificate(const KeyPair& authority,
                                                const CertificateWish& wish, WallTime now);
 

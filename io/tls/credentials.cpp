@@ -16,25 +16,25 @@ namespace drover::io {
 namespace {
 
 constexpr std::size_t file_size_max = std::size_t{4} << 20;
-constexpr std::uint32_t tls13_suites = 0x030013;  // how the ids of those of TLS 1.3 begin
+constexpr std::uint32_t tls13_suites = 0x030013;  // common prefix of TLS 1.3 cipher suite IDs
 constexpr unsigned long revocation_checks = X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL;
 using Context = std::shared_ptr<SSL_CTX>;
 
-tl::unexpected<Error> refused(const std::string& file, const std::string& why) {
+tl::unexpected<Error> file_error(const std::string& file, const std::string& why) {
     return fail(Errc::invalid_argument, file + ": " + why);
 }
 
 Result<std::string> read_pem(const std::string& file) {
     auto text = read_whole_file(file, file_size_max);
     if (text && (text->starts_with("\xff\xfe") || text->starts_with("\xfe\xff")))
-        return refused(file, "is saved as UTF-16; save it as UTF-8");
+        return file_error(file, "is saved as UTF-16; save it as UTF-8");
     if (text) return text;
     if (text.error().code == Errc::not_found)
-        return refused(file, "there is no such file; correct its path");
+        return file_error(file, "there is no such file; correct its path");
     return tl::unexpected{text.error()};
 }
 
-// Sessions are not resumed: who may connect is looked at anew each time.
+// Session resumption is disabled, so that every connection verifies the peer's certificate.
 Context new_context(TlsRules::Version oldest) {
     Context context{::SSL_CTX_new(::TLS_method()), ::SSL_CTX_free};
     SSL_CTX* const raw = context.get();
@@ -43,15 +43,15 @@ Context new_context(TlsRules::Version oldest) {
     ::SSL_CTX_set_session_cache_mode(raw, SSL_SESS_CACHE_OFF);
     ::SSL_CTX_set_num_tickets(raw, 0);
     ::SSL_CTX_set_options(raw, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
-    // Idle connections hold no buffers, and one system call reads a whole record.
+    // Release the buffers of idle connections, and read a whole record with one system call.
     ::SSL_CTX_set_mode(raw, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ENABLE_PARTIAL_WRITE |
                                 SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     ::SSL_CTX_set_read_ahead(raw, 1);
     return context;
 }
 
-// As they are registered: "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256". Two are widely known by a
-// shorter name, without the hash at the end.
+// Matches the IANA name, such as "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256". The "_SHA256" suffix is
+// optional, because two suites are commonly written without it.
 bool has_name(const SSL_CIPHER* suite, const std::string& name) {
     const std::string standard = ::SSL_CIPHER_standard_name(suite);
     return standard == name || standard == name + "_SHA256";
@@ -72,7 +72,7 @@ Result<void> choose_suites(const Context& context, const TlsRules& rules) {
         }
         if (found == nullptr) {
             return fail(Errc::invalid_argument, "the cipher suite \"" + name +
-                                                    "\" is not known here; write names such as "
+                                                    "\" is unknown; use a name such as "
                                                     "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384");
         }
         const bool is_always_offered = ::SSL_CIPHER_get_id(found) >> 8U == tls13_suites;
@@ -87,19 +87,19 @@ Result<void> choose_suites(const Context& context, const TlsRules& rules) {
     return {};
 }
 
-// A list that cannot be read is an error, since its certificates would go on working.
+// An unreadable CRL is an error, because skipping it would keep revoked certificates working.
 Result<void> add_revocations(X509_STORE* store, const std::string& file, std::string_view text) {
     constexpr std::string_view opening = "-----BEGIN X509 CRL-----";
     for (std::size_t at = text.find(opening); at != std::string_view::npos;
          at = text.find(opening, at + 1)) {
         const openssl::BioPtr reader = openssl::reader_of(text.substr(at));
-        // The empty password keeps OpenSSL from asking the terminal for one.
+        // The empty password keeps OpenSSL from prompting on the terminal.
         std::string password;
         const std::unique_ptr<X509_CRL, openssl::Free<::X509_CRL_free>> list{
             ::PEM_read_bio_X509_CRL(reader.get(), nullptr, nullptr, password.data())};
         if (!list || ::X509_STORE_add_crl(store, list.get()) != 1) {
-            return refused(file, "holds a revocation list that cannot be read (" +
-                                     openssl::take_reason() + "); copy it from the CA again");
+            return file_error(file, "holds a revocation list that cannot be read (" +
+                                        openssl::take_reason() + "); copy it from the CA again");
         }
         ::X509_STORE_set_flags(store, revocation_checks);
     }
@@ -112,7 +112,7 @@ Result<void> trust_file(const Context& context, const std::string& file,
     if (!text) return tl::unexpected{text.error()};
     const auto authorities = openssl::certificates_in(*text);
     if (authorities.empty())
-        return refused(file, "holds no certificate; the CA's is expected, as PEM");
+        return file_error(file, "holds no certificate; a CA certificate in PEM format is expected");
     X509_STORE* const store = ::SSL_CTX_get_cert_store(context.get());
     for (const auto& one : authorities) {
         ::X509_STORE_add_cert(store, one.get());
@@ -123,7 +123,7 @@ Result<void> trust_file(const Context& context, const std::string& file,
 
 Result<void> trust(const Context& context, const CredentialFiles& files,
                    std::vector<Certificate>& trusted) {
-    // A CA that another one has signed is believed for its own sake.
+    // Accept an intermediate CA as a trust anchor even if its root is not configured.
     ::X509_STORE_set_flags(::SSL_CTX_get_cert_store(context.get()), X509_V_FLAG_PARTIAL_CHAIN);
     if (!files.ca_file.empty()) {
         if (auto done = trust_file(context, files.ca_file, trusted); !done) return done;
@@ -134,30 +134,35 @@ Result<void> trust(const Context& context, const CredentialFiles& files,
             if (!entry.is_regular_file()) continue;
             if (auto done = trust_file(context, entry.path(), trusted); !done) return done;
         }
-        if (error) return refused(files.ca_path, error.message() + "; name a folder of PEM files");
+        if (error)
+            return file_error(files.ca_path,
+                              error.message() + "; specify a directory of PEM files");
     }
     if (files.ca_file.empty() && files.ca_path.empty())
         ::SSL_CTX_set_default_verify_paths(context.get());
     return {};
 }
 
-Result<void> introduce(const Context& context, const CredentialFiles& files,
-                       std::vector<Certificate>& own) {
+Result<void> load_own_certificate(const Context& context, const CredentialFiles& files,
+                                  std::vector<Certificate>& own) {
     if (files.certificate.empty() && files.key.empty()) return {};
     if (files.certificate.empty() || files.key.empty()) {
-        return refused(files.certificate + files.key,
-                       "a certificate and its key belong together; name the other file as well");
+        return file_error(
+            files.certificate + files.key,
+            "a certificate and its key must be set together; specify the other file too");
     }
     const auto text = read_pem(files.certificate);
     if (!text) return tl::unexpected{text.error()};
     const auto chain = openssl::certificates_in(*text);
-    if (chain.empty()) return refused(files.certificate, "holds no certificate; PEM is expected");
+    if (chain.empty())
+        return file_error(files.certificate, "holds no certificate; PEM is expected");
     const auto key_text = read_pem(files.key);
     if (!key_text) return tl::unexpected{key_text.error()};
     const auto key = openssl::key_in(*key_text);
-    if (!key) return refused(files.key, "holds no private key that can be read without a password");
+    if (!key)
+        return file_error(files.key, "holds no private key, or only a password-protected one");
     if (::SSL_CTX_use_certificate(context.get(), chain.front().get()) != 1)
-        return refused(files.certificate, openssl::take_reason() + "; make another certificate");
+        return file_error(files.certificate, openssl::take_reason() + "; make another certificate");
     if (::X509_check_private_key(chain.front().get(), key.get()) != 1 ||
         ::SSL_CTX_use_PrivateKey(context.get(), key.get()) != 1) {
         const bool comes_later = std::ranges::any_of(chain, [&](const openssl::X509Ptr& one) {
@@ -165,12 +170,12 @@ Result<void> introduce(const Context& context, const CredentialFiles& files,
         });
         (void)openssl::take_reason();
         if (comes_later) {
-            return refused(files.certificate,
-                           "begins with another certificate than that of " + files.key +
-                               "; put that one first, and the intermediate CAs after it");
+            return file_error(files.certificate,
+                              "does not begin with the certificate for " + files.key +
+                                  "; put that one first, and the intermediate CAs after it");
         }
-        return refused(files.key, "is not the key of " + files.certificate +
-                                      "; name the two files that were made together");
+        return file_error(files.key, "is not the key of " + files.certificate +
+                                         "; specify a matching certificate and key");
     }
     for (std::size_t i = 1; i < chain.size(); ++i)
         ::SSL_CTX_add1_chain_cert(context.get(), chain[i].get());
@@ -184,7 +189,7 @@ Result<Credentials::Loaded> Credentials::read(const CredentialFiles& files, cons
     Loaded loaded{new_context(rules.oldest), {}};
     if (auto done = choose_suites(loaded.context, rules); !done)
         return tl::unexpected{done.error()};
-    if (auto done = introduce(loaded.context, files, loaded.certificates); !done)
+    if (auto done = load_own_certificate(loaded.context, files, loaded.certificates); !done)
         return tl::unexpected{done.error()};
     if (auto done = trust(loaded.context, files, loaded.certificates); !done)
         return tl::unexpected{done.error()};

@@ -1,5 +1,5 @@
-// Who this agent is to others, and whom it believes: certificate, key and authorities, read from
-// files and read again while connections go on.
+// Loads an agent's TLS certificate, key and trusted CAs from files, and reloads them without
+// interrupting open connections.
 #pragma once
 
 #include <cstdint>
@@ -16,33 +16,33 @@ struct ssl_ctx_st;  // OpenSSL's SSL_CTX
 namespace drover::io {
 
 struct CredentialFiles {
-    // Whose signature makes a certificate good. Neither: that of whom the system trusts.
+    // The trusted CAs. If ca_file and ca_path are both empty, the system's trust store is used.
     std::string ca_file{};
-    std::string ca_path{};  // a folder of such files
-    std::string
-        certificate{};  // our own; none: others learn nothing of us, which only who dials may
+    std::string ca_path{};      // a directory of CA files
+    std::string certificate{};  // our certificate; optional for a TLS client
     std::string key{};
 };
 
 struct TlsRules {
     enum class Version : std::uint8_t { tls12, tls13 };
     Version oldest{Version::tls12};
-    // Of TLS 1.2, by their registered names, best first; empty: those that the system thinks good.
+    // TLS 1.2 cipher suites by IANA name, in order of preference. Empty means the system default.
     std::vector<std::string> cipher_suites{};
-    bool prefers_own_order{};  // of suites, to that of who dials
+    bool prefers_own_order{};  // the server's cipher suite order overrides the client's
 };
 
 class Credentials {
 public:
-    // Errors name the file and say what to do about it.
+    // An error names the file and the remedy.
     [[nodiscard]] static Result<std::shared_ptr<Credentials>> load(CredentialFiles files,
                                                                    TlsRules rules = {});
-    // For connections from now on; after an error everything stays as it was. Any thread.
+    // Re-reads the files for new connections. On error the old credentials stay in use.
+    // Thread-safe.
     [[nodiscard]] Result<void> reload();
 
-    // Our own certificate first, and then the authorities.
+    // Returns our own certificate, followed by the trusted CAs.
     [[nodiscard]] std::vector<Certificate> certificates() const;
-    // For the sockets of this folder.
+    // Returns the OpenSSL context for TlsSocket.
     [[nodiscard]] std::shared_ptr<ssl_ctx_st> context() const;
 
 private:

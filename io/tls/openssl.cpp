@@ -27,7 +27,7 @@ std::string common_name(const X509_NAME* of) {
 WallTime wall_time(const ASN1_TIME* time) {
     std::tm parts{};
     if (::ASN1_TIME_to_tm(time, &parts) != 1) return {};
-    // A certificate without an end names the year 9999, which nanoseconds cannot count.
+    // A certificate that never expires gives the year 9999, which overflows 64-bit nanoseconds.
     constexpr std::time_t seconds_max = 9'000'000'000;
     const std::chrono::seconds since{std::clamp<std::time_t>(::timegm(&parts), 0, seconds_max)};
     return WallTime{std::chrono::nanoseconds{since}.count()};
@@ -93,7 +93,7 @@ std::vector<X509Ptr> certificates_in(std::string_view pem) {
     const BioPtr reader = reader_of(pem);
     while (X509Ptr next{::PEM_read_bio_X509(reader.get(), nullptr, refuse_password, nullptr)})
         found.push_back(std::move(next));
-    ::ERR_clear_error();  // the end of the text is one
+    ::ERR_clear_error();  // OpenSSL reports the end of the input as an error
     return found;
 }
 
@@ -105,17 +105,17 @@ KeyPtr key_in(std::string_view pem) {
 }
 
 Certificate described(const X509* certificate) {
-    Certificate told;
-    told.name = common_name(::X509_get_subject_name(certificate));
-    told.issuer = common_name(::X509_get_issuer_name(certificate));
-    told.serial = serial_of(certificate);
-    told.begins = wall_time(::X509_get0_notBefore(certificate));
-    told.ends = wall_time(::X509_get0_notAfter(certificate));
-    // It keeps what it finds out for later, and takes the certificate for that.
-    told.is_authority = ::X509_check_ca(const_cast<X509*>(certificate)) == 1;
-    read_names(certificate, told);
-    read_uses(certificate, told);
-    return told;
+    Certificate result;
+    result.name = common_name(::X509_get_subject_name(certificate));
+    result.issuer = common_name(::X509_get_issuer_name(certificate));
+    result.serial = serial_of(certificate);
+    result.begins = wall_time(::X509_get0_notBefore(certificate));
+    result.ends = wall_time(::X509_get0_notAfter(certificate));
+    // X509_check_ca takes a non-const pointer because it caches its result in the certificate.
+    result.is_authority = ::X509_check_ca(const_cast<X509*>(certificate)) == 1;
+    read_names(certificate, result);
+    read_uses(certificate, result);
+    return result;
 }
 
 std::string take_reason() {

@@ -1,4 +1,4 @@
-// OpenSSL's objects with owners, for the files of this folder that deal with certificates.
+// Provides RAII wrappers and PEM helpers for OpenSSL. Only `io` may include this header.
 #pragma once
 
 #include <openssl/bio.h>
@@ -26,18 +26,18 @@ using BioPtr = std::unique_ptr<BIO, Free<::BIO_free>>;
 using KeyPtr = std::unique_ptr<EVP_PKEY, Free<::EVP_PKEY_free>>;
 using X509Ptr = std::unique_ptr<X509, Free<::X509_free>>;
 
-// To read from; it refers to the text.
+// Returns a read-only BIO over `text`, which must outlive the BIO.
 [[nodiscard]] BioPtr reader_of(std::string_view text);
-// What was written to a memory BIO.
+// Returns the contents of a memory BIO.
 [[nodiscard]] std::string text_in(BIO* memory);
 
-// What the text holds of them, in order; what is no certificate is passed over.
+// Returns the certificates in a PEM text, in order. Other PEM blocks are skipped.
 [[nodiscard]] std::vector<X509Ptr> certificates_in(std::string_view pem);
-// Null where there is none, also where a password protects it: nobody could be asked for that.
+// Returns null if the text holds no private key, or only a password-protected one.
 [[nodiscard]] KeyPtr key_in(std::string_view pem);
 [[nodiscard]] Certificate described(const X509* certificate);
 
-// Why the last call failed, in OpenSSL's words; its list of errors is empty afterwards.
+// Returns OpenSSL's message for the last error, and clears its error queue.
 [[nodiscard]] std::string take_reason();
 
 }  // namespace drover::io::openssl

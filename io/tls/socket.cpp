@@ -18,7 +18,7 @@ using boost::system::error_code;
 constexpr std::uint8_t tls_handshake_record = 22;
 constexpr int call_flags = MSG_DONTWAIT | MSG_NOSIGNAL;
 
-// ---- OpenSSL's way to the socket. Its own would raise SIGPIPE where the other side has gone.
+// ---- A custom BIO, because OpenSSL's socket BIO raises SIGPIPE if the peer has disconnected.
 
 TlsSocket::Plain& socket_of(BIO* bio) {
     return *static_cast<TlsSocket::Plain*>(::BIO_get_data(bio));
@@ -44,7 +44,7 @@ long control(BIO* /*bio*/, int command, long /*number*/, void* /*pointer*/) {
     return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 
-BIO* way_to(TlsSocket::Plain& socket) {
+BIO* make_bio(TlsSocket::Plain& socket) {
     static BIO_METHOD* const method = [] {
         BIO_METHOD* const made =
             ::BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "socket");
@@ -59,20 +59,21 @@ BIO* way_to(TlsSocket::Plain& socket) {
     return bio;
 }
 
-// What OpenSSL or the system say after a call is of that call.
-void forget_errors() {
-    if (::ERR_peek_error() != 0) ::ERR_clear_error();  // which walks the whole queue, used or not
+// Clears stale errors, so that OpenSSL's error queue and errno describe the next call only.
+void clear_errors() {
+    // clearing is slow even if the queue is empty
+    if (::ERR_peek_error() != 0) ::ERR_clear_error();
     errno = 0;
 }
 
-// ---- words
+// ---- Error messages
 
-// What the other side said when it refused us.
-std::string told_by_alert(int reason) {
+// Explains the TLS alert with which the peer rejected the connection.
+std::string describe_alert(int reason) {
     const std::string refused = "the other side refuses this one's certificate: ";
     switch (reason) {
         case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-            return refused + "another CA has signed it than the other side believes";
+            return refused + "it is signed by a CA that the peer does not trust";
         case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
             return refused + "it has expired";
         case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
@@ -80,13 +81,13 @@ std::string told_by_alert(int reason) {
         case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
         case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
         case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
-            return refused + "it may not be used for this";
+            return refused + "it is not valid for this purpose";
         case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
         case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
             return "the other side wants a certificate, or no version or cipher suite is common to "
                    "both";
         case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
-            return "the other side wants another version of TLS";
+            return "the peer requires a different TLS version";
         default:
             return {};
     }
@@ -102,24 +103,24 @@ std::string listed(const Certificate& certificate) {
 
 }  // namespace
 
-// ---- one conversation
+// ---- TlsSocket::State
 
 TlsSocket::State::~State() {
-    // It refers to the socket, which is still there.
+    // The SSL object refers to the socket, so it is freed first.
     if (ssl != nullptr) ::SSL_free(ssl);
 }
 
-TlsSocket::Progress TlsSocket::State::shake_hands() {
+TlsSocket::Progress TlsSocket::State::do_handshake() {
     if (!socket.is_open()) return {.error = boost::asio::error::operation_aborted};
     if (refusal) return drain();
-    forget_errors();
+    clear_errors();
     const int result = ::SSL_do_handshake(ssl);
-    shaken = result == 1;
-    if (shaken) return {};
-    Progress progress = judge(result);
+    handshake_done = result == 1;
+    if (handshake_done) return {};
+    Progress progress = classify_failure(result);
     if (progress.error == boost::asio::error::eof ||
         progress.error == boost::asio::error::connection_reset) {
-        plain_speech = true;
+        plaintext_peer = true;
         failure = "the other side hung up when it was spoken to in TLS; it may not use it";
     } else if (progress.error && ::SSL_is_server(ssl) == 1) {
         error_code ignored;
@@ -130,8 +131,8 @@ TlsSocket::Progress TlsSocket::State::shake_hands() {
     return progress;
 }
 
-// Whoever dialled may have sent more already. To close on unread bytes could destroy the alert that
-// tells it why it is refused, so they are read and forgotten until it hangs up.
+// Discards input until the rejected client disconnects. Closing a socket with unread data resets
+// the connection, which could destroy the alert that tells the client why it was rejected.
 TlsSocket::Progress TlsSocket::State::drain() {
     std::array<char, 4096> forgotten;
     ssize_t got = 0;
@@ -144,25 +145,26 @@ TlsSocket::Progress TlsSocket::State::drain() {
 TlsSocket::Progress TlsSocket::State::read(void* room, std::size_t size) {
     if (!socket.is_open()) return {.error = boost::asio::error::operation_aborted};
     if (size == 0) return {};
-    forget_errors();
+    clear_errors();
     std::size_t got = 0;
     const int result = ::SSL_read_ex(ssl, room, size, &got);
     if (result == 1) return {.size = got};
-    return judge(result);
+    return classify_failure(result);
 }
 
-// Record after record, as long as the socket takes them.
+// Writes TLS records until all bytes are sent or the socket would block.
 TlsSocket::Progress TlsSocket::State::write(const void* bytes, std::size_t size) {
     if (!socket.is_open()) return {.error = boost::asio::error::operation_aborted};
     std::size_t written = 0;
     while (written < size) {
-        forget_errors();
+        clear_errors();
         std::size_t taken = 0;
         const int result =
             ::SSL_write_ex(ssl, static_cast<const char*>(bytes) + written, size - written, &taken);
         if (result != 1) {
-            // Part of a record may have left: the same bytes must come next, and they will.
-            const Progress progress = judge(result);
+            // Part of a record may have been sent. OpenSSL requires the retry to pass the same
+            // bytes, which callers do.
+            const Progress progress = classify_failure(result);
             if (written > 0 && !progress.error) break;
             return progress;
         }
@@ -171,7 +173,7 @@ TlsSocket::Progress TlsSocket::State::write(const void* bytes, std::size_t size)
     return {.size = written};
 }
 
-TlsSocket::Progress TlsSocket::State::judge(int result) {
+TlsSocket::Progress TlsSocket::State::classify_failure(int result) {
     const int system_error = errno;
     switch (::SSL_get_error(ssl, result)) {
         case SSL_ERROR_WANT_READ:
@@ -180,7 +182,7 @@ TlsSocket::Progress TlsSocket::State::judge(int result) {
             return {.needs = Progress::Needs::writable};
         case SSL_ERROR_ZERO_RETURN:
             return {.error = boost::asio::error::eof};
-        case SSL_ERROR_SYSCALL:  // without a word of farewell, something may be missing
+        case SSL_ERROR_SYSCALL:  // without close_notify, the data may be truncated
             if (system_error == 0 || ::ERR_peek_error() != 0) break;
             return {.error = error_code{system_error, boost::system::system_category()}};
         default:
@@ -189,20 +191,21 @@ TlsSocket::Progress TlsSocket::State::judge(int result) {
     const int reason = ERR_GET_REASON(::ERR_peek_last_error());
     if (::ERR_peek_last_error() == 0 || reason == SSL_R_UNEXPECTED_EOF_WHILE_READING)
         return {.error = boost::asio::error::connection_reset};
-    plain_speech = !shaken && (reason == SSL_R_WRONG_VERSION_NUMBER ||
-                               reason == SSL_R_HTTP_REQUEST || reason == SSL_R_UNKNOWN_PROTOCOL);
-    failure = told_by_alert(reason);
-    if (plain_speech) failure = "the other side does not speak TLS";
+    plaintext_peer =
+        !handshake_done && (reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_HTTP_REQUEST ||
+                            reason == SSL_R_UNKNOWN_PROTOCOL);
+    failure = describe_alert(reason);
+    if (plaintext_peer) failure = "the other side does not speak TLS";
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED) failure = verification_failure();
-    const std::string in_its_words = openssl::take_reason();
-    if (failure.empty()) failure = "TLS: " + in_its_words;
+    const std::string openssl_reason = openssl::take_reason();
+    if (failure.empty()) failure = "TLS: " + openssl_reason;
     return {.error = make_error_code(boost::system::errc::protocol_error)};
 }
 
-// OpenSSL forgets whom it refuses.
+// Saves the rejected certificate for the error message, because OpenSSL does not keep it.
 int TlsSocket::State::on_verified(int good, X509_STORE_CTX* verification) {
     if (good == 1) return 1;
-    // A CA need not have a revocation list. An old list goes on counting and stops no cluster.
+    // A CA need not have a CRL. An expired CRL still applies and does not fail the handshake.
     const int why = ::X509_STORE_CTX_get_error(verification);
     if (why == X509_V_ERR_UNABLE_TO_GET_CRL || why == X509_V_ERR_CRL_HAS_EXPIRED ||
         why == X509_V_ERR_CRL_NOT_YET_VALID) {
@@ -241,7 +244,7 @@ std::string TlsSocket::State::verification_failure() const {
     }
 }
 
-// ---- the socket
+// ---- TlsSocket
 
 TlsSocket::TlsSocket(Plain socket) : state_{std::make_shared<State>(std::move(socket))} {}
 
@@ -251,9 +254,10 @@ void TlsSocket::close() {
     state_->socket.close(ignored);
 }
 
-void TlsSocket::encrypt(const Credentials& credentials, TlsSide side, const TlsDemands& demands) {
+void TlsSocket::encrypt(const Credentials& credentials, TlsSide side,
+                        const PeerRequirements& demands) {
     SSL* const ssl = state_->ssl = ::SSL_new(credentials.context().get());
-    BIO* const bio = way_to(state_->socket);
+    BIO* const bio = make_bio(state_->socket);
     ::SSL_set_bio(ssl, bio, bio);
     const int accepting = SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
     SSL_set_app_data(ssl, state_.get());
@@ -274,7 +278,7 @@ void TlsSocket::encrypt(const Credentials& credentials, TlsSide side, const TlsD
     }
 }
 
-bool TlsSocket::is_greeted_in_tls() {
+bool TlsSocket::starts_with_tls() {
     std::uint8_t first = 0;
     const ssize_t got = ::recv(state_->socket.native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT);
     return got == 1 && first == tls_handshake_record;
@@ -310,16 +314,16 @@ std::size_t TlsSocket::read_now(void* room, std::size_t size, error_code& error)
 bool TlsSocket::is_quiet() {
     char byte = 0;
     if (is_encrypted()) {
-        forget_errors();
+        clear_errors();
         const int result = ::SSL_peek(state_->ssl, &byte, 1);
-        return result <= 0 && state_->judge(result).needs != Progress::Needs::nothing;
+        return result <= 0 && state_->classify_failure(result).needs != Progress::Needs::nothing;
     }
     const ssize_t got = ::recv(state_->socket.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
     return got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
 }
 
 void TlsSocket::end() {
-    if (!is_encrypted() || !state_->shaken || !state_->socket.is_open()) return;
+    if (!is_encrypted() || !state_->handshake_done || !state_->socket.is_open()) return;
     (void)::SSL_shutdown(state_->ssl);
     ::ERR_clear_error();
 }

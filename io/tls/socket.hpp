@@ -1,9 +1,9 @@
-// A connected socket that speaks as it is, or TLS. Asio and Beast read from it and write to it like
-// any other stream; all of it lives on the one thread that runs its loop. For the files of this
-// folder: it names Asio.
+// A connected socket that uses either plaintext or TLS. Asio and Beast use it like any other
+// stream, and only on the thread that runs its event loop. This header exposes Asio, so only `io`
+// may include it.
 //
-// OpenSSL works on the socket itself, and is called when that is ready. Asio's own stream keeps 68
-// KB of buffers for each connection, however idle; thousands of blocking queries are idle.
+// OpenSSL reads and writes the socket directly when it is ready. Asio's ssl::stream is not used
+// because it keeps 68 KB of buffers per connection, and thousands of blocking queries sit idle.
 #pragma once
 
 #include <boost/asio/compose.hpp>
@@ -19,16 +19,16 @@
 #include "io/tls/credentials.hpp"
 
 struct ssl_st;             // OpenSSL's SSL
-struct x509_store_ctx_st;  // and its X509_STORE_CTX
+struct x509_store_ctx_st;  // OpenSSL's X509_STORE_CTX
 
 namespace drover::io {
 
 enum class TlsSide : std::uint8_t { accepts, dials };
 
-// What the other side must show.
-struct TlsDemands {
-    bool certificate = true;       // one that our authorities have signed
-    std::string server_name = {};  // which it names, a DNS name or an IP address; empty: any
+// Specifies how the peer's certificate is verified.
+struct PeerRequirements {
+    bool certificate = true;       // require a certificate that a trusted CA has signed
+    std::string server_name = {};  // DNS name or IP address to match; empty accepts any
 };
 
 class TlsSocket {
@@ -41,27 +41,28 @@ public:
     TlsSocket& operator=(TlsSocket&&) = delete;
     ~TlsSocket() { close(); }
 
-    // From now on everything is encrypted, and async_handshake comes first.
-    void encrypt(const Credentials& credentials, TlsSide side, const TlsDemands& demands);
+    // Switches the socket to TLS. The next call must be async_handshake.
+    void encrypt(const Credentials& credentials, TlsSide side, const PeerRequirements& demands);
     [[nodiscard]] bool is_encrypted() const { return state_->ssl != nullptr; }
-    // Whether what has arrived, and stays where it is, begins a conversation in TLS.
-    [[nodiscard]] bool is_greeted_in_tls();
-    // Of the other side; none where it showed none.
+    // Peeks at the first received byte and returns whether it starts a TLS handshake.
+    [[nodiscard]] bool starts_with_tls();
+    // Returns nullopt if the peer presented no certificate.
     [[nodiscard]] std::optional<Certificate> peer_certificate() const;
 
-    // Why an operation failed, for people.
+    // Returns a human-readable explanation of a failed operation.
     [[nodiscard]] std::string reason(const boost::system::error_code& error) const;
-    // The handshake failed because the other side knows no TLS, or seems to.
-    [[nodiscard]] bool met_plain_speech() const { return state_->plain_speech; }
+    // Whether the handshake failed because the peer appears not to use TLS.
+    [[nodiscard]] bool peer_is_plaintext() const { return state_->plaintext_peer; }
 
-    // What has arrived, without waiting: would_block where nothing has, eof at the end.
+    // Reads without blocking. Sets `error` to would_block if no data is available, or to eof at the
+    // end of the stream.
     [[nodiscard]] std::size_t read_now(void* room, std::size_t size,
                                        boost::system::error_code& error);
-    // Nothing has arrived, and the other side is still there.
+    // Whether the connection is still open and has no data to read.
     [[nodiscard]] bool is_quiet();
-    // Tells the other side that all of it was sent; what arrives can still be read.
+    // Sends TLS close_notify. Incoming data can still be read.
     void end();
-    // At once; what is under way fails. Of a socket that was moved away nothing is left to close.
+    // Closes the socket immediately and fails pending operations. Does nothing after a move.
     void close();
 
     executor_type get_executor() { return state_->socket.get_executor(); }
@@ -70,7 +71,7 @@ public:
 
     template <class Handler>
     void async_handshake(Handler&& handler) {
-        run([](State& state) { return state.shake_hands(); },
+        run([](State& state) { return state.do_handshake(); },
             [handler = std::forward<Handler>(handler)](const boost::system::error_code& error,
                                                        std::size_t /*size*/) mutable {
                 handler(error);
@@ -94,7 +95,7 @@ public:
     }
 
 private:
-    // What one try has come to: done, with or without an error, or not before the socket is ready.
+    // The result of one attempt: the operation succeeded, failed, or must wait for the socket.
     struct Progress {
         enum class Needs : std::uint8_t { nothing, readable, writable };
         Needs needs{Needs::nothing};
@@ -104,22 +105,22 @@ private:
     struct State {
         explicit State(Plain plain) : socket{std::move(plain)} {}
         ~State();
-        [[nodiscard]] Progress shake_hands();
+        [[nodiscard]] Progress do_handshake();
         [[nodiscard]] Progress drain();
         [[nodiscard]] Progress read(void* room, std::size_t size);
         [[nodiscard]] Progress write(const void* bytes, std::size_t size);
-        [[nodiscard]] Progress judge(int result);  // of a call of OpenSSL that did not succeed
+        [[nodiscard]] Progress classify_failure(int result);  // interprets a failed OpenSSL call
         [[nodiscard]] std::string verification_failure() const;
         static int on_verified(int good, x509_store_ctx_st* verification);
 
         Plain socket;
         ssl_st* ssl = nullptr;
-        bool shaken = false;
-        std::optional<Progress> refusal;  // of the other side's certificate, say; it is being told
-        bool plain_speech = false;
+        bool handshake_done = false;
+        std::optional<Progress> refusal;  // the handshake error, kept while drain() runs
+        bool plaintext_peer = false;
         std::string server_name;
-        Certificate refused;  // of the other side, or of who has signed its certificate
-        std::string failure;  // for people
+        Certificate refused;  // the certificate in the peer's chain that failed verification
+        std::string failure;  // human-readable reason
     };
 
     template <class Attempt>
@@ -142,7 +143,7 @@ private:
                                          std::move(self));
             }
             if (has_waited) return self.complete(progress.error, progress.size);
-            done = progress;  // no handler runs inside the call that it was given to
+            done = progress;  // a handler must not run inside the initiating call
             boost::asio::post(socket.get_executor(), std::move(self));
         }
     };
@@ -151,7 +152,7 @@ private:
         boost::asio::async_compose<Handler, void(boost::system::error_code, std::size_t)>(
             Operation<Attempt>{state_, std::move(attempt)}, handler, state_->socket);
     }
-    // Empty ones at the beginning count for nothing.
+    // Returns the first non-empty buffer.
     template <class Buffer, class Buffers>
     static Buffer first_of(const Buffers& buffers) {
         const auto end = boost::asio::buffer_sequence_end(buffers);
@@ -162,10 +163,10 @@ private:
         return {};
     }
 
-    std::shared_ptr<State> state_;  // operations that are under way hold it as well
+    std::shared_ptr<State> state_;  // shared with pending operations
 };
 
-// How Beast takes leave of the other side of a web socket.
+// Beast calls these two functions to close the connection under a WebSocket.
 template <class Handler>
 void async_teardown(boost::beast::role_type role, TlsSocket& socket, Handler&& handler) {
     socket.end();

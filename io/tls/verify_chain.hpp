@@ -1,4 +1,5 @@
-// Whether others who believe the same CAs would accept our certificate. credentials.cpp has it.
+// Checks whether peers that trust the same CAs would accept our certificate. The implementation is
+// in credentials.cpp.
 #pragma once
 
 #include <string>
@@ -7,7 +8,8 @@
 
 namespace drover::io {
 
-// OpenSSL's reason; empty where a chain leads to one of the CAs. Times and revocation do not count.
+// Returns an empty string if our certificate chains to a trusted CA, and OpenSSL's reason
+// otherwise. Validity periods and revocation are ignored.
 [[nodiscard]] std::string own_chain_trouble(const Credentials& credentials);
 
 }  // namespace drover::io

@@ -37,7 +37,7 @@ std::string printable(std::string_view text) {
 }  // namespace
 
 Connection::Connection(Core& core, Tcp::socket socket, std::shared_ptr<Link> link, Lane on,
-                       Seats::Seat seat)
+                       ConnectionLimit::Slot seat)
     : outbox{outbox_limits(core.options, on)},
       lane{on},
       remote{remote_of(socket)},
@@ -64,7 +64,7 @@ void Connection::start() {
         TlsSocket::Plain::wait_read,
         [self = shared_from_this()](const boost::system::error_code& /*error*/) {
             if (self->closed) return;
-            self->socket_.is_greeted_in_tls() ? self->encrypt() : self->begin();
+            self->socket_.starts_with_tls() ? self->encrypt() : self->begin();
         });
 }
 
@@ -80,7 +80,7 @@ void Connection::encrypt() {
         if (self->closed) return;
         if (!error) return self->begin_encrypted();
         const bool tries_plainly =
-            self->core_.options.tls->also_plain && self->socket_.met_plain_speech();
+            self->core_.options.tls->also_plain && self->socket_.peer_is_plaintext();
         const auto link = tries_plainly ? std::exchange(self->link_, nullptr) : nullptr;
         self->close(self->socket_.reason(error));
         if (link) link->dial_plainly();
@@ -190,7 +190,8 @@ void Connection::on_introduction(const Frame& frame) {
     }
     static_cast<Handshake&>(peer) = std::move(*theirs);
     if (const Result<void> admitted = admit(); !admitted) return refuse(admitted.error());
-    if (dialled_ && peer.lane != lane) return close("the lanes of the two ends differ");
+    if (dialled_ && peer.lane != lane)
+        return close("the two ends disagree on the connection's lane");
     if (dialled_ && !link_->address.node.empty() && link_->address.node != peer.node)
         return close("another agent answers there");
     if (!dialled_) {
@@ -219,7 +220,7 @@ bool Connection::opened_by_peer(std::uint64_t wire) const {
 
 void Connection::on_request(Frame frame) {
     if (!opened_by_peer(frame.stream) || incoming.contains(frame.stream)) {
-        return close("a request with a number that is not its sender's to give");
+        return close("the peer sent a request with an invalid ID");
     }
     if (incoming.size() >= core_.options.incoming_requests_max || !core_.handlers.on_request) {
         const char* why = core_.handlers.on_request ? "too many requests wait for an answer"
@@ -256,7 +257,7 @@ void Connection::on_cancel(std::uint64_t wire) {
 
 void Connection::on_stream_open(Frame frame) {
     if (!opened_by_peer(frame.stream) || streams.contains(frame.stream)) {
-        return close("a stream with a number that is not its sender's to give");
+        return close("the peer opened a stream with an invalid ID");
     }
     if (streams.size() >= core_.options.streams_max || !core_.handlers.on_stream) {
         const char* why =

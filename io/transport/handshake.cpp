@@ -86,7 +86,7 @@ Result<Handshake> decode_handshake(std::string_view bytes) {
                               &handshake.address, &handshake.release}) {
         *text = reader.text();
     }
-    if (!reader.complete()) return fail(Errc::corrupt, "handshake: it ends early");
+    if (!reader.complete()) return fail(Errc::corrupt, "handshake: the message is truncated");
     if (lane != static_cast<std::uint32_t>(Lane::raft) &&
         lane != static_cast<std::uint32_t>(Lane::general)) {
         return fail(Errc::corrupt, "handshake: unknown lane " + std::to_string(lane));

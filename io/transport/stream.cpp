@@ -31,7 +31,7 @@ void Stream::start(StreamHandlers handlers) const {
 
 Result<void> Stream::write(std::string bytes) const {
     const std::shared_ptr<Core> core = state_->core.lock();
-    if (!core || state_->closed_for_writing) return fail(Errc::not_found, "the stream is over");
+    if (!core || state_->closed_for_writing) return fail(Errc::not_found, "the stream is closed");
     const std::size_t size = bytes.size();
     if (size == 0) return {};
     const std::size_t before = state_->buffered.fetch_add(size);
@@ -102,7 +102,8 @@ Stream::State::~State() {
     alive->post([weak = connection, number = wire] {
         const std::shared_ptr<Connection> open = weak.lock();
         if (!open || open->streams.erase(number) == 0) return;
-        open->outbox.push_control(FrameKind::stream_reset, number, "nobody holds the other end");
+        open->outbox.push_control(FrameKind::stream_reset, number,
+                                  "the receiver dropped the stream");
         open->flush();
     });
 }
@@ -194,7 +195,7 @@ void Responder::respond(std::string bytes) const {
             const std::shared_ptr<Connection> open = weak.lock();
             if (!open || open->incoming.erase(wire) == 0) return;
             if (!open->outbox.push(FrameKind::response, wire, std::move(bytes))) {
-                return open->close("it does not read its responses");
+                return open->close("the peer does not read its responses");
             }
             open->flush();
         });

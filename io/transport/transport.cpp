@@ -91,7 +91,7 @@ void Core::admit(Tcp::socket socket) {
     boost::system::error_code gone;
     const Tcp::endpoint from = socket.remote_endpoint(gone);
     if (gone) return;
-    Seats::Seat seat = seats.take(from.address());
+    ConnectionLimit::Slot seat = seats.take(from.address());
     if (seat == nullptr) {
         return report(ConnectionRejected{
             text_of(from),
@@ -224,7 +224,7 @@ void Core::request_over(const std::shared_ptr<Connection>& connection, RequestId
                         std::string bytes) {
     requests.at(id).connection = connection;
     if (!connection->outbox.push(FrameKind::request, connection->wire(id), std::move(bytes))) {
-        return settle(id, never_sent("too much already waits for " + connection->remote));
+        return settle(id, never_sent("too much data is queued for " + connection->remote));
     }
     connection->outgoing.insert(id);
     connection->flush();
@@ -237,7 +237,7 @@ void Core::request_via(const std::shared_ptr<Link>& via, RequestId id, std::stri
     if (via->phase == Link::Phase::pausing) return settle(id, never_sent(via->last_failure));
     requests.at(id).link = via;
     if (!via->outbox.push(FrameKind::request, id * 2 + 1, std::move(bytes))) {
-        return settle(id, never_sent("too much already waits for " + via->address.text));
+        return settle(id, never_sent("too much data is queued for " + via->address.text));
     }
     via->waiting.insert(id);
     via->use();
@@ -372,7 +372,7 @@ RequestId Transport::request(const Target& to, std::string bytes, Duration timeo
         });
     if (!taken) {
         impl_->post([callback = std::move(callback)] {
-            callback(never_sent("too much already waits for the transport"));
+            callback(never_sent("the transport's queue is full"));
         });
     }
     return id;

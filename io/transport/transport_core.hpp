@@ -80,7 +80,7 @@ struct Stream::State : std::enable_shared_from_this<Stream::State> {
 class Connection : public std::enable_shared_from_this<Connection> {
 public:
     Connection(Core& core, Tcp::socket socket, std::shared_ptr<Link> link, Lane lane,
-               Seats::Seat seat = {});
+               ConnectionLimit::Slot seat = {});
 
     void start();
     void close(std::string reason);
@@ -128,7 +128,7 @@ private:
     void abandon_incoming();
 
     Core& core_;
-    const Seats::Seat seat_;
+    const ConnectionLimit::Slot seat_;
     const asio::ip::address own_address_;
     TlsSocket socket_;
     asio::steady_timer watch_;
@@ -247,7 +247,7 @@ struct Transport::Impl : std::enable_shared_from_this<Transport::Impl> {
     asio::steady_timer accept_pause;
     Prng jitter;
     bool shutting = false;
-    Seats seats;
+    ConnectionLimit seats;
     std::map<std::pair<Address, Lane>, std::shared_ptr<Link>> links;
     std::set<std::shared_ptr<Connection>> accepted;
     std::map<std::string, std::vector<std::weak_ptr<Connection>>> nodes;  // newest last

@@ -1,4 +1,4 @@
-// What tests of isolated tasks share. They need root.
+// A fixture for tests of isolated tasks. The tests need root.
 #pragma once
 
 #include "drivers/exec/exec.hpp"
@@ -10,7 +10,7 @@ inline ExecOptions exec_options(const Config& options = {}) {
     auto read = exec_options_of(options);
     EXPECT_TRUE(read) << read.error().message;
     read->launch.executor_command = {DROVER_EXECUTOR};
-    read->launch.entrance_command = {DROVER_EXECUTOR, "entrance"};
+    read->launch.exec_helper_command = {DROVER_EXECUTOR, "entrance"};
     return *read;
 }
 
@@ -39,7 +39,7 @@ protected:
         EXPECT_EQ(content_of(task.run().path() + "/executor.log"), "") << "nothing went wrong";
         return exit;
     }
-    // What the script prints, both streams; the task ends as it ends.
+    // Runs the script as a task and returns its stdout and stderr, whatever its exit code.
     std::string output_of(const std::string& script, const Config& config = {},
                           const std::string& user = "", const Config& options = {}) {
         ScriptTask task{root_.path(), "exec 2>&1; " + script};
@@ -48,7 +48,7 @@ protected:
         (void)run_to_end(task, options);
         return task.output();
     }
-    // Why a start fails; empty when it does not.
+    // Returns the error of starting a task with this config, or an empty string on success.
     std::string refusal_of(const Config& config, const Config& options = {}) {
         ScriptTask task{root_.path(), "exit 0"};
         for (const auto& [key, value] : config) task.spec.config[key] = value;

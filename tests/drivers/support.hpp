@@ -84,7 +84,7 @@ inline RawExecOptions raw_exec_options() {
     RawExecOptions options;
     options.enabled = true;
     options.launch.executor_command = {DROVER_EXECUTOR};
-    options.launch.entrance_command = {DROVER_EXECUTOR, "entrance"};
+    options.launch.exec_helper_command = {DROVER_EXECUTOR, "entrance"};
     return options;
 }
 

@@ -1,5 +1,4 @@
-// A CA of the test's own, and certificates that it has signed, as files in a directory that goes
-// with it.
+// A CA for tests that writes the certificates it issues to a temporary directory.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -30,7 +29,7 @@ public:
         EXPECT_TRUE(write_file_durably(path(name), text)) << name;
     }
 
-    // NAME.pem and NAME-key.pem, for localhost and what else is wished.
+    // Writes NAME.pem and NAME-key.pem, valid for NAME, localhost and any names in the spec.
     CredentialFiles issue(const std::string& name, CertificateWish wish = {},
                           WallTime since = wall_now()) const {
         if (wish.common_name.empty()) wish.common_name = name;

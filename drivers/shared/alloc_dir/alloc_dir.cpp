@@ -41,24 +41,24 @@ Result<void> let_user_in(const std::string& task_dir, const std::string& user) {
     if (!ids) return tl::unexpected{ids.error()};
     if (ids->user == ::geteuid()) return {};
     for (const char* name : {"/local", "/tmp", "/secrets"}) {
-        if (auto given = give_directory(task_dir + name, ids->user, ids->group); !given) {
+        if (auto given = chown_directory(task_dir + name, ids->user, ids->group); !given) {
             return given;
         }
     }
     const std::string allocation = above(task_dir);
     if (auto opened = make_directories(task_dir, shared_by_users); !opened) return opened;
-    if (auto opened = let_all_pass(allocation + "/alloc"); !opened) return opened;
+    if (auto opened = allow_traversal_for_all(allocation + "/alloc"); !opened) return opened;
     for (const char* name : {"/alloc/data", "/alloc/logs", "/alloc/tmp"}) {
         if (auto opened = make_directories(allocation + name, shared_by_users); !opened) {
             return opened;
         }
     }
     // Last, when nothing in there is still to be arranged.
-    if (auto opened = let_pass(allocation, ids->user); !opened) return opened;
+    if (auto opened = allow_traversal(allocation, ids->user); !opened) return opened;
     const std::string root = above(allocation);
-    if (auto opened = let_all_pass(root); !opened) return opened;
+    if (auto opened = allow_traversal_for_all(root); !opened) return opened;
     const bool in_data_dir = ::access((above(root) + "/client/client-id").c_str(), F_OK) == 0;
-    return in_data_dir ? let_all_pass(above(root)) : Result<void>{};
+    return in_data_dir ? allow_traversal_for_all(above(root)) : Result<void>{};
 }
 
 namespace {
@@ -97,7 +97,7 @@ bool close_allocations(const std::string& root) {
             close_one(allocation + "/alloc/logs/" + log, private_file);
         }
         const std::set<uid_t> users = other_users(allocation);
-        for (const uid_t user : users) (void)let_pass(allocation, user);
+        for (const uid_t user : users) (void)allow_traversal(allocation, user);
         passage = passage || !users.empty();
         if (!users.empty()) continue;
         close_one(allocation, private_directory);

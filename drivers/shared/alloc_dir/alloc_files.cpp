@@ -1,6 +1,6 @@
-// See alloc_files.hpp. The kernel resolves the whole path beneath the allocation's directory, so
-// that no task can change a folder into a link between a check and its use; what is checked
-// afterwards is what was found, not what it was called.
+// See alloc_files.hpp. The kernel resolves each path beneath the allocation directory in one call,
+// so a task cannot swap a directory for a symlink between check and use. Later checks examine the
+// opened file, not the requested path.
 #include "drivers/shared/alloc_dir/alloc_files.hpp"
 
 #include <dirent.h>
@@ -25,14 +25,14 @@ constexpr std::size_t beginning_bytes = 512;
 
 std::string own_link(const UniqueFd& file) { return "/proc/self/fd/" + std::to_string(file.get()); }
 
-// Where it really is; empty where the kernel does not say.
-std::string place_of(const UniqueFd& file) {
+// Returns the real path of an open file, or an empty string if /proc does not report it.
+std::string real_path_of(const UniqueFd& file) {
     std::array<char, PATH_MAX> name{};
     const ssize_t size = ::readlink(own_link(file).c_str(), name.data(), name.size());
     return size > 0 ? std::string{name.data(), static_cast<std::size_t>(size)} : std::string{};
 }
 
-// <task>/secrets and <task>/private, and all below them.
+// Matches <task>/secrets, <task>/private and everything under them.
 bool is_secret(std::string_view place) {
     const std::size_t slash = place.find('/');
     if (slash == std::string_view::npos || place.substr(0, slash) == "alloc") return false;
@@ -79,14 +79,14 @@ std::string mode_text(mode_t mode) {
     return text;
 }
 
-// Years that a file can have and nanoseconds cannot are the nearest that they can.
+// Clamps timestamps that do not fit into 64-bit nanoseconds.
 std::int64_t nanoseconds_of(const timespec& time) {
     constexpr std::int64_t second = 1'000'000'000;
     constexpr std::int64_t seconds_max = std::numeric_limits<std::int64_t>::max() / second - 1;
     return std::clamp<std::int64_t>(time.tv_sec, -seconds_max, seconds_max) * second + time.tv_nsec;
 }
 
-// Opens what the descriptor names, and no other file that has taken its name meanwhile.
+// Reopens the file behind an O_PATH descriptor, even if another file has taken its name since.
 UniqueFd open_plain(const UniqueFd& place) {
     return UniqueFd{::open(own_link(place).c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)};
 }
@@ -116,18 +116,19 @@ Result<FileInfo> describe(const UniqueFd& place, std::string name) {
 
 Result<AllocFile> AllocFile::find(const std::string& alloc_dir, const std::string& path) {
     if (path.find('\0') != std::string::npos)
-        return fail(Errc::invalid_argument, "the path holds a NUL character; no file can");
+        return fail(Errc::invalid_argument, "the path must not contain a NUL character");
     const UniqueFd root{::open(alloc_dir.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)};
     if (!root.valid()) return fail_errno("cannot open", alloc_dir, errno);
     const std::size_t start = path.find_first_not_of('/');
     const std::string within = start == std::string::npos ? "." : path.substr(start);
     UniqueFd found = open_within(root.get(), within, O_PATH, RESOLVE_BENEATH | RESOLVE_NO_XDEV);
-    // A task's secrets may be a file system of their own, and are refused by their own name.
+    // A secrets directory may be a separate mount. Resolve across mounts, so that the error can say
+    // that the file is secret.
     const bool is_elsewhere = !found.valid() && errno == EXDEV;
     if (is_elsewhere) found = open_within(root.get(), within, O_PATH, RESOLVE_BENEATH);
     if (!found.valid()) return cannot_find(path, is_elsewhere ? EXDEV : errno);
-    const std::string top = place_of(root);
-    const std::string place = place_of(found);
+    const std::string top = real_path_of(root);
+    const std::string place = real_path_of(found);
     if (top.empty() || (place != top && !place.starts_with(top + "/"))) return leads_outside(path);
     if (place != top && is_secret(std::string_view{place}.substr(top.size() + 1)))
         return fail(Errc::permission_denied, "Reading secret file prohibited: " + path);
@@ -136,18 +137,18 @@ Result<AllocFile> AllocFile::find(const std::string& alloc_dir, const std::strin
 }
 
 Result<FileInfo> AllocFile::info() const {
-    const std::string place = place_of(place_);
-    return describe(place_, place.substr(place.rfind('/') + 1));
+    const std::string place = real_path_of(path_fd_);
+    return describe(path_fd_, place.substr(place.rfind('/') + 1));
 }
 
 Result<FileListing> AllocFile::list() const {
-    UniqueFd directory{::openat(place_.get(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    UniqueFd directory{::openat(path_fd_.get(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (!directory.valid() && errno == ENOTDIR)
         return fail(Errc::invalid_argument, path_ + " is not a directory");
     if (!directory.valid()) return fail_errno("cannot open", path_, errno);
     DIR* const entries = ::fdopendir(directory.get());
     if (entries == nullptr) return fail_errno("cannot list", path_, errno);
-    directory.release();  // closed with the listing
+    directory.release();  // closedir() closes the descriptor
     std::vector<std::string> names;
     while (const dirent* entry = ::readdir(entries)) {
         if (is_plain_name(entry->d_name)) names.emplace_back(entry->d_name);
@@ -159,21 +160,22 @@ Result<FileListing> AllocFile::list() const {
                                            " files, too many to list; ask for one by its name");
     }
     std::sort(names.begin(), names.end());
-    return FileListing{UniqueFd{::openat(place_.get(), ".", O_PATH | O_CLOEXEC)}, std::move(names)};
+    return FileListing{UniqueFd{::openat(path_fd_.get(), ".", O_PATH | O_CLOEXEC)},
+                       std::move(names)};
 }
 
 Result<FileReader> AllocFile::read(const Range& range) const {
     if (range.offset < 0 || range.limit.value_or(0) < 0)
         return fail(Errc::invalid_argument, "offset and limit must not be negative");
     struct stat found{};
-    if (::fstat(place_.get(), &found) != 0) return fail_errno("cannot examine", path_, errno);
+    if (::fstat(path_fd_.get(), &found) != 0) return fail_errno("cannot examine", path_, errno);
     if (S_ISDIR(found.st_mode))
         return fail(Errc::invalid_argument, path_ + " is a directory; list it instead");
     if (!S_ISREG(found.st_mode)) {
-        return fail(Errc::invalid_argument, path_ + " is no plain file (" +
+        return fail(Errc::invalid_argument, path_ + " is not a regular file (" +
                                                 mode_text(found.st_mode) + ") and is not opened");
     }
-    UniqueFd file = open_plain(place_);
+    UniqueFd file = open_plain(path_fd_);
     if (!file.valid()) return fail_errno("cannot open", path_, errno);
     const std::int64_t size = found.st_size;
     const std::int64_t skipped = std::min(range.offset, size);
@@ -188,7 +190,7 @@ std::optional<FileInfo> FileListing::next() {
         std::string& name = names_[at_++];
         const UniqueFd one{
             ::openat(directory_.get(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)};
-        if (!one.valid()) continue;  // gone meanwhile
+        if (!one.valid()) continue;  // deleted since it was listed
         if (auto info = describe(one, std::move(name))) return std::move(*info);
     }
     return std::nullopt;

@@ -1,6 +1,6 @@
-// What lies in an allocation's directory, for people who look into it. Its tasks can put anything
-// there: a path or a link that leads elsewhere is refused, and so are the folders with secrets.
-// What is neither a plain file nor a directory is described and never opened.
+// Lists and reads the files of an allocation directory for the file system API. Tasks control the
+// directory's contents, so paths and symlinks that escape it are rejected, as are the secrets
+// directories. Special files are listed but never opened.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,18 @@ struct FileInfo {
     std::string name;
     bool is_directory = false;
     std::int64_t size_bytes = 0;
-    std::string mode;              // "-rw-r--r--", in Go's letters
-    std::int64_t modified_ns = 0;  // since 1970
-    std::string content_type;      // of plain files
+    std::string mode;              // in Go's format, such as "-rw-r--r--"
+    std::int64_t modified_ns = 0;  // since the Unix epoch
+    std::string content_type;      // set for regular files only
 };
 
 struct FilePart {
-    std::int64_t offset = 0;  // of the first byte
+    std::int64_t offset = 0;  // file offset of the first byte
     std::string bytes;
-    std::string event;  // "file truncated": it goes on from its new beginning; "file deleted"
+    std::string event;  // "file truncated" (reading restarts at offset 0) or "file deleted"
 };
 
-// The entries of a directory by name, each examined when it is asked for.
+// Iterates over a directory in name order, and stats each entry only when it is requested.
 class FileListing {
 public:
     FileListing(UniqueFd directory, std::vector<std::string> names)
@@ -40,13 +40,13 @@ private:
     std::size_t at_ = 0;
 };
 
-// It never waits: whoever follows a file asks again later.
+// Reads a file without blocking. To follow a file, the caller polls next().
 class FileReader {
 public:
-    // Up to `end`, or with everything that is appended.
+    // Reads up to `end`, or follows the file if `end` is nullopt.
     FileReader(UniqueFd file, std::int64_t offset, std::optional<std::int64_t> end)
         : file_{std::move(file)}, offset_{offset}, end_{end} {}
-    // None when all that is there has been read.
+    // Returns nullopt if no more data is available now.
     [[nodiscard]] Result<std::optional<FilePart>> next(std::size_t size_bytes_max);
 
 private:
@@ -65,7 +65,8 @@ public:
         bool follow = false;
     };
 
-    // "/" is the allocation's directory. Links are followed within it.
+    // Resolves `path`, where "/" is the allocation directory. Symlinks that stay inside are
+    // followed.
     [[nodiscard]] static Result<AllocFile> find(const std::string& alloc_dir,
                                                 const std::string& path);
     [[nodiscard]] Result<FileInfo> info() const;
@@ -74,10 +75,10 @@ public:
 
 private:
     AllocFile(UniqueFd place, std::string path)
-        : place_{std::move(place)}, path_{std::move(path)} {}
+        : path_fd_{std::move(place)}, path_{std::move(path)} {}
 
-    UniqueFd place_;    // names it, and cannot read it
-    std::string path_;  // as asked for
+    UniqueFd path_fd_;  // O_PATH descriptor, which cannot be read
+    std::string path_;  // the path as requested
 };
 
 }  // namespace drover::drivers

@@ -1,4 +1,4 @@
-// What kind of content a file has, as listings show it.
+// Guesses the MIME type of a file for directory listings.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace drover::drivers {
 
-// By the name's ending, or else by the first bytes.
+// Uses the file name's extension, or else the file's first bytes.
 [[nodiscard]] std::string content_type_of(std::string_view name, std::string_view beginning);
 
 }  // namespace drover::drivers

@@ -19,9 +19,9 @@
 namespace drover::drivers {
 namespace {
 
-constexpr int start_patience_ms = 20'000;
+constexpr int start_timeout_ms = 20'000;
 constexpr std::size_t read_size = std::size_t{64} << 10;
-constexpr std::string_view end_of_input = "\x04";  // as a person at a terminal types it
+constexpr std::string_view end_of_input = "\x04";  // Ctrl-D
 
 struct Helper {
     UniqueFd socket;
@@ -43,7 +43,7 @@ Result<Helper> spawn(const std::vector<std::string>& command) {
     std::array<char*, 1> no_environment{nullptr};
     const int error = ::posix_spawn(&helper.pid, command.front().c_str(), &plan.actions,
                                     &plan.attributes, arguments.data(), no_environment.data());
-    if (error != 0) return fail_errno("cannot start the entrance", command.front(), error);
+    if (error != 0) return fail_errno("cannot start the exec helper", command.front(), error);
     return helper;
 }
 
@@ -54,14 +54,14 @@ void reap(const Helper& helper) {
 
 Result<Packet> report_of_start(const Helper& helper) {
     pollfd waited{helper.socket.get(), POLLIN, 0};
-    if (::poll(&waited, 1, start_patience_ms) == 0)
+    if (::poll(&waited, 1, start_timeout_ms) == 0)
         return fail(Errc::timed_out, "the command did not start in time");
     return receive_with(helper.socket.get());
 }
 
-class EnteredSession : public ExecSession {
+class HelperSession : public ExecSession {
 public:
-    EnteredSession(Helper helper, std::vector<UniqueFd> streams, ExecReceiver receiver)
+    HelperSession(Helper helper, std::vector<UniqueFd> streams, ExecReceiver receiver)
         : helper_{std::move(helper)},
           tty_{streams.size() == 1},
           receiver_{std::move(receiver)},
@@ -79,10 +79,10 @@ public:
         reader_ = std::thread{[this] { read(); }};
     }
 
-    ~EnteredSession() override {
+    ~HelperSession() override {
         interrupt();
         reader_.join();
-        helper_.socket.reset();  // which ends the command
+        helper_.socket.reset();  // closing the socket makes the helper kill the command
         reap(helper_);
     }
 
@@ -93,13 +93,13 @@ public:
             if (waited[1].revents != 0) return;
             const ssize_t count = ::write(input_.get(), input.data(), input.size());
             if (count < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-            if (count < 0) return input_.reset();  // it takes no more
+            if (count < 0) return input_.reset();  // the command has closed its stdin
             ended_line_ = input[static_cast<std::size_t>(count) - 1] == '\n';
             input.remove_prefix(static_cast<std::size_t>(count));
         }
     }
 
-    // A terminal has no end: it is told one, which counts only at the beginning of a line.
+    // A terminal cannot be half-closed, so send Ctrl-D. It means EOF only at the start of a line.
     void close_input() override {
         if (!tty_) return input_.reset();
         if (!ended_line_) write(end_of_input);
@@ -131,28 +131,29 @@ private:
             for (std::size_t i = 0; i < outputs_.size(); ++i) {
                 if (waited[i].revents != 0) came = take(waited[i], i == 1) || came;
             }
-            // What the command has written is all there before its end is told.
-            if (waited[2].revents != 0 && !came) return tell_end();
+            // Report the exit only after all of the command's output has been read.
+            if (waited[2].revents != 0 && !came) return report_exit();
         }
     }
 
-    // False where nothing was there.
+    // Forwards available output. Returns false if there was none.
     bool take(pollfd& from, bool is_error) {
         const ssize_t count = ::read(from.fd, buffer_.data(), buffer_.size());
         if (count > 0) {
             receiver_.on_output({buffer_.data(), static_cast<std::size_t>(count)}, is_error);
             return true;
         }
-        // A terminal fails when nobody has its other end open.
+        // Reading a terminal fails once no process has its other end open.
         if (count == 0 || (errno != EAGAIN && errno != EINTR)) from = {-1, 0, 0};
         return false;
     }
 
-    void tell_end() {
+    void report_exit() {
         const auto last = receive_with(helper_.socket.get());
         const bool told = last && !last->bytes.empty();
-        receiver_.on_end(told ? parse_outcome(last->bytes)
-                              : fail(Errc::internal, "the command was killed with its entrance"));
+        receiver_.on_end(
+            told ? parse_outcome(last->bytes)
+                 : fail(Errc::internal, "the command was killed together with its exec helper"));
     }
 
     Helper helper_;
@@ -168,26 +169,26 @@ private:
 
 }  // namespace
 
-Result<std::unique_ptr<ExecSession>> enter_task(const std::vector<std::string>& command,
-                                                const ProcessId& task, const ExecCommand& wanted,
-                                                ExecReceiver receiver) {
-    const std::string order = EntranceOrder{task, wanted}.encode();
-    if (order.size() > entrance_packet_max)
+Result<std::unique_ptr<ExecSession>> exec_in_task(const std::vector<std::string>& command,
+                                                  const ProcessId& task, const ExecCommand& wanted,
+                                                  ExecReceiver receiver) {
+    const std::string order = ExecHelperRequest{task, wanted}.encode();
+    if (order.size() > exec_packet_max)
         return fail(Errc::invalid_argument, "the command and its arguments are too long");
     auto helper = spawn(command);
     if (!helper) return tl::unexpected{helper.error()};
     (void)send_with(helper->socket.get(), order, {});
     auto started = report_of_start(*helper);
     if (started && !started->descriptors.empty()) {
-        return std::make_unique<EnteredSession>(std::move(*helper), std::move(started->descriptors),
-                                                std::move(receiver));
+        return std::make_unique<HelperSession>(std::move(*helper), std::move(started->descriptors),
+                                               std::move(receiver));
     }
     helper->socket.reset();
     reap(*helper);
     if (!started) return tl::unexpected{started.error()};
-    if (started->bytes.empty()) return fail(Errc::internal, "the entrance of the task was killed");
+    if (started->bytes.empty()) return fail(Errc::internal, "the exec helper was killed");
     return parse_outcome(started->bytes).and_then([](int) -> Result<std::unique_ptr<ExecSession>> {
-        return fail(Errc::corrupt, "the entrance of the task gave no streams");
+        return fail(Errc::corrupt, "the exec helper returned no streams");
     });
 }
 

@@ -1,4 +1,4 @@
-// The agent's side of an entrance: a command that runs in a task whose processes are the host's.
+// Implements the agent's side of `alloc exec` for tasks that run as host processes.
 #pragma once
 
 #include <memory>
@@ -10,9 +10,9 @@
 
 namespace drover::drivers {
 
-// `command` starts an entrance, `task` is the main process of the task. Returns once the command
-// runs, or with the reason why it cannot.
-[[nodiscard]] Result<std::unique_ptr<ExecSession>> enter_task(
+// Spawns the exec helper with `command` and has it run a command in the context of `task`, the
+// task's main process. Returns when the command is running or has failed to start.
+[[nodiscard]] Result<std::unique_ptr<ExecSession>> exec_in_task(
     const std::vector<std::string>& command, const ProcessId& task, const ExecCommand& wanted,
     ExecReceiver receiver);
 

@@ -21,13 +21,13 @@ namespace {
 
 constexpr std::size_t descriptors_max = 3;
 
-// Both ends of what the command reads and writes.
+// Holds both ends of the command's standard streams.
 struct Streams {
     std::vector<UniqueFd> ours;
-    std::array<UniqueFd, 3> its;  // with a terminal, only the first
+    std::array<UniqueFd, 3> its;  // the command's ends; a terminal uses only the first
 };
 
-// They belong to the user, who could not open /dev/stdout otherwise.
+// The pipes are owned by `user`, who could not open /dev/stdout otherwise.
 Result<Streams> make_pipes(uid_t user) {
     Streams made;
     for (std::size_t i = 0; i < made.its.size(); ++i) {
@@ -41,7 +41,7 @@ Result<Streams> make_pipes(uid_t user) {
     return made;
 }
 
-// The task may have put anything at this path.
+// Opens a pty master and verifies the device number, since the task may have replaced the path.
 UniqueFd open_terminals(const char* path) {
     UniqueFd master{::open(path, O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK)};
     struct stat info{};
@@ -50,8 +50,8 @@ UniqueFd open_terminals(const char* path) {
     return is_master ? std::move(master) : UniqueFd{};
 }
 
-// One of the task's own terminals, so that programs in there find it by its name; one of the host's
-// where the task has none.
+// Allocates a pty in the task's /dev, so that programs in the task can open it by name. Falls back
+// to the host's pty if the task has no /dev/ptmx.
 Result<Streams> make_terminal(UniqueFd of_host, uid_t user) {
     UniqueFd master = open_terminals("/dev/pts/ptmx");
     if (!master.valid()) master = open_terminals("/dev/ptmx");
@@ -77,7 +77,7 @@ Result<void> connect(const Streams& streams, bool tty) {
     return {};
 }
 
-Result<void> run_program(const EntranceOrder& order, std::vector<std::string> environment) {
+Result<void> run_program(const ExecHelperRequest& order, std::vector<std::string> environment) {
     const bool names_terminal =
         std::any_of(environment.begin(), environment.end(),
                     [](const auto& one) { return one.starts_with("TERM="); });
@@ -90,14 +90,15 @@ Result<void> run_program(const EntranceOrder& order, std::vector<std::string> en
     };
     auto arguments = pointers(order.command.arguments);
     auto variables = pointers(environment);
-    ::environ = variables.data();  // where the program is looked for, too
+    ::environ = variables.data();  // execvp also takes PATH from here
     ::execvp(arguments.front(), arguments.data());
     const std::string name = "\"" + order.command.arguments.front() + "\"";
     if (errno == ENOENT) return fail(Errc::not_found, "the task has no command " + name);
     return fail_errno("cannot run", name, errno);
 }
 
-Result<void> come_in(const EntranceOrder& order, const Surroundings& task, int report) {
+Result<void> enter_and_exec(const ExecHelperRequest& order, const ProcessContext& task,
+                            int report) {
     const bool tty = order.command.tty;
     if (::setsid() < 0) return fail_errno("cannot begin", "a session", errno);
     UniqueFd of_host = tty ? open_terminals("/dev/ptmx") : UniqueFd{};
@@ -107,26 +108,26 @@ Result<void> come_in(const EntranceOrder& order, const Surroundings& task, int r
     if (!streams) return tl::unexpected{streams.error()};
     if (!send_with(report, "streams", streams->ours)) ::_exit(127);
     if (auto connected = connect(*streams, tty); !connected) return connected;
-    if (auto taken = task.take_rights(); !taken) return taken;
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // the change of user would have cleared it
+    if (auto taken = task.adopt_credentials(); !taken) return taken;
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // set last, because a change of user clears it
     return run_program(order, task.environment());
 }
 
 }  // namespace
 
-Result<Entrant> let_in(const EntranceOrder& order) {
-    const auto task = Surroundings::of(order.task);
+Result<SpawnedCommand> spawn_in_task(const ExecHelperRequest& order) {
+    const auto task = ProcessContext::of(order.task);
     if (!task) return tl::unexpected{task.error()};
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
         return fail_errno("cannot make", "a socket", errno);
     const UniqueFd ours{ends[0]};
     UniqueFd its{ends[1]};
-    if (auto joined = task->join_processes(); !joined) return tl::unexpected{joined.error()};
+    if (auto joined = task->join_pid_namespace(); !joined) return tl::unexpected{joined.error()};
     const pid_t pid = ::fork();
     if (pid < 0) return fail_errno("cannot fork for", "the command", errno);
     if (pid == 0) {
-        const auto done = come_in(order, *task, its.get());  // returns only where it failed
+        const auto done = enter_and_exec(order, *task, its.get());  // returns only on failure
         if (!done) (void)send_with(its.get(), encode_outcome(tl::unexpected{done.error()}), {});
         ::_exit(127);
     }
@@ -135,13 +136,13 @@ Result<Entrant> let_in(const EntranceOrder& order) {
     if (first && !first->descriptors.empty()) {
         auto streams = std::move(first->descriptors);
         first = receive_with(ours.get());
-        if (first && first->bytes.empty()) return Entrant{pid, std::move(streams)};
+        if (first && first->bytes.empty()) return SpawnedCommand{pid, std::move(streams)};
     }
     ::kill(pid, SIGKILL);
     ::waitpid(pid, nullptr, 0);
     if (!first) return tl::unexpected{first.error()};
     if (first->bytes.empty()) return fail(Errc::internal, "the command was killed at its start");
-    return parse_outcome(first->bytes).map([](int) { return Entrant{}; });
+    return parse_outcome(first->bytes).map([](int) { return SpawnedCommand{}; });
 }
 
 bool send_with(int socket, std::string_view packet, const std::vector<UniqueFd>& descriptors) {
@@ -171,7 +172,7 @@ bool send_with(int socket, std::string_view packet, const std::vector<UniqueFd>&
 
 Result<Packet> receive_with(int socket) {
     Packet packet;
-    packet.bytes.resize(entrance_packet_max);
+    packet.bytes.resize(exec_packet_max);
     iovec piece{packet.bytes.data(), packet.bytes.size()};
     msghdr message{};
     message.msg_iov = &piece;
@@ -183,7 +184,8 @@ Result<Packet> receive_with(int socket) {
     do {
         count = ::recvmsg(socket, &message, MSG_CMSG_CLOEXEC);
     } while (count < 0 && errno == EINTR);
-    if (count < 0 && errno != ECONNRESET) return fail_errno("cannot hear", "the command", errno);
+    if (count < 0 && errno != ECONNRESET)
+        return fail_errno("cannot read from", "the command", errno);
     packet.bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
     const cmsghdr* const header = count > 0 ? CMSG_FIRSTHDR(&message) : nullptr;
     if (header == nullptr || header->cmsg_type != SCM_RIGHTS) return packet;

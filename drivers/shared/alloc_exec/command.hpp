@@ -1,4 +1,4 @@
-// The command itself, on its way into the task.
+// Forks the command of `alloc exec` and moves it into the task's context.
 #pragma once
 
 #include <sys/types.h>
@@ -11,20 +11,20 @@
 
 namespace drover::drivers {
 
-struct Entrant {
-    pid_t pid = 0;  // which leads a session of its own
-    // Our ends of its input, output and errors; with a terminal, the one end of that.
+struct SpawnedCommand {
+    pid_t pid = 0;  // the command is also a session leader
+    // The helper's ends of stdin, stdout and stderr, or the pty master alone.
     std::vector<UniqueFd> streams;
 };
 
-// The program runs when this returns. Only for a process of one thread.
-[[nodiscard]] Result<Entrant> let_in(const EntranceOrder& order);
+// Returns once the program is running. The calling process must be single-threaded.
+[[nodiscard]] Result<SpawnedCommand> spawn_in_task(const ExecHelperRequest& order);
 
-// One packet, with descriptors. False when nobody is left to take it.
+// Sends one packet with file descriptors attached. Returns false if the peer is gone.
 [[nodiscard]] bool send_with(int socket, std::string_view packet,
                              const std::vector<UniqueFd>& descriptors);
 struct Packet {
-    std::string bytes;  // empty: the other end is closed
+    std::string bytes;  // empty if the peer has closed the socket
     std::vector<UniqueFd> descriptors;
 };
 [[nodiscard]] Result<Packet> receive_with(int socket);

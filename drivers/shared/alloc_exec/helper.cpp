@@ -19,9 +19,10 @@ namespace {
 
 constexpr int kill_rounds_max = 500;
 constexpr int kill_pause_ms = 10;
-constexpr int farewell_ms = 300;  // for a task that ends and takes the command along
+constexpr int task_exit_wait_ms = 300;  // how long to wait to see whether the task is exiting too
 
-// All that came in: the session of the command, and what has left it and so became our child.
+// Kills all processes in the command's session, and those that left it and were reparented to the
+// helper. Returns whether any were found.
 bool kill_session(pid_t leader) {
     bool found = false;
     for (const pid_t one : every_process()) {
@@ -36,15 +37,17 @@ bool kill_session(pid_t leader) {
 
 class Session {
 public:
-    Session(const EntranceOrder& order, UniqueFd task) : order_{order}, task_{std::move(task)} {}
+    Session(const ExecHelperRequest& order, UniqueFd task)
+        : order_{order}, task_{std::move(task)} {}
 
-    // Sends its own report.
+    // Starts the command and, on success, sends its streams to the agent.
     [[nodiscard]] Result<void> start() {
-        auto entrant = let_in(order_);
-        if (!entrant) return tl::unexpected{entrant.error()};
-        leader_ = entrant->pid;
+        auto spawned = spawn_in_task(order_);
+        if (!spawned) return tl::unexpected{spawned.error()};
+        leader_ = spawned->pid;
         const std::string report = encode_outcome(0);
-        if (!send_with(0, report, entrant->streams)) return fail(Errc::not_found, "nobody waits");
+        if (!send_with(0, report, spawned->streams))
+            return fail(Errc::not_found, "the caller has disconnected");
         return {};
     }
 
@@ -63,7 +66,8 @@ public:
     }
 
 private:
-    // As long as its leader is not waited for, the session's number is nobody else's.
+    // The leader is reaped last, so that its session ID cannot be reused while the session is
+    // killed.
     Result<int> end(bool is_wanted) {
         siginfo_t ended{};
         ::waitid(P_PID, static_cast<id_t>(leader_), &ended, WEXITED | WNOHANG | WNOWAIT);
@@ -76,20 +80,20 @@ private:
             return fail(Errc::internal, "the command hangs inside the kernel and cannot be ended");
         const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
         pollfd task{task_.get(), POLLIN, 0};
-        if (is_wanted && (!by_itself || killed) && ::poll(&task, 1, farewell_ms) > 0)
+        if (is_wanted && (!by_itself || killed) && ::poll(&task, 1, task_exit_wait_ms) > 0)
             return fail(Errc::not_found, "the task has ended, and the command with it");
         return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
     }
 
-    const EntranceOrder& order_;
+    const ExecHelperRequest& order_;
     UniqueFd task_;
     pid_t leader_ = 0;
 };
 
-Result<EntranceOrder> receive_order() {
+Result<ExecHelperRequest> receive_request() {
     const auto packet = receive_with(0);
     if (!packet) return tl::unexpected{packet.error()};
-    return EntranceOrder::parse(packet->bytes);
+    return ExecHelperRequest::parse(packet->bytes);
 }
 
 void report(const Result<int>& outcome) { (void)send_with(0, encode_outcome(outcome), {}); }
@@ -101,11 +105,11 @@ int entrance_main(int argc, char** /*argv*/) {
         std::fputs("usage: entrance (started by the agent, not by hand)\n", stderr);
         return 2;
     }
-    // Whatever the agent had open is none of the task's business, and nobody in there may look in.
+    // Keep the agent's descriptors from the task, and keep the task from inspecting this process.
     ::close_range(3, ~0U, 0);
     ::prctl(PR_SET_DUMPABLE, 0);
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-    const auto order = receive_order();
+    const auto order = receive_request();
     auto task = order ? watch_process(order->task) : tl::unexpected{order.error()};
     if (!task) {
         report(tl::unexpected{task.error()});
@@ -120,7 +124,7 @@ int entrance_main(int argc, char** /*argv*/) {
     return 0;
 }
 
-std::string EntranceOrder::encode() const {
+std::string ExecHelperRequest::encode() const {
     Record record;
     record.add("pid", std::int64_t{task.pid});
     record.add("start_ticks", static_cast<std::int64_t>(task.start_ticks));
@@ -130,10 +134,10 @@ std::string EntranceOrder::encode() const {
     return record.encode();
 }
 
-Result<EntranceOrder> EntranceOrder::parse(std::string_view bytes) {
+Result<ExecHelperRequest> ExecHelperRequest::parse(std::string_view bytes) {
     const auto record = Record::parse(bytes, "order");
     if (!record) return tl::unexpected{record.error()};
-    EntranceOrder order;
+    ExecHelperRequest order;
     order.task = {static_cast<pid_t>(record->number("pid")),
                   static_cast<std::uint64_t>(record->number("start_ticks")),
                   std::string{record->text("boot")}};

@@ -1,6 +1,6 @@
-// The process through which a further command comes into a task that runs (`alloc exec`). It stands
-// in no relation to the task's executor, and ends everything that it let in once its session is
-// over: when the command, the task or the agent has ended, or nobody wants it any more.
+// The exec helper is the process that runs an `alloc exec` command inside a running task. It is
+// independent of the task's executor. It kills every process it started when the command, the task
+// or the agent exits, or when the caller disconnects.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,21 @@
 
 namespace drover::drivers {
 
-// The hidden sub-command `entrance`. Standard input is a socket of packets: the order comes in;
-// the report of the start goes out with the descriptors of the command's streams, and at last how
-// it ended. Returns the process's exit code.
+// Implements the hidden subcommand `entrance` and returns its exit code. Standard input is a packet
+// socket. The helper receives one request on it, replies with the start result and the command's
+// stream descriptors, and finally sends the command's exit status.
 int entrance_main(int argc, char** argv);
 
-struct EntranceOrder {
-    ProcessId task;  // its main process
+struct ExecHelperRequest {
+    ProcessId task;  // the task's main process
     ExecCommand command;
 
     [[nodiscard]] std::string encode() const;
-    [[nodiscard]] static Result<EntranceOrder> parse(std::string_view bytes);
+    [[nodiscard]] static Result<ExecHelperRequest> parse(std::string_view bytes);
 };
-constexpr std::size_t entrance_packet_max = std::size_t{128} << 10;
+constexpr std::size_t exec_packet_max = std::size_t{128} << 10;
 
-// What it reports: of the start, and of the end.
+// Encode and parse the helper's two replies: the start result and the exit status.
 [[nodiscard]] std::string encode_outcome(const Result<int>& outcome);
 [[nodiscard]] Result<int> parse_outcome(std::string_view bytes);
 

@@ -17,9 +17,9 @@
 namespace drover::drivers {
 namespace {
 
-constexpr auto kill_patience = std::chrono::seconds{5};
+constexpr auto kill_timeout = std::chrono::seconds{5};
 
-// The number behind a word in lines such as "oom_kill 3".
+// Returns the number that follows `word` in a file with lines such as "oom_kill 3".
 std::uint64_t number_after(const std::string& path, const std::string& word) {
     std::istringstream lines{read_file(path, 1U << 20U).value_or("")};
     std::string name;
@@ -30,12 +30,12 @@ std::uint64_t number_after(const std::string& path, const std::string& word) {
     return 0;
 }
 
-// Tasks without cores of their own are in one folder together.
+// Tasks without reserved cores all use the "share" cgroup.
 bool is_shared(const std::string& folder) { return folder.ends_with("/share"); }
 
 bool has(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
-// With those that the task has made below, the innermost last.
+// Returns the cgroup and all child cgroups that the task has created, parents first.
 std::vector<std::string> with_inner(const std::string& folder) {
     std::vector<std::string> found{folder};
     for (std::size_t i = 0; i < found.size(); ++i) {
@@ -105,13 +105,13 @@ GroupUse ControlGroup::use() const {
 }
 
 void ControlGroup::kill() const {
-    const auto give_up = std::chrono::steady_clock::now() + kill_patience;
+    const auto give_up = std::chrono::steady_clock::now() + kill_timeout;
     const std::string freezer = file("freezer.state");
     const std::string killer = file("cgroup.kill");
     while (std::chrono::steady_clock::now() < give_up) {
         const auto running = processes();
         if (running.empty()) return;
-        // What is frozen cannot start another one meanwhile.
+        // Freeze the cgroup first, so that its processes cannot fork while they are being killed.
         if (!freezer.empty()) {
             const std::string folder = freezer.substr(0, freezer.rfind('/'));
             (void)write_value(folder, "freezer.state", "FROZEN");
@@ -131,13 +131,13 @@ void ControlGroup::remove() const {
         if (is_shared(folder)) continue;
         auto all = with_inner(folder);
         for (; !all.empty(); all.pop_back()) {
-            // A process that has just ended holds its group for an instant.
+            // A process that has just exited keeps its cgroup busy for a moment.
             for (int i = 0; i < 100 && ::rmdir(all.back().c_str()) != 0 && errno == EBUSY; ++i) {
                 ::poll(nullptr, 0, 5);
             }
         }
         if (const auto at = folder.find("/reserve/"); at != std::string::npos) {
-            CorePartition{folder.substr(0, at)}.settle();
+            CpusetPartition{folder.substr(0, at)}.settle();
         }
     }
 }

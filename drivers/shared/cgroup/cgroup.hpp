@@ -1,5 +1,5 @@
-// The control groups of a task, version 1 (a folder in each hierarchy) or 2 (one folder): what it
-// may use, what it uses, and everything that runs in it, whatever session or environment that has.
+// Creates a task's cgroup, sets its limits, reads its usage and kills its processes. A cgroup has
+// one directory per hierarchy in cgroup v1, and a single directory in v2.
 #pragma once
 
 #include <sys/types.h>
@@ -14,14 +14,14 @@
 
 namespace drover::drivers {
 
-// 0 and an empty list mean no limit.
-struct GroupLimits {
-    std::int64_t cpu_mhz = 0;         // its weight where processors are short
-    double processors = 0;            // the most that it gets, even where nobody else wants them
-    std::int64_t memory_mib = 0;      // what it is sure of, and the limit where that is lower
-    std::int64_t memory_max_mib = 0;  // negative: memory_mib is no limit either
+// A value of 0 or an empty list means no limit.
+struct CgroupLimits {
+    std::int64_t cpu_mhz = 0;         // relative CPU weight under contention
+    double processors = 0;            // hard CPU limit in cores, even on an idle host
+    std::int64_t memory_mib = 0;      // reserved memory; also the limit if memory_max_mib is lower
+    std::int64_t memory_max_mib = 0;  // hard memory limit; negative means unlimited
     std::int64_t processes_max = 0;
-    std::vector<std::uint32_t> cores;  // that no other task gets
+    std::vector<std::uint32_t> cores;  // cores reserved exclusively for the task
 };
 
 struct GroupUse {
@@ -36,43 +36,43 @@ struct GroupUse {
 
 class ControlGroup {
 public:
-    // As stored before.
+    // Refers to an existing cgroup by the directories that folders() returned.
     explicit ControlGroup(std::vector<std::string> folders) : folders_{std::move(folders)} {}
 
     [[nodiscard]] const std::vector<std::string>& folders() const { return folders_; }
     [[nodiscard]] Result<void> take(pid_t process) const;
     [[nodiscard]] std::vector<pid_t> processes() const;
-    // Processes that were killed because the memory was used up, since it was made.
+    // Returns the number of OOM kills since the cgroup was created.
     [[nodiscard]] std::uint64_t out_of_memory_kills() const;
     [[nodiscard]] GroupUse use() const;
-    // Kills all that runs in it, at once, and waits a moment for that.
+    // Kills all processes in the cgroup and waits up to 5 seconds for them to exit.
     void kill() const;
-    // Once nothing runs in it. Its cores are free for others then.
+    // Removes the cgroup, which must be empty, and releases its reserved cores.
     void remove() const;
 
-    // Where it keeps a value; empty where it has none of that name.
+    // Returns the path of a control file, or an empty string if the cgroup has no such file.
     [[nodiscard]] std::string file(const std::string& name) const;
 
 private:
     std::vector<std::string> folders_;
 };
 
-// Where this host keeps control groups, and where those of tasks go: in a folder of their own
-// beside the unit that holds this process.
+// Locates the host's cgroup hierarchies and creates task cgroups in them, under a parent cgroup
+// outside the agent's systemd unit.
 class ControlGroups {
 public:
-    // `files` is the root of the file system, for tests.
+    // `files` overrides the file system root, for tests.
     explicit ControlGroups(std::string parent, std::string files = "");
 
-    // Without the rights or the hierarchies nothing can be limited; the error says which.
+    // Returns an error if the hierarchies are missing or the agent may not write to them.
     [[nodiscard]] Result<void> check() const;
     [[nodiscard]] Result<ControlGroup> make(const std::string& name,
-                                            const GroupLimits& limits) const;
+                                            const CgroupLimits& limits) const;
 
 private:
     struct Hierarchy {
         std::string controller;
-        std::string folder;  // of all tasks
+        std::string folder;  // parent directory of all task cgroups
     };
     [[nodiscard]] Result<void> make_parent(const Hierarchy& hierarchy) const;
 
@@ -81,13 +81,15 @@ private:
     std::vector<Hierarchy> hierarchies_;
 };
 
-// The group of its own that a process is in; none where it shares that of this process.
+// Returns the cgroup of a process, or nullopt if it is the same as the calling process's.
 [[nodiscard]] std::optional<ControlGroup> control_group_of(pid_t process);
 
-// The controllers and groups in lines such as "4:memory:/path", in version 2 "0::/path".
+// Parses /proc/<pid>/cgroup into (controller, path) pairs. Lines look like "4:memory:/path" in
+// cgroup v1 and "0::/path" in v2.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> groups_in(const std::string& text);
 
-// "/system.slice/drover.service" -> "": systemd divides its own units, and leaves the rest to us.
+// Returns the part of a cgroup path above the first systemd unit, for example "" for
+// "/system.slice/drover.service". systemd manages the cgroups inside units, so tasks go outside.
 [[nodiscard]] std::string above_units(const std::string& group);
 
 }  // namespace drover::drivers

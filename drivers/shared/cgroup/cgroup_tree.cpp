@@ -16,10 +16,10 @@ namespace {
 constexpr std::int64_t bytes_per_mib = 1024 * 1024;
 constexpr std::int64_t period_us = 100'000;
 
-// The kernel counts shares from 2 to 262,144, weights from 1 to 10,000.
+// cpu.shares (v1) ranges from 2 to 262,144, and cpu.weight (v2) from 1 to 10,000.
 std::int64_t shares_of(std::int64_t mhz) { return std::clamp<std::int64_t>(mhz, 2, 262'144); }
 
-// One for a megahertz, or for several where a machine has more of them than there are weights.
+// Scales MHz to a weight, so that the whole machine's capacity fits into the weight range.
 std::int64_t weight_of(std::int64_t mhz) {
     constexpr std::int64_t most = 10'000;
     constexpr std::int64_t mhz_of_a_fast_core = 4'000;
@@ -35,10 +35,10 @@ std::int64_t quota_us(double processors) {
 struct Setting {
     const char* file;
     std::string value;
-    bool needed = true;  // otherwise a kernel may lack it
+    bool needed = true;  // if false, the setting is skipped on a kernel that lacks it
 };
 
-std::vector<Setting> memory_settings(const GroupLimits& limits, bool unified) {
+std::vector<Setting> memory_settings(const CgroupLimits& limits, bool unified) {
     const std::int64_t hard = std::max(limits.memory_mib, limits.memory_max_mib) * bytes_per_mib;
     if (hard == 0) return {};
     const std::string sure = std::to_string(limits.memory_mib * bytes_per_mib);
@@ -54,7 +54,7 @@ std::vector<Setting> memory_settings(const GroupLimits& limits, bool unified) {
             {"memory.soft_limit_in_bytes", sure, false}};
 }
 
-std::vector<Setting> settings_of(const GroupLimits& limits, bool unified) {
+std::vector<Setting> settings_of(const CgroupLimits& limits, bool unified) {
     auto settings = memory_settings(limits, unified);
     if (limits.cpu_mhz > 0) {
         settings.push_back(unified
@@ -77,7 +77,7 @@ std::vector<Setting> settings_of(const GroupLimits& limits, bool unified) {
     return settings;
 }
 
-// In version 1 a group has no cores, and takes no process, until somebody gives it some.
+// In cgroup v1, a new cpuset is empty and accepts no process until it is given cores.
 Result<void> inherit_cores(const std::string& folder) {
     if (!line_of(folder + "/cpuset.cpus").empty()) return {};
     const std::string above = folder.substr(0, folder.rfind('/'));
@@ -91,38 +91,38 @@ Result<void> inherit_cores(const std::string& folder) {
 
 bool has(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
-// What a group's own processes move to, where it has to hold other groups. To `above_units` it is
-// a unit: an agent in there finds the same place for its tasks as before.
-constexpr const char* room_of_the_agent = "/drover.scope";
+// The agent moves to this child cgroup if its own cgroup must hold the tasks' cgroups.
+// above_units() treats the name as a systemd unit, so the tasks' parent cgroup stays the same.
+constexpr const char* agent_cgroup = "/drover.scope";
 
 std::vector<std::string> words_in(const std::string& path) {
     std::istringstream text{read_file(path, 16U << 20U).value_or("")};
     return {std::istream_iterator<std::string>{text}, {}};
 }
 
-// In version 2 no group has processes and hands controllers down, but for the machine's first. An
-// agent that is in the group that holds its tasks', as in a container, moves out with all others.
-void make_room(const std::string& folder) {
+// In cgroup v2, only the root cgroup may both contain processes and delegate controllers. If the
+// agent is in `folder`, as in a container, this moves all processes there to a child cgroup.
+void move_processes_to_child(const std::string& folder) {
     const std::string self = std::to_string(::getpid());
     const bool first = !has(folder + "/cgroup.type");
     auto processes = words_in(folder + "/cgroup.procs");
     if (first || std::ranges::find(processes, self) == processes.end()) return;
-    if (!make_directories(folder + room_of_the_agent)) return;
-    constexpr int rounds_max = 10;  // some may start others meanwhile
+    if (!make_directories(folder + agent_cgroup)) return;
+    constexpr int rounds_max = 10;  // processes may fork while they are being moved
     for (int round = 0; round < rounds_max && !processes.empty(); ++round) {
         for (const auto& process : processes) {
-            (void)write_value(folder + room_of_the_agent, "cgroup.procs", process);
+            (void)write_value(folder + agent_cgroup, "cgroup.procs", process);
         }
         processes = words_in(folder + "/cgroup.procs");
     }
 }
 
-// Lets the groups in a folder have controllers.
-Result<void> hand_down(const std::string& folder) {
+// Enables the controllers for the children of a cgroup.
+Result<void> enable_controllers(const std::string& folder) {
     const auto given = words_in(folder + "/cgroup.subtree_control");
     for (const char* controller : {"cpu", "memory", "pids", "cpuset"}) {
         if (std::ranges::find(given, controller) != given.end()) continue;
-        make_room(folder);
+        move_processes_to_child(folder);
         auto done = write_value(folder, "cgroup.subtree_control", std::string{"+"} + controller);
         const bool needed = std::string_view{controller} != "cpuset";
         if (!done && needed) return done;
@@ -190,7 +190,7 @@ Result<void> ControlGroups::make_parent(const Hierarchy& hierarchy) const {
     steps.push_back(hierarchy.folder + "/reserve");
     for (const auto& step : steps) {
         if (auto made = make_directories(step); !made) return made;
-        if (auto given = hand_down(step); !given) return given;
+        if (auto given = enable_controllers(step); !given) return given;
     }
     return {};
 }
@@ -209,13 +209,14 @@ Result<void> ControlGroups::check() const {
     return {};
 }
 
-Result<ControlGroup> ControlGroups::make(const std::string& name, const GroupLimits& limits) const {
+Result<ControlGroup> ControlGroups::make(const std::string& name,
+                                         const CgroupLimits& limits) const {
     std::vector<std::string> folders;
     for (const auto& hierarchy : hierarchies_) {
         if (auto made = make_parent(hierarchy); !made) return tl::unexpected{made.error()};
         std::string folder = unified_ ? hierarchy.folder + "/share" : hierarchy.folder;
         if (has(hierarchy.folder + "/cpuset.cpus")) {
-            const CorePartition partition{hierarchy.folder};
+            const CpusetPartition partition{hierarchy.folder};
             auto part =
                 limits.cores.empty() ? partition.share() : partition.reserve(name, limits.cores);
             if (!part) return tl::unexpected{part.error()};

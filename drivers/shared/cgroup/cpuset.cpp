@@ -28,7 +28,7 @@ std::vector<std::uint32_t> cores_of(const std::string& folder) {
 
 }  // namespace
 
-Result<void> CorePartition::make_folder(const std::string& path, const std::string& cores) const {
+Result<void> CpusetPartition::make_folder(const std::string& path, const std::string& cores) const {
     if (auto made = make_directories(path); !made) return made;
     const std::string memory = line_of(folder_ + "/cpuset.mems");
     if (!memory.empty() && line_of(path + "/cpuset.mems").empty()) {
@@ -37,7 +37,7 @@ Result<void> CorePartition::make_folder(const std::string& path, const std::stri
     return write_value(path, "cpuset.cpus", cores);
 }
 
-Result<std::string> CorePartition::share() const {
+Result<std::string> CpusetPartition::share() const {
     const std::string path = folder_ + "/share";
     if (cores_of(path).empty() || !std::filesystem::exists(path)) {
         if (auto made = make_folder(path, cores_text(folder_)); !made) {
@@ -48,8 +48,8 @@ Result<std::string> CorePartition::share() const {
     return path;
 }
 
-Result<std::string> CorePartition::reserve(const std::string& name,
-                                           const std::vector<std::uint32_t>& cores) const {
+Result<std::string> CpusetPartition::reserve(const std::string& name,
+                                             const std::vector<std::uint32_t>& cores) const {
     const std::string all = folder_ + "/reserve";
     if (auto made = make_folder(all, cores_text(folder_)); !made) {
         return tl::unexpected{made.error()};
@@ -62,8 +62,8 @@ Result<std::string> CorePartition::reserve(const std::string& name,
     return own;
 }
 
-void CorePartition::settle() const {
-    // Executors of other tasks do the same.
+void CpusetPartition::settle() const {
+    // Lock the directory, because the executors of other tasks update the same cpuset.
     const UniqueFd lock{::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (!lock.valid() || ::flock(lock.get(), LOCK_EX) != 0) return;
     std::set<std::uint32_t> taken;
@@ -75,7 +75,7 @@ void CorePartition::settle() const {
     }
     auto left = cores_of(folder_);
     std::erase_if(left, [&](std::uint32_t core) { return taken.contains(core); });
-    // The scheduler does not give away the last one; whoever did so gets it shared.
+    // The scheduler never reserves the last core. If no core is left anyway, share all of them.
     const std::string cores = left.empty() ? cores_text(folder_) : ranges_text(left);
     (void)write_value(folder_ + "/share", "cpuset.cpus", cores);
 }

@@ -1,5 +1,5 @@
-// Keeps tasks without cores of their own off those that others have to themselves. In the folder of
-// all tasks lie `share`, for the former, and `reserve`, with a folder for each of the latter.
+// Keeps tasks off the cores that other tasks have reserved. The parent cgroup has two children:
+// `share` for tasks without reserved cores, and `reserve` with one cgroup per task that has some.
 #pragma once
 
 #include <cstdint>
@@ -10,19 +10,20 @@
 
 namespace drover::drivers {
 
-class CorePartition {
+class CpusetPartition {
 public:
-    explicit CorePartition(std::string folder) : folder_{std::move(folder)} {}
+    explicit CpusetPartition(std::string folder) : folder_{std::move(folder)} {}
 
-    // The folder that holds the task's processes, or in which its own folder goes.
+    // Both functions return the cgroup for the task's processes, or the parent for the task's
+    // cgroup.
     [[nodiscard]] Result<std::string> share() const;
     [[nodiscard]] Result<std::string> reserve(const std::string& name,
                                               const std::vector<std::uint32_t>& cores) const;
-    // After a folder below `reserve` has gone.
+    // Recomputes the cores of `share`. Call this after removing a cgroup under `reserve`.
     void settle() const;
 
 private:
-    // Version 1 wants both before a process may come in.
+    // Sets cpuset.cpus and cpuset.mems, both of which cgroup v1 requires before a process can join.
     [[nodiscard]] Result<void> make_folder(const std::string& path, const std::string& cores) const;
 
     std::string folder_;

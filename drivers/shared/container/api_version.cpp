@@ -9,7 +9,7 @@
 namespace drover::drivers {
 namespace {
 
-// Docker 27 introduced it. Version 1.48 refuses a `sysctl` for eth0.
+// Docker 27 introduced API 1.47. API 1.48 rejects a `sysctl` for eth0.
 constexpr int preferred_api_version = 47;
 
 int minor_version_of(const std::string& version) {

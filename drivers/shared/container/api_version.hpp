@@ -5,8 +5,8 @@
 
 namespace drover::drivers {
 
-// Takes the body of the runtime's answer to /version, and returns the minor version: 41 for 1.41.
-// It is 0 if the runtime names none; requests then name none either.
+// Takes the body of the runtime's /version response and returns the minor version, such as 41 for
+// 1.41. Returns 0 if the runtime reports no version; requests are then sent without one.
 [[nodiscard]] int choose_api_version(std::string_view answer);
 
 }  // namespace drover::drivers

@@ -21,7 +21,7 @@ std::optional<ConfigValue> as_checked_mount(const ContainerBind& bind) {
                    option.ends_with("shared")) {
             mount["BindOptions"] = Config{{"Propagation", option}};
         } else {
-            return std::nullopt;  // a label of SELinux
+            return std::nullopt;  // such as an SELinux label
         }
     }
     return ConfigValue{std::move(mount)};

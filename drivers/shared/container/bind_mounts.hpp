@@ -1,5 +1,5 @@
-// Bind mounts whose source must exist: those of `mount` blocks and of `volume_mount`. The runtimes
-// would create an empty folder for them, and the task would start without its data.
+// Checks that the source of a `mount` or `volume_mount` bind exists. Container runtimes would
+// otherwise create an empty directory, and the task would start without its data.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,10 @@
 
 namespace drover::drivers {
 
-// An entry of HostConfig.Mounts, whose source Docker checks; none if an option has no form there.
+// Converts a bind to an entry of HostConfig.Mounts, whose source Docker checks. Returns nullopt if
+// that format cannot express one of the bind's options.
 [[nodiscard]] std::optional<ConfigValue> as_checked_mount(const ContainerBind& bind);
-// Fails if the source is missing. A source that the agent may not look at passes.
+// Fails if the source is missing. A source that the agent has no permission to check is accepted.
 [[nodiscard]] Result<void> check_bind_source(const ContainerBind& bind,
                                              const std::string& task_dir);
 

@@ -5,9 +5,9 @@
 
 namespace drover::drivers {
 
-// Other machines do not reach an engine's default network, so services prefer the published port
-// there. A network that the job names is taken to be reachable, as in Nomad.
-TaskAddress address_of_container(const ConfigValue& container, const ContainerOrder& order) {
+// Other machines cannot reach the runtime's default network, so services on it advertise the
+// published host port. A network that the job names is assumed to be reachable, as in Nomad.
+TaskAddress address_of_container(const ConfigValue& container, const ContainerSpec& order) {
     TaskAddress found{{}, false, order.inner_ports};
     for (const auto& [name, network] : object_in(container, {"NetworkSettings", "Networks"})) {
         const std::string ipv6 = text_in(network, {"GlobalIPv6Address"});

@@ -1,12 +1,12 @@
-// The address at which services reach a container that has a network of its own.
+// Finds the IP address that services use for a container with its own network.
 #pragma once
 
 #include "drivers/shared/container/container_driver.hpp"
 
 namespace drover::drivers {
 
-// `container` is the engine's description of it.
+// `container` is the runtime's inspect response.
 [[nodiscard]] TaskAddress address_of_container(const ConfigValue& container,
-                                               const ContainerOrder& order);
+                                               const ContainerSpec& order);
 
 }  // namespace drover::drivers

@@ -12,7 +12,7 @@ namespace drover::drivers {
 namespace {
 
 struct CpusetPlace {
-    std::string hierarchy;  // where it is mounted
+    std::string hierarchy;  // the hierarchy's mount point
     std::string group;
 };
 
@@ -34,7 +34,7 @@ std::string join_core_partition(const TaskSpec& spec) {
     if (!own) return {};
     const std::string folder = own->hierarchy + above_units(own->group) + "/" + spec.control_groups;
     if (::access((folder + "/cpuset.cpus").c_str(), F_OK) != 0) return {};
-    const CorePartition partition{folder};
+    const CpusetPartition partition{folder};
     if (spec.limits.cores.empty()) return partition.share().value_or("");
     const std::string name = spec.alloc_id + "." + spec.task + "." + attempt_text(spec) + ".scope";
     return partition.reserve(name, spec.limits.cores).value_or("");
@@ -52,7 +52,7 @@ std::optional<SharedCores> SharedCores::of(const std::string& folder, const std:
     if (named == std::string::npos) return std::nullopt;
     SharedCores cores;
     cores.share_ = folder;
-    // The process may be in a group below the container's.
+    // The process may be in a child cgroup of the container's cgroup.
     cores.group_ = place->hierarchy + place->group.substr(0, place->group.find('/', named));
     return cores;
 }
@@ -60,7 +60,7 @@ std::optional<SharedCores> SharedCores::of(const std::string& folder, const std:
 void SharedCores::apply() const {
     const std::string cores = line_of(share_ + "/cpuset.cpus");
     if (cores.empty() || cores == line_of(group_ + "/cpuset.cpus")) return;
-    (void)write_value(group_, "cpuset.cpus", cores);  // fails once the container has ended
+    (void)write_value(group_, "cpuset.cpus", cores);  // fails once the container has exited
 }
 
 }  // namespace drover::drivers

@@ -1,6 +1,6 @@
-// Makes containers take part in the node's core partition (core_partition.hpp), although the
-// runtime makes their control groups. A container with cores of its own gets an empty group below
-// `reserve`; the others get the cores of `share` copied into their own group.
+// Applies the node's cpuset partition (cpuset.hpp) to containers, whose cgroups the runtime
+// creates. A container with reserved cores gets an empty cgroup under `reserve`. Other containers
+// get the cores of `share` copied into their own cgroup.
 #pragma once
 
 #include <optional>
@@ -11,19 +11,20 @@
 
 namespace drover::drivers {
 
-// Returns the task's folder in the partition, which it makes; empty if the node has no partition.
-// Idempotent.
+// Creates and returns the task's cgroup directory in the partition. Returns an empty string if the
+// node has no partition. Idempotent.
 [[nodiscard]] std::string join_core_partition(const TaskSpec& spec);
-// Takes that folder, and gives the task's own cores back. Idempotent.
+// Releases the task's reserved cores. `folder` comes from join_core_partition(). Idempotent.
 void leave_core_partition(const std::string& folder);
 
 class SharedCores {
 public:
-    // Returns none unless `folder` is the partition's `share` and the container's group is found.
+    // Returns nullopt unless `folder` is the partition's `share` and the container's cgroup is
+    // found.
     [[nodiscard]] static std::optional<SharedCores> of(const std::string& folder,
                                                        const std::string& container,
                                                        const ContainerProcess& process);
-    // Restricts the container to the cores that are shared now.
+    // Restricts the container to the cores that are currently shared.
     void apply() const;
 
 private:

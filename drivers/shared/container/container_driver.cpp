@@ -20,7 +20,8 @@
 namespace drover::drivers {
 namespace {
 
-// Engines take letters, digits, '_', '.' and '-', and the first must be a letter or a digit.
+// A container name may contain letters, digits, '_', '.' and '-', and must start with a letter or a
+// digit.
 std::string container_name(const TaskSpec& spec) {
     std::string name = spec.task + "-" + spec.alloc_id;
     for (char& c : name) {
@@ -29,19 +30,20 @@ std::string container_name(const TaskSpec& spec) {
     return std::isalnum(static_cast<unsigned char>(name.front())) != 0 ? name : "task" + name;
 }
 
-// Of the driver, for this attempt.
+// Returns the driver's private directory for this attempt to start the task.
 std::string folder_of(const TaskSpec& spec) {
     return spec.task_dir + "/container/" + attempt_text(spec);
 }
 
-// Whether whoever answers there has the agent's own rights, and no more.
+// Whether the agent's user owns the socket, so that the runtime has no more privileges than the
+// agent.
 bool owns(const std::string& socket) {
     struct stat info{};
     return ::stat(socket.c_str(), &info) == 0 && info.st_uid == ::geteuid();
 }
 
-// Whoever writes to a disk past its file system is as good as root.
-Result<void> check_devices(const ContainerOrder& order) {
+// Raw access to a block device is equivalent to root, so it requires allow_privileged.
+Result<void> check_devices(const ContainerSpec& order) {
     for (const std::string& device : order.devices) {
         struct stat info{};
         if (order.may_use_disks || ::stat(device.c_str(), &info) != 0) continue;
@@ -54,17 +56,17 @@ Result<void> check_devices(const ContainerOrder& order) {
     return {};
 }
 
-// Engines have one code for all that a runtime refuses. A command that is not there or may not run
-// is the job's mistake; a busy machine may do anything else the next time.
-Errc cause_of_refusal(std::string_view message) {
+// Runtimes report every start failure with the same status. A missing or non-executable command is
+// an error in the job; any other failure may be transient and is retried.
+Errc classify_start_error(std::string_view message) {
     for (const std::string_view part : {"not found", "o such file", "ermission denied"}) {
         if (message.find(part) != std::string_view::npos) return Errc::invalid_argument;
     }
     return Errc::overloaded;
 }
 
-// A container that mounts its task's whole directory at `target` finds the folders of drivers empty
-// and read-only, and can neither rename nor remove them.
+// Mounts an empty, read-only directory over each driver directory. A container that mounts the
+// whole task directory at `target` then cannot read, rename or remove them.
 Result<void> cover_driver_folders(const TaskSpec& spec, const std::string& target,
                                   ConfigValue::List& binds) {
     const std::string empty = folder_of(spec) + "/empty";
@@ -76,7 +78,7 @@ Result<void> cover_driver_folders(const TaskSpec& spec, const std::string& targe
     return {};
 }
 
-Result<void> bind_name_files(ContainerOrder& order, const std::string& folder) {
+Result<void> bind_name_files(ContainerSpec& order, const std::string& folder) {
     NameFiles& names = order.names;
     if (auto written = write_name_files(names, folder); !written) return written;
     if (!names.hosts_file.empty()) order.binds.push_back({names.hosts_file, "/etc/hosts", ""});
@@ -86,9 +88,9 @@ Result<void> bind_name_files(ContainerOrder& order, const std::string& folder) {
     return {};
 }
 
-// An engine takes the image's command only together with the image's entry point, so both are
-// named.
-void run_init_first(ContainerOrder& order, const ConfigValue& image) {
+// Prepends the init program to the entrypoint. Overriding the entrypoint makes the runtime drop the
+// image's command, so the command is set explicitly too.
+void run_init_first(ContainerSpec& order, const ConfigValue& image) {
     const ConfigValue body{order.body};
     const bool has_entry = order.body.contains("Entrypoint");
     if (!has_entry && !order.body.contains("Cmd")) {
@@ -108,16 +110,16 @@ struct ContainerDriver::Task {
     std::string container;
     std::string image;
     std::string task;
-    std::string folder;  // of the driver, for this attempt
+    std::string folder;  // the driver's private directory for this attempt
     std::string log_dir;
     LogLimits logs;
     bool has_terminal = false;
     std::string node;
     std::string engine;
-    // The handles of 0.3.0 lack these.
-    std::string fetched_image{};  // its id, if the agent has pulled or loaded it
-    std::string helper{};         // the container whose network it has joined, and which is its own
-    std::string cores{};          // its folder in the core partition
+    // Handles written by release 0.3.0 lack the following fields.
+    std::string fetched_image{};  // image ID, if the agent pulled or loaded the image
+    std::string helper{};         // ID of the task's network helper container
+    std::string cores{};          // the task's directory in the cpuset partition
 
     [[nodiscard]] std::string text() const {
         return to_json(ConfigValue::Object{{"container", container},
@@ -140,16 +142,17 @@ struct ContainerDriver::Task {
 ContainerDriver::ContainerDriver(std::string name, ContainerOptions options)
     : name_{std::move(name)},
       options_{std::move(options)},
-      engine_{options_.address, options_.call_timeout},
-      images_{engine_, options_.images} {
+      runtime_{options_.address, options_.call_timeout},
+      images_{runtime_, options_.images} {
     if (!options_.dangling.enabled || !options_.remove_containers) return;
-    // Those of tasks that run are unknown until the agent has found them again.
-    engine_.loop().after(std::max(options_.dangling.period, options_.dangling.grace),
-                         [this] { sweep(); });
+    // Delay the first sweep: containers of running tasks look dangling until the agent recovers
+    // them.
+    runtime_.loop().after(std::max(options_.dangling.period, options_.dangling.grace),
+                          [this] { sweep(); });
 }
 
 ContainerDriver::~ContainerDriver() {
-    engine_.loop().stop();
+    runtime_.loop().stop();
     reports_.stop();
 }
 
@@ -165,44 +168,44 @@ Result<ContainerDriver::Task> ContainerDriver::task_of(const TaskHandle& handle)
                 text_in(*read, {"folder"}),
                 text_in(*read, {"log_dir"}),
                 {number_in(*read, {"log_files"}), number_in(*read, {"log_size"}),
-                 truth_in(*read, {"no_logs"})},
-                truth_in(*read, {"terminal"}),
+                 bool_in(*read, {"no_logs"})},
+                bool_in(*read, {"terminal"}),
                 text_in(*read, {"node"}),
-                options_.engine_name,
+                options_.runtime_name,
                 text_in(*read, {"fetched_image"}),
                 text_in(*read, {"helper"}),
                 text_in(*read, {"cores"})};
 }
 
-std::string ContainerDriver::engine_name_of(const TaskHandle& handle) {
+std::string ContainerDriver::runtime_name_of(const TaskHandle& handle) {
     return text_in(parse_json(handle.opaque).value_or(ConfigValue{}), {"engine"});
 }
 
 ContainerDriver::Task ContainerDriver::task_of(const TaskSpec& spec,
-                                               const ContainerOrder& order) const {
-    Task task{"",        order.image.name,   spec.task,    folder_of(spec),     spec.log_dir,
-              spec.logs, order.has_terminal, spec.node_id, options_.engine_name};
+                                               const ContainerSpec& order) const {
+    Task task{"",        order.image.name,   spec.task,    folder_of(spec),      spec.log_dir,
+              spec.logs, order.has_terminal, spec.node_id, options_.runtime_name};
     task.logs.disabled = spec.logs.disabled || !order.copies_output || !options_.copies_output;
     return task;
 }
 
 Result<void> ContainerDriver::validate(const TaskSpec& spec) const {
-    return order_of(spec).map([](const ContainerOrder&) {});
+    return order_of(spec).map([](const ContainerSpec&) {});
 }
 
-// The agent's own start waits for the first answer. Later, an engine that is only slow still runs
-// its tasks, and the node must not lose the driver for that.
+// The first request has a short timeout because it delays the agent's start. Later requests wait
+// longer, because a slow runtime still runs its tasks and the node must not lose the driver.
 Result<ConfigValue> ContainerDriver::describe(std::string path) {
-    auto told = engine_.get(std::move(path), std::chrono::seconds{has_answered_ ? 60 : 10});
-    if (told) has_answered_ = true;
-    return told;
+    auto response = runtime_.get(std::move(path), std::chrono::seconds{has_answered_ ? 60 : 10});
+    if (response) has_answered_ = true;
+    return response;
 }
 
-// ---- starting
+// ---- Starting a task
 
 Result<std::optional<ConfigValue>> ContainerDriver::find_earlier(const std::string& name,
                                                                  const TaskSpec& spec) {
-    auto found = engine_.get("/containers/" + name + "/json");
+    auto found = runtime_.get("/containers/" + name + "/json");
     if (!found && found.error().code == Errc::not_found) return std::nullopt;
     if (!found) return tl::unexpected{found.error()};
     if (!belongs_to(*found, spec)) {
@@ -212,9 +215,9 @@ Result<std::optional<ConfigValue>> ContainerDriver::find_earlier(const std::stri
     const bool began = text_in(*found, {"State", "Status"}) != "created";
     if (began && is_attempt(*found, spec)) return std::optional{std::move(*found)};
     const std::string container = "/containers/" + text_in(*found, {"Id"});
-    // An attempt that has just ended is being removed already, and holds its name until it is gone.
+    // A previous attempt may still be in removal, and its name stays taken until that finishes.
     for (int tries = 0; tries < 100; ++tries) {
-        const auto removed = engine_.remove(container + "?force=1&v=1");
+        const auto removed = runtime_.remove(container + "?force=1&v=1");
         if (removed || removed.error().code == Errc::not_found) return std::nullopt;
         if (removed.error().code != Errc::conflict) return tl::unexpected{removed.error()};
         std::this_thread::sleep_for(std::chrono::milliseconds{100});
@@ -223,15 +226,15 @@ Result<std::optional<ConfigValue>> ContainerDriver::find_earlier(const std::stri
 }
 
 Result<std::string> ContainerDriver::create(const std::string& name, const TaskSpec& spec,
-                                            ContainerOrder& order) {
-    // Since API 1.44 the address belongs to the endpoint alone, and 1.52 refuses it here.
-    if (engine_.loop().api_version() >= 44) order.body.erase("MacAddress");
+                                            ContainerSpec& order) {
+    // Since API 1.44 the MAC address is set on the endpoint, and API 1.52 rejects it here.
+    if (runtime_.loop().api_version() >= 44) order.body.erase("MacAddress");
     for (int tries = 1;; ++tries) {
-        const auto created = engine_.post("/containers/create?name=" + name, order.body);
+        const auto created = runtime_.post("/containers/create?name=" + name, order.body);
         if (created) return text_in(*created, {"Id"});
         const Error& error = created.error();
-        // The image may have been cleaned up since it was found, and an engine may still be busy
-        // with the removal of the last container of this name.
+        // Two errors are retried: the image was garbage-collected since it was found, or the
+        // runtime is still removing the previous container with this name.
         const bool image_gone = error.code == Errc::not_found;
         if (tries >= order.name_attempts || (!image_gone && error.code != Errc::conflict)) {
             return fail(error.code, "cannot create the container: " + error.message);
@@ -241,7 +244,7 @@ Result<std::string> ContainerDriver::create(const std::string& name, const TaskS
             if (!image) return tl::unexpected{image.error()};
         } else {
             std::this_thread::sleep_for(std::chrono::milliseconds{100} * tries);
-            // A busy engine may have made only now what an agent that was killed had asked for.
+            // A slow runtime may have just created the container that a killed agent had requested.
             const auto earlier = find_earlier(name, spec);
             if (!earlier) return tl::unexpected{earlier.error()};
             if (*earlier) return text_in(**earlier, {"Id"});
@@ -249,14 +252,14 @@ Result<std::string> ContainerDriver::create(const std::string& name, const TaskS
     }
 }
 
-// Adds what the container sees of the machine to the order's body.
-Result<void> ContainerDriver::bind(const TaskSpec& spec, ContainerOrder& order,
-                                   HeldPlaces& places) const {
+// Adds the container's binds and mounts to the create request.
+Result<void> ContainerDriver::bind(const TaskSpec& spec, ContainerSpec& order,
+                                   PinnedPaths& places) const {
     ConfigValue::List binds = list_of(order.named_volumes);
     for (const ContainerBind& bind : order.binds) {
         std::string source = bind.source;
         if (bind.must_exist) {
-            // The engine may see paths that the agent does not, so its check comes first.
+            // Prefer the runtime's check, because the runtime may see paths that the agent cannot.
             const bool by_engine = options_.checks_bind_sources && source.starts_with('/');
             if (auto mount = by_engine ? as_checked_mount(bind) : std::nullopt) {
                 order.mounts.push_back(std::move(*mount));
@@ -284,7 +287,7 @@ Result<void> ContainerDriver::bind(const TaskSpec& spec, ContainerOrder& order,
 }
 
 Result<std::string> ContainerDriver::launch(const std::string& name, const TaskSpec& spec,
-                                            ContainerOrder& order, const std::string& folder) {
+                                            ContainerSpec& order, const std::string& folder) {
     for (const std::string& warning : order.warnings) {
         if (spec.on_progress) spec.on_progress(name_ + " config: " + warning);
     }
@@ -294,11 +297,11 @@ Result<std::string> ContainerDriver::launch(const std::string& name, const TaskS
     if (auto allowed = check_devices(order); !allowed) return tl::unexpected{allowed.error()};
     if (!order.init_program.empty()) run_init_first(order, *image);
     if (auto named = bind_name_files(order, folder); !named) return tl::unexpected{named.error()};
-    HeldPlaces places{folder};
+    PinnedPaths places{folder};
     if (auto bound = bind(spec, order, places); !bound) return tl::unexpected{bound.error()};
     if (order.namespace_path.empty()) {
         auto container = run(name, spec, order);
-        // The task whose network it joins may be starting at this very moment.
+        // The task whose network this container joins may still be starting, so allow a retry.
         if (!container && order.joins_task) container.error().code = Errc::overloaded;
         return container;
     }
@@ -307,19 +310,20 @@ Result<std::string> ContainerDriver::launch(const std::string& name, const TaskS
     return run(name, spec, order);
 }
 
-Result<void> ContainerDriver::enter_network(const TaskSpec&, ContainerOrder&, const std::string&) {
+Result<void> ContainerDriver::enter_network(const TaskSpec&, ContainerSpec&, const std::string&) {
     return {};
 }
 
 Result<std::string> ContainerDriver::run(const std::string& name, const TaskSpec& spec,
-                                         ContainerOrder& order) {
+                                         ContainerSpec& order) {
     auto container = create(name, spec, order);
     if (!container) return container;
-    const auto started = engine_.post("/containers/" + *container + "/start");
+    const auto started = runtime_.post("/containers/" + *container + "/start");
     if (started) return container;
-    (void)engine_.remove("/containers/" + *container + "?force=1&v=1");
+    (void)runtime_.remove("/containers/" + *container + "?force=1&v=1");
     const Error& error = started.error();
-    const Errc code = error.code == Errc::internal ? cause_of_refusal(error.message) : error.code;
+    const Errc code =
+        error.code == Errc::internal ? classify_start_error(error.message) : error.code;
     return fail(code, "cannot start the container: " + error.message);
 }
 
@@ -334,8 +338,8 @@ Result<StartedTask> ContainerDriver::start(const TaskSpec& spec, ExitCallback on
         task.container = text_in(**earlier, {"Id"});
     } else {
         remove_network_helpers(spec);
-        // The task's first container finds its folders open; the folder made after that tells a
-        // later life of the agent to look for a container.
+        // Open the task's directories before creating task.folder, whose existence tells a
+        // restarted agent to look for a container.
         if (auto opened = open_task_folders(spec); !opened) return tl::unexpected{opened.error()};
         if (auto made = make_directories(task.folder); !made) return tl::unexpected{made.error()};
         auto launched = launch(name, spec, *order, task.folder);
@@ -366,16 +370,17 @@ Result<std::optional<StartedTask>> ContainerDriver::attach(const TaskSpec& spec,
 }
 
 Result<StartedTask> ContainerDriver::follow(Task task, const TaskSpec& spec,
-                                            const ContainerOrder& order, ExitCallback on_exit) {
-    // Without an answer the task runs all the same, and a service that needs the address says so.
+                                            const ContainerSpec& order, ExitCallback on_exit) {
+    // If inspection fails, the task still runs, and a service that needs the address reports an
+    // error.
     const ConfigValue container =
-        engine_.get("/containers/" + task.container + "/json").value_or(ConfigValue{});
+        runtime_.get("/containers/" + task.container + "/json").value_or(ConfigValue{});
     const std::string mode = text_in(container, {"HostConfig", "NetworkMode"});
     if (!order.namespace_path.empty() && mode.starts_with("container:")) {
         task.helper = mode.substr(mode.find(':') + 1);
     }
     task.fetched_image = images_.fetched_id(task.image);
-    // A job that names cores in `cpuset_cpus` keeps them, and reserves none.
+    // A task that sets `cpuset_cpus` keeps those cores and does not join the partition.
     if (!spec.limits.cores.empty() || text_in(order.body, {"HostConfig", "CpusetCpus"}).empty()) {
         task.cores = join_core_partition(spec);
     }
@@ -396,8 +401,8 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
     ContainerWatch::Host host{process, nullptr,
                               SharedCores::of(task.cores, task.container, process),
                               options_.follow_drops_lines, options_.exit_timeout};
-    if (!options_.tells_oom) host.memory = MemoryWatch::of(process.id.pid);
-    // One at a time: a new copy of the output begins where the one before it has ended.
+    if (!options_.reports_oom) host.memory = MemoryWatch::of(process.id.pid);
+    // Replace watches one at a time, because a new log copier resumes where the old one stopped.
     const std::lock_guard one{watching_mutex_};
     if (const auto before = watch_of(task.container)) before->forget();
     std::unique_ptr<LogCopier> logs;
@@ -411,8 +416,8 @@ Result<void> ContainerDriver::watch(const Task& task, const ContainerProcess& pr
         if (auto opened = logs->open(); !opened) return opened;
     }
     auto watch = std::make_shared<ContainerWatch>(
-        engine_.loop(), task.container, wait_path(task.container), std::move(logs), std::move(host),
-        [this, cores = task.cores, on_exit = std::move(on_exit)](TaskExit exit) {
+        runtime_.loop(), task.container, wait_path(task.container), std::move(logs),
+        std::move(host), [this, cores = task.cores, on_exit = std::move(on_exit)](TaskExit exit) {
             reports_.deliver([cores, on_exit, exit = std::move(exit)] {
                 leave_core_partition(cores);
                 if (on_exit) on_exit(exit);
@@ -449,13 +454,13 @@ void ContainerDriver::report_gap(const std::string& container, const std::string
     reports_.deliver([on_gap = found->second, message] { on_gap(message); });
 }
 
-// ---- afterwards
+// ---- Operations on a started task
 
 Result<Recovered> ContainerDriver::recover(const TaskHandle& handle, ExitCallback on_exit) {
     const auto task = task_of(handle);
     if (!task) return tl::unexpected{task.error()};
     Recovered found;
-    const auto container = engine_.get("/containers/" + task->container + "/json");
+    const auto container = runtime_.get("/containers/" + task->container + "/json");
     if (!container && container.error().code == Errc::not_found) {
         found.state = Recovered::State::gone;
         found.reason = no_such_container;
@@ -469,7 +474,8 @@ Result<Recovered> ContainerDriver::recover(const TaskHandle& handle, ExitCallbac
             "the host was restarted while the task ran, and " + container.error().message;
         return found;
     }
-    // An engine that is away now may come back with the container in it: the watch sees to that.
+    // An unreachable runtime may come back with the container still running. The watch handles
+    // that.
     found.state = Recovered::State::running;
     if (container) {
         found.pid = number_in(*container, {"State", "Pid"});
@@ -500,8 +506,8 @@ Result<void> ContainerDriver::signal(const TaskHandle& handle, const std::string
     if (!task) return tl::unexpected{task.error()};
     const auto number = parse_signal(name);
     if (!number) return tl::unexpected{number.error()};
-    const auto sent = engine_.post("/containers/" + task->container +
-                                   "/kill?signal=" + signal_parameter(*number));
+    const auto sent = runtime_.post("/containers/" + task->container +
+                                    "/kill?signal=" + signal_parameter(*number));
     if (sent) return {};
     if (sent.error().code == Errc::conflict) return fail(Errc::not_found, "the task has ended");
     return tl::unexpected{sent.error()};
@@ -522,11 +528,12 @@ Result<void> ContainerDriver::destroy(const TaskHandle& handle) {
         images_.release(task->image);
     }
     const std::string path = "/containers/" + task->container;
-    const auto ended = options_.remove_containers ? engine_.remove(path + "?force=1&v=1")
-                                                  : engine_.post(path + "/kill?signal=SIGKILL");
+    const auto ended = options_.remove_containers ? runtime_.remove(path + "?force=1&v=1")
+                                                  : runtime_.post(path + "/kill?signal=SIGKILL");
     leave_core_partition(task->cores);
-    // If this fails, the sweep for dangling containers removes it.
-    if (!task->helper.empty()) (void)engine_.remove("/containers/" + task->helper + "?force=1&v=1");
+    // If removing the helper fails, the sweep for dangling containers removes it later.
+    if (!task->helper.empty())
+        (void)runtime_.remove("/containers/" + task->helper + "?force=1&v=1");
     if (!ended && ended.error().code != Errc::not_found && ended.error().code != Errc::conflict) {
         return tl::unexpected{ended.error()};
     }
@@ -536,7 +543,7 @@ Result<void> ContainerDriver::destroy(const TaskHandle& handle) {
 Result<TaskStatus> ContainerDriver::inspect(const TaskHandle& handle) {
     const auto task = task_of(handle);
     if (!task) return tl::unexpected{task.error()};
-    const auto container = engine_.get("/containers/" + task->container + "/json");
+    const auto container = runtime_.get("/containers/" + task->container + "/json");
     if (!container && container.error().code != Errc::not_found) {
         return tl::unexpected{container.error()};
     }
@@ -559,7 +566,7 @@ Result<std::unique_ptr<ExecSession>> ContainerDriver::exec(const TaskHandle& han
                                                            ExecReceiver receiver) {
     const auto task = task_of(handle);
     if (!task) return tl::unexpected{task.error()};
-    return EngineExec::start(engine_, task->container, command, std::move(receiver));
+    return RuntimeExec::start(runtime_, task->container, command, std::move(receiver));
 }
 
 }  // namespace drover::drivers

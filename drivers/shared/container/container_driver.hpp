@@ -1,5 +1,5 @@
-// What all drivers share whose tasks are containers of an engine on this machine. A kind of them
-// says what container a task asks for; everything after that is the same.
+// The base class of drivers that run tasks in a local container runtime. A subclass translates a
+// task into a container spec, and this class manages the container's lifecycle.
 #pragma once
 
 #include <atomic>
@@ -20,57 +20,57 @@
 namespace drover::drivers {
 
 struct ContainerOptions {
-    EngineAddress address;
-    std::string engine_name;  // among several of one driver; the handles of its tasks hold it
-    Duration call_timeout = EngineApi::usual_timeout;
+    RuntimeAddress address;
+    std::string runtime_name;  // identifies one of a driver's runtimes; stored in task handles
+    Duration call_timeout = RuntimeApi::default_timeout;
     ImageOptions images;
     bool remove_containers = true;
-    // Containers of this node that no allocation knows any more.
+    // Garbage collection of this node's containers that no longer belong to an allocation.
     struct {
         bool enabled = true;
         Duration period = std::chrono::minutes{5};
-        Duration grace = std::chrono::minutes{5};  // for those that were made just now
+        Duration grace = std::chrono::minutes{5};  // younger containers are kept
         bool dry_run = false;
     } dangling{};
-    std::vector<std::string> warnings;  // of what the plugin block says in vain
+    std::vector<std::string> warnings;  // about plugin options that have no effect
     bool copies_output = true;
-    bool tells_oom = true;  // the engine knows whether a container ended for want of memory
-    bool checks_bind_sources = true;  // it refuses a bind mount whose source is missing
-    bool follow_drops_lines = false;  // its stream of output has gaps once the container has ended
-    // How long the exit code of a container that has ended is awaited from an engine that is away.
+    bool reports_oom = true;          // the runtime reports OOM kills
+    bool checks_bind_sources = true;  // the runtime rejects a bind whose source is missing
+    bool follow_drops_lines = false;  // followed logs lose lines once the container exits
+    // How long to wait for an unreachable runtime to report the exit code of an exited container.
     Duration exit_timeout = std::chrono::seconds{30};
 };
 
-// A file or folder of the machine that the container sees.
+// A host file or directory that is bind-mounted into the container.
 struct ContainerBind {
-    std::string source;  // relative: below the task's directory, or elsewhere in its allocation
+    std::string source;  // if relative, starts at the task directory and stays in the allocation
     std::string target;
-    std::string options;      // "ro,rslave"
-    bool must_exist = false;  // otherwise a missing source becomes an empty folder
+    std::string options;      // such as "ro,rslave"
+    bool must_exist = false;  // if false, a missing source is created as an empty directory
 };
 
-// What a task asks for, read from its config.
-struct ContainerOrder {
-    ImageWish image;
+// The container that a task's driver config describes.
+struct ContainerSpec {
+    ImageRequest image;
     std::vector<ContainerBind> binds;
-    std::vector<std::string> named_volumes;  // of a volume driver: "name:/target"
-    ConfigValue::List mounts;                // as the engine's API has them
-    std::vector<std::string> devices;        // of the machine
-    bool may_use_disks = false;              // among these
-    ConfigValue::Object body;                // of the call that creates the container
+    std::vector<std::string> named_volumes;  // "name:/target", for a volume driver
+    ConfigValue::List mounts;                // in the format of the runtime's API
+    std::vector<std::string> devices;        // host device paths
+    bool may_use_disks = false;              // whether `devices` may include block devices
+    ConfigValue::Object body;                // body of the create request
     bool has_terminal = false;
     bool copies_output = true;
-    std::string namespace_path;              // of the network to join; or none
-    bool joins_task = false;                 // the network of another container of its allocation
-    std::map<std::string, int> inner_ports;  // of port_map, by label
+    std::string namespace_path;              // network namespace to join, or empty
+    bool joins_task = false;                 // joins the network of another task in the allocation
+    std::map<std::string, int> inner_ports;  // container ports from port_map, by label
     bool advertises_ipv6 = false;
     NameFiles names;
-    std::string init_program;  // as the container sees it; it runs first, and starts the task's
+    std::string init_program;  // path in the container of a program that wraps the entrypoint
     int name_attempts = 5;
-    std::vector<std::string> warnings{};  // of what the config asks for in vain
+    std::vector<std::string> warnings{};  // about config keys that have no effect
 };
 
-class HeldPlaces;
+class PinnedPaths;
 
 class ContainerDriver : public Driver {
 public:
@@ -93,47 +93,48 @@ public:
     void serve_node(const std::string& id) override;
     Result<void> validate(const TaskSpec& spec) const override;
 
-    // The ContainerOptions::engine_name of the driver that made the handle.
-    [[nodiscard]] static std::string engine_name_of(const TaskHandle& handle);
+    // Returns the ContainerOptions::runtime_name of the driver that created the handle.
+    [[nodiscard]] static std::string runtime_name_of(const TaskHandle& handle);
 
 protected:
-    // Touches no host.
-    [[nodiscard]] virtual Result<ContainerOrder> order_of(const TaskSpec& spec) const = 0;
-    // Puts the container into the network at order.namespace_path, which it names.
-    [[nodiscard]] virtual Result<void> enter_network(const TaskSpec& spec, ContainerOrder& order,
+    // Translates the task's driver config into a container spec. Must not access the host.
+    [[nodiscard]] virtual Result<ContainerSpec> order_of(const TaskSpec& spec) const = 0;
+    // Arranges for the container to join the network namespace at order.namespace_path.
+    [[nodiscard]] virtual Result<void> enter_network(const TaskSpec& spec, ContainerSpec& order,
                                                      const std::string& folder);
-    // Removes what enter_network has started for the task, in this agent or in one that was killed.
-    // The helper of a container that has started is removed together with that container.
+    // Removes the helper containers that enter_network() started for the task, even in an earlier
+    // agent process. Once the task's container has started, its helper is removed with it instead.
     virtual void remove_network_helpers(const TaskSpec&) {}
-    // The call that answers once the container has ended.
+    // Returns the path of the API call that blocks until the container exits.
     [[nodiscard]] virtual std::string wait_path(const std::string& container) const {
         return "/containers/" + container + "/wait";
     }
-    [[nodiscard]] EngineApi& engine() { return engine_; }
-    // What the engine tells of itself at `path`, for the fingerprint.
+    [[nodiscard]] RuntimeApi& engine() { return runtime_; }
+    // Fetches information about the runtime from `path`, for fingerprinting.
     [[nodiscard]] Result<ConfigValue> describe(std::string path);
 
 private:
-    struct Task;  // what a handle holds
+    struct Task;  // the decoded contents of a task handle
 
-    [[nodiscard]] Task task_of(const TaskSpec& spec, const ContainerOrder& order) const;
+    [[nodiscard]] Task task_of(const TaskSpec& spec, const ContainerSpec& order) const;
     [[nodiscard]] Result<Task> task_of(const TaskHandle& handle) const;
     [[nodiscard]] Result<std::string> create(const std::string& name, const TaskSpec& spec,
-                                             ContainerOrder& order);
+                                             ContainerSpec& order);
     [[nodiscard]] Result<std::string> launch(const std::string& name, const TaskSpec& spec,
-                                             ContainerOrder& order, const std::string& folder);
+                                             ContainerSpec& order, const std::string& folder);
     [[nodiscard]] Result<std::string> run(const std::string& name, const TaskSpec& spec,
-                                          ContainerOrder& order);
+                                          ContainerSpec& order);
     void sweep_later();
     void sweep();
-    void remove_strangers(const ConfigValue& containers);
-    [[nodiscard]] Result<void> bind(const TaskSpec& spec, ContainerOrder& order,
-                                    HeldPlaces& places) const;
-    // The container of this very attempt, from before; what is left of others is removed.
+    void remove_dangling(const ConfigValue& containers);
+    [[nodiscard]] Result<void> bind(const TaskSpec& spec, ContainerSpec& order,
+                                    PinnedPaths& places) const;
+    // Returns the container if this same attempt has already started it. A container left over from
+    // another attempt is removed.
     [[nodiscard]] Result<std::optional<ConfigValue>> find_earlier(const std::string& name,
                                                                   const TaskSpec& spec);
     [[nodiscard]] Result<StartedTask> follow(Task task, const TaskSpec& spec,
-                                             const ContainerOrder& order, ExitCallback on_exit);
+                                             const ContainerSpec& order, ExitCallback on_exit);
     [[nodiscard]] Result<void> watch(const Task& task, const ContainerProcess& process,
                                      ExitCallback on_exit);
     [[nodiscard]] std::shared_ptr<ContainerWatch> watch_of(const std::string& container);
@@ -141,15 +142,15 @@ private:
 
     const std::string name_;
     const ContainerOptions options_;
-    std::mutex watching_mutex_;  // taken before the other one
+    std::mutex watching_mutex_;  // locked before mutex_
     std::mutex mutex_;
-    std::map<std::string, std::shared_ptr<ContainerWatch>> watches_;  // by container
-    std::map<std::string, OutputGapCallback> gap_callbacks_;          // likewise
-    std::set<std::string> helpers_;  // whose network the watched containers have joined
-    std::string node_id_;            // as the agent or a task tells it
+    std::map<std::string, std::shared_ptr<ContainerWatch>> watches_;  // by container ID
+    std::map<std::string, OutputGapCallback> gap_callbacks_;          // by container ID
+    std::set<std::string> helpers_;  // IDs of the network helpers of watched containers
+    std::string node_id_;            // set by serve_node() or taken from a task
     std::atomic<bool> has_answered_{false};
-    Reports reports_;
-    EngineApi engine_;  // its thread uses all of the above
+    CallbackThread reports_;
+    RuntimeApi runtime_;  // declared late, because its thread uses the members above
     ImageStore images_;
 };
 

@@ -1,4 +1,5 @@
-// Labels tell whose a container is: they outlive the agent, and people filter by them.
+// Labels containers with their allocation, task and node. The labels survive agent restarts, and
+// users can filter by them.
 #pragma once
 
 #include <string>
@@ -9,13 +10,14 @@
 
 namespace drover::drivers {
 
-// Those that Nomad gives as well, as far as one of the globs ("task*") names them: job_id,
-// job_name, task_group_name, task_name, namespace, node_id, node_name, parent_job_id.
+// Returns the identifying labels, plus the optional Nomad labels that match a glob in `extra` (such
+// as "task*"): job_id, job_name, task_group_name, task_name, namespace, node_id, node_name and
+// parent_job_id.
 [[nodiscard]] ConfigValue::Object labels_of(const TaskSpec& spec,
                                             const std::vector<std::string>& extra);
 [[nodiscard]] std::string attempt_text(const TaskSpec& spec);
 
-// Of a container as the engine describes it.
+// Both functions compare `spec` with the labels in the runtime's inspect response.
 [[nodiscard]] bool belongs_to(const ConfigValue& container, const TaskSpec& spec);
 [[nodiscard]] bool is_attempt(const ConfigValue& container, const TaskSpec& spec);
 

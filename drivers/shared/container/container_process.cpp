@@ -32,7 +32,7 @@ ContainerProcess ContainerProcess::record(const ConfigValue& container, const st
     std::ostringstream text;
     text << process.id.pid << ' ' << process.id.start_ticks << ' ' << process.is_verified << ' '
          << process.id.boot << '\n';
-    // If the record is lost, the age of the folder still shows a restart of the host.
+    // If this write fails, the directory's mtime still reveals a host reboot.
     (void)replace_file(folder, process_file, text.str(), Durability::process_crash);
     return process;
 }

@@ -1,5 +1,5 @@
-// The main process of a container as the kernel knows it. It shows that a container has ended when
-// its runtime does not answer.
+// Tracks a container's main process through /proc, to detect the container's exit while the runtime
+// is unreachable.
 #pragma once
 
 #include <string>
@@ -10,15 +10,15 @@
 namespace drover::drivers {
 
 struct ContainerProcess {
-    ProcessId id;  // the pid is 0 if it is unknown
-    // Its control group names the container. Otherwise the runtime's pids may be those of another
-    // PID namespace.
+    ProcessId id;  // the PID is 0 if unknown
+    // Whether the process's cgroup path contains the container ID. If it does not, the runtime may
+    // be reporting PIDs from another PID namespace.
     bool is_verified = false;
     bool is_of_earlier_boot = false;
 
     [[nodiscard]] bool has_ended() const { return is_verified && !is_alive(id); }
 
-    // Takes the runtime's description of the container, and stores the result in `folder`.
+    // Identifies the process from the runtime's inspect response and saves the result in `folder`.
     [[nodiscard]] static ContainerProcess record(const ConfigValue& container,
                                                  const std::string& folder);
     [[nodiscard]] static ContainerProcess read(const std::string& folder);

@@ -15,9 +15,9 @@ constexpr Duration pause_before_retry = std::chrono::seconds{1};
 constexpr Duration pause_before_wait = std::chrono::milliseconds{100};
 constexpr Duration pause_for_memory = std::chrono::milliseconds{50};
 constexpr Duration pause_between_kills = std::chrono::seconds{5};
-// Engines end the stream of a container that has ended. One that does not is left.
-constexpr Duration output_patience = std::chrono::seconds{5};
-constexpr Duration answer_patience = std::chrono::seconds{60};
+// How long to wait for the runtime to close the log stream of an exited container.
+constexpr Duration output_timeout = std::chrono::seconds{5};
+constexpr Duration request_timeout = std::chrono::seconds{60};
 constexpr Duration cores_interval = std::chrono::seconds{1};
 
 }  // namespace
@@ -35,8 +35,8 @@ bool has_ended(const ConfigValue& container) {
 TaskExit exit_of(const ConfigValue& container) {
     TaskExit exit;
     exit.exit_code = static_cast<int>(number_in(container, {"State", "ExitCode"}));
-    // The engine says so too where only a child was killed and the task went on to succeed.
-    exit.oom_killed = exit.exit_code != 0 && truth_in(container, {"State", "OOMKilled"});
+    // The runtime also sets OOMKilled if only a child process was killed and the task succeeded.
+    exit.oom_killed = exit.exit_code != 0 && bool_in(container, {"State", "OOMKilled"});
     exit.error = text_in(container, {"State", "Error"});
     exit.finished_at = parse_time(text_in(container, {"State", "FinishedAt"})).value_or(wall_now());
     return exit;
@@ -71,7 +71,7 @@ void ContainerWatch::forget() {
         self->loop_.cancel(self->output_request_);
         done->set_value();
     });
-    forgotten.wait();  // an end of the loop counts as well
+    forgotten.wait();  // also returns if the loop stops
 }
 
 void ContainerWatch::ask(HttpRequest request, std::function<void(const Result<HttpReply>&)> then) {
@@ -92,11 +92,11 @@ void ContainerWatch::apply_cores() {
     later(cores_interval, &ContainerWatch::apply_cores);
 }
 
-// ---- its end
+// ---- Waiting for the container to exit
 
 void ContainerWatch::wait() {
     ask({.method = "POST", .path = wait_path_}, [this](const Result<HttpReply>& reply) {
-        // Whatever the answer is: the state of the container counts.
+        // Do not trust the wait response: inspect the container to learn its real state.
         if (reply && reply->status < 300) {
             inspect();
         } else {
@@ -106,25 +106,25 @@ void ContainerWatch::wait() {
 }
 
 void ContainerWatch::inspect() {
-    ask({.path = path_ + "/json", .timeout = answer_patience},
+    ask({.path = path_ + "/json", .timeout = request_timeout},
         [this](const Result<HttpReply>& reply) {
-            const auto container = answer_in(reply);
+            const auto container = parse_reply(reply);
             if (container && has_ended(*container)) {
                 ended(exit_of(*container));
-            } else if (container) {  // the engine was restarted, and the container was not
+            } else if (container) {  // the runtime restarted and the container kept running
                 later(pause_before_wait, &ContainerWatch::wait);
             } else if (container.error().code == Errc::not_found) {
                 TaskExit exit;
                 exit.error = "somebody has removed the container; how the task ended is unknown";
                 exit.finished_at = wall_now();
                 ended(std::move(exit));
-            } else {  // the engine is away, or starts
+            } else {  // the runtime is down or starting
                 on_no_answer(container.error());
             }
         });
 }
 
-// An engine that restarts still knows the exit code, so it gets some time to come back.
+// A restarted runtime still knows the exit code, so wait up to exit_timeout for it to return.
 void ContainerWatch::on_no_answer(const Error& error) {
     const auto now = std::chrono::steady_clock::now();
     if (!gives_up_at_ && host_.process.has_ended()) gives_up_at_ = now + host_.exit_timeout;
@@ -144,29 +144,29 @@ void ContainerWatch::ended(TaskExit exit) {
     } else if (output_request_ == 0) {
         read_rest();
     } else {
-        later(output_patience, &ContainerWatch::read_rest);
+        later(output_timeout, &ContainerWatch::read_rest);
     }
 }
 
 void ContainerWatch::report() {
     const bool was_killed = exit_->exit_code == 128 + SIGKILL && !exit_->oom_killed;
-    if (host_.memory && was_killed) return later(pause_for_memory, &ContainerWatch::look_at_memory);
+    if (host_.memory && was_killed) return later(pause_for_memory, &ContainerWatch::check_oom);
     over_ = true;
     logs_.reset();
     if (on_end_) on_end_(std::move(*exit_));
     on_end_ = nullptr;
 }
 
-void ContainerWatch::look_at_memory() {
-    exit_->oom_killed = host_.memory->was_short();
+void ContainerWatch::check_oom() {
+    exit_->oom_killed = host_.memory->was_oom_killed();
     host_.memory.reset();
     report();
 }
 
-// ---- its output
+// ---- Copying the container's output
 
-// Podman drops lines at random from a stream that it follows, once the container has ended. So the
-// bytes of such a stream count only while the process runs, and plain requests read the rest.
+// Podman randomly drops lines from a followed log stream once the container has exited. The stream
+// is therefore trusted only while the process runs, and plain requests read the rest.
 bool ContainerWatch::can_follow() const {
     if (!host_.follow_drops_lines) return true;
     pollfd exited{process_exit_.get(), POLLIN, 0};
@@ -177,7 +177,7 @@ void ContainerWatch::copy_output() {
     if (!exit_) read_output(can_follow(), &ContainerWatch::output_ended);
 }
 
-// Docker parses its whole log to find a time in it, so the last lines are tried first.
+// Docker scans its whole log to find a timestamp, so try the last 1000 lines first.
 void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
     const bool is_tail = may_tail && !host_.follow_drops_lines && logs_->has_position();
     const std::string since = std::to_string(logs_->begin_stream(is_tail));
@@ -185,7 +185,7 @@ void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
     output_request_ = loop_.start(
         {.path = path_ + "/logs?stdout=1&stderr=1&timestamps=1&since=" + since +
                  (is_tail ? "&tail=1000" : "") + (follow ? "&follow=1" : ""),
-         .timeout = follow ? Duration{} : answer_patience},
+         .timeout = follow ? Duration{} : request_timeout},
         [self = shared_from_this(), stream, follow, then](std::string_view bytes) {
             if (self->over_ || stream != self->streams_) return;
             const bool is_sound = !follow || self->can_follow();
@@ -196,7 +196,7 @@ void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
         },
         [self = shared_from_this(), stream, follow, then](const Result<HttpReply>& reply) {
             if (self->over_ || stream != self->streams_) return;
-            // Some of the engine's logging drivers write only.
+            // Some logging drivers do not support reading.
             if (reply && reply->status >= 400 && reply->body.find("reading") != std::string::npos) {
                 self->has_output_ = false;
             }
@@ -215,12 +215,12 @@ void ContainerWatch::end_output(bool follow, Step then) {
 void ContainerWatch::output_ended() {
     if (exit_) {
         read_rest();
-    } else if (has_output_) {  // the container ends right now, or the engine does
+    } else if (has_output_) {  // the container or the runtime is exiting
         later(pause_before_retry, &ContainerWatch::copy_output);
     }
 }
 
-// An engine may end the stream of a container before its last lines are in it.
+// Reads the log once more, because a runtime may close the stream before sending the last lines.
 void ContainerWatch::read_rest() {
     if (rest_is_read_) return;
     rest_is_read_ = true;
@@ -228,7 +228,7 @@ void ContainerWatch::read_rest() {
     read_output(false, &ContainerWatch::report);
 }
 
-// ---- stopping it
+// ---- Stopping the container
 
 void ContainerWatch::stop(const std::string& signal, Duration timeout) {
     loop_.post([self = shared_from_this(), signal, timeout] {
@@ -241,12 +241,12 @@ void ContainerWatch::stop(const std::string& signal, Duration timeout) {
 
 void ContainerWatch::find_signal() {
     if (exit_) return;
-    ask({.path = path_ + "/json", .timeout = answer_patience},
+    ask({.path = path_ + "/json", .timeout = request_timeout},
         [this](const Result<HttpReply>& reply) {
-            const auto container = answer_in(reply);
+            const auto container = parse_reply(reply);
             if (!container) return later(pause_before_retry, &ContainerWatch::find_signal);
             std::string named = text_in(*container, {"Config", "StopSignal"});
-            if (named.empty()) {  // some versions of Podman give a number
+            if (named.empty()) {  // some Podman versions return a number
                 named = std::to_string(number_in(*container, {"Config", "StopSignal"}));
             }
             stop_signal_ = signal_parameter(stop_signal(named, SIGTERM));
@@ -258,7 +258,7 @@ void ContainerWatch::send_signal() {
     if (exit_ || stop_signal_.empty()) return;
     ask({.method = "POST",
          .path = path_ + "/kill?signal=" + stop_signal_,
-         .timeout = answer_patience},
+         .timeout = request_timeout},
         [this](const Result<HttpReply>& reply) {
             if (!reply) later(pause_before_retry, &ContainerWatch::send_signal);
         });
@@ -267,7 +267,7 @@ void ContainerWatch::send_signal() {
 void ContainerWatch::kill() {
     if (exit_) return;
     stop_signal_.clear();
-    ask({.method = "POST", .path = path_ + "/kill?signal=SIGKILL", .timeout = answer_patience},
+    ask({.method = "POST", .path = path_ + "/kill?signal=SIGKILL", .timeout = request_timeout},
         [](const Result<HttpReply>&) {});
     later(pause_between_kills, &ContainerWatch::kill);
 }

@@ -1,6 +1,5 @@
-// One container that runs: waits for its end, copies its output, and sees a stop through. All of it
-// happens on the thread of the engine's HTTP loop, and goes on when the engine was away for a
-// while.
+// Watches one running container: waits for its exit, copies its output and stops it on request. The
+// watch runs on the runtime's HTTP loop and survives outages of the runtime.
 #pragma once
 
 #include <functional>
@@ -19,27 +18,28 @@ namespace drover::drivers {
 
 class ContainerWatch : public std::enable_shared_from_this<ContainerWatch> {
 public:
-    // `on_end` is called once, on the loop's thread, after the last byte of output was copied.
+    // Called once on the loop's thread, after all output has been copied.
     using OnEnd = std::function<void(TaskExit)>;
 
-    // What the watch takes from the kernel, not from the engine.
+    // Holds the information that comes from the host's kernel rather than from the runtime.
     struct Host {
         ContainerProcess process;
-        std::unique_ptr<MemoryWatch> memory;  // null where the engine itself reports an OOM kill
+        std::unique_ptr<MemoryWatch> memory;  // null if the runtime reports OOM kills itself
         std::optional<SharedCores> cores;
-        bool follow_drops_lines = false;  // as in ContainerOptions
-        Duration exit_timeout{};          // likewise
+        bool follow_drops_lines = false;  // see ContainerOptions
+        Duration exit_timeout{};          // see ContainerOptions
     };
 
     ContainerWatch(HttpLoop& loop, const std::string& container, std::string wait_path,
                    std::unique_ptr<LogCopier> logs, Host host, OnEnd on_end);
 
-    // Each may be called from any thread.
+    // Starts watching. begin() and stop() may be called from any thread.
     void begin();
-    // The signal now, the image's own where none is named, and SIGKILL after the timeout, until the
-    // container has ended.
+    // Sends `signal`, or the image's stop signal if it is empty. After `timeout`, sends SIGKILL
+    // repeatedly until the container exits.
     void stop(const std::string& signal, Duration timeout);
-    // Returns once nothing is copied any more; from any thread but the loop's.
+    // Stops watching, and blocks until copying has stopped. Must not be called on the loop's
+    // thread.
     void forget();
 
 private:
@@ -59,32 +59,32 @@ private:
     void ended(TaskExit exit);
     void read_rest();
     void report();
-    void look_at_memory();
+    void check_oom();
     void find_signal();
     void send_signal();
     void kill();
 
     HttpLoop& loop_;
     std::string path_;
-    const std::string wait_path_;  // of the call that waits for its end
+    const std::string wait_path_;  // API call that blocks until the container exits
     std::unique_ptr<LogCopier> logs_;
     Host host_;
-    UniqueFd process_exit_;  // readable once the process has ended; only for can_follow()
+    UniqueFd process_exit_;  // pidfd of the main process; used only by can_follow()
     std::optional<std::chrono::steady_clock::time_point> gives_up_at_;
     OnEnd on_end_;
     std::optional<TaskExit> exit_;
     std::string stop_signal_;
-    std::uint64_t output_request_ = 0;  // 0: none is open
-    std::uint64_t streams_ = 0;         // begun; what still comes of an earlier one is left out
+    std::uint64_t output_request_ = 0;  // 0 if no log request is open
+    std::uint64_t streams_ = 0;         // generation counter; data from older streams is ignored
     bool rest_is_read_ = false;
-    bool has_output_ = true;  // that the engine can show
-    bool over_ = false;       // reported, or forgotten
+    bool has_output_ = true;  // false if the logging driver does not support reading
+    bool over_ = false;       // the exit was reported, or forget() was called
 };
 
-// How a container ended, as the engine describes it.
+// Extracts the exit status from the runtime's inspect response.
 [[nodiscard]] TaskExit exit_of(const ConfigValue& container);
 [[nodiscard]] bool has_ended(const ConfigValue& container);
-// A signal as requests name it: "SIGTERM", or its number if it has no name.
+// Formats a signal for the runtime's API: "SIGTERM", or the number if it has no name.
 [[nodiscard]] std::string signal_parameter(int number);
 
 }  // namespace drover::drivers

@@ -16,7 +16,7 @@
 namespace drover::drivers {
 namespace {
 
-constexpr auto patience = std::chrono::seconds{30};
+constexpr auto read_timeout = std::chrono::seconds{30};
 constexpr std::size_t answer_size_max = 1U << 20U;
 
 struct Pipe {
@@ -48,9 +48,9 @@ Result<pid_t> start(const std::string& program, const Pipe& question, const Pipe
     return pid;
 }
 
-// All that comes before the end, or before the patience is over.
+// Reads until EOF or the timeout.
 std::string read_answer(int file) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
+    const auto deadline = std::chrono::steady_clock::now() + read_timeout;
     std::string answer;
     std::array<char, 4096> bytes;
     while (answer.size() < answer_size_max) {
@@ -81,7 +81,7 @@ Result<std::string> ask_credential_helper(const std::string& name, const std::st
     if (!pid) return tl::unexpected{pid.error()};
     answer.in.reset();
     std::string text = read_answer(answer.out.get());
-    ::kill(*pid, SIGKILL);  // it has closed its output, or takes too long
+    ::kill(*pid, SIGKILL);  // the helper has closed its output or timed out
     int status = 0;
     while (::waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
     }

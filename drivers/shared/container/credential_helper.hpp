@@ -1,5 +1,5 @@
-// Programs that keep the logins of registries, as Docker calls them: `docker-credential-NAME get`
-// reads a registry and prints JSON.
+// Runs Docker credential helpers. `docker-credential-NAME get` reads a registry name from stdin and
+// prints the credentials as JSON.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace drover::drivers {
 
-// What it prints; not_found where it knows no login. It is given half a minute.
+// Returns the helper's output, or not_found if it has no credentials. The timeout is 30 seconds.
 [[nodiscard]] Result<std::string> ask_credential_helper(const std::string& name,
                                                         const std::string& registry);
 

@@ -4,7 +4,7 @@
 
 namespace drover::drivers {
 
-std::optional<EngineAddress> EngineAddress::parse(std::string_view text) {
+std::optional<RuntimeAddress> RuntimeAddress::parse(std::string_view text) {
     constexpr std::string_view tcp = "tcp://";
     constexpr std::string_view local = "unix:";
     if (text.starts_with(tcp)) {
@@ -14,33 +14,33 @@ std::optional<EngineAddress> EngineAddress::parse(std::string_view text) {
         const bool has_port = colon != std::string_view::npos && colon + 1 < text.size() &&
                               text.find_first_not_of("0123456789", colon + 1) == text.npos;
         if (!has_port || text.find_first_of("/@?# ") != text.npos) return std::nullopt;
-        return EngineAddress{.host = (colon == 0 ? "127.0.0.1" : "") + std::string{text}};
+        return RuntimeAddress{.host = (colon == 0 ? "127.0.0.1" : "") + std::string{text}};
     }
-    // Configurations of Nomad have one, two or three slashes behind the scheme.
+    // Nomad configurations write one, two or three slashes after the scheme.
     if (text.starts_with(local)) text.remove_prefix(local.size());
     const auto name = text.find_first_not_of('/');
     if (name == 0 || name == std::string_view::npos) return std::nullopt;
-    return EngineAddress{.socket = std::string{text.substr(name - 1)}};
+    return RuntimeAddress{.socket = std::string{text.substr(name - 1)}};
 }
 
-std::string EngineAddress::no_answer(std::string_view why) const {
+std::string RuntimeAddress::no_answer(std::string_view why) const {
     return "the container engine at " + (host.empty() ? socket : host) +
            " does not answer: " + std::string{why};
 }
 
-void EngineAddress::direct(void* handle, const std::string& path) const {
+void RuntimeAddress::direct(void* handle, const std::string& path) const {
     constexpr long connect_timeout_ms = 10'000;
     const std::string scheme = uses_tls() ? "https://" : "http://";
     const std::string url = scheme + (host.empty() ? "engine" : host) + path;
     ::curl_easy_setopt(handle, CURLOPT_URL, url.c_str());
     if (host.empty()) ::curl_easy_setopt(handle, CURLOPT_UNIX_SOCKET_PATH, socket.c_str());
-    ::curl_easy_setopt(handle, CURLOPT_PROXY, "");  // whatever the agent's environment says
+    ::curl_easy_setopt(handle, CURLOPT_PROXY, "");  // ignore proxy variables in the environment
     ::curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
     ::curl_easy_setopt(handle, CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
     ::curl_easy_setopt(handle, CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
     if (!authority.empty()) {
         ::curl_easy_setopt(handle, CURLOPT_CAINFO, authority.c_str());
-        ::curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);  // no authority of the system's counts
+        ::curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);  // do not trust the system's CAs
     }
     if (!certificate.empty()) ::curl_easy_setopt(handle, CURLOPT_SSLCERT, certificate.c_str());
     if (!key.empty()) ::curl_easy_setopt(handle, CURLOPT_SSLKEY, key.c_str());

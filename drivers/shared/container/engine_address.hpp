@@ -1,5 +1,5 @@
-// Where a container engine listens: a unix socket, or a TCP port with or without TLS. The engine
-// must run on this machine either way, because it mounts the folders of tasks.
+// Describes where a container runtime listens: a Unix socket, or a TCP port with optional TLS. The
+// runtime must run on this machine either way, because it mounts the task directories.
 #pragma once
 
 #include <optional>
@@ -8,22 +8,22 @@
 
 namespace drover::drivers {
 
-struct EngineAddress {
-    std::string socket{};  // a path
-    std::string host{};    // "name:port", where there is no socket
-    // Files in PEM. With any of them the connection uses TLS.
+struct RuntimeAddress {
+    std::string socket{};  // path of the Unix socket
+    std::string host{};    // "name:port"; used instead of a socket
+    // Paths of PEM files. Setting any of them enables TLS.
     std::string authority{}, certificate{}, key{};
 
-    // "unix:///run/docker.sock", a path alone, or "tcp://127.0.0.1:2376"; none for other texts.
-    [[nodiscard]] static std::optional<EngineAddress> parse(std::string_view text);
+    // Accepts "unix:///run/docker.sock", a plain path, or "tcp://127.0.0.1:2376".
+    [[nodiscard]] static std::optional<RuntimeAddress> parse(std::string_view text);
 
     [[nodiscard]] bool uses_tls() const {
         return !authority.empty() || !certificate.empty() || !key.empty();
     }
-    friend bool operator==(const EngineAddress&, const EngineAddress&) = default;
-    // "the container engine at ... does not answer: <why>"
+    friend bool operator==(const RuntimeAddress&, const RuntimeAddress&) = default;
+    // Builds the error message for a runtime that does not respond.
     [[nodiscard]] std::string no_answer(std::string_view why) const;
-    // Points a handle of libcurl at `path` of this engine.
+    // Configures a libcurl easy handle to request `path` from this runtime.
     void direct(void* handle, const std::string& path) const;
 };
 

@@ -18,7 +18,7 @@ std::string trimmed(std::string text) {
     return text;
 }
 
-// Digits of a fixed place; -1 where something else stands there.
+// Parses `count` digits at offset `at`. Returns -1 if they are missing or invalid.
 int digits(std::string_view text, std::size_t at, std::size_t count) {
     int number = -1;
     if (at + count > text.size()) return -1;
@@ -29,7 +29,7 @@ int digits(std::string_view text, std::size_t at, std::size_t count) {
 
 }  // namespace
 
-Result<ConfigValue> answer_in(const Result<HttpReply>& reply) {
+Result<ConfigValue> parse_reply(const Result<HttpReply>& reply) {
     if (!reply) return tl::unexpected{reply.error()};
     auto parsed = reply->body.empty() ? ConfigValue{} : parse_json(reply->body);
     if (reply->status >= 400) {
@@ -44,20 +44,21 @@ Result<ConfigValue> answer_in(const Result<HttpReply>& reply) {
     return parsed;
 }
 
-Result<ConfigValue> EngineApi::get(std::string path, std::optional<Duration> timeout) {
-    return answer_in(loop_.call({.path = std::move(path), .timeout = timeout.value_or(timeout_)}));
+Result<ConfigValue> RuntimeApi::get(std::string path, std::optional<Duration> timeout) {
+    return parse_reply(
+        loop_.call({.path = std::move(path), .timeout = timeout.value_or(timeout_)}));
 }
 
-Result<ConfigValue> EngineApi::post(std::string path, const ConfigValue& body) {
+Result<ConfigValue> RuntimeApi::post(std::string path, const ConfigValue& body) {
     const bool empty = std::holds_alternative<std::monostate>(body.value);
-    return answer_in(loop_.call({.method = "POST",
-                                 .path = std::move(path),
-                                 .body = empty ? std::string{} : to_json(body),
-                                 .timeout = timeout_}));
+    return parse_reply(loop_.call({.method = "POST",
+                                   .path = std::move(path),
+                                   .body = empty ? std::string{} : to_json(body),
+                                   .timeout = timeout_}));
 }
 
-Result<ConfigValue> EngineApi::remove(std::string path) {
-    return answer_in(
+Result<ConfigValue> RuntimeApi::remove(std::string path) {
+    return parse_reply(
         loop_.call({.method = "DELETE", .path = std::move(path), .timeout = timeout_}));
 }
 

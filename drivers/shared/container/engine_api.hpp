@@ -1,5 +1,5 @@
-// The API of a container engine: Docker's, which Podman speaks as well. Callers leave the version
-// out of their paths: HttpLoop negotiates one and adds it.
+// A client for the Docker Engine API, which Podman also implements. Callers omit the API version
+// from their paths, because HttpLoop negotiates and adds it.
 #pragma once
 
 #include <optional>
@@ -11,20 +11,20 @@
 
 namespace drover::drivers {
 
-class EngineApi {
+class RuntimeApi {
 public:
-    static constexpr Duration usual_timeout = std::chrono::seconds{120};
+    static constexpr Duration default_timeout = std::chrono::seconds{120};
 
-    explicit EngineApi(EngineAddress address, Duration timeout = usual_timeout)
+    explicit RuntimeApi(RuntimeAddress address, Duration timeout = default_timeout)
         : timeout_{timeout}, loop_{std::move(address)} {}
 
-    // Block; from any thread but the loop's.
+    // These calls block, and must not be made on the loop's thread.
     [[nodiscard]] Result<ConfigValue> get(std::string path, std::optional<Duration> timeout = {});
     [[nodiscard]] Result<ConfigValue> post(std::string path, const ConfigValue& body = {});
     [[nodiscard]] Result<ConfigValue> remove(std::string path);
 
     [[nodiscard]] HttpLoop& loop() { return loop_; }
-    // Of a call that waits for no task and no download.
+    // Returns the timeout for ordinary calls, which wait for neither a task nor a pull.
     [[nodiscard]] Duration timeout() const { return timeout_; }
 
 private:
@@ -32,11 +32,11 @@ private:
     HttpLoop loop_;
 };
 
-// What the engine answered, or its refusal as an error with its own words.
-[[nodiscard]] Result<ConfigValue> answer_in(const Result<HttpReply>& reply);
-// For a part of a path or query.
+// Returns the parsed response body, or an error with the runtime's message.
+[[nodiscard]] Result<ConfigValue> parse_reply(const Result<HttpReply>& reply);
+// Percent-encodes a path segment or query value.
 [[nodiscard]] std::string url_escape(std::string_view text);
-// Of RFC 3339, with any offset; the year 1 stands for no time.
+// Parses an RFC 3339 timestamp. Returns nullopt for the year 1, which runtimes use for "unset".
 [[nodiscard]] std::optional<WallTime> parse_time(std::string_view text);
 
 }  // namespace drover::drivers

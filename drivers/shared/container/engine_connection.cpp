@@ -8,9 +8,9 @@
 
 namespace drover::drivers {
 
-EngineConnection::EngineConnection() : handle_{::curl_easy_init(), &::curl_easy_cleanup} {}
+RuntimeConnection::RuntimeConnection() : handle_{::curl_easy_init(), &::curl_easy_cleanup} {}
 
-Result<void> EngineConnection::open(const EngineAddress& address) {
+Result<void> RuntimeConnection::open(const RuntimeAddress& address) {
     address.direct(handle_.get(), "/");
     ::curl_easy_setopt(handle_.get(), CURLOPT_CONNECT_ONLY, 1L);
     const CURLcode code = ::curl_easy_perform(handle_.get());
@@ -21,7 +21,7 @@ Result<void> EngineConnection::open(const EngineAddress& address) {
 }
 
 template <class Call>
-bool EngineConnection::when_ready(short event, Call call) {
+bool RuntimeConnection::when_ready(short event, Call call) {
     while (true) {
         std::unique_lock lock{mutex_};
         const CURLcode code = call();
@@ -32,7 +32,7 @@ bool EngineConnection::when_ready(short event, Call call) {
     }
 }
 
-bool EngineConnection::send(std::string_view bytes) {
+bool RuntimeConnection::send(std::string_view bytes) {
     while (!bytes.empty()) {
         std::size_t sent = 0;
         const auto call = [&] {
@@ -44,7 +44,7 @@ bool EngineConnection::send(std::string_view bytes) {
     return true;
 }
 
-bool EngineConnection::receive(std::string& bytes) {
+bool RuntimeConnection::receive(std::string& bytes) {
     std::array<char, 16384> part{};
     std::size_t got = 0;
     const auto call = [&] {
@@ -55,8 +55,8 @@ bool EngineConnection::receive(std::string& bytes) {
     return true;
 }
 
-void EngineConnection::close_output() const { ::shutdown(socket_, SHUT_WR); }
+void RuntimeConnection::close_output() const { ::shutdown(socket_, SHUT_WR); }
 
-void EngineConnection::close() const { ::shutdown(socket_, SHUT_RDWR); }
+void RuntimeConnection::close() const { ::shutdown(socket_, SHUT_RDWR); }
 
 }  // namespace drover::drivers

@@ -1,5 +1,5 @@
-// A connection to a container engine that carries plain bytes both ways, as the input and output of
-// a command need it. One thread may send while another receives.
+// A raw, bidirectional connection to a container runtime, used for the streams of `alloc exec`. One
+// thread may send while another receives.
 #pragma once
 
 #include <memory>
@@ -12,26 +12,27 @@
 
 namespace drover::drivers {
 
-class EngineConnection {
+class RuntimeConnection {
 public:
-    EngineConnection();
+    RuntimeConnection();
 
-    [[nodiscard]] Result<void> open(const EngineAddress& address);
-    // Both wait, and give false once the connection has ended. `receive` appends what has come.
+    [[nodiscard]] Result<void> open(const RuntimeAddress& address);
+    // Both calls block, and return false once the connection is closed. receive() appends to
+    // `bytes`.
     [[nodiscard]] bool send(std::string_view bytes);
     [[nodiscard]] bool receive(std::string& bytes);
     void close_output() const;
-    // Ends it both ways, and wakes a thread that waits in it.
+    // Shuts down both directions, which wakes any thread that is blocked on the connection.
     void close() const;
 
 private:
-    // Repeats a call of libcurl that would block, once the socket is ready for `event`.
+    // Retries a libcurl call that would block, each time the socket becomes ready for `event`.
     template <class Call>
     [[nodiscard]] bool when_ready(short event, Call call);
 
-    std::mutex mutex_;  // a handle of libcurl serves one thread at a time
+    std::mutex mutex_;  // a libcurl handle is not thread-safe
     std::unique_ptr<void, void (*)(void*)> handle_;
-    int socket_ = -1;  // the handle's
+    int socket_ = -1;  // owned by handle_
 };
 
 }  // namespace drover::drivers

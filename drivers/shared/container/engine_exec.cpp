@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t head_size_max = 64U << 10U;
 
-// An engine behind a TCP port may count its processes in a namespace of its own.
+// Verifies the PID, because a runtime behind a TCP port may report PIDs of another namespace.
 bool runs_in(const std::string& container, pid_t pid) {
     const auto groups = read_file("/proc/" + std::to_string(pid) + "/cgroup", 65536);
     return groups && !container.empty() && groups->find(container) != std::string::npos;
@@ -19,16 +19,17 @@ bool runs_in(const std::string& container, pid_t pid) {
 
 }  // namespace
 
-EngineExec::EngineExec(EngineApi& engine, std::string id, bool has_terminal, ExecReceiver receiver)
-    : engine_{engine},
+RuntimeExec::RuntimeExec(RuntimeApi& engine, std::string id, bool has_terminal,
+                         ExecReceiver receiver)
+    : runtime_{engine},
       path_{"/exec/" + std::move(id)},
       has_terminal_{has_terminal},
       receiver_{std::move(receiver)} {}
 
-Result<std::unique_ptr<ExecSession>> EngineExec::start(EngineApi& engine,
-                                                       const std::string& container,
-                                                       const ExecCommand& command,
-                                                       ExecReceiver receiver) {
+Result<std::unique_ptr<ExecSession>> RuntimeExec::start(RuntimeApi& engine,
+                                                        const std::string& container,
+                                                        const ExecCommand& command,
+                                                        ExecReceiver receiver) {
     const ConfigValue::List arguments{command.arguments.begin(), command.arguments.end()};
     const auto made = engine.post("/containers/" + container + "/exec",
                                   ConfigValue::Object{{"AttachStdin", true},
@@ -40,8 +41,8 @@ Result<std::unique_ptr<ExecSession>> EngineExec::start(EngineApi& engine,
         return fail(Errc::not_found, "the task has ended");
     }
     if (!made) return tl::unexpected{made.error()};
-    std::unique_ptr<EngineExec> session{
-        new EngineExec{engine, text_in(*made, {"Id"}), command.tty, std::move(receiver)}};
+    std::unique_ptr<RuntimeExec> session{
+        new RuntimeExec{engine, text_in(*made, {"Id"}), command.tty, std::move(receiver)}};
     if (auto connected = session->connect(); !connected) {
         session->over_ = true;
         return tl::unexpected{connected.error()};
@@ -49,12 +50,12 @@ Result<std::unique_ptr<ExecSession>> EngineExec::start(EngineApi& engine,
     return session;
 }
 
-// Sends the request and reads the head of the answer: the rest is the command's.
-Result<void> EngineExec::connect() {
-    if (auto opened = connection_.open(engine_.loop().address()); !opened) return opened;
+// Sends the start request and reads the response headers. Everything after them is command output.
+Result<void> RuntimeExec::connect() {
+    if (auto opened = connection_.open(runtime_.loop().address()); !opened) return opened;
     const std::string body =
         to_json(ConfigValue::Object{{"Detach", false}, {"Tty", has_terminal_}});
-    const std::string request = "POST " + engine_.loop().path_prefix() + path_ +
+    const std::string request = "POST " + runtime_.loop().path_prefix() + path_ +
                                 "/start HTTP/1.1\r\nHost: engine\r\nConnection: Upgrade\r\n"
                                 "Upgrade: tcp\r\nContent-Type: application/json\r\n"
                                 "Content-Length: " +
@@ -75,14 +76,14 @@ Result<void> EngineExec::connect() {
     return {};
 }
 
-void EngineExec::run(std::string pending) {
+void RuntimeExec::run(std::string pending) {
     do {
         receive(pending);
     } while (!unwanted_ && connection_.receive(pending));
     if (!unwanted_) report_end();
 }
 
-void EngineExec::receive(std::string& pending) {
+void RuntimeExec::receive(std::string& pending) {
     if (has_terminal_) {
         if (!pending.empty()) receiver_.on_output(pending, false);
         pending.clear();
@@ -93,49 +94,49 @@ void EngineExec::receive(std::string& pending) {
     });
 }
 
-void EngineExec::report_end() {
-    // The output may end a moment before the engine knows of the command's end.
+void RuntimeExec::report_end() {
+    // The output may end shortly before the runtime records the command's exit.
     for (int tries = 0; tries < 100 && !unwanted_; ++tries) {
-        const auto state = engine_.get(path_ + "/json");
+        const auto state = runtime_.get(path_ + "/json");
         if (!state) {
             over_ = true;
             return receiver_.on_end(tl::unexpected{state.error()});
         }
-        if (!truth_in(*state, {"Running"})) {
+        if (!bool_in(*state, {"Running"})) {
             over_ = true;
             return receiver_.on_end(static_cast<int>(number_in(*state, {"ExitCode"})));
         }
         std::this_thread::sleep_for(std::chrono::milliseconds{20});
     }
-    // It has closed its output, and goes on.
+    // The command has closed its output but is still running.
     kill();
     over_ = true;
     if (!unwanted_) receiver_.on_end(128 + SIGKILL);
 }
 
-void EngineExec::write(std::string_view input) { (void)connection_.send(input); }
+void RuntimeExec::write(std::string_view input) { (void)connection_.send(input); }
 
-void EngineExec::interrupt() { connection_.close(); }
+void RuntimeExec::interrupt() { connection_.close(); }
 
-void EngineExec::close_input() { connection_.close_output(); }
+void RuntimeExec::close_input() { connection_.close_output(); }
 
-void EngineExec::resize(int rows, int columns) {
-    (void)engine_.post(path_ + "/resize?h=" + std::to_string(rows) +
-                       "&w=" + std::to_string(columns));
+void RuntimeExec::resize(int rows, int columns) {
+    (void)runtime_.post(path_ + "/resize?h=" + std::to_string(rows) +
+                        "&w=" + std::to_string(columns));
 }
 
-// Engines offer no way to end a command; its process is one of this machine's.
-void EngineExec::kill() {
-    const auto state = engine_.get(path_ + "/json");
-    if (!state || !truth_in(*state, {"Running"})) return;
+// The runtime's API cannot kill an exec command, so signal its host process directly.
+void RuntimeExec::kill() {
+    const auto state = runtime_.get(path_ + "/json");
+    if (!state || !bool_in(*state, {"Running"})) return;
     const auto process = identify(static_cast<pid_t>(number_in(*state, {"Pid"})));
     if (!process) return;
-    const bool by_socket = engine_.loop().address().host.empty();
+    const bool by_socket = runtime_.loop().address().host.empty();
     if (by_socket || runs_in(text_in(*state, {"ContainerID"}), process->pid))
         signal_process(*process, SIGKILL);
 }
 
-EngineExec::~EngineExec() {
+RuntimeExec::~RuntimeExec() {
     unwanted_ = true;
     if (!over_) kill();
     connection_.close();

@@ -1,5 +1,5 @@
-// A further command in a container. The engine turns the connection that starts it into its input
-// and output, so each has a connection and a thread of its own for as long as it runs.
+// Runs an `alloc exec` command in a container. The runtime upgrades the start request's connection
+// to the command's streams, so each session has its own connection and thread.
 #pragma once
 
 #include <atomic>
@@ -13,13 +13,13 @@
 
 namespace drover::drivers {
 
-class EngineExec : public ExecSession {
+class RuntimeExec : public ExecSession {
 public:
-    [[nodiscard]] static Result<std::unique_ptr<ExecSession>> start(EngineApi& engine,
+    [[nodiscard]] static Result<std::unique_ptr<ExecSession>> start(RuntimeApi& engine,
                                                                     const std::string& container,
                                                                     const ExecCommand& command,
                                                                     ExecReceiver receiver);
-    ~EngineExec() override;
+    ~RuntimeExec() override;
 
     void write(std::string_view input) override;
     void interrupt() override;
@@ -27,7 +27,7 @@ public:
     void resize(int rows, int columns) override;
 
 private:
-    EngineExec(EngineApi& engine, std::string id, bool has_terminal, ExecReceiver receiver);
+    RuntimeExec(RuntimeApi& engine, std::string id, bool has_terminal, ExecReceiver receiver);
 
     [[nodiscard]] Result<void> connect();
     void run(std::string begun);
@@ -35,13 +35,13 @@ private:
     void report_end();
     void kill();
 
-    EngineApi& engine_;
+    RuntimeApi& runtime_;
     const std::string path_;
     const bool has_terminal_;
     ExecReceiver receiver_;
-    EngineConnection connection_;
-    std::atomic<bool> over_{false};      // the command has ended
-    std::atomic<bool> unwanted_{false};  // nobody receives any more
+    RuntimeConnection connection_;
+    std::atomic<bool> over_{false};      // the command has exited
+    std::atomic<bool> unwanted_{false};  // the session is being destroyed; no more callbacks
     std::thread thread_;
 };
 

@@ -1,5 +1,5 @@
-// How engines put two outputs into one stream: a frame is the number of the output, three zeros,
-// the size in four bytes, and as many bytes.
+// Parses Docker's multiplexed stdout/stderr stream. A frame consists of the stream number, three
+// zero bytes, a 4-byte big-endian size and the payload.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace drover::drivers {
 
-// Hands on the whole frames at the front of `pending`, and leaves the rest in it. False where it
-// holds no frames at all: it is empty then.
+// Passes each complete frame in `pending` to `receive` and keeps the incomplete rest. If the data
+// is not framed, clears `pending` and returns false.
 template <class Receive>
 bool take_frames(std::string& pending, Receive receive) {
     constexpr std::size_t header_size = 8;

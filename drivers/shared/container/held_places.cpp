@@ -18,7 +18,7 @@ void let_go(const std::string& place) {
     if (::rmdir(place.c_str()) != 0) ::unlink(place.c_str());
 }
 
-// What other drivers and the agent keep beside a task's folders is not for tasks.
+// Rejects paths that tasks may not mount, such as driver directories and other tasks' secrets.
 Result<void> check_place(const std::string& allocation, const std::string& task_dir,
                          const std::string& place) {
     const std::string below =
@@ -35,7 +35,7 @@ Result<void> check_place(const std::string& allocation, const std::string& task_
                 place + " is not for tasks; name a folder below local or ../alloc");
 }
 
-// Through its parents, each of which is made where it is missing.
+// Opens the path, and creates it and its parents as directories if they are missing.
 Result<UniqueFd> open_or_make(const std::string& allocation, const std::string& path) {
     auto found = open_beneath(allocation, path, O_PATH);
     if (found || found.error().code != Errc::not_found) return found;
@@ -54,7 +54,7 @@ Result<UniqueFd> open_or_make(const std::string& allocation, const std::string& 
 
 }  // namespace
 
-HeldPlaces::HeldPlaces(std::string folder) : folder_{std::move(folder)} {
+PinnedPaths::PinnedPaths(std::string folder) : folder_{std::move(folder)} {
     DIR* listing = ::opendir(folder_.c_str());
     if (listing == nullptr) return;
     while (const dirent* entry = ::readdir(listing)) {
@@ -65,20 +65,20 @@ HeldPlaces::HeldPlaces(std::string folder) : folder_{std::move(folder)} {
     ::closedir(listing);
 }
 
-HeldPlaces::~HeldPlaces() {
+PinnedPaths::~PinnedPaths() {
     for (const std::string& place : mounted_) let_go(place);
 }
 
-Result<std::string> HeldPlaces::hold(const std::string& task_dir, const std::string& path,
-                                     bool engine_is_ours) {
+Result<std::string> PinnedPaths::hold(const std::string& task_dir, const std::string& path,
+                                      bool engine_is_ours) {
     const std::string allocation = task_dir.substr(0, task_dir.rfind('/'));
     const std::string from_there = task_dir.substr(allocation.size() + 1) + "/" + path;
     const auto found = open_or_make(allocation, from_there);
     if (!found) return tl::unexpected{found.error()};
-    std::string place = place_of(*found);
-    // The allocation's own name may lead over a link.
+    std::string place = real_path_of(*found);
+    // The allocation directory's own path may contain symlinks.
     const UniqueFd root{::open(allocation.c_str(), O_PATH | O_CLOEXEC)};
-    const std::string real_allocation = place_of(root);
+    const std::string real_allocation = real_path_of(root);
     const std::string real_task = real_allocation + task_dir.substr(allocation.size());
     if (auto fine = check_place(real_allocation, real_task, place); !fine) {
         return tl::unexpected{fine.error()};

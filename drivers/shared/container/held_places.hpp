@@ -1,6 +1,6 @@
-// Folders of an allocation that a container is to see, held for as long as it takes to start it.
-// Engines take names only, and a task that runs already could put a link to anywhere under a name
-// after it was checked. So what was found is mounted where no task gets, and that place is named.
+// Pins the allocation paths that a container mounts while the container starts. Runtimes accept
+// only path names, so a running task could swap a checked path for a symlink. Each checked path is
+// therefore bind-mounted where no task can reach it, and the runtime is given that mount point.
 #pragma once
 
 #include <string>
@@ -10,17 +10,18 @@
 
 namespace drover::drivers {
 
-class HeldPlaces {
+class PinnedPaths {
 public:
-    // `folder` is the driver's own. What an agent that was killed has left mounted there goes.
-    explicit HeldPlaces(std::string folder);
-    ~HeldPlaces();
-    HeldPlaces(const HeldPlaces&) = delete;
-    HeldPlaces& operator=(const HeldPlaces&) = delete;
+    // `folder` is the driver's private directory. Mounts that a killed agent left there are
+    // removed.
+    explicit PinnedPaths(std::string folder);
+    ~PinnedPaths();
+    PinnedPaths(const PinnedPaths&) = delete;
+    PinnedPaths& operator=(const PinnedPaths&) = delete;
 
-    // The name for the engine of `path`, which is relative to the task's directory and may lead
-    // into the rest of the allocation. A missing folder is made. Where the engine has no more
-    // rights than the agent, nothing is gained by a mount, and the place has its own name.
+    // Returns the path to give the runtime for `path`, which is relative to the task directory and
+    // must stay inside the allocation. A missing directory is created. If the runtime runs as the
+    // agent's non-root user, a mount adds no safety and the resolved path is returned.
     [[nodiscard]] Result<std::string> hold(const std::string& task_dir, const std::string& path,
                                            bool engine_is_ours);
 

@@ -21,7 +21,7 @@ Result<UniqueFd> open_beneath(const std::string& directory, const std::string& p
     return fail_errno("cannot open", directory + "/" + path, errno);
 }
 
-std::string place_of(const UniqueFd& file) {
+std::string real_path_of(const UniqueFd& file) {
     std::array<char, PATH_MAX> name{};
     const std::string link = "/proc/self/fd/" + std::to_string(file.get());
     const ssize_t size = ::readlink(link.c_str(), name.data(), name.size());

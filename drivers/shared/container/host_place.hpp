@@ -1,5 +1,5 @@
-// Files and folders that a job names below a directory of its allocation. Tasks may have put links
-// there: none leads out.
+// Opens paths that a job names inside its allocation directory, without following symlinks that
+// lead outside.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace drover::drivers {
 
-// `path` may not leave `directory`, neither by ".." nor over a link.
+// Fails if `path` escapes `directory` through ".." or a symlink.
 [[nodiscard]] Result<UniqueFd> open_beneath(const std::string& directory, const std::string& path,
                                             int flags);
-// The place that a descriptor names, without any link in it.
-[[nodiscard]] std::string place_of(const UniqueFd& file);
+// Returns the real path of an open file, with all symlinks resolved.
+[[nodiscard]] std::string real_path_of(const UniqueFd& file);
 
 }  // namespace drover::drivers

@@ -14,7 +14,7 @@ namespace {
 constexpr int idle_ms = 60'000;
 constexpr std::size_t reply_size_max = 64U << 20U;
 
-Error failure_of(const EngineAddress& address, int code, const char* detail) {
+Error failure_of(const RuntimeAddress& address, int code, const char* detail) {
     const std::string why = *detail != '\0' ? detail : ::curl_easy_strerror(CURLcode(code));
     const auto errc = code == CURLE_OPERATION_TIMEDOUT ? Errc::timed_out : Errc::overloaded;
     return {errc, address.no_answer(why)};
@@ -22,7 +22,7 @@ Error failure_of(const EngineAddress& address, int code, const char* detail) {
 
 constexpr std::string_view version_path = "/version";
 
-// Podman's own paths name their version themselves.
+// Podman's native API paths already contain their version.
 bool needs_version(const HttpRequest& request) {
     return request.path != version_path && !request.path.starts_with("/v4.0.0/");
 }
@@ -47,7 +47,7 @@ struct HttpLoop::Transfer {
         ::curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
         return static_cast<int>(code);
     }
-    void prepare(const EngineAddress& address, const std::string& prefix);
+    void prepare(const RuntimeAddress& address, const std::string& prefix);
     void prepare_body();
 
     static std::size_t receive(char* data, std::size_t size, std::size_t count, void* self);
@@ -83,7 +83,7 @@ std::size_t HttpLoop::Transfer::read_file(char* data, std::size_t size, std::siz
     return got < 0 ? CURL_READFUNC_ABORT : static_cast<std::size_t>(got);
 }
 
-void HttpLoop::Transfer::prepare(const EngineAddress& address, const std::string& prefix) {
+void HttpLoop::Transfer::prepare(const RuntimeAddress& address, const std::string& prefix) {
     address.direct(easy, needs_version(request) ? prefix + request.path : request.path);
     const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(request.timeout).count();
     ::curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(timeout));
@@ -116,7 +116,7 @@ void HttpLoop::Transfer::prepare_body() {
     }
 }
 
-HttpLoop::HttpLoop(EngineAddress address) : address_{std::move(address)} {
+HttpLoop::HttpLoop(RuntimeAddress address) : address_{std::move(address)} {
     static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
     (void)prepared;
     multi_ = ::curl_multi_init();
@@ -150,7 +150,7 @@ void HttpLoop::after(Duration delay, Task task) {
     {
         const std::lock_guard lock{mutex_};
         if (stopping_) return;
-        agenda_.emplace(Clock::now() + std::chrono::ceil<Clock::duration>(delay), std::move(task));
+        timers_.emplace(Clock::now() + std::chrono::ceil<Clock::duration>(delay), std::move(task));
     }
     ::curl_multi_wakeup(multi_);
 }
@@ -182,7 +182,7 @@ void HttpLoop::begin(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
     unsent_.emplace(number, std::move(transfer));
 }
 
-// end() reads the answer, as it does when the fingerprint asks.
+// Requests /version and then sends the queued requests. end() parses every /version response.
 void HttpLoop::negotiate(Duration timeout) {
     if (timeout == Duration{}) timeout = std::chrono::minutes{1};
     start({.path = std::string{version_path}, .timeout = timeout}, {},
@@ -205,7 +205,7 @@ void HttpLoop::send(std::uint64_t number, std::unique_ptr<Transfer> transfer) {
 }
 
 void HttpLoop::cancel(std::uint64_t request) {
-    // Never at once: the loop may be inside the very function of this request.
+    // Cancel asynchronously, because the caller may be this request's own callback.
     post([this, request] {
         unsent_.erase(request);
         const auto found = transfers_.find(request);
@@ -225,7 +225,7 @@ Result<HttpReply> HttpLoop::call(HttpRequest request, const std::stop_token& giv
     const std::stop_callback leave{given_up, [this, number] { cancel(number); }};
     try {
         return reply.get();
-    } catch (const std::future_error&) {  // the loop has let go of the request
+    } catch (const std::future_error&) {  // the request was canceled or the loop stopped
         return fail(Errc::overloaded,
                     given_up.stop_requested() ? "the request was given up" : "the agent is ending");
     }
@@ -241,7 +241,8 @@ void HttpLoop::end(std::uint64_t number, int code) {
         api_version_ = choose_api_version(transfer.reply);
         is_negotiated_ = true;
     }
-    // "client version 1.41 is too old": the engine was replaced, and has done nothing.
+    // After "client version 1.41 is too old", renegotiate and retry once. The runtime was upgraded,
+    // and has not executed the request.
     if (status == 400 && !transfer.is_repeated &&
         transfer.reply.find("client version") != std::string::npos) {
         if (transfer.request.body_file >= 0) ::lseek(transfer.request.body_file, 0, SEEK_SET);
@@ -274,9 +275,9 @@ void HttpLoop::take_tasks() {
     {
         const std::lock_guard lock{mutex_};
         due.swap(tasks_);
-        while (!agenda_.empty() && agenda_.begin()->first <= Clock::now()) {
-            due.push_back(std::move(agenda_.begin()->second));
-            agenda_.erase(agenda_.begin());
+        while (!timers_.empty() && timers_.begin()->first <= Clock::now()) {
+            due.push_back(std::move(timers_.begin()->second));
+            timers_.erase(timers_.begin());
         }
     }
     for (const Task& task : due) task();
@@ -285,9 +286,9 @@ void HttpLoop::take_tasks() {
 int HttpLoop::wait_ms() {
     const std::lock_guard lock{mutex_};
     if (!tasks_.empty()) return 0;
-    if (agenda_.empty()) return idle_ms;
+    if (timers_.empty()) return idle_ms;
     const auto left =
-        std::chrono::ceil<std::chrono::milliseconds>(agenda_.begin()->first - Clock::now());
+        std::chrono::ceil<std::chrono::milliseconds>(timers_.begin()->first - Clock::now());
     return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, idle_ms));
 }
 

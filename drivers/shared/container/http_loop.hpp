@@ -1,5 +1,5 @@
-// HTTP to a container engine. One thread serves every request, so that hundreds
-// of long ones, for the output and the end of each container, cost no thread of their own.
+// An asynchronous HTTP client for a container runtime. One thread serves all requests, so the
+// long-running log and wait requests of hundreds of containers need no threads of their own.
 #pragma once
 
 #include <atomic>
@@ -22,50 +22,51 @@ namespace drover::drivers {
 
 struct HttpRequest {
     std::string method = "GET";
-    std::string path;  // with the query
+    std::string path;  // includes the query string
     std::string body{};
-    std::vector<std::string> headers{};  // "Name: value"
-    int body_file = -1;                  // a descriptor whose content is sent in place of the body
-    Duration timeout{};                  // none: it may take for ever
+    std::vector<std::string> headers{};  // each in the form "Name: value"
+    int body_file = -1;                  // if set, this file is sent instead of `body`
+    Duration timeout{};                  // zero means no timeout
 };
 
 struct HttpReply {
     int status = 0;
-    std::string body;  // empty where somebody received it piece by piece
+    std::string body;  // empty if the body was streamed to an OnData callback
 };
 
 class HttpLoop {
 public:
     using OnData = std::function<void(std::string_view)>;
-    // Any status is a reply; an error means that the engine did not answer.
+    // Receives a reply for any HTTP status, and an error only if the runtime did not respond.
     using OnEnd = std::function<void(Result<HttpReply>)>;
     using Task = std::function<void()>;
 
-    explicit HttpLoop(EngineAddress address);
+    explicit HttpLoop(RuntimeAddress address);
     ~HttpLoop();
     HttpLoop(const HttpLoop&) = delete;
     HttpLoop& operator=(const HttpLoop&) = delete;
 
-    // Both functions are called on the loop's thread and must not block; `on_data` may be empty,
-    // and gets the body of successes only. The number that is returned is for cancel().
+    // Starts a request and returns its ID for cancel(). The callbacks run on the loop's thread and
+    // must not block. `on_data` is optional and receives only the bodies of successful responses.
     std::uint64_t start(HttpRequest request, OnData on_data, OnEnd on_end);
-    // Soon nothing of the request is called any more.
+    // Cancels a request asynchronously, so its callbacks may still run for a moment.
     void cancel(std::uint64_t request);
-    // Waits for the reply: from any thread but the loop's. The request ends when it is given up.
+    // Blocks until the reply arrives or the stop token cancels the request. Must not be called on
+    // the loop's thread.
     [[nodiscard]] Result<HttpReply> call(HttpRequest request, const std::stop_token& given_up = {});
-    // On the loop's thread, in order.
+    // Runs tasks on the loop's thread, in order.
     void post(Task task);
     void after(Duration delay, Task task);
 
-    // Drops what still runs: no function is called any more, and whoever waits in call() gets an
-    // error. Not from the loop's thread.
+    // Drops all pending requests without calling their callbacks; blocked call()s return an error.
+    // Must not be called on the loop's thread.
     void stop();
 
-    [[nodiscard]] const EngineAddress& address() const { return address_; }
-    // The minor version of Docker's API that requests name; 0 until it is negotiated. The first
-    // request negotiates it, and so does one that an upgraded engine refuses.
+    [[nodiscard]] const RuntimeAddress& address() const { return address_; }
+    // Returns the minor Docker API version in use, or 0 before negotiation. The version is
+    // negotiated on the first request, and again if an upgraded runtime rejects it.
     [[nodiscard]] int api_version() const { return api_version_; }
-    // "/v1.41"; empty without a version.
+    // Returns a prefix such as "/v1.41", or an empty string if there is no version.
     [[nodiscard]] std::string path_prefix() const;
 
 private:
@@ -81,15 +82,16 @@ private:
     void take_tasks();
     [[nodiscard]] int wait_ms();
 
-    EngineAddress address_;
+    RuntimeAddress address_;
     void* multi_;
-    std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // of the loop's thread
-    std::map<std::uint64_t, std::unique_ptr<Transfer>> unsent_;     // they wait for the version
-    bool is_negotiated_ = false;                                    // of the loop's thread
+    std::map<std::uint64_t, std::unique_ptr<Transfer>> transfers_;  // loop thread only
+    // requests that wait for version negotiation
+    std::map<std::uint64_t, std::unique_ptr<Transfer>> unsent_;
+    bool is_negotiated_ = false;  // loop thread only
     std::atomic<int> api_version_{0};
     std::mutex mutex_;
     std::vector<Task> tasks_;
-    std::multimap<Clock::time_point, Task> agenda_;
+    std::multimap<Clock::time_point, Task> timers_;
     std::uint64_t next_number_ = 1;
     bool stopping_ = false;
     std::thread thread_;

@@ -9,7 +9,8 @@ namespace {
 constexpr auto between_messages = std::chrono::seconds{10};
 constexpr std::int64_t megabyte = 1'000'000;
 
-// A tag may be pushed a moment late, and a login may be renewed: only a malformed name is final.
+// Only a malformed image name is a permanent error. A tag may be pushed late, and credentials may
+// be renewed.
 Errc code_of(const std::string& message) {
     const bool malformed = message.find("invalid reference") != std::string::npos;
     return malformed ? Errc::invalid_argument : Errc::overloaded;
@@ -32,7 +33,7 @@ void ImagePull::begin(const std::string& login, bool any_certificate) {
     HttpRequest request{.method = "POST",
                         .path = "/images/create?fromImage=" + url_escape(name.repository) +
                                 "&tag=" + url_escape(name.version)};
-    // Docker's API, which Podman speaks as well, has no such wish.
+    // Docker's API cannot skip TLS verification, so use Podman's native API.
     if (any_certificate) {
         request.path = "/v4.0.0/libpod/images/pull?policy=always&tlsVerify=false&reference=" +
                        url_escape(image_);
@@ -68,7 +69,7 @@ void ImagePull::read_line(const std::string& line) {
     const auto message = parse_json(line);
     if (!message) return;
     std::string error = text_in(*message, {"errorDetail", "message"});
-    if (error.empty()) error = text_in(*message, {"error"});  // Podman's own API has only this
+    if (error.empty()) error = text_in(*message, {"error"});  // the format of Podman's native API
     if (!error.empty() && !failure_) failure_ = Error{code_of(error), error};
     const std::string status = text_in(*message, {"status"});
     const std::string layer = text_in(*message, {"id"});
@@ -87,7 +88,7 @@ void ImagePull::end(const Result<HttpReply>& reply) {
     if (!reply) {
         failure_ = reply.error();
     } else if (reply->status >= 400) {
-        const std::string message = answer_in(reply).error().message;
+        const std::string message = parse_reply(reply).error().message;
         failure_ = Error{code_of(message), message};
     }
     over_ = true;

@@ -1,4 +1,4 @@
-// One download of an image, for everybody who waits for it.
+// Runs one image pull, which all tasks that need the image share.
 #pragma once
 
 #include <condition_variable>
@@ -19,7 +19,7 @@ struct ImageName {
     std::string repository;
     std::string version;  // a tag, or a digest such as "sha256:..."
 };
-// "latest" where the name has no version.
+// Splits an image reference. The version defaults to "latest".
 [[nodiscard]] ImageName split_image_name(const std::string& name);
 
 struct PullLimits {
@@ -33,12 +33,12 @@ public:
 
     ImagePull(HttpLoop& loop, std::string image) : loop_{loop}, image_{std::move(image)} {}
 
-    // `login` is a header, or empty.
+    // `login` is the X-Registry-Auth header, or empty.
     void begin(const std::string& login, bool any_certificate);
-    // It has come meanwhile, by somebody else's download.
+    // Completes without pulling, because another pull has fetched the image meanwhile.
     void skip();
-    // Until it is there, or this caller's limits are over, or it has given up; then the download
-    // ends, unless others wait for it.
+    // Blocks until the pull finishes, `limits` expire or the stop token is triggered. The pull is
+    // canceled when its last waiter gives up.
     [[nodiscard]] Result<void> wait(const PullLimits& limits, const Progress& on_progress,
                                     const std::stop_token& no_longer_wanted = {});
     [[nodiscard]] bool is_over() const;

@@ -1,5 +1,5 @@
-// The images that tasks need: fetched once for all who ask at the same time, and removed a while
-// after the last task has gone. Only images that the store has fetched itself are removed.
+// Pulls and garbage-collects container images. Concurrent requests for an image share one pull. An
+// image is removed some time after its last task, and only if this store fetched it.
 #pragma once
 
 #include <cstdint>
@@ -23,54 +23,56 @@ struct ImageOptions {
     Duration clean_after = std::chrono::minutes{3};
 };
 
-struct ImageWish {
+struct ImageRequest {
     std::string name;
-    std::string archive;  // a tar that holds it, in the task's own `local`; or none
+    std::string archive;  // tar file in the task's `local` directory to load, or empty
     std::string archive_root;
     bool force_pull = false;
     std::optional<RegistryLogin> login;
     bool login_may_fail = false;
-    bool any_certificate = false;  // the registry's is not checked; for Podman alone
+    bool any_certificate = false;  // skip TLS verification of the registry; Podman only
     std::optional<Duration> pull_timeout;
     std::stop_token given_up{};
 };
 
 class ImageStore {
 public:
-    ImageStore(EngineApi& engine, ImageOptions options)
-        : engine_{engine}, options_{std::move(options)} {}
+    ImageStore(RuntimeApi& engine, ImageOptions options)
+        : runtime_{engine}, options_{std::move(options)} {}
 
-    // What the engine knows of the image, once it is there.
-    [[nodiscard]] Result<ConfigValue> provide(const ImageWish& wish,
+    // Pulls or loads the image if necessary, and returns the runtime's inspect response for it.
+    [[nodiscard]] Result<ConfigValue> provide(const ImageRequest& wish,
                                               const ImagePull::Progress& on_progress);
-    // A container that was started or found again needs it, until it is released.
-    // `fetched_id` is what fetched_id() returned when the container started, maybe in an earlier
-    // process of the agent.
+    // Counts a started or recovered container as a user of the image, until release(). `fetched_id`
+    // is the value of fetched_id() when the container started, possibly in an earlier agent
+    // process.
     void use(const std::string& image, const std::string& fetched_id);
     void release(const std::string& image);
-    // The id of the image that the store has pulled or loaded under this name; empty if none.
+    // Returns the ID of the image that the store fetched under this name, or an empty string.
     [[nodiscard]] std::string fetched_id(const std::string& image);
 
 private:
     struct Use {
         int containers = 0;
-        std::uint64_t released = 0;  // how often: a later use makes an earlier clean-up void
+        std::uint64_t released = 0;  // release count; a later release cancels an earlier cleanup
     };
 
     [[nodiscard]] Result<ConfigValue> find(const std::string& image);
-    [[nodiscard]] Result<void> fetch(const ImageWish& wish, const ImagePull::Progress& on_progress);
-    [[nodiscard]] Result<void> load(const ImageWish& wish);
-    [[nodiscard]] Result<std::string> login_of(const ImageWish& wish) const;
-    [[nodiscard]] Result<void> pull(const ImageWish& wish, const std::string& login,
+    [[nodiscard]] Result<void> fetch(const ImageRequest& wish,
+                                     const ImagePull::Progress& on_progress);
+    [[nodiscard]] Result<void> load(const ImageRequest& wish);
+    [[nodiscard]] Result<std::string> login_of(const ImageRequest& wish) const;
+    [[nodiscard]] Result<void> pull(const ImageRequest& wish, const std::string& login,
                                     const ImagePull::Progress& on_progress);
     void clean(const std::string& image, std::uint64_t released);
 
-    EngineApi& engine_;
+    RuntimeApi& runtime_;
     ImageOptions options_;
     std::mutex mutex_;
-    std::map<std::string, std::shared_ptr<ImagePull>> pulls_;  // by name and login
+    // keyed by image name and credentials
+    std::map<std::string, std::shared_ptr<ImagePull>> pulls_;
     std::map<std::string, Use> uses_;
-    std::map<std::string, std::string> fetched_;  // ids by name
+    std::map<std::string, std::string> fetched_;  // image ID by name
 };
 
 }  // namespace drover::drivers

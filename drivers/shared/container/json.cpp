@@ -1,6 +1,6 @@
 #include "drivers/shared/container/json.hpp"
 
-// The library's code as well: nobody else needs it.
+// Compile Boost.JSON's implementation here, since no other file uses it.
 #include <boost/json/src.hpp>
 
 #include "engine/base/match.hpp"
@@ -18,7 +18,7 @@ ConfigValue from_library(const json::value& value) {
             return value.get_bool();
         case json::kind::int64:
             return value.get_int64();
-        case json::kind::uint64:  // beyond what an int64 holds
+        case json::kind::uint64:  // too large for int64
             return static_cast<double>(value.get_uint64());
         case json::kind::double_:
             return value.get_double();
@@ -103,7 +103,7 @@ std::int64_t number_in(const ConfigValue& value, JsonPath path) {
     return number == nullptr ? 0 : *number;
 }
 
-bool truth_in(const ConfigValue& value, JsonPath path) {
+bool bool_in(const ConfigValue& value, JsonPath path) {
     const auto* truth = get_in<bool>(value, path);
     return truth != nullptr && *truth;
 }

@@ -1,4 +1,4 @@
-// JSON, as the engines speak it, in the values that drivers have for the config of tasks.
+// Converts between the JSON of container runtimes and ConfigValue, and looks up nested fields.
 #pragma once
 
 #include <cstdint>
@@ -10,21 +10,21 @@
 
 namespace drover::drivers {
 
-// Keys of a path into nested objects.
+// A sequence of keys into nested objects.
 using JsonPath = std::initializer_list<std::string_view>;
 
 [[nodiscard]] Result<ConfigValue> parse_json(std::string_view text);
 [[nodiscard]] std::string to_json(const ConfigValue& value);
 
-// Null where something on the way is missing.
+// Returns null if any key on the path is missing.
 [[nodiscard]] const ConfigValue* find_in(const ConfigValue& value, JsonPath path);
-// Empty, 0 and false where there is no such thing.
+// These return an empty value, 0 or false if the field is missing or has another type.
 [[nodiscard]] std::string text_in(const ConfigValue& value, JsonPath path);
 [[nodiscard]] std::int64_t number_in(const ConfigValue& value, JsonPath path);
-[[nodiscard]] bool truth_in(const ConfigValue& value, JsonPath path);
+[[nodiscard]] bool bool_in(const ConfigValue& value, JsonPath path);
 [[nodiscard]] const ConfigValue::List& list_in(const ConfigValue& value, JsonPath path);
 [[nodiscard]] const ConfigValue::Object& object_in(const ConfigValue& value, JsonPath path);
-// What these give lies in `value`, so it must be no temporary, such as a copy made of a Config.
+// The results point into `value`, so temporaries (such as a converted Config) are not allowed.
 const ConfigValue* find_in(ConfigValue&& value, JsonPath path) = delete;
 const ConfigValue::List& list_in(ConfigValue&& value, JsonPath path) = delete;
 const ConfigValue::Object& object_in(ConfigValue&& value, JsonPath path) = delete;

@@ -10,7 +10,7 @@
 namespace drover::drivers {
 namespace {
 
-// Engines cut longer lines into messages of this size.
+// Runtimes split longer lines into messages of this size.
 constexpr std::size_t line_part_size = 16384;
 constexpr std::int64_t unsaved_bytes_max = 256 * 1024;
 constexpr std::int64_t second = 1'000'000'000;
@@ -34,7 +34,7 @@ FilePosition end_of(const std::string& directory, const std::string& prefix) {
     return {numbers->back(), size_of(directory, prefix, numbers->back())};
 }
 
-// How much the files hold beyond that place.
+// Returns how many bytes the log files hold after `position`.
 std::int64_t size_after(const std::string& directory, const std::string& prefix,
                         FilePosition position) {
     std::int64_t size = 0;
@@ -56,10 +56,10 @@ struct Message {
     std::string_view content;
 };
 
-// "2026-12-24T13:44:24.000000001Z text"
+// Splits a message such as "2026-12-24T13:44:24.000000001Z text" into time and content.
 Message read_message(std::string_view message) {
     const std::size_t space = message.find(' ');
-    if (space > 40) return {std::nullopt, message};  // or there is none
+    if (space > 40) return {std::nullopt, message};  // also true if there is no space
     const auto time = parse_time(message.substr(0, space));
     return {time, time ? message.substr(space + 1) : message};
 }
@@ -103,7 +103,8 @@ void LogCopier::save() {
         position << output.newest << ' ' << output.newest_size << ' ' << output.surplus << ' '
                  << written.number << ' ' << written.size << '\n';
     }
-    // Where this fails, the older position holds, and more is counted in the files.
+    // If saving fails, the older position still works, because open() counts the bytes written
+    // since.
     (void)replace_file(place_.position_dir, position_file, position.str(),
                        Durability::process_crash);
     changed_ = false;
@@ -114,13 +115,13 @@ std::int64_t LogCopier::newest_time() const {
     return std::max(outputs_[0].newest, outputs_[1].newest);
 }
 
-// A complete stream repeats the newest message that was copied. If it begins later, the engine has
-// rotated its own log in the meantime.
+// Detects lost output. A complete stream repeats the newest message that was copied, so a stream
+// that starts later means that the runtime has rotated its log in the meantime.
 void LogCopier::check_start(std::int64_t time, std::string_view message) {
     const bool is_tail = start_ == Start::of_tail_awaited;
     start_ = is_tail && time >= newest_time() ? Start::too_late : Start::checked;
     if (is_tail || !has_position() || time <= newest_time()) return;
-    for (Output& output : outputs_) output.surplus = 0;  // it will not come again
+    for (Output& output : outputs_) output.surplus = 0;  // the copied bytes will not be resent
     const std::string until{message.substr(0, message.find(' '))};
     const std::string cause = ": the container runtime rotated its log before the agent read it";
     (void)outputs_[1].rotator.write("drover: output is missing before " + until + cause + "\n");
@@ -141,7 +142,7 @@ std::int64_t LogCopier::begin_stream(bool is_tail) {
         output.repeats_until = output.newest;
         output.repeats_size = output.newest_size;
     }
-    // One second more: the two outputs may overtake each other by a little.
+    // Go back one more second, because stdout and stderr can be slightly out of order.
     return newest == 0 || is_tail ? 0 : newest / second - 1;
 }
 
@@ -153,12 +154,14 @@ void LogCopier::receive(std::string_view bytes) {
     } else {
         receive_frames();
     }
-    // A later agent needs the first position to detect missing output.
+    // Save the first position immediately, because a restarted agent needs it to detect lost
+    // output.
     if (unsaved_bytes_ > unsaved_bytes_max || had_position != has_position()) save();
 }
 
 void LogCopier::end_stream() {
-    // What has come of a last line may be all there is. Otherwise the next stream repeats it.
+    // Copy an unterminated last line, since it may never be completed. If the next stream repeats
+    // it, the copied part is skipped.
     if (has_terminal_ && read_message(pending_).time) copy(outputs_[0], pending_);
     pending_.clear();
     save();
@@ -170,7 +173,7 @@ void LogCopier::receive_frames() {
     });
 }
 
-// With a terminal there are no frames: a message ends with its line, or after a part of it.
+// Terminal output is not framed: a message is a line, or a 16 KiB part of a long line.
 void LogCopier::receive_lines() {
     std::string_view left = pending_;
     while (true) {
@@ -206,7 +209,7 @@ void LogCopier::copy(Output& output, std::string_view message) {
             output.repeats_size -= static_cast<std::int64_t>(known);
             content.remove_prefix(known);
         } else {
-            output.repeats_until = 0;  // the clock may be set back from now on
+            output.repeats_until = 0;  // stop skipping, since the clock may be set back later
         }
         if (at > output.newest) {
             output.newest = at;
@@ -218,7 +221,7 @@ void LogCopier::copy(Output& output, std::string_view message) {
     output.surplus -= static_cast<std::int64_t>(copied);
     content.remove_prefix(copied);
     if (content.empty()) return;
-    (void)output.rotator.write(content);  // a full disk must not stop the task
+    (void)output.rotator.write(content);  // ignore errors: a full disk must not stop the task
     unsaved_bytes_ += static_cast<std::int64_t>(content.size());
     changed_ = true;
 }

@@ -1,10 +1,8 @@
-// Copies the output of one container, as the engine sends it, into the log files of its task. It
-// knows how far it has come, so that neither a restart of the agent nor one of the engine loses or
-// doubles a byte.
+// Copies a container's output from the runtime into the task's log files. The copier saves its
+// position, so restarting the agent or the runtime neither loses nor duplicates output.
 //
-// The engine puts a time before every message, and begins a stream again at any time. What has been
-// copied since the position was saved stands in the log files already: it is counted there, and as
-// much is left out.
+// The runtime timestamps every message and can replay the log from any time. Bytes that were copied
+// after the last saved position are counted in the log files and skipped in the replay.
 #pragma once
 
 #include <array>
@@ -22,7 +20,7 @@ public:
     struct Place {
         std::string log_dir;
         std::string task;
-        std::string position_dir;  // closed to the task
+        std::string position_dir;  // must not be accessible to the task
         LogLimits limits;
     };
 
@@ -30,17 +28,17 @@ public:
 
     LogCopier(Place place, bool has_terminal, OnGap on_gap = {});
 
-    // Opens the files, and goes on where an earlier agent ended.
+    // Opens the log files and resumes from the saved position.
     [[nodiscard]] Result<void> open();
-    // A new stream begins now: the engine should send what is not older than this, in seconds.
-    // `is_tail` says that the engine sends its last lines only, whatever their age.
+    // Prepares for a new stream, and returns the Unix time in seconds from which to request it.
+    // `is_tail` means that the stream holds only the last lines of the log, whatever their age.
     [[nodiscard]] std::int64_t begin_stream(bool is_tail = false);
-    // Whether a tail would do, if it is long enough: some output has been copied.
+    // Whether any output has been copied, in which case a tail may be enough to resume.
     [[nodiscard]] bool has_position() const { return newest_time() != 0; }
-    // The tail began too late, and nothing of it was copied.
+    // Whether the tail started after the saved position. Nothing is copied from such a tail.
     [[nodiscard]] bool is_tail_too_short() const { return start_ == Start::too_late; }
     void receive(std::string_view bytes);
-    // Nothing more comes of this stream, which may have been cut anywhere.
+    // Ends the current stream, which may have been cut off at any byte.
     void end_stream();
 
 private:
@@ -48,15 +46,16 @@ private:
         explicit Output(LogRotator files) : rotator{std::move(files)} {}
 
         LogRotator rotator;
-        std::int64_t newest = 0;       // the time of the newest message that was copied
-        std::int64_t newest_size = 0;  // of all messages with that time
-        std::int64_t surplus = 0;      // copied after them, and still to come again
-        // What a new stream repeats: everything older, and as much of this time.
+        std::int64_t newest = 0;       // timestamp of the newest copied message
+        std::int64_t newest_size = 0;  // bytes copied with that timestamp
+        std::int64_t surplus = 0;      // bytes copied after the saved position, still to be skipped
+        // A new stream repeats, and the copier skips, all messages before repeats_until and the
+        // first repeats_size bytes with that timestamp.
         std::int64_t repeats_until = 0;
         std::int64_t repeats_size = 0;
     };
 
-    // What the first message of a stream has shown.
+    // The result of checking the first message of the current stream.
     enum class Start : std::uint8_t { of_tail_awaited, awaited, checked, too_late };
 
     [[nodiscard]] std::int64_t newest_time() const;
@@ -64,14 +63,14 @@ private:
     void receive_frames();
     void receive_lines();
     void copy(Output& output, std::string_view message);
-    // Writes down the position, if it has changed.
+    // Saves the position if it has changed.
     void save();
 
     Place place_;
     bool has_terminal_;
     OnGap on_gap_;
     std::array<Output, 2> outputs_;  // stdout, stderr
-    std::string pending_;            // the beginning of a message
+    std::string pending_;            // bytes of an incomplete message
     std::int64_t unsaved_bytes_ = 0;
     bool changed_ = false;
     Start start_ = Start::checked;

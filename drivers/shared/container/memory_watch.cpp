@@ -12,7 +12,7 @@ namespace {
 
 constexpr const char* hierarchy = "/sys/fs/cgroup/memory";
 
-// From lines such as "9:memory:/docker/ID".
+// Finds the memory cgroup in a line such as "9:memory:/docker/ID".
 std::string group_of(pid_t process) {
     const auto content = read_file("/proc/" + std::to_string(process) + "/cgroup", 65536);
     std::istringstream lines{content.value_or("")};
@@ -32,15 +32,16 @@ std::unique_ptr<MemoryWatch> MemoryWatch::of(pid_t process) {
     const UniqueFd control{::open((group + "/memory.oom_control").c_str(), O_RDONLY | O_CLOEXEC)};
     const UniqueFd order{::open((group + "/cgroup.event_control").c_str(), O_WRONLY | O_CLOEXEC)};
     if (!events.valid() || !control.valid() || !order.valid()) return nullptr;
-    const std::string wish = std::to_string(events.get()) + " " + std::to_string(control.get());
-    if (!write_fully(order.get(), wish, group)) return nullptr;
+    const std::string registration =
+        std::to_string(events.get()) + " " + std::to_string(control.get());
+    if (!write_fully(order.get(), registration, group)) return nullptr;
     return std::unique_ptr<MemoryWatch>{new MemoryWatch{group, std::move(events)}};
 }
 
-bool MemoryWatch::was_short() {
+bool MemoryWatch::was_oom_killed() {
     std::uint64_t count = 0;
     if (::read(events_.get(), &count, sizeof count) != sizeof count) return false;
-    // The removal of the group is an event, too.
+    // Removing the cgroup also signals the eventfd.
     const bool removed = ::access(group_.c_str(), F_OK) != 0;
     return count > (removed ? 1 : 0);
 }

@@ -1,6 +1,5 @@
-// Whether the kernel killed something in a process's control group for want of memory. Podman does
-// not tell it on machines with control groups of the first version; the kernel does, while the
-// group exists.
+// Detects OOM kills in a container's cgroup. Podman does not report them on cgroup v1 hosts, but
+// the kernel does while the cgroup exists.
 #pragma once
 
 #include <sys/types.h>
@@ -14,11 +13,11 @@ namespace drover::drivers {
 
 class MemoryWatch {
 public:
-    // Null where the process has no such group, or the kernel tells nothing of it.
+    // Returns null if the process has no v1 memory cgroup or OOM notifications are unavailable.
     [[nodiscard]] static std::unique_ptr<MemoryWatch> of(pid_t process);
 
-    // A moment after the group's last process has ended.
-    [[nodiscard]] bool was_short();
+    // Whether an OOM kill happened. Call this shortly after the cgroup's last process has exited.
+    [[nodiscard]] bool was_oom_killed();
 
 private:
     MemoryWatch(std::string group, UniqueFd events)

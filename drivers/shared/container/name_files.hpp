@@ -1,5 +1,6 @@
-// /etc/hosts and /etc/resolv.conf of a container that shares a network. Engines refuse or ignore a
-// task's own names there, so the driver adds them to a copy of the group's files.
+// Builds /etc/hosts and /etc/resolv.conf for a container in a shared network. Runtimes reject or
+// ignore a task's own host and DNS settings there, so the driver adds them to a copy of the task
+// group's files.
 #pragma once
 
 #include <string>
@@ -11,14 +12,15 @@
 namespace drover::drivers {
 
 struct NameFiles {
-    std::string hosts_file;   // the group's; empty: the engine makes one
-    std::string resolv_conf;  // likewise
-    std::vector<std::pair<std::string, std::string>> hosts;  // names with their addresses
-    // Each list that is not empty replaces that of the group.
+    std::string hosts_file;   // the group's file; if empty, the runtime creates one
+    std::string resolv_conf;  // the group's file; if empty, the runtime creates one
+    std::vector<std::pair<std::string, std::string>> hosts;  // (name, address) pairs
+    // Each non-empty list replaces the corresponding setting in the group's resolv.conf.
     std::vector<std::string> servers, searches, options;
 };
 
-// Writes a copy into `folder` of each file that the task changes, and names the copy in `files`.
+// Writes a modified copy of each file that the task changes to `folder`, and updates the paths in
+// `files`.
 [[nodiscard]] Result<void> write_name_files(NameFiles& files, const std::string& folder);
 
 }  // namespace drover::drivers

@@ -5,7 +5,7 @@ namespace {
 
 using Form = DriverOption::Form;
 
-// An empty block where there is none.
+// Returns the nested block, or an empty block if it is missing.
 const Config& inner(const Config& options, const char* name) {
     static const Config none;
     const auto found = options.find(name);
@@ -24,13 +24,15 @@ void in_block(ConfigReader& reader, const Config& options, const char* name, Rea
     }
 }
 
-void set(bool& target, std::optional<bool> told) { target = told.value_or(target); }
-void set(Duration& target, std::optional<Duration> told) { target = told.value_or(target); }
-void set(std::string& target, std::optional<std::string> told) {
-    if (told) target = std::move(*told);
+void set(bool& target, std::optional<bool> configured) { target = configured.value_or(target); }
+void set(Duration& target, std::optional<Duration> configured) {
+    target = configured.value_or(target);
 }
-void set(std::vector<std::string>& target, std::vector<std::string> told) {
-    if (!told.empty()) target = std::move(told);
+void set(std::string& target, std::optional<std::string> configured) {
+    if (configured) target = std::move(*configured);
+}
+void set(std::vector<std::string>& target, std::vector<std::string> configured) {
+    if (!configured.empty()) target = std::move(configured);
 }
 
 void read_cleaning(ConfigReader& reader, const Config& options, ContainerOptions& containers) {
@@ -107,14 +109,14 @@ void read_plugin(ConfigReader& reader, const Config& options, PluginOptions& rea
     containers.copies_output = !reader.truth("disable_log_collection").value_or(false);
 }
 
-EngineAddress address_in(ConfigReader& reader, std::string_view key, const std::string& text) {
-    const auto address = EngineAddress::parse(text);
+RuntimeAddress address_in(ConfigReader& reader, std::string_view key, const std::string& text) {
+    const auto address = RuntimeAddress::parse(text);
     if (!address) {
         reader.refuse(
             key, "must be like \"unix:///run/docker.sock\" or \"tcp://127.0.0.1:2376\", not \"" +
                      text + "\"");
     }
-    return address.value_or(EngineAddress{});
+    return address.value_or(RuntimeAddress{});
 }
 
 }  // namespace drover::drivers

@@ -1,4 +1,4 @@
-// What the plugin blocks of all container drivers have in common.
+// Reads the plugin options that all container drivers share.
 #pragma once
 
 #include "drivers/shared/container/task_draft.hpp"
@@ -12,10 +12,10 @@ struct PluginOptions {
 };
 
 [[nodiscard]] std::vector<DriverOption> common_plugin_options();
-// Reads them all; the caller reads its own beside them, and finishes the reader.
+// Reads the shared options. The caller then reads its own options and calls reader.finish().
 void read_plugin(ConfigReader& reader, const Config& options, PluginOptions& read);
-// Refuses `key` where its text is no address.
-[[nodiscard]] EngineAddress address_in(ConfigReader& reader, std::string_view key,
-                                       const std::string& text);
+// Parses a runtime address, and records an error for `key` if the text is invalid.
+[[nodiscard]] RuntimeAddress address_in(ConfigReader& reader, std::string_view key,
+                                        const std::string& text);
 
 }  // namespace drover::drivers

@@ -1,12 +1,12 @@
-// What runs in the container: the image, the program, and what they are told.
+// Reads a container's image, command, environment, labels and logging from the task's config.
 #include "drivers/shared/container/container_labels.hpp"
 #include "drivers/shared/container/task_draft.hpp"
 
 namespace drover::drivers {
 
-void read_image(TaskDraft& draft) {
-    ConfigReader& reader = draft.reader;
-    ImageWish& image = draft.order.image;
+void read_image(ContainerBuilder& builder) {
+    ConfigReader& reader = builder.reader;
+    ImageRequest& image = builder.order.image;
     image.name = reader.text("image").value_or("");
     for (const std::string scheme : {"https://", "http://", "docker://"}) {
         if (image.name.starts_with(scheme)) image.name.erase(0, scheme.size());
@@ -16,59 +16,60 @@ void read_image(TaskDraft& draft) {
         reader.refuse("image", "must be the image's name; name its archive in \"load\"");
     }
     image.archive = reader.text("load").value_or("");
-    image.archive_root = draft.spec.task_dir + "/local";
+    image.archive_root = builder.spec.task_dir + "/local";
     image.force_pull = reader.truth("force_pull").value_or(false);
     image.login_may_fail = reader.truth("auth_soft_fail").value_or(false);
     image.pull_timeout = reader.duration("image_pull_timeout");
-    for (const Config& block : draft.blocks("auth")) {
-        ConfigReader login = draft.reader_of("auth", block);
+    for (const Config& block : builder.blocks("auth")) {
+        ConfigReader login = builder.reader_of("auth", block);
         image.login = RegistryLogin{
             login.text("username").value_or(""), login.text("password").value_or(""),
             login.text("email").value_or(""), login.text("server_address").value_or("")};
         image.any_certificate = !login.truth("tls_verify").value_or(true);
-        draft.finish(login);
-        // An empty block is what templates leave where no login is needed.
+        builder.finish(login);
+        // Job templates leave an empty auth block if no credentials are needed.
         if (image.login->user.empty() && image.login->password.empty()) image.login.reset();
     }
 }
 
-void read_program(TaskDraft& draft) {
-    ConfigReader& reader = draft.reader;
-    const TaskSpec& spec = draft.spec;
-    draft.config["Image"] = draft.order.image.name;
-    std::vector<std::string> command = draft.texts("command");
-    const auto arguments = draft.texts("args");
+void read_program(ContainerBuilder& builder) {
+    ConfigReader& reader = builder.reader;
+    const TaskSpec& spec = builder.spec;
+    builder.config["Image"] = builder.order.image.name;
+    std::vector<std::string> command = builder.texts("command");
+    const auto arguments = builder.texts("args");
     command.insert(command.end(), arguments.begin(), arguments.end());
-    if (!command.empty()) draft.config["Cmd"] = list_of(command);
-    draft.copy_texts("entrypoint", draft.config, "Entrypoint");
-    draft.copy_text("work_dir", draft.config, "WorkingDir");
-    draft.copy_truth("interactive", draft.config, "OpenStdin");
-    draft.order.has_terminal = reader.truth("tty").value_or(false);
-    draft.config["Tty"] = draft.order.has_terminal;
-    draft.copy_truth("init", draft.host, "Init");
-    if (!spec.user.empty()) draft.config["User"] = spec.user;
+    if (!command.empty()) builder.config["Cmd"] = list_of(command);
+    builder.copy_texts("entrypoint", builder.config, "Entrypoint");
+    builder.copy_text("work_dir", builder.config, "WorkingDir");
+    builder.copy_bool("interactive", builder.config, "OpenStdin");
+    builder.order.has_terminal = reader.truth("tty").value_or(false);
+    builder.config["Tty"] = builder.order.has_terminal;
+    builder.copy_bool("init", builder.host, "Init");
+    if (!spec.user.empty()) builder.config["User"] = spec.user;
     ConfigValue::List environment;
     for (const auto& [name, value] : spec.environment) {
         environment.emplace_back(name + "=" + value);
     }
-    draft.config["Env"] = std::move(environment);
-    ConfigValue::Object labels = object_of(draft.pairs("labels"));
-    for (auto& [name, value] : labels_of(spec, draft.policy.extra_labels)) labels[name] = value;
-    draft.config["Labels"] = std::move(labels);
-    for (const Config& block : draft.blocks("healthchecks")) {
-        ConfigReader checks = draft.reader_of("healthchecks", block);
+    builder.config["Env"] = std::move(environment);
+    ConfigValue::Object labels = object_of(builder.pairs("labels"));
+    for (auto& [name, value] : labels_of(spec, builder.policy.extra_labels)) labels[name] = value;
+    builder.config["Labels"] = std::move(labels);
+    for (const Config& block : builder.blocks("healthchecks")) {
+        ConfigReader checks = builder.reader_of("healthchecks", block);
         if (checks.truth("disable").value_or(false)) {
-            draft.config["Healthcheck"] = ConfigValue::Object{{"Test", ConfigValue::List{"NONE"}}};
+            builder.config["Healthcheck"] =
+                ConfigValue::Object{{"Test", ConfigValue::List{"NONE"}}};
         }
-        draft.finish(checks);
+        builder.finish(checks);
     }
 }
 
-void read_logging(TaskDraft& draft) {
-    std::string type = draft.policy.logging_type;
-    ConfigValue::Object options = draft.policy.logging_options;
-    for (const Config& block : draft.blocks("logging")) {
-        ConfigReader logging = draft.reader_of("logging", block);
+void read_logging(ContainerBuilder& builder) {
+    std::string type = builder.policy.logging_type;
+    ConfigValue::Object options = builder.policy.logging_options;
+    for (const Config& block : builder.blocks("logging")) {
+        ConfigReader logging = builder.reader_of("logging", block);
         for (const char* key : {"driver", "type"}) {
             if (const auto given = logging.text(key); given && !given->empty()) {
                 if (*given != type) options.clear();
@@ -83,18 +84,19 @@ void read_logging(TaskDraft& draft) {
             if (!pairs) logging.refuse(key, "must be a block of names and values");
             for (const auto& [name, value] : pairs.value_or(TextPairs{})) options[name] = value;
         }
-        draft.finish(logging);
+        builder.finish(logging);
     }
     if (type.empty()) return;
-    if (type == "json-file" && draft.policy.sizes_json_log) {
-        // Output waits in the engine's log while the agent is down.
-        const LogLimits logs = draft.spec.logs.disabled ? LogLimits{0, 0} : draft.spec.logs;
+    if (type == "json-file" && builder.policy.sizes_json_log) {
+        // The runtime's log buffers output while the agent is down, so size it like the task's
+        // logs.
+        const LogLimits logs = builder.spec.logs.disabled ? LogLimits{0, 0} : builder.spec.logs;
         const std::int64_t size = std::max<std::int64_t>(logs.file_size_bytes_max, 2'000'000);
         options.emplace("max-file", std::to_string(std::max<std::int64_t>(logs.files_max, 2)));
         options.emplace("max-size", std::to_string(size));
     }
-    draft.host["LogConfig"] = ConfigValue::Object{{"Type", type}, {"Config", options}};
-    draft.order.copies_output = type != "none";
+    builder.host["LogConfig"] = ConfigValue::Object{{"Type", type}, {"Config", options}};
+    builder.order.copies_output = type != "none";
 }
 
 }  // namespace drover::drivers

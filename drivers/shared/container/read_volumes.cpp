@@ -1,4 +1,4 @@
-// What the container sees of the machine's files, and the volumes that the engine keeps.
+// Reads a container's bind mounts, volumes and devices from the task's config.
 #include "drivers/shared/container/task_draft.hpp"
 
 namespace drover::drivers {
@@ -12,34 +12,35 @@ std::string joined(const std::vector<std::string>& options) {
     return text;
 }
 
-void add_bind(TaskDraft& draft, std::string_view key, ContainerBind bind) {
-    // The engine reads "source:target:options".
+void add_bind(ContainerBuilder& builder, std::string_view key, ContainerBind bind) {
+    // The runtime parses a bind as "source:target:options".
     if (bind.source.find(':') != std::string::npos || bind.target.find(':') != std::string::npos) {
-        draft.reader.refuse(key, "must not name paths with a colon: " + bind.source);
+        builder.reader.refuse(key, "must not name paths with a colon: " + bind.source);
     }
     if (!bind.target.starts_with('/')) {
-        draft.reader.refuse(
+        builder.reader.refuse(
             key, "must name an absolute path in the container, not \"" + bind.target + "\"");
     }
-    if (bind.source.starts_with('/') && !draft.policy.volumes) {
-        draft.reader.refuse(key, "asks for " + bind.source +
-                                     " of this machine, which needs volumes { enabled = true } in "
-                                     "the node's plugin; a relative path lies in the task's "
-                                     "directory");
+    if (bind.source.starts_with('/') && !builder.policy.volumes) {
+        builder.reader.refuse(key,
+                              "asks for " + bind.source +
+                                  " of this machine, which needs volumes { enabled = true } in "
+                                  "the node's plugin; a relative path lies in the task's "
+                                  "directory");
     }
-    draft.order.binds.push_back(std::move(bind));
+    builder.order.binds.push_back(std::move(bind));
 }
 
-// "source:target", "source:target:ro,z"; a target alone is a volume without a name.
-void read_short_volumes(TaskDraft& draft) {
-    const std::string driver = draft.reader.text("volume_driver").value_or("");
-    if (!driver.empty() && !draft.policy.volumes) {
-        draft.reader.refuse("volume_driver",
-                            "needs volumes { enabled = true } in this node's plugin");
+// Accepts "source:target" and "source:target:ro,z". A target alone is an anonymous volume.
+void read_short_volumes(ContainerBuilder& builder) {
+    const std::string driver = builder.reader.text("volume_driver").value_or("");
+    if (!driver.empty() && !builder.policy.volumes) {
+        builder.reader.refuse("volume_driver",
+                              "needs volumes { enabled = true } in this node's plugin");
     }
-    if (!driver.empty()) draft.host["VolumeDriver"] = driver;
+    if (!driver.empty()) builder.host["VolumeDriver"] = driver;
     ConfigValue::Object unnamed;
-    for (const std::string& volume : draft.texts("volumes")) {
+    for (const std::string& volume : builder.texts("volumes")) {
         const auto first = volume.find(':');
         if (first == std::string::npos) {
             unnamed[volume] = ConfigValue::Object{};
@@ -51,19 +52,19 @@ void read_short_volumes(TaskDraft& draft) {
         const std::string target = volume.substr(first + 1, second - first - 1);
         if (driver.empty()) {
             add_bind(
-                draft, "volumes",
-                {volume.substr(0, first), target, joined({options, draft.policy.selinux_label})});
-        } else {  // the driver's own name
-            draft.order.named_volumes.push_back(volume);
+                builder, "volumes",
+                {volume.substr(0, first), target, joined({options, builder.policy.selinux_label})});
+        } else {  // the source is a volume name for the volume driver
+            builder.order.named_volumes.push_back(volume);
         }
     }
-    if (!unnamed.empty()) draft.config["Volumes"] = std::move(unnamed);
+    if (!unnamed.empty()) builder.config["Volumes"] = std::move(unnamed);
 }
 
-ConfigValue::Object read_volume_options(TaskDraft& draft, const Config& mount) {
+ConfigValue::Object read_volume_options(ContainerBuilder& builder, const Config& mount) {
     ConfigValue::Object options;
     for (const Config& block : blocks_in(mount, "volume_options")) {
-        ConfigReader reader = draft.reader_of("mount: volume_options", block);
+        ConfigReader reader = builder.reader_of("mount: volume_options", block);
         if (reader.truth("no_copy").value_or(false)) options["NoCopy"] = true;
         reader.accept("labels");
         if (const auto labels = block.find("labels"); labels != block.end()) {
@@ -71,27 +72,27 @@ ConfigValue::Object read_volume_options(TaskDraft& draft, const Config& mount) {
         }
         reader.accept("driver_config");
         for (const Config& inner : blocks_in(block, "driver_config")) {
-            // The local driver mounts whatever its options say: any folder of the machine, too.
-            if (!draft.policy.volumes) {
+            // With options, the local volume driver can mount any host directory.
+            if (!builder.policy.volumes) {
                 reader.refuse("driver_config",
                               "needs volumes { enabled = true } in this node's plugin");
             }
-            ConfigReader driver = draft.reader_of("mount: driver_config", inner);
+            ConfigReader driver = builder.reader_of("mount: driver_config", inner);
             ConfigValue::Object config{{"Name", driver.text("name").value_or("local")}};
             driver.accept("options");
             if (const auto given = inner.find("options"); given != inner.end()) {
                 config["Options"] = object_of(pairs_in(given->second).value_or(TextPairs{}));
             }
-            draft.finish(driver);
+            builder.finish(driver);
             options["DriverConfig"] = std::move(config);
         }
-        draft.finish(reader);
+        builder.finish(reader);
     }
     return options;
 }
 
-void read_mount(TaskDraft& draft, const Config& mount) {
-    ConfigReader reader = draft.reader_of("mount", mount);
+void read_mount(ContainerBuilder& builder, const Config& mount) {
+    ConfigReader reader = builder.reader_of("mount", mount);
     const std::string type = reader.text("type").value_or("volume");
     const std::string source = reader.text("source").value_or("");
     const std::string target = reader.text("target").value_or("");
@@ -101,34 +102,35 @@ void read_mount(TaskDraft& draft, const Config& mount) {
     if (type == "bind") {
         std::string propagation;
         for (const Config& block : blocks_in(mount, "bind_options")) {
-            ConfigReader options = draft.reader_of("mount: bind_options", block);
+            ConfigReader options = builder.reader_of("mount: bind_options", block);
             propagation = options.text("propagation").value_or("");
-            draft.finish(options);
+            builder.finish(options);
         }
-        add_bind(draft, "mount",
-                 {source, target,
-                  joined({read_only ? "ro" : "", propagation, draft.policy.selinux_label}), true});
+        add_bind(
+            builder, "mount",
+            {source, target,
+             joined({read_only ? "ro" : "", propagation, builder.policy.selinux_label}), true});
     } else if (type == "volume") {
         made["Source"] = source;
-        made["VolumeOptions"] = read_volume_options(draft, mount);
-        draft.order.mounts.emplace_back(std::move(made));
+        made["VolumeOptions"] = read_volume_options(builder, mount);
+        builder.order.mounts.emplace_back(std::move(made));
     } else if (type == "tmpfs") {
         for (const Config& block : blocks_in(mount, "tmpfs_options")) {
-            ConfigReader options = draft.reader_of("mount: tmpfs_options", block);
+            ConfigReader options = builder.reader_of("mount: tmpfs_options", block);
             ConfigValue::Object limits;
             if (const auto size = options.number("size")) limits["SizeBytes"] = *size;
             if (const auto mode = options.number("mode")) limits["Mode"] = *mode;
             made["TmpfsOptions"] = std::move(limits);
-            draft.finish(options);
+            builder.finish(options);
         }
-        draft.order.mounts.emplace_back(std::move(made));
+        builder.order.mounts.emplace_back(std::move(made));
     } else {
         reader.refuse("type", "must be \"bind\", \"volume\" or \"tmpfs\"");
     }
-    draft.finish(reader);
+    builder.finish(reader);
 }
 
-// "/dev/fuse:/dev/fuse:rwm" as a block.
+// Converts the short form "/dev/fuse:/dev/fuse:rwm" to a device block.
 Config device_in(const std::string& text) {
     const auto first = std::min(text.find(':'), text.size());
     const auto second = std::min(text.find(':', first + 1), text.size());
@@ -140,40 +142,40 @@ Config device_in(const std::string& text) {
             {"cgroup_permissions", part(second + 1, text.size())}};
 }
 
-std::vector<Config> device_blocks(TaskDraft& draft) {
-    const ConfigValue config{draft.spec.config};
+std::vector<Config> device_blocks(ContainerBuilder& builder) {
+    const ConfigValue config{builder.spec.config};
     const auto& given = list_in(config, {"devices"});
     if (given.empty() || !std::holds_alternative<std::string>(given.front().value)) {
-        return draft.blocks("devices");
+        return builder.blocks("devices");
     }
     std::vector<Config> blocks;
-    for (const std::string& text : draft.texts("devices")) blocks.push_back(device_in(text));
+    for (const std::string& text : builder.texts("devices")) blocks.push_back(device_in(text));
     return blocks;
 }
 
-void read_devices(TaskDraft& draft) {
+void read_devices(ContainerBuilder& builder) {
     ConfigValue::List devices;
-    for (const Config& block : device_blocks(draft)) {
-        ConfigReader device = draft.reader_of("devices", block);
+    for (const Config& block : device_blocks(builder)) {
+        ConfigReader device = builder.reader_of("devices", block);
         const std::string on_host = device.text("host_path").value_or("");
         const std::string inside = device.text("container_path").value_or("");
         const std::string rights = device.text("cgroup_permissions").value_or("");
         if (!on_host.starts_with("/dev/")) device.refuse("host_path", "must lie below /dev");
-        draft.finish(device);
-        draft.order.devices.push_back(on_host);
+        builder.finish(device);
+        builder.order.devices.push_back(on_host);
         devices.push_back(
             ConfigValue::Object{{"PathOnHost", on_host},
                                 {"PathInContainer", inside.empty() ? on_host : inside},
                                 {"CgroupPermissions", rights.empty() ? "rwm" : rights}});
     }
-    if (!devices.empty()) draft.host["Devices"] = std::move(devices);
+    if (!devices.empty()) builder.host["Devices"] = std::move(devices);
 }
 
-// What the task finds in every container, and what its group has mounted.
-void add_own_folders(TaskDraft& draft) {
-    const TaskSpec& spec = draft.spec;
-    const std::string& label = draft.policy.selinux_label;
-    auto& binds = draft.order.binds;
+// Mounts /alloc, /local, /secrets and the task's volume_mount blocks.
+void add_own_folders(ContainerBuilder& builder) {
+    const TaskSpec& spec = builder.spec;
+    const std::string& label = builder.policy.selinux_label;
+    auto& binds = builder.order.binds;
     binds.push_back({spec.alloc_dir, "/alloc", label});
     binds.push_back({spec.task_dir + "/local", "/local", label});
     binds.push_back({spec.task_dir + "/secrets", "/secrets", label});
@@ -188,14 +190,14 @@ void add_own_folders(TaskDraft& draft) {
 
 }  // namespace
 
-void read_volumes(TaskDraft& draft) {
-    add_own_folders(draft);
-    read_short_volumes(draft);
+void read_volumes(ContainerBuilder& builder) {
+    add_own_folders(builder);
+    read_short_volumes(builder);
     for (const char* key : {"mount", "mounts"}) {
-        for (const Config& mount : draft.blocks(key)) read_mount(draft, mount);
+        for (const Config& mount : builder.blocks(key)) read_mount(builder, mount);
     }
-    read_devices(draft);
-    draft.order.may_use_disks = draft.policy.privileged;
+    read_devices(builder);
+    builder.order.may_use_disks = builder.policy.privileged;
 }
 
 }  // namespace drover::drivers

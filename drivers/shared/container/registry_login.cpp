@@ -13,7 +13,7 @@ constexpr std::size_t file_size_max = 1U << 20U;
 constexpr const char* hub = "docker.io";
 constexpr const char* hub_in_files = "https://index.docker.io/v1/";
 constexpr const char* user_of_tokens =
-    "<token>";  // as helpers say of a token in place of a password
+    "<token>";  // the user name with which helpers mark an identity token
 constexpr std::string_view alphabet =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
@@ -59,7 +59,7 @@ std::string host_in(std::string_view address) {
     return host == "index.docker.io" || host == "registry-1.docker.io" ? hub : host;
 }
 
-// The registry's entry of an object whose keys may be host names or addresses.
+// Finds the registry in an object whose keys may be host names or URLs.
 const ConfigValue* entry_of(const ConfigValue::Object& entries, const std::string& registry) {
     if (const auto exact = entries.find(registry); exact != entries.end()) return &exact->second;
     for (const auto& [key, entry] : entries) {

@@ -1,5 +1,5 @@
-// What a registry wants to know before it gives an image: a name and a password, from the task's
-// config, from a file in the form of Docker's config.json, or from a credential helper.
+// Finds image registry credentials. They come from the task's config, a Docker config.json file or
+// a credential helper.
 #pragma once
 
 #include <optional>
@@ -18,18 +18,18 @@ struct RegistryLogin {
     friend bool operator==(const RegistryLogin&, const RegistryLogin&) = default;
 };
 
-// Where the agent's operator keeps logins; both may be empty.
+// The credential sources from the plugin options. Both are optional.
 struct LoginSources {
     std::string config_file;
-    std::string helper;  // "ecr-login" stands for the program docker-credential-ecr-login
+    std::string helper;  // "ecr-login" means the program docker-credential-ecr-login
 };
 
-// "docker.io" for a name without a registry.
+// Returns the image's registry host, which defaults to "docker.io".
 [[nodiscard]] std::string registry_of(const std::string& image);
-// None where neither source knows the registry.
+// Returns nullopt if neither source has credentials for the image's registry.
 [[nodiscard]] Result<std::optional<RegistryLogin>> find_login(const LoginSources& sources,
                                                               const std::string& image);
-// The header that carries it to the engine.
+// Builds the X-Registry-Auth header that passes the credentials to the runtime.
 [[nodiscard]] std::string login_header(const RegistryLogin& login);
 
 }  // namespace drover::drivers

@@ -1,5 +1,5 @@
-// One thread that tells the ends of tasks to whoever started them: the receiver may call back into
-// the driver, which the engine's HTTP loop could not bear.
+// Delivers task exit callbacks on a dedicated thread. A callback may call back into the driver,
+// which would deadlock on the runtime's HTTP loop.
 #pragma once
 
 #include <condition_variable>
@@ -10,14 +10,14 @@
 
 namespace drover::drivers {
 
-class Reports {
+class CallbackThread {
 public:
     using Report = std::function<void()>;
 
-    Reports() : thread_{[this] { run(); }} {}
-    ~Reports() { stop(); }
-    Reports(const Reports&) = delete;
-    Reports& operator=(const Reports&) = delete;
+    CallbackThread() : thread_{[this] { run(); }} {}
+    ~CallbackThread() { stop(); }
+    CallbackThread(const CallbackThread&) = delete;
+    CallbackThread& operator=(const CallbackThread&) = delete;
 
     void deliver(Report report) {
         {
@@ -27,7 +27,7 @@ public:
         came_.notify_one();
     }
 
-    // What has not been told by then is not told any more.
+    // Stops the thread and drops undelivered callbacks.
     void stop() {
         {
             const std::lock_guard lock{mutex_};

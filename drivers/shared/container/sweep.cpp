@@ -1,5 +1,5 @@
-// Containers that an agent has started, and that no allocation of this node knows any more: it was
-// killed between the two, or the engine was away when they should have gone.
+// Removes dangling containers, which this node started but no allocation tracks. They remain if the
+// agent was killed during a start, or if the runtime was down when they should have been removed.
 #include "drivers/shared/container/container_driver.hpp"
 #include "drivers/shared/container/container_labels.hpp"
 #include "drivers/shared/os/posix.hpp"
@@ -12,7 +12,7 @@ void ContainerDriver::serve_node(const std::string& id) {
 }
 
 void ContainerDriver::sweep_later() {
-    engine_.loop().after(options_.dangling.period, [this] { sweep(); });
+    runtime_.loop().after(options_.dangling.period, [this] { sweep(); });
 }
 
 void ContainerDriver::sweep() {
@@ -25,25 +25,25 @@ void ContainerDriver::sweep() {
     if (node.empty() || options_.dangling.dry_run) return;
     const ConfigValue::List labels{std::string{label_of_node} + "=" + node};
     const std::string filters = to_json(ConfigValue::Object{{"label", labels}});
-    engine_.loop().start({.path = "/containers/json?all=1&filters=" + url_escape(filters),
-                          .timeout = engine_.timeout()},
-                         {}, [this](const Result<HttpReply>& reply) {
-                             const auto containers = answer_in(reply);
-                             if (containers) remove_strangers(*containers);
-                         });
+    runtime_.loop().start({.path = "/containers/json?all=1&filters=" + url_escape(filters),
+                           .timeout = runtime_.timeout()},
+                          {}, [this](const Result<HttpReply>& reply) {
+                              const auto containers = parse_reply(reply);
+                              if (containers) remove_dangling(*containers);
+                          });
 }
 
-void ContainerDriver::remove_strangers(const ConfigValue& containers) {
+void ContainerDriver::remove_dangling(const ConfigValue& containers) {
     const std::lock_guard lock{mutex_};
     for (const ConfigValue& container : list_in(containers, {})) {
         const std::string id = text_in(container, {"Id"});
         const WallTime made{number_in(container, {"Created"}) * 1'000'000'000};
         if (watches_.contains(id) || helpers_.contains(id)) continue;
         if (wall_now() - made < options_.dangling.grace) continue;
-        engine_.loop().start({.method = "DELETE",
-                              .path = "/containers/" + id + "?force=1&v=1",
-                              .timeout = engine_.timeout()},
-                             {}, {});
+        runtime_.loop().start({.method = "DELETE",
+                               .path = "/containers/" + id + "?force=1&v=1",
+                               .timeout = runtime_.timeout()},
+                              {}, {});
     }
 }
 

@@ -49,10 +49,11 @@ ConfigValue::Object object_of(const TextPairs& pairs) {
     return object;
 }
 
-TaskDraft::TaskDraft(const std::string& place, const TaskSpec& task, const ContainerPolicy& allowed)
+ContainerBuilder::ContainerBuilder(const std::string& place, const TaskSpec& task,
+                                   const ContainerPolicy& allowed)
     : spec{task}, policy{allowed}, reader{place, task.config}, place_{place} {}
 
-const ConfigValue* TaskDraft::value(std::string_view key) {
+const ConfigValue* ContainerBuilder::value(std::string_view key) {
     reader.accept(key);
     const auto found = spec.config.find(std::string{key});
     const bool given =
@@ -60,7 +61,7 @@ const ConfigValue* TaskDraft::value(std::string_view key) {
     return given ? &found->second : nullptr;
 }
 
-std::vector<Config> TaskDraft::blocks(std::string_view key) {
+std::vector<Config> ContainerBuilder::blocks(std::string_view key) {
     const ConfigValue* given = value(key);
     if (given == nullptr) return {};
     auto blocks = blocks_in(spec.config, std::string{key});
@@ -71,7 +72,7 @@ std::vector<Config> TaskDraft::blocks(std::string_view key) {
     return blocks;
 }
 
-TextPairs TaskDraft::pairs(std::string_view key) {
+TextPairs ContainerBuilder::pairs(std::string_view key) {
     const ConfigValue* given = value(key);
     if (given == nullptr) return {};
     auto pairs = pairs_in(*given);
@@ -79,7 +80,7 @@ TextPairs TaskDraft::pairs(std::string_view key) {
     return std::move(pairs).value_or(TextPairs{});
 }
 
-std::vector<std::string> TaskDraft::texts(std::string_view key) {
+std::vector<std::string> ContainerBuilder::texts(std::string_view key) {
     const ConfigValue* given = value(key);
     if (given == nullptr) return {};
     if (std::holds_alternative<ConfigValue::List>(given->value)) return reader.texts(key);
@@ -87,7 +88,7 @@ std::vector<std::string> TaskDraft::texts(std::string_view key) {
     return one.empty() ? std::vector<std::string>{} : std::vector{one};
 }
 
-std::optional<std::int64_t> TaskDraft::size(std::string_view key) {
+std::optional<std::int64_t> ContainerBuilder::size(std::string_view key) {
     std::string text = reader.text(key).value_or("");
     if (text.empty()) return std::nullopt;
     if (text.ends_with('b') || text.ends_with('B')) text.pop_back();
@@ -107,35 +108,35 @@ std::optional<std::int64_t> TaskDraft::size(std::string_view key) {
     return *count * unit;
 }
 
-ConfigReader TaskDraft::reader_of(std::string_view key, const Config& block) const {
+ConfigReader ContainerBuilder::reader_of(std::string_view key, const Config& block) const {
     return {place_ + ": " + std::string{key}, block};
 }
 
-void TaskDraft::finish(ConfigReader& block) {
+void ContainerBuilder::finish(ConfigReader& block) {
     if (auto finished = block.finish(); !finished && !mistake_) mistake_ = finished.error();
 }
 
-void TaskDraft::accept_idle(std::string_view key, const std::string& why) {
+void ContainerBuilder::accept_with_warning(std::string_view key, const std::string& why) {
     if (value(key) == nullptr) return;
     order.warnings.push_back("\"" + std::string{key} + "\" has no effect: " + why);
 }
 
-void TaskDraft::copy_text(std::string_view key, ConfigValue::Object& target,
-                          const std::string& name) {
+void ContainerBuilder::copy_text(std::string_view key, ConfigValue::Object& target,
+                                 const std::string& name) {
     if (auto text = reader.text(key); text && !text->empty()) target[name] = *text;
 }
 
-void TaskDraft::copy_texts(std::string_view key, ConfigValue::Object& target,
-                           const std::string& name) {
+void ContainerBuilder::copy_texts(std::string_view key, ConfigValue::Object& target,
+                                  const std::string& name) {
     if (const auto given = texts(key); !given.empty()) target[name] = list_of(given);
 }
 
-void TaskDraft::copy_truth(std::string_view key, ConfigValue::Object& target,
-                           const std::string& name) {
+void ContainerBuilder::copy_bool(std::string_view key, ConfigValue::Object& target,
+                                 const std::string& name) {
     if (const auto truth = reader.truth(key)) target[name] = *truth;
 }
 
-Result<ContainerOrder> TaskDraft::take_order() {
+Result<ContainerSpec> ContainerBuilder::take_spec() {
     if (auto finished = reader.finish(); !finished) return tl::unexpected{finished.error()};
     if (mistake_) return tl::unexpected{*mistake_};
     order.body = std::move(config);
@@ -143,14 +144,14 @@ Result<ContainerOrder> TaskDraft::take_order() {
     return std::move(order);
 }
 
-void read_shared_keys(TaskDraft& draft) {
-    read_image(draft);
-    read_program(draft);
-    read_limits(draft);
-    read_rights(draft);
-    read_volumes(draft);
-    read_network(draft);
-    read_logging(draft);
+void read_shared_keys(ContainerBuilder& builder) {
+    read_image(builder);
+    read_program(builder);
+    read_limits(builder);
+    read_rights(builder);
+    read_volumes(builder);
+    read_network(builder);
+    read_logging(builder);
 }
 
 }  // namespace drover::drivers

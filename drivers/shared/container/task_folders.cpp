@@ -13,8 +13,8 @@ namespace {
 constexpr unsigned open_to_all = 0777;
 constexpr unsigned shared_by_users = 01777;
 
-// Folders that the agent has made for templates and artifacts. The files in them have the modes
-// that the job gave them.
+// Makes the directories that the agent created for templates and artifacts world-readable. Files
+// keep the modes that the job gave them.
 void open_folders_below(UniqueFd folder) {
     DIR* listing = ::fdopendir(folder.get());
     if (listing == nullptr) return;
@@ -43,7 +43,7 @@ Result<void> open_task_folders(const TaskSpec& spec) {
     for (const auto& [folder, mode] : folders) {
         if (auto opened = make_directories(folder, mode); !opened) return opened;
     }
-    // What the task itself has made before is its own business.
+    // Change subdirectories only before the first container, so that the task's own are left alone.
     if (::access((spec.task_dir + "/container").c_str(), F_OK) == 0) return {};
     for (const char* name : {"/local", "/secrets"}) {
         const std::string folder = spec.task_dir + name;

@@ -1,4 +1,4 @@
-// The folders of a task as its container sees them: /alloc, /local and /secrets.
+// Sets the permissions of the directories that a container mounts as /alloc, /local and /secrets.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace drover::drivers {
 
-// Programs in an image run as users that this machine does not know. Inside these folders all may
-// work therefore; the folders around them stay closed, so that nobody on the machine gets there.
+// Makes these directories world-writable, because an image may run as a user that the host does not
+// know. Their parent directories stay private, so other host users cannot reach them.
 [[nodiscard]] Result<void> open_task_folders(const TaskSpec& spec);
 
 }  // namespace drover::drivers

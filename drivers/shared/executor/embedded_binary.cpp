@@ -8,7 +8,7 @@
 
 #include "drivers/shared/os/posix.hpp"
 
-// Of the binary that carries it; null in others.
+// These symbols delimit the embedded executor. They are null in a binary that has none.
 extern "C" [[gnu::weak]] const char drover_carried_program[];      // NOLINT
 extern "C" [[gnu::weak]] const char drover_carried_program_end[];  // NOLINT
 
@@ -16,7 +16,7 @@ namespace drover::drivers {
 namespace {
 
 constexpr const char* own_binary = "/proc/self/exe";
-constexpr unsigned executable = 0x10;  // MFD_EXEC, which kernels before 6.3 refuse
+constexpr unsigned executable = 0x10;  // MFD_EXEC, which kernels before 6.3 reject
 
 UniqueFd make_memory_file() {
     constexpr unsigned flags = MFD_CLOEXEC | MFD_ALLOW_SEALING;
@@ -44,7 +44,7 @@ std::string place_program() {
 
 }  // namespace
 
-const std::string& carried_program() {
+const std::string& embedded_binary_path() {
     static const std::string path = place_program();
     return path;
 }

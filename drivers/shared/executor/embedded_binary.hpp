@@ -1,14 +1,15 @@
-// The program that tasks run under. The agent carries it inside itself: the two always fit each
-// other, whatever is installed meanwhile, and it starts in a tenth of the time that the agent's own
-// binary takes, because it needs few libraries.
+// Provides the executor binary that is embedded in the agent. Embedding guarantees matching
+// versions even if the package is upgraded while the agent runs. The executor links few libraries,
+// so it starts in a tenth of the agent's time.
 #pragma once
 
 #include <string>
 
 namespace drover::drivers {
 
-// Its path, which can be executed for as long as this process lives: the agent's own binary, which
-// knows the same commands, where none is carried or the kernel executes nothing from memory.
-[[nodiscard]] const std::string& carried_program();
+// Returns a path to the executor that stays valid for the life of this process. If no executor is
+// embedded or the kernel cannot execute from memory, returns the agent's own binary, which has the
+// same subcommands.
+[[nodiscard]] const std::string& embedded_binary_path();
 
 }  // namespace drover::drivers

@@ -39,12 +39,13 @@ Result<std::string> receive(int socket, Clock::time_point deadline) {
     while (bytes.size() < 65536) {
         pollfd waited{socket, POLLIN, 0};
         const int ready = ::poll(&waited, 1, ms_until(deadline));
-        if (ready < 0 && errno != EINTR) return fail_errno("cannot hear", "the executor", errno);
+        if (ready < 0 && errno != EINTR)
+            return fail_errno("cannot read from", "the executor", errno);
         if (ready == 0) return fail(Errc::timed_out, "the executor did not answer in time");
         if (ready < 0) continue;
         const ssize_t count = ::recv(socket, buffer.data(), buffer.size(), MSG_DONTWAIT);
         if (count < 0 && (errno == EINTR || errno == EAGAIN)) continue;
-        if (count < 0) return fail_errno("cannot hear", "the executor", errno);
+        if (count < 0) return fail_errno("cannot read from", "the executor", errno);
         if (count == 0) break;
         bytes.append(buffer.data(), static_cast<std::size_t>(count));
     }

@@ -1,12 +1,12 @@
-// A task's command that lies in the task's own folder: what an artifact or a template put there.
+// Makes a task's command executable if an artifact or template put it in the task directory.
 #pragma once
 
 #include "drivers/shared/executor/task_order.hpp"
 
 namespace drover::drivers {
 
-// Lets everybody read and run it, as Nomad does: downloads and rendered scripts seldom come with
-// that right. No file outside of the task's folder is touched, wherever links lead.
-void make_own_program_executable(const TaskOrder& order);
+// Adds read and execute permission for all users, as Nomad does, because downloads and rendered
+// scripts seldom have it. Symlinks are not followed out of the task directory.
+void make_local_command_executable(const TaskOrder& order);
 
 }  // namespace drover::drivers

@@ -9,14 +9,14 @@
 
 namespace drover::drivers {
 
-UniqueFd tell_socket(const std::string& path, const std::string& line) {
+UniqueFd send_shutdown_line(const std::string& path, const std::string& line) {
     const UniqueFd place{::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC)};
     struct stat info{};
     if (!place.valid() || ::fstat(place.get(), &info) != 0 || !S_ISSOCK(info.st_mode)) return {};
     UniqueFd socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
-    // By its descriptor: the path may be longer than a socket's name can be.
+    // Connect through the descriptor, because the path may be too long for sun_path.
     std::snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d", place.get());
     const auto* name = reinterpret_cast<const sockaddr*>(&address);
     if (!socket.valid() || ::connect(socket.get(), name, sizeof address) != 0) return {};

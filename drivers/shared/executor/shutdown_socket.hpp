@@ -1,4 +1,4 @@
-// A task that is asked to end by a word on a socket of its own, instead of by a signal.
+// Asks a task to shut down by writing a line to its Unix socket instead of sending a signal.
 #pragma once
 
 #include <string>
@@ -7,8 +7,9 @@
 
 namespace drover::drivers {
 
-// The connection, to be kept until the task has ended: who listens may read late. Invalid when
-// nobody does. No link is followed: the task may have put one there.
-[[nodiscard]] UniqueFd tell_socket(const std::string& path, const std::string& line);
+// Returns the connection, or an invalid descriptor if nothing listens. Keep the connection open
+// until the task exits, since the task may read the line late. A symlink at `path` is not followed,
+// because the task may have planted it.
+[[nodiscard]] UniqueFd send_shutdown_line(const std::string& path, const std::string& line);
 
 }  // namespace drover::drivers

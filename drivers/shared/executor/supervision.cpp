@@ -302,7 +302,8 @@ void Supervision::stop(int signal, Duration timeout) {
     if (main_ == 0) return;
     // To the main process alone: how its children end is for it to say. What is left of them once
     // it has ended, or when its time is up, is killed.
-    if (!order_.stop_socket.empty()) told_ = tell_socket(order_.stop_socket, order_.stop_line);
+    if (!order_.stop_socket.empty())
+        told_ = send_shutdown_line(order_.stop_socket, order_.stop_line);
     if (!told_.valid()) ::kill(main_, signal);
     // A second stop may hurry the first, never delay it. A century is as good as never.
     const auto bounded = std::min<Duration>(timeout, std::chrono::hours{24 * 36500});

@@ -54,7 +54,7 @@ struct Preparation {
     std::optional<UserIds> user;
     std::vector<cpu_set_t> cores;  // as one mask
     Pipe release, failure, out, err;
-    std::optional<Keeper> keeper;
+    std::optional<InitProcess> keeper;
 };
 
 char* c_text(const std::string& text) { return const_cast<char*>(text.c_str()); }
@@ -176,7 +176,7 @@ void enter_isolation(const TaskOrder& order, Preparation& made) {
     if (!made.keeper->is_ready()) ::_exit(127);
     must(made, made.keeper->join());
     ::prctl(PR_SET_DUMPABLE, 0);
-    must(made, become_with(*made.user, capabilities_of(order, made)));
+    must(made, drop_privileges(*made.user, capabilities_of(order, made)));
     const auto kept = static_cast<unsigned>(made.failure.write.get());
     ::close_range(3, kept - 1, 0);
     ::close_range(kept + 1, ~0U, 0);
@@ -253,8 +253,8 @@ Result<TaskProcess> fork_task(const TaskOrder& order) {
     auto made = prepare(order);
     if (!made) return tl::unexpected{made.error()};
     if (order.isolation) {
-        auto keeper =
-            Keeper::start(*order.isolation, *made->user, order.network, made->failure.write.get());
+        auto keeper = InitProcess::start(*order.isolation, *made->user, order.network,
+                                         made->failure.write.get());
         if (!keeper) return tl::unexpected{keeper.error()};
         made->keeper = std::move(*keeper);
     }

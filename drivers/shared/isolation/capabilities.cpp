@@ -37,8 +37,8 @@ Result<void> change_user(const UserIds& user) {
     return {};
 }
 
-// What a filter denies: a system call, and where only some uses of it are meant, the argument that
-// tells them.
+// A seccomp rule that denies a system call. If `where` is set, only calls with a matching argument
+// are denied. Any capability in `spared_by` lifts the rule.
 struct Denied {
     int call;
     CapabilitySet spared_by = 0;
@@ -55,7 +55,8 @@ std::vector<Denied> denied_calls() {
         {SCMP_SYS(bpf), admin | bit(CAP_BPF)},
         {SCMP_SYS(clock_adjtime), bit(CAP_SYS_TIME)},
         {SCMP_SYS(clock_settime), bit(CAP_SYS_TIME)},
-        {SCMP_SYS(clone3), admin, ENOSYS},  // its flags cannot be read: the caller takes clone()
+        // seccomp cannot read clone3's flags, so ENOSYS makes the caller fall back to clone().
+        {SCMP_SYS(clone3), admin, ENOSYS},
         {SCMP_SYS(delete_module), bit(CAP_SYS_MODULE)},
         {SCMP_SYS(finit_module), bit(CAP_SYS_MODULE)},
         {SCMP_SYS(fsconfig), admin},
@@ -96,7 +97,8 @@ std::vector<Denied> denied_calls() {
         {SCMP_SYS(userfaultfd), tracing},
         {SCMP_SYS(vhangup), bit(CAP_SYS_TTY_CONFIG)},
     };
-    for (const auto request : {PTRACE_ATTACH, PTRACE_SEIZE}) {  // a parent may trace its children
+    // a parent may still trace its children
+    for (const auto request : {PTRACE_ATTACH, PTRACE_SEIZE}) {
         denied.push_back({SCMP_SYS(ptrace), tracing, EPERM,
                           scmp_arg_cmp{0, SCMP_CMP_EQ, static_cast<scmp_datum_t>(request), 0}});
     }
@@ -106,7 +108,8 @@ std::vector<Denied> denied_calls() {
         denied.push_back(
             {SCMP_SYS(clone), admin, EPERM, scmp_arg_cmp{0, SCMP_CMP_MASKED_EQ, flag, flag}});
     }
-    // Typing into the terminal of whoever looks on. The kernel reads 32 bits of the number.
+    // TIOCSTI injects input into an attached terminal. The kernel reads only 32 bits of the request
+    // number, hence the mask.
     denied.push_back(
         {SCMP_SYS(ioctl), admin, EPERM, scmp_arg_cmp{1, SCMP_CMP_MASKED_EQ, 0xffffffff, TIOCSTI}});
     return denied;
@@ -145,7 +148,7 @@ std::string capability_names(CapabilitySet set) {
     return names;
 }
 
-Result<void> become_with(const UserIds& user, CapabilitySet capabilities) {
+Result<void> drop_privileges(const UserIds& user, CapabilitySet capabilities) {
     for (int value = 0; value < ::cap_max_bits(); ++value) {
         if ((capabilities & bit(value)) == 0 && ::cap_drop_bound(value) != 0) {
             return fail_errno("cannot give up", capability_names(bit(value)), errno);

@@ -1,4 +1,4 @@
-// Which of root's powers a task holds, and which system calls it may not make.
+// Restricts a task's Linux capabilities and installs its seccomp filter.
 #pragma once
 
 #include <cstdint>
@@ -10,18 +10,19 @@
 
 namespace drover::drivers {
 
-// Bit by bit as the kernel numbers them.
+// A bit mask indexed by the kernel's capability numbers.
 using CapabilitySet = std::uint64_t;
 
-// Of names as "net_raw", "NET_RAW" or "CAP_NET_RAW", or "all"; the error names one that is unknown.
+// Accepts names such as "net_raw", "NET_RAW", "CAP_NET_RAW" and "all". The error names an unknown
+// capability.
 [[nodiscard]] Result<CapabilitySet> parse_capabilities(const std::vector<std::string>& names);
 [[nodiscard]] std::string capability_names(CapabilitySet set);
 
-// For the calling process, until its end and that of all it starts: exactly these capabilities,
-// those of a user other than root included, and no way to more of them.
-[[nodiscard]] Result<void> become_with(const UserIds& user, CapabilitySet capabilities);
-// The system calls that are of use only against the host fail from here on. A capability that is
-// meant for some of them spares them.
+// Switches the calling process to `user` with exactly these capabilities, even for a non-root user.
+// Neither the process nor its descendants can gain more.
+[[nodiscard]] Result<void> drop_privileges(const UserIds& user, CapabilitySet capabilities);
+// Installs a seccomp filter that denies system calls which could harm the host. Calls that belong
+// to one of `capabilities` stay allowed.
 [[nodiscard]] Result<void> deny_system_calls(CapabilitySet capabilities);
 
 }  // namespace drover::drivers

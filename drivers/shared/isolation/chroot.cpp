@@ -19,7 +19,7 @@ namespace drover::drivers {
 namespace {
 
 constexpr unsigned harmless = MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV;
-constexpr const char* own_records = "executor";  // of the task's executor, beside its files
+constexpr const char* own_records = "executor";  // the executor's directory, hidden from the task
 
 bool is_device(int file) {
     struct stat info{};
@@ -27,7 +27,7 @@ bool is_device(int file) {
 }
 
 unsigned propagation_of(const TaskMount& mount) {
-    if (mount.propagation == "bidirectional") return 0;  // as it is on the host
+    if (mount.propagation == "bidirectional") return 0;  // keep the host's propagation mode
     return mount.propagation == "host-to-task" ? MS_SLAVE : MS_PRIVATE;
 }
 
@@ -36,7 +36,7 @@ std::string link_text(const std::string& path) {
     return std::filesystem::read_symlink(path, error).string();
 }
 
-// A link in the root's first level, as "bin -> usr/bin". One of an earlier start is replaced.
+// Creates a top-level symlink such as "bin -> usr/bin", replacing one from an earlier start.
 Result<void> make_link(int root, const std::string& place, const std::string& text) {
     const std::string name = place.substr(place.find_first_not_of('/'));
     std::array<char, 4096> buffer{};
@@ -49,7 +49,7 @@ Result<void> make_link(int root, const std::string& place, const std::string& te
     return fail_errno("cannot link", place, errno);
 }
 
-// Where a file has to be mounted to be read as `path`, which may be a link to nowhere.
+// Returns where to mount a file so that it is readable at `path`, which may be a dangling symlink.
 std::string place_of_file(int root, const std::string& path) {
     if (find_inside(root, path)) return path;
     std::array<char, 4096> buffer{};
@@ -69,7 +69,7 @@ Result<void> TaskRoot::take(UniqueFd tree, std::string place, unsigned attribute
     return {};
 }
 
-// Whether a host path with all below it is at the same place in the task.
+// Whether `path` lies in a host directory that is mounted at the same path in the task.
 bool TaskRoot::is_shown_through(const std::string& path) const {
     return std::ranges::any_of(isolation_.host_paths, [&](const TaskMount& shown) {
         return shown.source == shown.target && path.starts_with(shown.source + "/") &&
@@ -79,7 +79,7 @@ bool TaskRoot::is_shown_through(const std::string& path) const {
 
 Result<void> TaskRoot::gather_host_paths() {
     for (const TaskMount& shown : isolation_.host_paths) {
-        // "/lib -> usr/lib" stays a link, or what is linked from there would lead nowhere.
+        // Keep "/lib -> usr/lib" as a symlink, or relative symlinks inside it would dangle.
         const std::string text = link_text(shown.source);
         const bool at_top = std::filesystem::path{shown.target}.parent_path() == "/";
         if (at_top && !text.empty() && text.find("..") == std::string::npos &&
@@ -112,8 +112,8 @@ Result<void> TaskRoot::gather_volumes() {
     return {};
 }
 
-// Whether a file that all programs look for is among what is shown: it may be a link that leads
-// elsewhere.
+// Whether the mounted host paths already provide this file. A symlink does not count, because its
+// target may not be mounted.
 bool TaskRoot::has_file(const std::string& path) const {
     if (is_shown_through(path)) return link_text(path).empty();
     return std::ranges::any_of(isolation_.host_paths, [&](const TaskMount& shown) {
@@ -121,8 +121,9 @@ bool TaskRoot::has_file(const std::string& path) const {
     });
 }
 
-// The files by which a task finds others. Those of the host may lie outside of what it is shown.
-Result<void> TaskRoot::gather_names() {
+// Collects /etc/hosts and /etc/resolv.conf. The host's copies may be symlinks to paths that the
+// task cannot see.
+Result<void> TaskRoot::gather_resolver_files() {
     const std::pair<const std::string&, std::string> files[]{
         {isolation_.hosts_file, "/etc/hosts"}, {isolation_.resolv_conf, "/etc/resolv.conf"}};
     for (const auto& [given, place] : files) {
@@ -156,15 +157,16 @@ Result<void> TaskRoot::gather() {
         }
     }
     const std::size_t first = parts_.size();
-    if (auto done = gather_host_paths().and_then([&] { return gather_names(); }); !done) {
+    if (auto done = gather_host_paths().and_then([&] { return gather_resolver_files(); }); !done) {
         return done;
     }
     for (std::size_t i = first; i < parts_.size(); ++i) parts_[i].is_of_host = true;
     return gather_volumes();
 }
 
-// An agent may itself live in a changed root. The host's own is left behind only from its top.
-Result<void> TaskRoot::stand_on_root() {
+// The agent may itself run in a chroot. Re-entering the mount namespace moves this process to the
+// namespace's real root, which is required to detach the host's root later.
+Result<void> TaskRoot::mount_new_root() {
     const UniqueFd own{::open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC)};
     if (!own.valid() || ::setns(own.get(), CLONE_NEWNS) != 0) {
         return fail_errno("cannot stand on", "/", errno);
@@ -185,7 +187,7 @@ Result<void> TaskRoot::place_part(Part& part, MergedFolders& merged) const {
         merged.merge_link(std::move(part.own), part.place, part.link);
         return {};
     }
-    // A volume changes while the task runs, so no copy of its entries may cover it.
+    // A volume can change while the task runs, so it must not be covered by a copy of its entries.
     const bool in_volume = std::ranges::any_of(isolation_.volumes, [&](const TaskMount& volume) {
         return !part.is_of_host && part.place.starts_with(volume.target + "/");
     });
@@ -201,7 +203,7 @@ Result<void> TaskRoot::place_part(Part& part, MergedFolders& merged) const {
 
 Result<void> TaskRoot::place_parts() {
     MergedFolders merged{root_.get()};
-    // The job's files replace the host's. They are looked up before mounts hide them.
+    // The job's files override the host's. Look them up now, before the mounts hide them.
     std::erase_if(parts_, [&](const Part& part) {
         return part.is_of_host && merged.has_own_file(part.place);
     });
@@ -219,12 +221,12 @@ Result<void> TaskRoot::place_parts() {
     });
 }
 
-Result<void> TaskRoot::leave_host() {
+Result<void> TaskRoot::switch_root() {
     if (!isolation_.pivots) {
         if (::chroot(".") != 0 || ::chdir("/") != 0) return fail_errno("cannot enter", "/", errno);
         return {};
     }
-    // The old root comes to lie upon the new one, and is taken off.
+    // pivot_root(".", ".") stacks the old root on top of the new one, and umount2 then detaches it.
     if (::syscall(SYS_pivot_root, ".", ".") != 0) {
         const std::string remedy =
             errno == EINVAL ? " (set no_pivot_root in the plugin's options)" : "";
@@ -237,11 +239,11 @@ Result<void> TaskRoot::leave_host() {
 }
 
 Result<void> TaskRoot::enter() {
-    return stand_on_root()
-        .and_then([&] { return place_system_files(root_.get(), isolation_.shares_host_memory); })
+    return mount_new_root()
+        .and_then([&] { return mount_system_files(root_.get(), isolation_.shares_host_memory); })
         .and_then([&] { return place_parts(); })
-        .and_then([&] { return close_devices(root_.get()); })
-        .and_then([&] { return leave_host(); });
+        .and_then([&] { return make_dev_read_only(root_.get()); })
+        .and_then([&] { return switch_root(); });
 }
 
 }  // namespace drover::drivers

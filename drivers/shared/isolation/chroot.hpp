@@ -1,4 +1,4 @@
-// The files that an isolated task sees, and nothing else of the host's.
+// Builds the root file system of an isolated task.
 #pragma once
 
 #include <string>
@@ -15,32 +15,32 @@ class TaskRoot {
 public:
     explicit TaskRoot(const Isolation& isolation) : isolation_{isolation} {}
 
-    // First, where the host's files can be seen: takes hold of all that the task is to see.
+    // Step 1, while the host's files are visible: opens all mount trees that the task will see.
     [[nodiscard]] Result<void> gather();
-    // Then, in namespaces of the caller's own: puts it together and leaves the host's root for it.
+    // Step 2, in the task's new namespaces: mounts the trees and switches to the new root.
     [[nodiscard]] Result<void> enter();
 
 private:
     struct Part {
         UniqueFd tree;
         std::string place;
-        std::string link;         // instead of a tree: what a link of this name says
-        bool is_of_host = false;  // the job's files at this place take precedence
-        UniqueFd own{};           // the task's own folder at that place, if it has one
+        std::string link;         // if set, the part is a symlink with this target, not a tree
+        bool is_of_host = false;  // a host path, which the job's files at the same path override
+        UniqueFd own{};           // the task's own directory at this path, if it exists
     };
 
     [[nodiscard]] Result<void> gather_host_paths();
     [[nodiscard]] Result<void> gather_volumes();
-    [[nodiscard]] Result<void> gather_names();
+    [[nodiscard]] Result<void> gather_resolver_files();
     [[nodiscard]] Result<void> take(UniqueFd tree, std::string place, unsigned attributes,
                                     unsigned propagation);
     [[nodiscard]] bool is_shown_through(const std::string& path) const;
     [[nodiscard]] bool has_file(const std::string& path) const;
 
-    [[nodiscard]] Result<void> stand_on_root();
+    [[nodiscard]] Result<void> mount_new_root();
     [[nodiscard]] Result<void> place_part(Part& part, MergedFolders& merged) const;
     [[nodiscard]] Result<void> place_parts();
-    [[nodiscard]] Result<void> leave_host();
+    [[nodiscard]] Result<void> switch_root();
 
     const Isolation& isolation_;
     UniqueFd root_;

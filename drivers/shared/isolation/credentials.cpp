@@ -1,4 +1,4 @@
-// The rights of a process: read from /proc, and taken over by another.
+// Reads the credentials of a process from /proc and applies them to the calling process.
 #include <grp.h>
 #include <linux/capability.h>
 #include <sys/prctl.h>
@@ -83,14 +83,14 @@ Result<Credentials> Credentials::parse(const std::string& status) {
             if (name == "CapAmb") found.ambient = set;
         }
     }
-    if (!has_user) return fail(Errc::corrupt, "the kernel does not tell whose process it is");
+    if (!has_user) return fail(Errc::corrupt, "the process's status file has no Uid line");
     return found;
 }
 
-Result<void> Surroundings::take_rights() const {
+Result<void> ProcessContext::adopt_credentials() const {
     const Credentials& meant = credentials_;
     if (::geteuid() == 0) {
-        // A program that root starts gets all that the bounding set holds.
+        // A program that root executes gains the whole bounding set, so limit that set too.
         const bool as_root = meant.user[1] == 0;
         const std::uint64_t allowed = as_root ? meant.permitted : ~std::uint64_t{0};
         if (auto done = limit_bounding_set(meant.bounding & allowed); !done) return done;
@@ -111,8 +111,9 @@ Result<void> Surroundings::take_rights() const {
         }
     }
     if (meant.no_new_privileges && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
-        return fail_errno("cannot give up", "the way to new privileges", errno);
-    // The kernel shows that there are filters, not which: they are those that our tasks get.
+        return fail_errno("cannot give up", "new privileges", errno);
+    // /proc shows only how many seccomp filters a process has. If the task has more than this
+    // process, assume the filter that Drover installs for tasks.
     const bool is_filtered = meant.system_call_filters > own_filters_;
     return is_filtered ? deny_system_calls(meant.bounding) : Result<void>{};
 }

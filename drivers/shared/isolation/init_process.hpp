@@ -1,6 +1,6 @@
-// The keeper is the first process in a task's own world: it furnishes that world, takes the place
-// of init there, and ends with its executor. The task then enters as a second process, and stays
-// the executor's child: its signals and its exit status need no translation.
+// Starts the init process of an isolated task. That process sets up the task's namespaces and
+// mounts, reaps orphans, and exits with the executor. The task joins the namespaces as their second
+// process and stays a child of the executor, so its signals and exit status need no forwarding.
 #pragma once
 
 #include <sys/types.h>
@@ -11,18 +11,20 @@
 
 namespace drover::drivers {
 
-// The caller moves into the network namespace of that path; none when it is empty.
+// Moves the calling process into the network namespace at `path`. Does nothing for an empty path.
 [[nodiscard]] Result<void> join_network(const std::string& path);
 
-class Keeper {
+class InitProcess {
 public:
-    // From here on until finish(), processes are born into the task's world. What goes wrong there
-    // is written to `failure`. `network` is the path of a namespace, or empty.
-    [[nodiscard]] static Result<Keeper> start(const Isolation& isolation, const UserIds& user,
-                                              const std::string& network, int failure);
+    // Forks the init process. Until finish(), children of the caller are created in the task's PID
+    // namespace. Setup errors are written to the descriptor `failure`. `network` is the path of a
+    // network namespace, or empty.
+    [[nodiscard]] static Result<InitProcess> start(const Isolation& isolation, const UserIds& user,
+                                                   const std::string& network, int failure);
     [[nodiscard]] Result<void> finish();
 
-    // For the task's process: waits for the keeper. False when it has failed, and said why.
+    // Waits, in the task's process, until the init process has finished the setup. Returns false if
+    // the setup failed; the reason has then been written to `failure`.
     [[nodiscard]] bool is_ready();
     [[nodiscard]] Result<void> join();
 
@@ -30,7 +32,7 @@ private:
     UniqueFd own_processes_;
     UniqueFd process_;
     UniqueFd ready_;
-    int spaces_ = 0;
+    int namespaces_ = 0;
 };
 
 }  // namespace drover::drivers

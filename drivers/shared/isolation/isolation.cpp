@@ -96,7 +96,7 @@ Result<Isolation> Isolation::read_from(const Record& record) {
 }
 
 Result<void> can_isolate() {
-    static const Result<void> possible = try_namespaces();  // a process keeps its rights
+    static const Result<void> possible = try_namespaces();  // the agent's privileges never change
     return possible;
 }
 

@@ -19,11 +19,11 @@ namespace drover::drivers {
 namespace {
 
 constexpr std::size_t merged_entries_max = 20'000;
-// Placeholders that are files or folders have mode 0. Links have no mode, so they get this mtime.
+// Placeholder files and directories have mode 0. Symlinks have no mode, so this mtime marks them.
 constexpr time_t placeholder_time = 86'399;
 constexpr int listable = O_RDONLY | O_DIRECTORY;
 
-// Mode 0 means that there is no such entry.
+// Returns a status with st_mode 0 if the entry does not exist.
 struct stat status_of(const UniqueFd& folder, const std::string& name) {
     struct stat info{};
     const int flags = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH;
@@ -31,7 +31,8 @@ struct stat status_of(const UniqueFd& folder, const std::string& name) {
     return info;
 }
 
-// The entries of a folder that other users cannot read must not appear in one that they can.
+// Whether all users can list the directory. Entries of a private directory must not be exposed
+// through a public one.
 bool is_public(const UniqueFd& folder) { return (status_of(folder, "").st_mode & 05U) == 05U; }
 
 UniqueFd open_subfolder(const UniqueFd& folder, const std::string& name) {
@@ -53,7 +54,7 @@ Result<std::set<std::string>> names_in(const UniqueFd& folder, const std::string
     UniqueFd copy{::fcntl(folder.get(), F_DUPFD_CLOEXEC, 0)};
     DIR* const listing = copy.valid() ? ::fdopendir(copy.get()) : nullptr;
     if (listing == nullptr) return fail_errno("cannot list", path, errno);
-    copy.release();  // closed with the listing
+    copy.release();  // closedir() closes the descriptor
     ::rewinddir(listing);
     std::set<std::string> names;
     while (const dirent* entry = ::readdir(listing)) {
@@ -94,7 +95,7 @@ Result<void> mount_over(const UniqueFd& tree, const UniqueFd& folder, const std:
     return fail_errno("cannot mount", path, errno);
 }
 
-// The new mount inherits the flags of the one that holds `from`, read-only above all.
+// The new mount inherits the flags of the mount that contains `from`, notably read-only.
 Result<void> mount_entry(const UniqueFd& from, const UniqueFd& cover, const std::string& name,
                          bool is_folder, const std::string& path) {
     const auto tree = copy_tree_at(from.get(), name);
@@ -117,7 +118,7 @@ UniqueFd MergedFolders::own_folder(const std::string& path) const {
     return open_own_subfolder(root_, path);
 }
 
-// An empty file is the mount point of an earlier start.
+// An empty file does not count, because it is a mount point left by an earlier start.
 bool MergedFolders::has_own_file(const std::string& path) const {
     const std::size_t slash = path.rfind('/');
     const UniqueFd folder = own_folder(path.substr(0, slash + 1));
@@ -159,7 +160,7 @@ Result<void> MergedFolders::merge(const UniqueFd& own, const UniqueFd& shown,
     const auto names = own_names_in(own, path);
     if (!names) return tl::unexpected{names.error()};
     if (names->empty()) return {};
-    // The host's folder stays whole if the job only has folders in it that the host has too.
+    // The host's directory is not covered if the job only has subdirectories that the host has too.
     const bool is_open = is_public(shown);
     const bool stays =
         is_open && std::ranges::all_of(*names, [&](const std::string& name) {
@@ -240,7 +241,8 @@ Result<void> MergedFolders::attach(int tree, const std::string& path) {
     const bool is_read_only =
         folder.valid() && ::fstatvfs(folder.get(), &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
     if (above == path || !is_read_only) return attach_tree(tree, root_, path);
-    // A tmpfs with the same entries covers the folder, and takes the mount point.
+    // The directory is read-only, so cover it with a tmpfs that has the same entries and create the
+    // mount point there.
     const auto cover =
         new_file_system("tmpfs", {{"mode", "0755"}}, MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV);
     if (!cover) return tl::unexpected{cover.error()};

@@ -1,10 +1,10 @@
-// Shows an isolated task the files of its job inside the read-only folders of the host, such as a
-// template at etc/shop/shop.conf.
+// Merges a job's files, such as a template at etc/shop/shop.conf, into the read-only host
+// directories that an isolated task sees.
 //
-// The task's own folder is mounted over the host's, and each entry of the host's that the job does
-// not replace is mounted on a placeholder in it, read-only as before. So everything is created in
-// the task's directory or in a tmpfs, and a file that the agent renders again is visible at once,
-// which an overlay file system does not guarantee.
+// The task's own directory is mounted over the host's. Each host entry that the job does not
+// replace is then bind-mounted read-only on a placeholder inside it. Files are therefore created
+// only in the task's directory or a tmpfs, and a re-rendered file is visible immediately, which
+// overlayfs does not guarantee.
 #pragma once
 
 #include <sys/stat.h>
@@ -26,26 +26,28 @@ class MergedFolders {
 public:
     explicit MergedFolders(int root) : root_{root} {}
 
-    // The task's own folder at `path`; invalid if there is none, or a link or mount is in the way.
+    // Opens the task's own directory at `path`. The descriptor is invalid if the directory is
+    // missing or the path crosses a symlink or mount.
     [[nodiscard]] UniqueFd own_folder(const std::string& path) const;
     [[nodiscard]] bool has_own_file(const std::string& path) const;
 
-    // `shown` is the host's folder that is mounted at `path`, and `own` was opened before that.
+    // Merges the task's directory `own` with the host directory `shown` that is mounted at `path`.
+    // `own` must have been opened before that mount.
     [[nodiscard]] Result<void> merge(const UniqueFd& own, const UniqueFd& shown,
                                      const std::string& path);
-    // The host has a link to a folder at `path`, as "bin -> usr/bin", and the job has a folder.
-    // finish() fills that with links to the entries of the host's.
+    // Handles a `path` where the host has a symlink to a directory ("bin -> usr/bin") and the job
+    // has a directory. finish() fills the job's directory with symlinks to the host's entries.
     void merge_link(UniqueFd own, const std::string& path, const std::string& text);
-    // As attach_tree(), also where the mount point is missing in a read-only folder.
+    // Like attach_tree(), but also works if the mount point is missing in a read-only directory.
     [[nodiscard]] Result<void> attach(int tree, const std::string& path);
-    // Call it once everything is mounted.
+    // Creates the symlinks that merge_link() has deferred. Call this after all mounts.
     [[nodiscard]] Result<void> finish();
 
 private:
     struct Link {
         UniqueFd own;
-        std::string target;  // the path in the task's root
-        std::string text;    // leads from inside `own` to the target
+        std::string target;  // path in the task's root
+        std::string text;    // symlink text that leads from `own` to `target`
     };
 
     [[nodiscard]] Result<void> mount_entries(const UniqueFd& from, const UniqueFd& cover,

@@ -18,8 +18,8 @@ bool is_folder(int file) {
 
 constexpr unsigned whole_copy = OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE;
 
-// The mount point itself: a folder for a folder, a file for anything else.
-Result<UniqueFd> make_place(int root, const std::string& path, bool folder) {
+// Creates a mount point and its parents: a directory for a directory, and a file for anything else.
+Result<UniqueFd> make_mount_point(int root, const std::string& path, bool folder) {
     std::size_t end = 0;
     UniqueFd parent = open_within(root, ".", O_PATH, RESOLVE_IN_ROOT);
     while (end != path.size()) {
@@ -93,7 +93,7 @@ Result<UniqueFd> find_inside(int root, const std::string& path) {
 }
 
 Result<void> attach_tree(int tree, int root, const std::string& path) {
-    const auto place = make_place(root, path, is_folder(tree));
+    const auto place = make_mount_point(root, path, is_folder(tree));
     if (!place) return tl::unexpected{place.error()};
     constexpr unsigned by_descriptor = MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_EMPTY_PATH;
     if (::move_mount(tree, "", place->get(), "", by_descriptor) == 0) return {};

@@ -1,5 +1,5 @@
-// File systems and parts of them, held by descriptors until they have a place: no path is looked up
-// twice, so nobody can lead a mount elsewhere.
+// Creates and attaches mounts through file descriptors. No path is resolved twice, so a task cannot
+// redirect a mount by swapping in a symlink.
 #pragma once
 
 #include <string>
@@ -10,22 +10,23 @@
 
 namespace drover::drivers {
 
-// A copy of what is mounted at a path, with all below it; not_found when there is nothing.
+// Clones the mount tree at `path` recursively. Returns not_found if the path does not exist.
 [[nodiscard]] Result<UniqueFd> copy_tree(const std::string& path);
-// The same of an entry of an open directory, which must not be a link.
+// Like copy_tree(), for an entry of an open directory. The entry must not be a symlink.
 [[nodiscard]] Result<UniqueFd> copy_tree_at(int directory, const std::string& name);
 
 using MountOptions = std::vector<std::pair<std::string, std::string>>;
-// A file system of its own. `attributes` are those of mount_setattr(2).
+// Creates a new, detached file system. `attributes` are the flags of mount_setattr(2).
 [[nodiscard]] Result<UniqueFd> new_file_system(const std::string& type, const MountOptions& options,
                                                unsigned attributes);
 
-// `propagation` as MS_PRIVATE; 0 leaves it.
+// Sets mount attributes recursively. `propagation` is a mode such as MS_PRIVATE, or 0 for no
+// change.
 [[nodiscard]] Result<void> restrict_tree(int tree, unsigned attributes, unsigned propagation);
 
-// What a path inside of a root leads to; links cannot leave it.
+// Opens `path` with `root` as the root directory, so that symlinks cannot escape it.
 [[nodiscard]] Result<UniqueFd> find_inside(int root, const std::string& path);
-// Gives a tree its place inside of a root. A missing mount point is made.
+// Mounts a tree at `path` inside `root`, and creates the mount point if it is missing.
 [[nodiscard]] Result<void> attach_tree(int tree, int root, const std::string& path);
 
 }  // namespace drover::drivers

@@ -31,8 +31,8 @@ std::vector<std::string> split(const std::string& text, char separator) {
     return parts;
 }
 
-// "/sys/fs/cgroup/cpu,cpuacct/a/b" of the line "4:cpu,cpuacct:/a/b"; "0::/a/b" is version 2, which
-// may live beside version 1.
+// Maps the line "4:cpu,cpuacct:/a/b" to "/sys/fs/cgroup/cpu,cpuacct/a/b". A line "0::/a/b" belongs
+// to cgroup v2, which may be mounted alongside v1.
 std::string folder_of(const std::string& line) {
     const std::size_t first = line.find(':');
     const std::size_t second = first == std::string::npos ? first : line.find(':', first + 1);
@@ -52,11 +52,11 @@ std::vector<std::string> groups_of(const std::string& proc) {
 
 }  // namespace
 
-Result<Surroundings> Surroundings::of(const ProcessId& process) {
+Result<ProcessContext> ProcessContext::of(const ProcessId& process) {
     const auto alive = watch_process(process);
     if (!alive) return tl::unexpected{alive.error()};
     const std::string proc = "/proc/" + std::to_string(process.pid);
-    Surroundings found;
+    ProcessContext found;
     const auto status = read_file(proc + "/status", proc_file_max);
     if (!status) return tl::unexpected{status.error()};
     auto credentials = Credentials::parse(*status);
@@ -75,15 +75,15 @@ Result<Surroundings> Surroundings::of(const ProcessId& process) {
     }
     found.directory_.reset(::open((proc + "/cwd").c_str(), folder));
     if (!found.directory_.valid()) return fail_errno("cannot open", proc + "/cwd", errno);
-    if (auto done = found.find_spaces(proc); !done) return tl::unexpected{done.error()};
+    if (auto done = found.find_namespaces(proc); !done) return tl::unexpected{done.error()};
     if (auto done = found.find_control_groups(proc); !done) return tl::unexpected{done.error()};
-    // Whatever was read before was of this process, and not of one that has got its number.
+    // If the process is still alive, its PID was not reused while /proc was being read.
     if (!is_alive(process)) return fail(Errc::not_found, "the task has ended");
     return found;
 }
 
-Result<void> Surroundings::find_spaces(const std::string& proc) {
-    // The user namespace comes first: it holds the right to enter the others.
+Result<void> ProcessContext::find_namespaces(const std::string& proc) {
+    // Enter the user namespace first, because it grants the permission to enter the others.
     constexpr std::pair<int, const char*> kinds[]{
         {CLONE_NEWUSER, "user"}, {CLONE_NEWCGROUP, "cgroup"}, {CLONE_NEWIPC, "ipc"},
         {CLONE_NEWUTS, "uts"},   {CLONE_NEWNET, "net"},       {CLONE_NEWPID, "pid"},
@@ -92,35 +92,35 @@ Result<void> Surroundings::find_spaces(const std::string& proc) {
         const std::string path = proc + "/ns/" + name;
         if (are_same(path, std::string{"/proc/self/ns/"} + name)) continue;
         UniqueFd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-        if (!file.valid() && errno == ENOENT) continue;  // the kernel has none of this kind
+        if (!file.valid() && errno == ENOENT) continue;  // the kernel lacks this namespace type
         if (!file.valid()) return fail_errno("cannot open", path, errno);
-        spaces_.push_back({kind, name, std::move(file)});
+        namespaces_.push_back({kind, name, std::move(file)});
     }
     return {};
 }
 
-Result<void> Surroundings::find_control_groups(const std::string& proc) {
+Result<void> ProcessContext::find_control_groups(const std::string& proc) {
     const auto ours = groups_of("/proc/self");
     for (const std::string& line : groups_of(proc)) {
         if (std::find(ours.begin(), ours.end(), line) != ours.end()) continue;
         const std::string path = folder_of(line) + "/cgroup.procs";
         UniqueFd file{::open(path.c_str(), O_WRONLY | O_CLOEXEC)};
-        if (!file.valid() && errno == ENOENT) continue;  // a hierarchy that is mounted nowhere
+        if (!file.valid() && errno == ENOENT) continue;  // the hierarchy is not mounted
         if (!file.valid()) return fail_errno("cannot join the task's control group", path, errno);
         control_groups_.emplace_back(path, std::move(file));
     }
     return {};
 }
 
-Result<void> Surroundings::join_processes() const {
-    for (const Space& space : spaces_) {
+Result<void> ProcessContext::join_pid_namespace() const {
+    for (const Space& space : namespaces_) {
         if (space.kind == CLONE_NEWPID && ::setns(space.file.get(), space.kind) != 0)
             return fail_errno("cannot enter", "the task's pid namespace", errno);
     }
     return {};
 }
 
-void Surroundings::read_limits(pid_t pid) {
+void ProcessContext::read_limits(pid_t pid) {
     for (int kind = 0; kind < static_cast<int>(RLIM_NLIMITS); ++kind) {
         rlimit limit{};
         if (::prlimit(pid, static_cast<__rlimit_resource>(kind), nullptr, &limit) == 0)
@@ -135,12 +135,12 @@ void Surroundings::read_limits(pid_t pid) {
     oom_score_ = read_file("/proc/" + std::to_string(pid) + "/oom_score_adj", 64).value_or("");
 }
 
-Result<void> Surroundings::take_limits() const {
+Result<void> ProcessContext::adopt_limits() const {
     for (const auto& [kind, limit] : limits_) {
         if (::setrlimit(static_cast<__rlimit_resource>(kind), &limit) != 0)
             return fail_errno("cannot take over the task's limit", std::to_string(kind), errno);
     }
-    // The rest says how much of the machine it gets, and is no right that it could lack.
+    // CPU affinity, niceness and OOM score are not security limits, so failures are ignored.
     if (!cores_.empty())
         (void)::sched_setaffinity(0, cores_.size() * sizeof(cpu_set_t), cores_.data());
     if (niceness_) (void)::setpriority(PRIO_PROCESS, 0, *niceness_);
@@ -149,12 +149,12 @@ Result<void> Surroundings::take_limits() const {
     return {};
 }
 
-Result<void> Surroundings::enter() const {
-    if (auto limited = take_limits(); !limited) return limited;
+Result<void> ProcessContext::enter() const {
+    if (auto limited = adopt_limits(); !limited) return limited;
     for (const auto& [path, file] : control_groups_) {
         if (auto joined = write_fully(file.get(), "0", path); !joined) return joined;
     }
-    for (const Space& space : spaces_) {
+    for (const Space& space : namespaces_) {
         if (space.kind != CLONE_NEWPID && ::setns(space.file.get(), space.kind) != 0)
             return fail_errno("cannot enter", "the task's " + space.name + " namespace", errno);
     }

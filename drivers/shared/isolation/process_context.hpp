@@ -1,5 +1,5 @@
-// What a process has around it, and how another one comes to stand in the same place: namespaces,
-// root, working directory, control groups, limits, user, groups and powers. Read from /proc.
+// Reads the context of a process from /proc so that another process can adopt it: namespaces, root,
+// working directory, cgroups, resource limits, user, groups and capabilities.
 #pragma once
 
 #include <sched.h>
@@ -20,32 +20,34 @@ namespace drover::drivers {
 
 struct Credentials {
     std::array<uid_t, 3> user{};   // real, effective, saved
-    std::array<gid_t, 3> group{};  // likewise
+    std::array<gid_t, 3> group{};  // real, effective, saved
     std::vector<gid_t> groups;
-    // Bit by bit as the kernel numbers them.
+    // Capability sets, as bit masks indexed by the kernel's capability numbers.
     std::uint64_t inheritable = 0, permitted = 0, effective = 0, bounding = 0, ambient = 0;
     bool no_new_privileges = false;
     int system_call_filters = 0;
     mode_t umask = 022;
 
-    // From /proc/<pid>/status.
+    // Parses the contents of /proc/<pid>/status.
     [[nodiscard]] static Result<Credentials> parse(const std::string& status);
 };
 
-// Only for a process of one thread.
-class Surroundings {
+// Only a single-threaded process can adopt a context.
+class ProcessContext {
 public:
-    // Errors: not_found once it has ended, permission_denied where we may not look.
-    [[nodiscard]] static Result<Surroundings> of(const ProcessId& process);
+    // Returns not_found if the process has exited, or permission_denied if it cannot be inspected.
+    [[nodiscard]] static Result<ProcessContext> of(const ProcessId& process);
 
-    // Children that are forked from here on are born among the processes that it sees.
-    [[nodiscard]] Result<void> join_processes() const;
-    // The caller's place from here on. Its descriptors stay open and its rights as they are.
+    // Makes children that the caller forks from now on start in the target's PID namespace.
+    [[nodiscard]] Result<void> join_pid_namespace() const;
+    // Moves the caller into the target's limits, cgroups, namespaces and directories. The caller
+    // keeps its open descriptors and its privileges.
     [[nodiscard]] Result<void> enter() const;
-    // No more rights than it has, nor any way to more. The last step: little can be done after it.
-    [[nodiscard]] Result<void> take_rights() const;
+    // Permanently drops to the target's credentials. Call this last, since the other steps need
+    // privileges.
+    [[nodiscard]] Result<void> adopt_credentials() const;
 
-    // That it was started with.
+    // Returns the environment that the target was started with.
     [[nodiscard]] const std::vector<std::string>& environment() const { return environment_; }
     [[nodiscard]] const Credentials& credentials() const { return credentials_; }
 
@@ -56,22 +58,22 @@ private:
         UniqueFd file;
     };
 
-    [[nodiscard]] Result<void> find_spaces(const std::string& proc);
+    [[nodiscard]] Result<void> find_namespaces(const std::string& proc);
     [[nodiscard]] Result<void> find_control_groups(const std::string& proc);
     void read_limits(pid_t pid);
-    [[nodiscard]] Result<void> take_limits() const;
+    [[nodiscard]] Result<void> adopt_limits() const;
 
-    std::vector<Space> spaces_;  // those that differ from ours
-    UniqueFd root_;              // none: it is ours
+    std::vector<Space> namespaces_;  // only the namespaces that differ from the caller's
+    UniqueFd root_;                  // invalid if the target has the caller's root
     UniqueFd directory_;
-    std::vector<std::pair<std::string, UniqueFd>> control_groups_;  // to write ourselves into
+    std::vector<std::pair<std::string, UniqueFd>> control_groups_;  // cgroup.procs files to join
     std::vector<std::pair<int, rlimit>> limits_;
-    std::vector<cpu_set_t> cores_;  // as one mask
+    std::vector<cpu_set_t> cores_;  // the elements form one affinity mask
     std::optional<int> niceness_;
     std::string oom_score_;
     std::vector<std::string> environment_;
     Credentials credentials_;
-    int own_filters_ = 0;  // of system calls, on whoever reads this
+    int own_filters_ = 0;  // number of seccomp filters on the calling process
 };
 
 }  // namespace drover::drivers

@@ -35,7 +35,7 @@ Result<void> make_devices(int root) {
     for (const Device& device : devices) {
         const int made = ::mknodat(folder->get(), device.name, S_IFCHR | 0666,
                                    ::makedev(device.major, device.minor));
-        // The executor's umask has cut the mode.
+        // mknodat applied the umask, so set the mode again.
         if (made != 0 || ::fchmodat(folder->get(), device.name, 0666, 0) != 0) {
             return fail_errno("cannot make the device", device.name, errno);
         }
@@ -65,7 +65,7 @@ Result<void> place_devices(int root, bool shares_host_memory) {
     return place(root, "/dev/shm", "tmpfs", {{"mode", "1777"}, {"size", "64m"}}, plain)
         .and_then([&]() -> Result<void> {
             auto queues = place(root, "/dev/mqueue", "mqueue", {}, plain);
-            // A kernel may do without them.
+            // The kernel may be built without POSIX message queues.
             return queues || queues.error().code != Errc::internal ? queues : Result<void>{};
         });
 }
@@ -93,7 +93,7 @@ Result<void> protect(int root, const std::string& path) {
 
 }  // namespace
 
-Result<void> place_system_files(int root, bool shares_host_memory) {
+Result<void> mount_system_files(int root, bool shares_host_memory) {
     auto placed =
         place(root, "/proc", "proc", {}, plain)
             .and_then([&] { return place(root, "/sys", "sysfs", {}, plain | MOUNT_ATTR_RDONLY); })
@@ -110,7 +110,7 @@ Result<void> place_system_files(int root, bool shares_host_memory) {
     return placed;
 }
 
-Result<void> close_devices(int root) {
+Result<void> make_dev_read_only(int root) {
     const auto devices = find_inside(root, "/dev");
     if (!devices) return tl::unexpected{devices.error()};
     mount_attr closed{};

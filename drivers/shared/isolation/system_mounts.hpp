@@ -1,13 +1,15 @@
-// What the kernel shows an isolated task of itself: /proc, /sys and /dev.
+// Mounts /proc, /sys and /dev for an isolated task.
 #pragma once
 
 #include "engine/base/result.hpp"
 
 namespace drover::drivers {
 
-// `root` is open and mounted. What could change the host is read-only, what tells of it is hidden.
-[[nodiscard]] Result<void> place_system_files(int root, bool shares_host_memory);
-// Once all is in its place: a task that may make devices could reach the host's disks there.
-[[nodiscard]] Result<void> close_devices(int root);
+// `root` must be open and mounted. Paths that could modify the host become read-only, and paths
+// that leak host information are masked.
+[[nodiscard]] Result<void> mount_system_files(int root, bool shares_host_memory);
+// Makes /dev read-only; call this after all mounts. Otherwise a task with CAP_MKNOD could create
+// device nodes for the host's disks there.
+[[nodiscard]] Result<void> make_dev_read_only(int root);
 
 }  // namespace drover::drivers

@@ -1,5 +1,5 @@
-// See passage.hpp. An access list is an extended attribute in the kernel's own layout: no library
-// is needed for the one line that it gets here.
+// See directory_access.hpp. A POSIX ACL is an extended attribute in the kernel's format, and is
+// simple enough to write here without libacl.
 #include "drivers/shared/os/directory_access.hpp"
 
 #include <dirent.h>
@@ -25,7 +25,7 @@ constexpr const char* access_list = "system.posix_acl_access";
 constexpr std::size_t users_max = 256;
 constexpr int folder_flags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
 
-// Those that have been let in before.
+// Returns the users that the directory's ACL already lists.
 std::set<uid_t> users_of(int directory) {
     std::vector<char> bytes(sizeof(posix_acl_xattr_header) +
                             (users_max + 8) * sizeof(posix_acl_xattr_entry));
@@ -59,12 +59,13 @@ std::string list_for(const std::set<uid_t>& users) {
     return bytes;
 }
 
-// What no other user could reach so far is as we have made it: nobody can have led us elsewhere.
-// An owner or group other than the folder's `former` one was chosen by the job, and stays.
-void give_contents(UniqueFd directory, const struct stat& former, uid_t user, gid_t group) {
+// Changes the owner of the contents recursively. This is safe because no other user could reach the
+// directory so far, so none can have planted links. An owner or group that differs from the
+// directory's `former` one was chosen by the job and is kept.
+void chown_contents(UniqueFd directory, const struct stat& former, uid_t user, gid_t group) {
     DIR* listing = ::fdopendir(directory.get());
     if (listing == nullptr) return;
-    const int folder = directory.release();  // closed with the listing
+    const int folder = directory.release();  // closedir() closes the descriptor
     while (const dirent* entry = ::readdir(listing)) {
         if (!is_plain_name(entry->d_name)) continue;
         constexpr int flags = O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC;
@@ -74,25 +75,25 @@ void give_contents(UniqueFd directory, const struct stat& former, uid_t user, gi
         if (S_ISREG(info.st_mode) && info.st_nlink > 1) continue;
         (void)!::fchown(one.get(), info.st_uid == former.st_uid ? user : info.st_uid,
                         info.st_gid == former.st_gid ? group : info.st_gid);
-        if (S_ISDIR(info.st_mode)) give_contents(std::move(one), former, user, group);
+        if (S_ISDIR(info.st_mode)) chown_contents(std::move(one), former, user, group);
     }
     ::closedir(listing);
 }
 
 }  // namespace
 
-Result<void> let_pass(const std::string& directory, uid_t user) {
+Result<void> allow_traversal(const std::string& directory, uid_t user) {
     const UniqueFd opened{::open(directory.c_str(), folder_flags)};
     if (!opened.valid()) return fail_errno("cannot open directory", directory, errno);
     std::set<uid_t> users = users_of(opened.get());
     if (users.size() >= users_max || !users.insert(user).second) return {};
     const std::string list = list_for(users);
     if (::fsetxattr(opened.get(), access_list, list.data(), list.size(), 0) == 0) return {};
-    if (errno == ENOTSUP) return let_all_pass(directory);
+    if (errno == ENOTSUP) return allow_traversal_for_all(directory);
     return fail_errno("cannot let another user into", directory, errno);
 }
 
-Result<void> let_all_pass(const std::string& directory) {
+Result<void> allow_traversal_for_all(const std::string& directory) {
     const UniqueFd opened{::open(directory.c_str(), folder_flags)};
     if (!opened.valid() && errno == ENOENT) return {};
     struct stat info{};
@@ -105,7 +106,7 @@ Result<void> let_all_pass(const std::string& directory) {
     return fail_errno("cannot let other users through", directory, errno);
 }
 
-Result<void> give_directory(const std::string& directory, uid_t user, gid_t group) {
+Result<void> chown_directory(const std::string& directory, uid_t user, gid_t group) {
     UniqueFd opened{::open(directory.c_str(), folder_flags)};
     if (!opened.valid() && errno == ENOENT) return {};
     struct stat info{};
@@ -114,7 +115,7 @@ Result<void> give_directory(const std::string& directory, uid_t user, gid_t grou
     }
     if (info.st_uid == user) return {};
     if ((info.st_mode & 0077U) == 0) {
-        give_contents(UniqueFd{::openat(opened.get(), ".", folder_flags)}, info, user, group);
+        chown_contents(UniqueFd{::openat(opened.get(), ".", folder_flags)}, info, user, group);
     }
     if (::fchmod(opened.get(), private_directory) != 0 ||
         ::fchown(opened.get(), user, group) != 0) {

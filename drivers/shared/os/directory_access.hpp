@@ -1,4 +1,4 @@
-// Letting one more user into a directory, or through it, that is closed to all others.
+// Gives a task's user access to directories that are otherwise private to the agent.
 #pragma once
 
 #include <sys/types.h>
@@ -9,14 +9,14 @@
 
 namespace drover::drivers {
 
-// The user may reach what it knows by name in there, and may not list it. Where the file system has
-// no access lists, everybody may: the names are UUIDs then.
-[[nodiscard]] Result<void> let_pass(const std::string& directory, uid_t user);
-// The same for everybody. A missing directory is a success.
-[[nodiscard]] Result<void> let_all_pass(const std::string& directory);
+// Lets `user` traverse the directory but not list it. On a file system without ACLs all users may
+// traverse it, and only the unguessable UUID names protect its entries.
+[[nodiscard]] Result<void> allow_traversal(const std::string& directory, uid_t user);
+// Lets all users traverse the directory. A missing directory counts as success.
+[[nodiscard]] Result<void> allow_traversal_for_all(const std::string& directory);
 
-// The directory becomes the user's, if it is ours; what we put into it while nobody else could,
-// too.
-[[nodiscard]] Result<void> give_directory(const std::string& directory, uid_t user, gid_t group);
+// Makes `user` the owner of the directory. If the directory was private until now, its contents
+// change owner too.
+[[nodiscard]] Result<void> chown_directory(const std::string& directory, uid_t user, gid_t group);
 
 }  // namespace drover::drivers

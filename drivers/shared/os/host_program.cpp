@@ -20,11 +20,11 @@
 namespace drover::drivers {
 namespace {
 
-constexpr auto patience = std::chrono::seconds{10};
+constexpr auto read_timeout = std::chrono::seconds{10};
 
-// All that comes until the other end is closed, or the time is up.
-std::string hear(int stream) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
+// Reads until EOF, up to 64 KiB. Returns an empty string on timeout.
+std::string read_output(int stream) {
+    const auto deadline = std::chrono::steady_clock::now() + read_timeout;
     std::string text;
     std::array<char, 4096> buffer{};
     while (text.size() < 65536) {
@@ -99,7 +99,7 @@ std::string version_text(const std::string& program, const std::string& option) 
     ::posix_spawn_file_actions_destroy(&actions);
     if (error != 0) return {};
     writing.reset();
-    std::string text = hear(reading.get());
+    std::string text = read_output(reading.get());
     if (text.empty()) ::kill(pid, SIGKILL);
     int status = 0;
     while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {

@@ -1,4 +1,4 @@
-// Programs of the host that drivers run for their tasks.
+// Finds host programs that drivers need, such as java or qemu, and queries their versions.
 #pragma once
 
 #include <string>
@@ -7,15 +7,16 @@
 
 namespace drover::drivers {
 
-// The first one of this name in the agent's own PATH; empty when there is none.
+// Searches the agent's PATH for the program. Returns an empty string if it is not found.
 [[nodiscard]] std::string find_host_program(const std::string& name);
-// The names in that PATH that begin so, sorted.
+// Returns the sorted names of the programs in the agent's PATH that start with `beginning`.
 [[nodiscard]] std::vector<std::string> host_programs(std::string_view beginning);
-// Where a path leads in the end; empty when nowhere.
+// Resolves all symlinks in the path. Returns an empty string if the target does not exist.
 [[nodiscard]] std::string real_path(const std::string& path);
-// What a program says of its version, on either stream; empty when it fails or takes too long.
+// Runs `program option` and returns its stdout and stderr, or an empty string on failure or
+// timeout.
 [[nodiscard]] std::string version_text(const std::string& program, const std::string& option);
-// The line of that number, from 0.
+// Returns the line with the given zero-based number.
 [[nodiscard]] std::string line_of(const std::string& text, std::size_t number);
 
 }  // namespace drover::drivers

@@ -1,4 +1,4 @@
-// Lists of user or group ids as operators write them: "0,10-20".
+// Parses ranges of user or group IDs, such as "0,10-20".
 #pragma once
 
 #include <cstdint>
@@ -7,7 +7,8 @@
 
 namespace drover::drivers {
 
-// Whether the list holds an id; none where the text is no such list. An empty one holds nothing.
+// Whether the ranges contain the ID. Returns nullopt if the text is malformed. An empty text
+// contains no ID.
 [[nodiscard]] std::optional<bool> is_in_ranges(std::string_view ranges, std::uint64_t wanted);
 
 }  // namespace drover::drivers

@@ -11,7 +11,7 @@ rlimit current() {
     return limit;
 }
 
-// The first call sees the limit as the process was started with.
+// Returns the limit that the process was started with, which the first call saves.
 const rlimit& original() {
     static const rlimit limit = current();
     return limit;
@@ -22,7 +22,7 @@ const rlimit& original() {
 void raise_open_files() {
     rlimit raised = original();
     raised.rlim_cur = raised.rlim_max;
-    // Where this is refused, the agent works with what it has.
+    // If this fails, the agent keeps its current limit.
     (void)::setrlimit(RLIMIT_NOFILE, &raised);
 }
 

@@ -1,5 +1,5 @@
-// How many files this process may hold open. An agent needs far more than a program usually gets;
-// its tasks keep what the agent was started with, because some programs break above 1024.
+// Manages the open-file limit (RLIMIT_NOFILE). The agent raises its own limit, but tasks keep the
+// original one, because some programs break with a limit above 1024.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace drover::drivers {
 // Raises the soft limit of this process to its hard limit.
 void raise_open_files();
 
-// The soft limit that this process was started with: what a task gets.
+// Returns the soft limit that this process was started with, which tasks inherit.
 [[nodiscard]] std::int64_t open_files_of_tasks();
 
 }  // namespace drover::drivers

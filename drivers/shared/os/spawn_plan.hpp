@@ -1,5 +1,4 @@
-// What posix_spawn needs, freed with its owner: for the processes that the agent puts between
-// itself and its tasks.
+// Wraps the arguments of posix_spawn, for starting executors and exec helpers.
 #pragma once
 
 #include <signal.h>
@@ -23,7 +22,8 @@ public:
         ::posix_spawnattr_destroy(&attributes);
     }
 
-    // The agent blocks and ignores signals for its own reasons; what it spawns starts afresh.
+    // Resets the child's signal mask and dispositions, since the agent blocks and ignores some
+    // signals.
     void reset_signals() {
         sigset_t every;
         sigset_t none;
@@ -38,8 +38,8 @@ public:
     posix_spawnattr_t attributes{};
 };
 
-// Ends with a null. In lists of processes the program is called by the agent's name: its path may
-// be no more than the number of an open file.
+// Builds a null-terminated argv. If the program's path is below /proc/self, argv[0] is "drover", so
+// that process listings show a meaningful name.
 [[nodiscard]] inline std::vector<char*> arguments_of(const std::vector<std::string>& command) {
     static std::string name = "drover";
     std::vector<char*> arguments;

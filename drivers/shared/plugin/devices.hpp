@@ -1,5 +1,5 @@
-// Devices of this machine that jobs ask for by a `device` block. A kind of device is a folder and a
-// line in devices.def, as a driver is.
+// Defines the interface for devices that jobs request with a `device` block. To add a kind of
+// device, add a directory and a line in devices.def.
 #pragma once
 
 #include <cstdint>
@@ -16,17 +16,17 @@ namespace drover::drivers {
 
 struct Device {
     std::string id;
-    std::string trouble;  // why it does not work; empty: it does
+    std::string trouble;  // why the device is unhealthy; empty if it is healthy
     std::string pci_bus_id;
 };
 
-// "11441 MiB", "75 W", or a text without a unit.
+// An attribute value: a number with a unit ("11441 MiB", "75 W") or a string.
 struct DeviceValue {
     std::variant<std::int64_t, std::string> value;
     std::string unit{};
 };
 
-// Of one make: a job chooses by any part of vendor/type/name, and by attributes.
+// A group of devices of one model. Jobs select a group by vendor/type/name and by attributes.
 struct DeviceGroup {
     std::string vendor, type, name;
     std::vector<Device> devices;
@@ -40,14 +40,14 @@ public:
     DeviceFinder& operator=(const DeviceFinder&) = delete;
     virtual ~DeviceFinder() = default;
 
-    // None where the machine has no such devices, or not what is needed to find them.
+    // Returns no groups if the machine has no such devices or lacks the software to detect them.
     [[nodiscard]] virtual std::vector<DeviceGroup> find() = 0;
-    // Variables by which a task finds those that it was given, and no others.
+    // Returns the environment variables that restrict a task to its assigned devices.
     [[nodiscard]] virtual std::vector<std::pair<std::string, std::string>> environment_for(
         const std::vector<std::string>& ids) const = 0;
 };
 
-// By vendor and type, as "nvidia/gpu".
+// Returns all device finders, keyed by vendor and type, such as "nvidia/gpu".
 [[nodiscard]] const std::map<std::string, std::unique_ptr<DeviceFinder>>& device_finders();
 
 }  // namespace drover::drivers

@@ -224,7 +224,7 @@ public:
 inline Result<std::unique_ptr<ExecSession>> Driver::exec(const TaskHandle& handle,
                                                          const ExecCommand&, ExecReceiver) {
     return fail(Errc::unsupported,
-                "driver " + handle.driver + " cannot run further commands in its tasks");
+                "driver " + handle.driver + " does not support alloc exec");
 }
 
 // Whether a failed start may succeed when tried again (and so counts against the restart policy

@@ -1,5 +1,5 @@
-// What a driver is, beside the code that runs its tasks. The agent's configuration, the fingerprint
-// and the registry read it here: a new driver is one folder and one line in drivers.def.
+// Describes a driver's name, options and factory to the agent configuration, the fingerprinter and
+// the registry. To add a driver, add a directory and a line in drivers.def.
 #pragma once
 
 #include <cstdint>
@@ -12,20 +12,20 @@
 
 namespace drover::drivers {
 
-// Of the driver's plugin block in the agent's configuration.
+// Describes an option in the driver's `plugin` block of the agent configuration.
 struct DriverOption {
     enum class Form : std::uint8_t { truth, text, texts, named_texts, block, blocks };
     std::string_view name;
     Form form{};
-    bool has_effect = true;               // otherwise it is accepted, and named in a warning
-    std::vector<DriverOption> options{};  // of a block, or of each of the blocks
-    bool is_on = false;                   // a truth that holds where nobody denies it
+    bool has_effect = true;               // if false, the option is accepted with a warning
+    std::vector<DriverOption> options{};  // nested options, for Form::block and Form::blocks
+    bool is_on = false;                   // default value of a boolean option
 };
 
-// The older name that an option has among the `options` of the agent's client block.
+// Maps a legacy key in the `options` of the agent's `client` block to a plugin option.
 struct ClientOption {
-    std::string_view key;   // "docker.volumes.enabled"
-    std::string_view path;  // of the option in the plugin block: "volumes.enabled"
+    std::string_view key;   // such as "docker.volumes.enabled"
+    std::string_view path;  // path in the plugin block, such as "volumes.enabled"
 };
 
 struct DriverKind {
@@ -33,17 +33,17 @@ struct DriverKind {
     std::vector<std::string_view> aliases{};
     std::vector<DriverOption> options{};
     std::vector<ClientOption> client_options{};
-    bool inherits_environment = false;  // its tasks get the agent's own variables as well
-    bool shows_host_paths = false;      // has an option more: "chroot_env" of the client block
-    bool runs_to_tell = false;  // its fingerprint runs a program of the host, which takes long
-    // Refuses options that could never work. They are of the right form already.
+    bool inherits_environment = false;  // tasks inherit the agent's environment variables
+    bool shows_host_paths = false;      // the driver also receives the client block's `chroot_env`
+    bool runs_to_tell = false;          // fingerprinting runs a host program, which is slow
+    // Validates the values of the options. Their types have already been checked.
     Result<void> (*check)(const Config& options);
     std::unique_ptr<Driver> (*make)(const Config& options);
 };
 
-// In the order of their names.
+// Returns all drivers, sorted by name.
 [[nodiscard]] const std::vector<DriverKind>& driver_kinds();
-// Null for an unknown name.
+// Returns null if the name is unknown.
 [[nodiscard]] const DriverKind* find_driver_kind(std::string_view name);
 
 }  // namespace drover::drivers

@@ -1,4 +1,4 @@
-// A command that somebody runs inside a task, beside its program: `alloc exec`.
+// Defines the driver interface for `alloc exec`, which runs a command inside a running task.
 #pragma once
 
 #include <functional>
@@ -11,18 +11,18 @@
 namespace drover::drivers {
 
 struct ExecCommand {
-    std::vector<std::string> arguments;  // the program first
-    bool tty = false;                    // it gets a terminal, and all its output comes as one
+    std::vector<std::string> arguments;  // the first element is the program
+    bool tty = false;                    // allocate a terminal, which merges stdout and stderr
 };
 
-// Called on a thread of the driver, which may be held up: the command then waits with its output.
+// The callbacks run on a driver thread. They may block, which pauses the command's output.
 struct ExecReceiver {
     std::function<void(std::string_view output, bool is_stderr)> on_output;
-    // Once, after the last output: the exit code, 128 + signal when a signal ended it.
+    // Called once, after the last output. The code is 128 + signal if a signal killed the command.
     std::function<void(Result<int> exit_code)> on_end;
 };
 
-// One that runs. Destroying it ends the command; nothing is received afterwards.
+// A running command. Destroying the session kills the command and stops all callbacks.
 class ExecSession {
 public:
     ExecSession() = default;
@@ -30,13 +30,13 @@ public:
     ExecSession& operator=(const ExecSession&) = delete;
     virtual ~ExecSession() = default;
 
-    // Input that the command does not take yet waits, bounded in bytes: then the call blocks.
+    // Writes to the command's stdin. Blocks while the input buffer is full.
     virtual void write(std::string_view input) = 0;
-    // From any thread: a write() that is held up returns, and what comes later is dropped. Whoever
-    // asked for the command has gone; the session is destroyed as soon as nobody writes any more.
+    // Unblocks a pending write() and drops later input. Any thread may call this when the caller
+    // has disconnected, so that the session can be destroyed.
     virtual void interrupt() {}
     virtual void close_input() = 0;
-    // Of its terminal, if it has one.
+    // Resizes the command's terminal, if it has one.
     virtual void resize(int rows, int columns) = 0;
 };
 

@@ -1,4 +1,4 @@
-// Users and groups as which no task may run, as an operator lists them for a driver.
+// Enforces a driver's denied_host_uids and denied_host_gids options.
 #pragma once
 
 #include <string>
@@ -9,14 +9,14 @@
 namespace drover::drivers {
 
 struct DeniedUsers {
-    std::string uids;  // ranges: "0,10-20"
+    std::string uids;  // ID ranges, such as "0,10-20"
     std::string gids;
 
-    // From the plugin block of a driver.
+    // Reads both options from the driver's plugin block.
     void read(ConfigReader& reader);
-    // Refuses texts that are no such ranges.
+    // Returns an error if either option is malformed.
     [[nodiscard]] Result<void> check(const std::string& driver) const;
-    // Refuses the user of a task; an empty one is the agent's own.
+    // Returns an error if a task may not run as `user`. An empty name means the agent's user.
     [[nodiscard]] Result<void> allow(const std::string& driver, const std::string& user) const;
 };
 

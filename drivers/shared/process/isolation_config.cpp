@@ -5,7 +5,7 @@
 namespace drover::drivers {
 namespace {
 
-const std::vector<std::string>& usual_capabilities() {
+const std::vector<std::string>& default_capabilities() {
     static const std::vector<std::string> names{
         "audit_write",      "chown",   "dac_override", "fowner",  "fsetid", "kill",      "mknod",
         "net_bind_service", "setfcap", "setgid",       "setpcap", "setuid", "sys_chroot"};
@@ -18,7 +18,7 @@ CapabilitySet read_capabilities(ConfigReader& reader, std::string_view key) {
     return set.value_or(0);
 }
 
-// Whether the host's own are shared; "private" or "host".
+// Reads a namespace mode. Returns true for "host" and false for "private".
 bool read_mode(ConfigReader& reader, std::string_view key, bool usual) {
     const auto mode = reader.text(key);
     if (!mode || mode->empty()) return usual;
@@ -28,14 +28,14 @@ bool read_mode(ConfigReader& reader, std::string_view key, bool usual) {
     return *mode == "host";
 }
 
-bool is_place(const std::string& path) {
+bool is_valid_path(const std::string& path) {
     return path.size() > 1 && path.front() == '/' && path.find("/../") == std::string::npos &&
            !path.ends_with("/..");
 }
 
 }  // namespace
 
-const std::map<std::string, std::string>& usual_host_paths() {
+const std::map<std::string, std::string>& default_host_paths() {
     static const std::map<std::string, std::string> paths{
         {"/bin", "/bin"},     {"/etc", "/etc"},
         {"/lib", "/lib"},     {"/lib32", "/lib32"},
@@ -47,14 +47,15 @@ const std::map<std::string, std::string>& usual_host_paths() {
 IsolationOptions read_isolation_options(ConfigReader& plugin) {
     IsolationOptions read;
     read.host_paths = plugin.pairs("chroot_env");
-    if (read.host_paths.empty()) read.host_paths = usual_host_paths();
+    if (read.host_paths.empty()) read.host_paths = default_host_paths();
     for (const auto& [source, place] : read.host_paths) {
-        if (is_place(source) && is_place(place)) continue;
+        if (is_valid_path(source) && is_valid_path(place)) continue;
         plugin.refuse("chroot_env", "\"" + source + "\" = \"" + place +
                                         "\": both must be absolute paths below /");
     }
-    read.allowed = plugin.has("allow_caps") ? read_capabilities(plugin, "allow_caps")
-                                            : parse_capabilities(usual_capabilities()).value_or(0);
+    read.allowed = plugin.has("allow_caps")
+                       ? read_capabilities(plugin, "allow_caps")
+                       : parse_capabilities(default_capabilities()).value_or(0);
     plugin.accept("allow_caps");
     read.sees_host_processes = read_mode(plugin, "default_pid_mode", false);
     read.shares_host_memory = read_mode(plugin, "default_ipc_mode", false);

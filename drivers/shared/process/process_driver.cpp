@@ -192,7 +192,7 @@ Result<StartedTask> ProcessDriver::start(const TaskSpec& spec, ExitCallback on_e
         return tl::unexpected{given.error()};
     }
     add_user_environment(*order);
-    make_own_program_executable(*order);
+    make_local_command_executable(*order);
     const auto started =
         launch_executor(launch_.executor_command, *run, *order, launch_.start_timeout);
     if (!started) {
@@ -283,7 +283,7 @@ Result<std::unique_ptr<ExecSession>> ProcessDriver::exec(const TaskHandle& handl
     if (!run) return tl::unexpected{run.error()};
     const auto task = run->task();
     if (!task || run->exit()) return fail(Errc::not_found, "the task has ended");
-    return enter_task(launch_.entrance_command, task->process, command, std::move(receiver));
+    return exec_in_task(launch_.exec_helper_command, task->process, command, std::move(receiver));
 }
 
 Result<TaskStatus> ProcessDriver::inspect(const TaskHandle& handle) {

@@ -1,5 +1,5 @@
-// What all drivers share whose tasks are processes of the host: each runs under an executor that
-// outlives the agent. A kind of task says what is to be run, by filling in an order.
+// The base class of drivers whose tasks are host processes. Each task runs under an executor that
+// outlives the agent. A subclass says what to run by filling in a TaskOrder.
 #pragma once
 
 #include <string>
@@ -13,10 +13,11 @@
 
 namespace drover::drivers {
 
-// How to start an executor; the run directory is appended.
+// Holds the commands that start an executor and an exec helper. The run directory is appended to
+// the executor's command.
 struct ExecutorLaunch {
-    std::vector<std::string> executor_command{carried_program(), "executor"};
-    std::vector<std::string> entrance_command{carried_program(), "entrance"};
+    std::vector<std::string> executor_command{embedded_binary_path(), "executor"};
+    std::vector<std::string> exec_helper_command{embedded_binary_path(), "entrance"};
     Duration start_timeout = std::chrono::seconds{20};
 };
 
@@ -37,18 +38,20 @@ public:
     Result<void> validate(const TaskSpec& spec) const override;
 
 protected:
-    // Reads the task's config into an order that holds all the rest already. Touches no host.
+    // Adds the task's driver config to `order`, whose other fields are already set. Must not access
+    // the host.
     [[nodiscard]] virtual Result<void> describe(const TaskSpec& spec, TaskOrder& order) const = 0;
-    // Whether this host's operator lets such a task start.
+    // Returns an error if the agent's configuration forbids this task.
     [[nodiscard]] virtual Result<void> allow(const TaskOrder& order) const = 0;
-    // Reads cpu_hard_limit and pids_limit, which the config of every such driver has.
+    // Reads cpu_hard_limit and pids_limit, which every process driver accepts.
     static void read_hard_limits(ConfigReader& reader, TaskOrder& order);
 
 private:
     [[nodiscard]] Result<RunDirectory> run_of(const TaskHandle& handle) const;
     [[nodiscard]] Result<TaskOrder> complete_order_of(const TaskSpec& spec) const;
     [[nodiscard]] Result<void> watch(const RunDirectory& run, ExitCallback on_exit);
-    // Whoever does not end the task by then hangs: it is ended past its executor.
+    // Sets a deadline after which the executor counts as hung and the agent kills the task
+    // directly.
     void end_by(const RunDirectory& run, ExitWatcher::Clock::time_point at, Duration patience);
 
     std::string name_;

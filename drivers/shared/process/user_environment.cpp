@@ -13,11 +13,11 @@ namespace drover::drivers {
 void add_user_environment(TaskOrder& order) {
     if (order.user.empty()) return;
     const auto ids = resolve_user(order.user);
-    if (!ids) return;  // the start reports it
+    if (!ids) return;  // starting the task reports the unknown user
     std::vector<char> buffer(16384);
     passwd entry{};
     passwd* found = nullptr;
-    // Several names may share a number, so the name counts where the order has one.
+    // Several names may share a UID, so look up the name first.
     ::getpwnam_r(order.user.c_str(), &entry, buffer.data(), buffer.size(), &found);
     if (found == nullptr) ::getpwuid_r(ids->user, &entry, buffer.data(), buffer.size(), &found);
     if (found == nullptr) return;

@@ -1,4 +1,4 @@
-// The ways by which tasks of such agents have reached their hosts, each tried from inside.
+// Tests from inside an exec task that known ways of escaping isolation are closed.
 #include <sys/shm.h>
 #include <sys/stat.h>
 
@@ -14,7 +14,7 @@ using EscapeTest = IsolatedTest;
 TEST_F(EscapeTest, a_task_holds_few_capabilities_and_can_get_no_more) {
     const char* const script = "grep -E 'CapEff|CapBnd|NoNewPrivs|Seccomp:' /proc/self/status";
     const std::string user = output_of(script);
-    EXPECT_HAS(user, "CapEff:\t0000000000000400\n");  // ports below 1024
+    EXPECT_HAS(user, "CapEff:\t0000000000000400\n");  // CAP_NET_BIND_SERVICE
     EXPECT_HAS(user, "CapBnd:\t0000000000000400\n");
     EXPECT_HAS(user, "NoNewPrivs:\t1\n");
     EXPECT_HAS(user, "Seccomp:\t2\n");
@@ -65,11 +65,11 @@ TEST_F(EscapeTest, links_in_the_directories_of_a_task_lead_nowhere_outside) {
     for (const char* place : {"/local/out", "/top", "/usr", "/proc", "/dev", "/etc"}) {
         ASSERT_EQ(::symlink(host.path().c_str(), (task.spec.task_dir + place).c_str()), 0);
     }
-    // A volume whose place in the task is such a link.
+    // Mount a volume at a path that goes through one of the symlinks.
     task.spec.mounts = {{"/usr/share", "/local/out/made", false, "private"}};
     Exec driver{exec_options()};
     ExitCatcher catcher;
-    // Whether it can start with its root so spoilt is its own affair.
+    // The task may fail to start with this damaged root, which is acceptable.
     if (driver.start(task.spec, catcher.callback())) (void)catcher.wait();
     EXPECT_HAS_NOT(task.output(), "of the host");
     std::vector<std::string> left;
@@ -79,11 +79,12 @@ TEST_F(EscapeTest, links_in_the_directories_of_a_task_lead_nowhere_outside) {
     EXPECT_EQ(left, std::vector<std::string>{"secret"}) << "something was made on the host";
 }
 
-TEST_F(EscapeTest, a_working_directory_lies_inside_whatever_it_is_called) {
+TEST_F(EscapeTest, work_dir_cannot_escape_the_root) {
     const std::string host = root_.path();
     EXPECT_HAS(refusal_of({{"work_dir", host}}), "cannot enter working directory " + host);
     EXPECT_HAS(output_of("pwd -P; ls", {{"work_dir", "/local/../../../.."}}), "/\nalloc\nbin\n");
-    // Descriptors of the executor that lead to the host must be closed by then.
+    // The executor's descriptors for host directories must be closed before the task changes
+    // directory.
     for (int number = 3; number < 24; ++number) {
         const std::string place = "/proc/self/fd/" + std::to_string(number);
         EXPECT_HAS(refusal_of({{"work_dir", place}}), "cannot enter working directory");
@@ -91,14 +92,14 @@ TEST_F(EscapeTest, a_working_directory_lies_inside_whatever_it_is_called) {
     EXPECT_HAS(refusal_of({{"work_dir", "/executor"}}), "cannot enter working directory");
 }
 
-TEST_F(EscapeTest, the_environment_of_the_agent_stays_with_it) {
+TEST_F(EscapeTest, the_agents_environment_does_not_leak) {
     ::setenv("AGENT_TOKEN", "secret-of-the-agent", 1);
     EXPECT_HAS_NOT(output_of("env; cat /proc/*/environ", {}, "root"), "secret-of-the-agent");
     ::unsetenv("AGENT_TOKEN");
 }
 
 TEST_F(EscapeTest, root_in_a_task_can_neither_change_the_kernel_nor_use_devices_it_makes) {
-    // The device is that of /dev/null: whoever can read it there could read a disk.
+    // The script creates /dev/null's device node. A task that could read it could also read a disk.
     const std::string output = output_of(
         "mount -t tmpfs none /tmp; unshare -Ur true; "
         "[ -w /proc/sys/kernel/hostname ] || echo sealed; stat -c %t:%T /proc/timer_list; "

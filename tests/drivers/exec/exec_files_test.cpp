@@ -1,4 +1,4 @@
-// The files of an exec task: those of its job inside the host's folders, and its standard streams.
+// Tests the job's files inside host directories, and the standard streams of an exec task.
 #include <sys/stat.h>
 
 #include <filesystem>
@@ -9,10 +9,10 @@
 namespace drover::drivers {
 namespace {
 
-// A folder of the test stands for the host's. The task sees it at /shown.
+// A temporary directory plays the role of a host directory, which the task sees at /shown.
 class ExecFiles : public IsolatedTest {
 protected:
-    // As the agent renders a template: by a rename, in folders that everybody may read.
+    // Writes a file as the agent renders a template: by rename, in world-readable directories.
     static void give(std::string folder, const std::filesystem::path& file, const std::string& text,
                      unsigned mode = readable_file) {
         for (const auto& name : file.parent_path()) {
@@ -23,7 +23,7 @@ protected:
     }
     [[nodiscard]] Config options() const {
         ConfigValue::Object paths{{host_.path(), "/shown"}};
-        for (const auto& [source, place] : usual_host_paths()) paths[source] = place;
+        for (const auto& [source, place] : default_host_paths()) paths[source] = place;
         return {{"chroot_env", paths}};
     }
     [[nodiscard]] std::set<std::string> host_files() const {
@@ -37,7 +37,7 @@ protected:
     TemporaryDirectory host_;
 };
 
-TEST_F(ExecFiles, those_of_the_job_are_seen_at_any_path_and_at_every_start) {
+TEST_F(ExecFiles, job_files_are_visible_at_any_path_and_after_a_restart) {
     ScriptTask task{root_.path(),
                     "exec 2>&1; cat /etc/shop/shop.conf /etc/hosts /usr/share/shop.txt /lib/shop; "
                     "shop; /usr/bin/tool; id -un"};

@@ -1,5 +1,4 @@
-// exec with real processes: what an isolated task sees, how it ends, and that nothing of it is
-// left.
+// Tests the exec driver with real processes: what a task sees, how it exits, and its cleanup.
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -22,7 +21,7 @@ TEST_F(ExecTest, a_task_sees_its_own_root_and_runs_as_nobody) {
     EXPECT_HAS_NOT(output, "\nroot\n");
 }
 
-TEST_F(ExecTest, every_way_of_ending_is_told_apart) {
+TEST_F(ExecTest, reports_exit_codes_and_signals) {
     struct Row {
         const char* script;
         int exit_code;
@@ -38,7 +37,7 @@ TEST_F(ExecTest, every_way_of_ending_is_told_apart) {
     }
 }
 
-TEST_F(ExecTest, a_signal_ends_a_program_that_does_not_know_it) {
+TEST_F(ExecTest, an_unhandled_signal_kills_the_task) {
     ScriptTask task{root_.path(), "echo ready; exec sleep 1000"};
     Exec driver{exec_options()};
     ExitCatcher catcher;
@@ -76,7 +75,7 @@ TEST_F(ExecTest, a_command_is_looked_up_inside_of_the_root) {
     }
 }
 
-TEST_F(ExecTest, what_the_agent_shows_and_what_a_job_mounts_is_there) {
+TEST_F(ExecTest, chroot_env_paths_and_volumes_are_mounted) {
     TemporaryDirectory host;
     ASSERT_TRUE(replace_file(host.path(), "note", "from the host\n", Durability::process_crash));
     ::chmod((host.path() + "/note").c_str(), 0644);
@@ -110,7 +109,8 @@ TEST_F(ExecTest, a_volume_that_is_not_there_fails_the_start) {
     EXPECT_EQ(survivors_of(task.spec.alloc_id), std::vector<pid_t>{});
 }
 
-// In a mount namespace of the caller's own, since it mounts something: whether the task saw it.
+// Returns whether the task sees a mount made after its start. The caller must be in a private mount
+// namespace.
 bool sees_later_mount(const std::string& root, const std::string& volume, const char* propagation) {
     ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr);
     ::mount(volume.c_str(), volume.c_str(), nullptr, MS_BIND, nullptr);
@@ -126,7 +126,7 @@ bool sees_later_mount(const std::string& root, const std::string& volume, const 
     return catcher.wait().exit_code == 7;
 }
 
-TEST_F(ExecTest, what_the_host_mounts_later_shows_where_a_volume_asks_for_it) {
+TEST_F(ExecTest, later_host_mounts_propagate_into_volumes) {
     for (const char* propagation : {"host-to-task", "bidirectional"}) {
         TemporaryDirectory host;
         ::chmod(host.path().c_str(), 0755);
@@ -162,7 +162,8 @@ TEST_F(ExecTest, a_task_goes_on_without_its_agent_and_is_found_again) {
     EXPECT_EQ(catcher.wait().exit_code, 21);
 }
 
-// The keeper has the executor's command line, and the task's children have a session of their own.
+// Counts the processes whose command line contains `text`. The init process has the same command
+// line as the executor.
 std::size_t processes_with(const std::string& text) {
     std::size_t count = 0;
     for (const pid_t pid : every_process()) {
@@ -173,8 +174,8 @@ std::size_t processes_with(const std::string& text) {
 }
 
 TEST_F(ExecTest, a_killed_executor_leaves_no_process_and_no_mount) {
-    // One of its children hides from all that could tell whose it is, but for the place where it
-    // runs.
+    // One child clears its environment and starts a new session, so only its PID namespace ties it
+    // to the task.
     const std::string hidden = "sleep 98765." + std::to_string(::getpid());
     for (const bool is_private : {true, false}) {
         ScriptTask task{root_.path(), (is_private ? "env -i setsid " + hidden : "sleep 1000") +
@@ -185,7 +186,7 @@ TEST_F(ExecTest, a_killed_executor_leaves_no_process_and_no_mount) {
         const auto started = driver.start(task.spec, catcher.callback());
         ASSERT_TRUE(started) << started.error().message;
         ASSERT_TRUE(task.is_ready());
-        EXPECT_EQ(processes_with(task.run().path()), 2U) << "the executor and the keeper";
+        EXPECT_EQ(processes_with(task.run().path()), 2U) << "the executor and the init process";
         signal_process(*task.run().executor(), SIGKILL);
         EXPECT_HAS(catcher.wait().error, "the executor was killed");
         EXPECT_TRUE(eventually([&] { return survivors_of(task.spec.alloc_id).empty(); }));

@@ -1,4 +1,4 @@
-// Java programs as tasks. They need a Java development kit.
+// Tests the java driver. The tests need a JDK.
 #include "drivers/java/java.hpp"
 
 #include <sys/stat.h>
@@ -33,12 +33,12 @@ protected:
         auto read = java_options_of(options);
         EXPECT_TRUE(read) << read.error().message;
         read->launch.executor_command = {DROVER_EXECUTOR};
-        read->launch.entrance_command = {DROVER_EXECUTOR, "entrance"};
+        read->launch.exec_helper_command = {DROVER_EXECUTOR, "entrance"};
         return std::make_unique<Java>(*read);
     }
 };
 
-TEST_F(JavaTest, the_host_tells_of_its_runtime) {
+TEST_F(JavaTest, fingerprints_the_java_runtime) {
     const auto found = driver()->fingerprint();
     EXPECT_EQ(found.health, DriverFingerprint::Health::healthy) << found.description;
     EXPECT_EQ(found.attributes.at("driver.java"), "1");
@@ -74,7 +74,7 @@ TEST_F(JavaTest, a_class_and_an_archive_run_isolated) {
     EXPECT_EQ(task.output(), line + line);
 }
 
-TEST_F(JavaTest, a_further_command_sees_what_the_program_sees) {
+TEST_F(JavaTest, alloc_exec_sees_the_tasks_files) {
     ScriptTask task{root_.path(), ""};
     const std::string local = task.dir().local("web");
     ASSERT_TRUE(replace_file(local, "Wait.java", R"(
@@ -92,7 +92,7 @@ public class Wait {
     const auto started = java->start(task.spec, catcher.callback());
     ASSERT_TRUE(started) << started.error().message;
     ASSERT_TRUE(task.is_ready());
-    std::string output;  // complete when the end is told
+    std::string output;  // complete once on_end is called
     std::promise<Result<int>> end;
     const auto session =
         java->exec(started->handle, {{"sh", "-c", "id -un; ls /local; exit 4"}, false},

@@ -5,7 +5,7 @@
 namespace drover::drivers {
 namespace {
 
-TEST(Nvidia, TellsOfEachMakeWhatItsLibraryKnows) {
+TEST(Nvidia, ReportsTheAttributesOfEachModel) {
     const auto groups = nvidia::Finder{DROVER_NVIDIA_LIBRARY}.find();
     ASSERT_EQ(groups.size(), 2U);
     const DeviceGroup& tesla = groups[0];

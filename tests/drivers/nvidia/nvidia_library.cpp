@@ -1,5 +1,4 @@
-// Stands in for the library of NVIDIA's driver: two processors of one make, and one of another that
-// tells little.
+// A fake NVML library with two GPUs of one model, and a third GPU that has no UUID or memory size.
 #include <cstdio>
 #include <cstring>
 

@@ -1,20 +1,19 @@
-// Control groups of version 2 where this machine has those of version 1: the same tests run once
-// more in a small virtual machine.
+// On a cgroup v1 host, runs the cgroup tests again in a small virtual machine that has cgroup v2.
+#include "tests/e2e/harness/guest.hpp"
 #include "drivers/shared/os/host_program.hpp"
 #include "tests/drivers/support.hpp"
-#include "tests/e2e/harness/guest.hpp"
 
 namespace drover::drivers {
 namespace {
 
 constexpr const char* script = R"sh(
-tests --gtest_filter='ControlGroup*' 2>&1
+tests --gtest_filter='CgroupTest.*:CgroupMissing.*' 2>&1
 # As in a container: the tests and a bystander are in the group that is to hold those of tasks.
 mkdir /sys/fs/cgroup/pod; echo $$ > /sys/fs/cgroup/pod/cgroup.procs; sleep 1000 &
-tests --gtest_filter='ControlGroupTest.ATask*' 2>&1
+tests --gtest_filter='CgroupTest.ATask*' 2>&1
 )sh";
 
-TEST(Guest, LimitsHoldInTheSecondVersionOfControlGroups) {
+TEST(Guest, LimitsAreEnforcedWithCgroupV2) {
     if (::access("/sys/fs/cgroup/cgroup.controllers", F_OK) == 0) {
         GTEST_SKIP() << "this machine has that version itself";
     }

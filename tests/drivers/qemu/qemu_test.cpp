@@ -1,5 +1,5 @@
-// Virtual machines as tasks: started from a disk whose boot sector says "ready" on the serial line,
-// and switches the machine off when its power button is pressed.
+// Tests the qemu driver with a disk whose boot sector prints "ready" on the serial port and powers
+// off when the power button is pressed.
 #include "drivers/qemu/qemu.hpp"
 
 #include <sys/stat.h>
@@ -15,12 +15,12 @@ namespace {
 
 std::string boot_disk() {
     constexpr std::array<unsigned char, 52> code{
-        0x31, 0xc0, 0x8e, 0xd8, 0xfa,  // without interrupts, in which the BIOS ends its own text
-        0xba, 0x02, 0x06, 0xb8, 0x00, 0x01, 0xef,                    // heed the button
-        0xbe, 0x2d, 0x7c, 0xac, 0x84, 0xc0, 0x74, 0x06,              // the text
-        0xba, 0xf8, 0x03, 0xee, 0xeb, 0xf5,                          // goes out
-        0xba, 0x00, 0x06, 0xed, 0xf6, 0xc4, 0x01, 0x74, 0xf7,        // until it is pressed
-        0xba, 0x04, 0x06, 0xb8, 0x00, 0x20, 0xef, 0xf4, 0xeb, 0xfd,  // switch off
+        0x31, 0xc0, 0x8e, 0xd8, 0xfa,  // disable interrupts, so the BIOS prints nothing more
+        0xba, 0x02, 0x06, 0xb8, 0x00, 0x01, 0xef,                    // enable the power button
+        0xbe, 0x2d, 0x7c, 0xac, 0x84, 0xc0, 0x74, 0x06,              // load the next character
+        0xba, 0xf8, 0x03, 0xee, 0xeb, 0xf5,                          // write it to COM1
+        0xba, 0x00, 0x06, 0xed, 0xf6, 0xc4, 0x01, 0x74, 0xf7,        // wait for the button
+        0xba, 0x04, 0x06, 0xb8, 0x00, 0x20, 0xef, 0xf4, 0xeb, 0xfd,  // power off
         'r',  'e',  'a',  'd',  'y',  '\n', 0x00};
     std::string disk(1U << 20U, '\0');
     std::copy(code.begin(), code.end(), disk.begin());
@@ -52,7 +52,7 @@ protected:
     }
 };
 
-TEST_F(QemuTest, the_host_tells_of_its_emulator) {
+TEST_F(QemuTest, fingerprints_the_emulator) {
     const auto found = driver()->fingerprint();
     EXPECT_EQ(found.health, DriverFingerprint::Health::healthy) << found.description;
     EXPECT_EQ(found.attributes.at("driver.qemu"), "1");

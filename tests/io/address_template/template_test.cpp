@@ -28,7 +28,7 @@ std::string expand(const std::string& text) {
     return expanded ? *expanded : "refused: " + expanded.error().message;
 }
 
-TEST(InterfaceTemplate, knows_the_usual_ones) {
+TEST(InterfaceTemplate, expands_the_common_functions) {
     EXPECT_EQ(expand("{{ GetPrivateIP }}"), "10.0.0.7");
     EXPECT_EQ(expand("{{GetPublicIP}}"), "8.8.4.4");
     EXPECT_EQ(expand("{{ GetPrivateIPs }}"), "10.0.0.7 fd00::7 172.17.0.1");
@@ -75,7 +75,7 @@ TEST(InterfaceTemplate, sorts_and_cuts) {
               "lo docker0 eth0 eth1 eth2");
 }
 
-TEST(InterfaceTemplate, tells_every_attribute) {
+TEST(InterfaceTemplate, supports_every_attribute) {
     const auto of = [](const std::string& device, const std::string& attribute) {
         return expand("{{ GetAllInterfaces | include \"name\" \"" + device + "\" | attr \"" +
                       attribute + "\" }}");
@@ -106,7 +106,7 @@ TEST(InterfaceTemplate, calculates_with_addresses) {
     EXPECT_EQ(math("mask", "16"), "10.0.0.0");
 }
 
-TEST(InterfaceTemplate, says_what_can_stand_where_something_cannot) {
+TEST(InterfaceTemplate, errors_list_the_valid_values) {
     const auto names = [](const std::string& text, const std::string& remedy) {
         const std::string told = expand(text);
         EXPECT_TRUE(told.starts_with("refused: ")) << told;

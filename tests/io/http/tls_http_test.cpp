@@ -1,5 +1,5 @@
-// HTTPS as askers see it: whom they believe, who is let in, and what each side says where the other
-// does not encrypt.
+// Tests HTTPS: server and client certificate verification, and the errors when only one side uses
+// TLS.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -33,14 +33,14 @@ protected:
         options.tls = authority_.credentials("server.global.nomad");
         return options;
     }
-    [[nodiscard]] HttpClientOptions asker(const HttpServer& server,
-                                          const std::string& scheme = "https://") const {
+    [[nodiscard]] HttpClientOptions client_options(const HttpServer& server,
+                                                   const std::string& scheme = "https://") const {
         HttpClientOptions options;
         options.address = scheme + server.address();
         options.https.files.ca_file = authority_.ca_file();
         return options;
     }
-    // The answer's body, or why there is none.
+    // Returns the response body or the error message.
     static std::string ask(const HttpClientOptions& options) {
         const auto client = HttpClient::create(options);
         if (!client) return client.error().message;
@@ -63,7 +63,7 @@ TEST_F(Https, carries_small_and_large_requests_over_one_connection) {
             remotes.add(request.remote);
             responder.respond({200, {}, request.body + request.body});
         });
-    const auto client = *HttpClient::create(asker(*server));
+    const auto client = *HttpClient::create(client_options(*server));
     for (const std::size_t size : {4UL, 20'000UL, 5'000'000UL, 0UL}) {
         const auto answer = client->request("POST", "/", std::string(size, 'b'));
         ASSERT_TRUE(answer) << answer.error().message;
@@ -72,7 +72,7 @@ TEST_F(Https, carries_small_and_large_requests_over_one_connection) {
     EXPECT_EQ(remotes.values().front(), remotes.values().back());
 }
 
-TEST_F(Https, streams_and_notices_an_asker_that_goes_away) {
+TEST_F(Https, streams_and_detects_a_client_disconnect) {
     Collected<HttpBody> bodies;
     Collected<HttpResponder> unanswered;
     Collected<int> gone;
@@ -87,7 +87,7 @@ TEST_F(Https, streams_and_notices_an_asker_that_goes_away) {
                 unanswered.add(responder);
             }
         });
-    const auto client = *HttpClient::create(asker(*server));
+    const auto client = *HttpClient::create(client_options(*server));
     std::string received;
     const auto streamed = client->stream("GET", "/stream", {}, [&](std::string_view piece) {
         received += piece;
@@ -97,7 +97,7 @@ TEST_F(Https, streams_and_notices_an_asker_that_goes_away) {
     EXPECT_EQ(received, "first");
     EXPECT_TRUE(gone.wait_for_count(1));
 
-    HttpClientOptions hasty = asker(*server);
+    HttpClientOptions hasty = client_options(*server);
     hasty.silence_timeout = milliseconds{50};
     const auto silent = (*HttpClient::create(hasty))->request("GET", "/silent");
     ASSERT_FALSE(silent);
@@ -105,9 +105,9 @@ TEST_F(Https, streams_and_notices_an_asker_that_goes_away) {
     EXPECT_TRUE(gone.wait_for_count(2));
 }
 
-TEST_F(Https, is_believed_for_its_authority_and_its_name) {
+TEST_F(Https, client_verifies_the_ca_and_the_server_name) {
     const auto server = serve(encrypted());
-    HttpClientOptions options = asker(*server);
+    HttpClientOptions options = client_options(*server);
     EXPECT_EQ(ask(options), "/x ");
     options.https.server_name = "server.global.nomad";
     EXPECT_EQ(ask(options), "/x ");
@@ -116,7 +116,7 @@ TEST_F(Https, is_believed_for_its_authority_and_its_name) {
         holds(ask(options),
               "names server.global.nomad, localhost, 127.0.0.1, and not server.west.nomad"));
     const TestAuthority foreign;
-    options = asker(*server);
+    options = client_options(*server);
     options.https.files.ca_file = foreign.ca_file();
     EXPECT_TRUE(holds(ask(options), "signed by a CA that this side does not believe"));
     options.https.skips_verification = true;
@@ -129,7 +129,7 @@ TEST_F(Https, may_ask_for_certificates) {
     HttpServerOptions asks = encrypted();
     asks.asks_for_certificates = true;
     const auto server = serve(asks);
-    HttpClientOptions options = asker(*server);
+    HttpClientOptions options = client_options(*server);
     EXPECT_TRUE(holds(ask(options), "the other side wants a certificate"));
     options.https.files = authority_.issue("operator", {.for_listening = false});
     EXPECT_EQ(ask(options), "/x ");
@@ -139,14 +139,14 @@ TEST_F(Https, may_ask_for_certificates) {
     EXPECT_TRUE(holds(ask(options), "the other side refuses this one's certificate"));
 }
 
-TEST_F(Https, and_plain_http_tell_each_other_apart) {
+TEST_F(Https, reports_a_scheme_mismatch_on_both_sides) {
     const auto encrypting = serve(encrypted());
     const auto plain = serve({});
-    EXPECT_TRUE(holds(ask(asker(*encrypting, "http://")), "write https:// in front"));
-    EXPECT_TRUE(holds(ask(asker(*plain)), "the other side does not speak TLS"));
+    EXPECT_TRUE(holds(ask(client_options(*encrypting, "http://")), "write https:// in front"));
+    EXPECT_TRUE(holds(ask(client_options(*plain)), "the other side does not speak TLS"));
 }
 
-TEST_F(Https, waits_for_no_handshake_that_does_not_come) {
+TEST_F(Https, times_out_a_missing_handshake) {
     HttpServerOptions options = encrypted();
     options.handshake_timeout = milliseconds{20};
     const auto server = serve(options);

@@ -1,4 +1,4 @@
-// Web sockets between HttpServer and WebSocketClient: messages, their bounds, and every way to end.
+// Tests WebSockets between HttpServer and WebSocketClient: messages, backpressure and closing.
 #include <gtest/gtest.h>
 
 #include <condition_variable>
@@ -15,7 +15,7 @@ namespace {
 
 constexpr auto patience = std::chrono::seconds{60};
 
-// One end of a web socket, as something one can wait for.
+// Records the events of one end of a WebSocket, so that a test can wait for them.
 class End {
 public:
     [[nodiscard]] WebSocketHandlers handlers() {
@@ -61,7 +61,7 @@ private:
     int room_ = 0;
 };
 
-// Once plain, and once encrypted.
+// Each test runs once in plaintext and once over TLS.
 class WebSocketTest : public testing::TestWithParam<bool> {
 protected:
     void SetUp() override {
@@ -100,7 +100,7 @@ TEST_P(WebSocketTest, messages_arrive_whole_and_one_at_a_time) {
     const std::string large(std::size_t{3} << 20, 'x');
     ASSERT_TRUE(client->socket().write("one"));
     EXPECT_EQ(there_.message(), "one");
-    if (!client->socket().write(large)) {  // the first one may still count as on its way
+    if (!client->socket().write(large)) {  // the first message may still count as queued
         ASSERT_TRUE(here_.has_room());
         ASSERT_TRUE(client->socket().write(large));
     }
@@ -112,7 +112,7 @@ TEST_P(WebSocketTest, messages_arrive_whole_and_one_at_a_time) {
     EXPECT_TRUE(there_.message() == large);
 }
 
-TEST_P(WebSocketTest, who_writes_too_fast_is_told_when_there_is_room) {
+TEST_P(WebSocketTest, a_fast_writer_is_notified_when_the_queue_drains) {
     const auto client = open();
     ASSERT_TRUE(client);
     const std::string piece(std::size_t{512} << 10, 'x');
@@ -160,13 +160,13 @@ TEST_P(WebSocketTest, a_server_that_ends_is_noticed) {
     EXPECT_EQ(there_.end().code, 1006);
 }
 
-TEST_P(WebSocketTest, a_refusal_is_an_ordinary_answer) {
+TEST_P(WebSocketTest, a_declined_upgrade_returns_the_http_response) {
     EXPECT_FALSE(open("/refused"));
     EXPECT_EQ(refusal_.status, 403U);
     EXPECT_EQ(refusal_.body, "not you");
 }
 
-TEST_P(WebSocketTest, a_plain_request_is_told_what_the_path_is_for) {
+TEST_P(WebSocketTest, a_request_without_upgrade_gets_400) {
     auto client = HttpClient::create(options_);
     ASSERT_TRUE(client);
     const auto answer = (*client)->request("GET", "/");

@@ -22,7 +22,7 @@ TEST(Address, GetsTheDefaultPortWhereNoneIsWritten) {
     EXPECT_EQ(complete("[fd00::1]:5000"), "[fd00::1]:5000");
 }
 
-TEST(Address, IsRefusedWhereItIsNone) {
+TEST(Address, RejectsMalformedAddresses) {
     for (const char* text : {"", "10.0.0.1:", "10.0.0.1:70000", "fd00::1::", "[fd00::1", "a b",
                              "http://10.0.0.1:4646", ":4647", "[]:4647"}) {
         EXPECT_EQ(complete(text), "refused") << text;
@@ -49,7 +49,7 @@ TEST(Ip, NetworksContainWhatTheirPrefixSays) {
     EXPECT_FALSE(IpNetwork::parse("10.0.0.0/"));
 }
 
-TEST(Ip, KnowsWhatReachesNoOtherMachine) {
+TEST(Ip, DetectsLoopbackAndLinkLocal) {
     EXPECT_TRUE(Ip::parse("127.8.0.1")->is_loopback());
     EXPECT_TRUE(Ip::parse("::1")->is_loopback());
     EXPECT_FALSE(Ip::parse("::")->is_loopback());

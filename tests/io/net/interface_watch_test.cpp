@@ -15,8 +15,8 @@ bool has(const Interfaces& interfaces, const char* ip) {
                                [&](const auto& one) { return one.ip == Ip::parse(ip); });
 }
 
-// In a network of its own, which goes with the thread that made it.
-TEST(InterfaceWatch, tells_of_a_new_address) {
+// The test runs in a private network namespace, which disappears with its thread.
+TEST(InterfaceWatch, reports_a_new_address) {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root, for a network of its own";
     std::thread{[] {
         ASSERT_EQ(::unshare(CLONE_NEWNET), 0);

@@ -19,10 +19,10 @@ struct Row {
     const char* name;
     Interfaces interfaces;
     Families families;
-    std::string chosen;  // and the others, each after a blank
+    std::string chosen;  // followed by the other candidates, separated by spaces
 };
 
-std::string text_of(const std::optional<Chosen>& chosen) {
+std::string text_of(const std::optional<ChosenAddress>& chosen) {
     if (!chosen) return "none";
     std::string text = chosen->ip.text();
     for (const auto& other : chosen->others) text += " " + other.text();

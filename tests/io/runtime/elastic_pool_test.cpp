@@ -1,6 +1,6 @@
-// Work that hangs does not hold up the rest.
-#include "agent/client/starting_tasks.hpp"
+// Tests that hung work in an ElasticPool does not block other work.
 #include "io/runtime/elastic_pool.hpp"
+#include "agent/client/starting_tasks.hpp"
 
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ bool eventually(Condition condition) {
     return true;
 }
 
-TEST(DriverThreads, others_join_where_all_hang_and_leave_when_they_are_done) {
+TEST(DriverThreads, grows_when_all_threads_hang_and_shrinks_afterwards) {
     DriverThreads threads{2, milliseconds{5}};
     std::promise<void> answer;
     const auto hangs = answer.get_future().share();
@@ -84,7 +84,7 @@ TEST(StartingTasks, a_start_waits_for_the_cleanup_of_its_own_task_only) {
     EXPECT_EQ(started, "ba");
 }
 
-TEST(DriverThreads, what_has_begun_is_finished_and_the_rest_dropped) {
+TEST(DriverThreads, stop_finishes_running_work_and_drops_queued_work) {
     std::atomic<int> begun{0};
     std::atomic<int> done{0};
     {

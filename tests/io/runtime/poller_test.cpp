@@ -15,7 +15,7 @@ bool eventually(Wanted wanted) {
     return wanted();
 }
 
-TEST(Rounds, look_again_after_as_long_as_was_asked_and_never_at_what_is_over) {
+TEST(Rounds, repeats_until_the_callback_returns_nullopt) {
     Rounds rounds;
     std::atomic<int> often = 0, once = 0;
     const auto first = rounds.begin([&]() -> std::optional<Duration> {
@@ -32,7 +32,7 @@ TEST(Rounds, look_again_after_as_long_as_was_asked_and_never_at_what_is_over) {
     EXPECT_EQ(once, 1);
 }
 
-TEST(Rounds, look_at_once_where_there_is_news) {
+TEST(Rounds, soon_triggers_an_immediate_call) {
     Rounds rounds;
     std::atomic<int> looks = 0;
     const auto turn = rounds.begin([&]() -> std::optional<Duration> {
@@ -45,7 +45,7 @@ TEST(Rounds, look_at_once_where_there_is_news) {
     }
 }
 
-TEST(Rounds, have_no_call_running_when_a_turn_has_gone) {
+TEST(Rounds, destroying_a_handle_waits_for_the_running_call) {
     Rounds rounds{3};
     for (int i = 0; i < 20; ++i) {
         std::atomic<bool> runs = false;
@@ -61,7 +61,7 @@ TEST(Rounds, have_no_call_running_when_a_turn_has_gone) {
     }
 }
 
-TEST(Rounds, end_before_their_turns) {
+TEST(Rounds, a_handle_may_outlive_the_poller) {
     std::unique_ptr<Rounds::Turn> turn;
     {
         Rounds rounds;

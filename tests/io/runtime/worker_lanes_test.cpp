@@ -1,4 +1,4 @@
-// The lanes of a worker pool, and what the pool says about work that waits.
+// Tests the lanes of a WorkerPool and the queue wait time that the pool reports.
 #include <gtest/gtest.h>
 
 #include <future>

@@ -1,5 +1,5 @@
-// A disk that loses a sector and reads zeros there, in any file of a store: either nothing is
-// missing, or the store does not open and names the file.
+// Zeroes each sector of each store file in turn. The store must either lose no data, or refuse to
+// open and name the damaged file.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -24,7 +24,7 @@ std::string bytes_of(const fs::path& file) {
     return bytes.str();
 }
 
-// As a server starts: it reads everything.
+// Opens the store and reads all keys, as a starting server does.
 Result<Content> content_of(const fs::path& directory, const StoreOptions& options) {
     const auto store = RocksStore::open(directory, options);
     if (!store) return tl::unexpected{store.error()};
@@ -40,12 +40,12 @@ Result<Content> content_of(const fs::path& directory, const StoreOptions& option
 struct Life {
     const char* name;
     StoreOptions options;
-    std::vector<int> writes;  // each time that it is open
+    std::vector<int> writes;  // number of writes after each open
 };
 
 class LostSector : public testing::TestWithParam<Life> {
 protected:
-    // Entries that stay, and a vote that changes with each.
+    // Writes log entries and an overwritten vote key, and returns the expected contents.
     Content live() const {
         Content content;
         int number = 0;
@@ -67,7 +67,7 @@ protected:
     [[nodiscard]] fs::path directory() const { return where_.path() / "store"; }
     [[nodiscard]] fs::path crashed() const { return directory().string() + ".crashed"; }
 
-    // What a start finds where this file has these bytes instead.
+    // Opens a copy of the crashed store in which `file` holds `bytes`, and returns its contents.
     Result<Content> start_with(const fs::path& file, const std::string& bytes) const {
         const fs::path copy = where_.path() / "tried";
         fs::remove_all(copy);
@@ -107,7 +107,7 @@ TEST_P(LostSector, is_noticed_or_costs_nothing) {
 
 StoreOptions with_small_memtables() {
     StoreOptions options;
-    options.memtable_bytes = 64 << 10;  // the least that RocksDB takes
+    options.memtable_bytes = 64 << 10;  // RocksDB's minimum
     return options;
 }
 

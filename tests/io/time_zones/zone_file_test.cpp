@@ -1,4 +1,4 @@
-// Files of the time zone database, and the rules at their ends.
+// Tests the parsers for TZif files and for the POSIX TZ rules in their footers.
 #include "io/time_zones/zone_file.hpp"
 
 #include <absl/time/time.h>
@@ -13,7 +13,7 @@ namespace {
 constexpr std::int64_t hour = 3600;
 constexpr std::int64_t day = 24 * hour;
 
-TEST(ZoneFile, every_zone_of_this_machine_shows_what_another_library_shows) {
+TEST(ZoneFile, every_installed_zone_matches_abseil) {
     const TimeZones zones = read_time_zones();
     if (zones.empty()) GTEST_SKIP() << "this machine has no time zone database (package tzdata)";
     for (const auto& [name, zone] : zones) {
@@ -23,7 +23,7 @@ TEST(ZoneFile, every_zone_of_this_machine_shows_what_another_library_shows) {
             const std::int64_t from = zone[i].from_s;
             ASSERT_EQ(other.At(absl::FromUnixSeconds(from)).offset, zone[i].offset_s)
                 << name << " at " << from;
-            // Until the next change nothing else happens.
+            // The offset must stay the same until the next transition.
             const std::int64_t end = i + 1 < zone.size() ? zone[i + 1].from_s : 4'102'444'800;
             ASSERT_EQ(other.At(absl::FromUnixSeconds(end - 1)).offset, zone[i].offset_s)
                 << name << " before " << end;
@@ -34,10 +34,10 @@ TEST(ZoneFile, every_zone_of_this_machine_shows_what_another_library_shows) {
     }
 }
 
-TEST(ZoneFile, rules_name_days_in_each_way_that_there_is) {
+TEST(ZoneFile, rules_support_every_date_format) {
     struct Row {
         const char* rule;
-        std::int64_t to_summer, to_usual;  // 2024, a leap year, as seconds since it began in UTC
+        std::int64_t to_summer, to_usual;  // seconds since the start of 2024 (a leap year) in UTC
     };
     const std::int64_t year = 1'704'067'200;
     for (const Row& row :
@@ -55,7 +55,7 @@ TEST(ZoneFile, rules_name_days_in_each_way_that_there_is) {
     }
 }
 
-TEST(ZoneFile, what_is_no_rule_is_refused) {
+TEST(ZoneFile, malformed_rules_are_rejected) {
     for (const char* text :
          {"", "AA0", "AAA", "AAA0BBB", "AAA0BBB,M3.5.0", "AAA0BBB,M13.1.0,J1", "AAA0BBB,M3.6.0,J1",
           "AAA0BBB,J0,J1", "AAA0BBB,1,366", "<AAA0", "AAA0BBB,1,2,3", "AAA168"}) {
@@ -63,7 +63,7 @@ TEST(ZoneFile, what_is_no_rule_is_refused) {
     }
 }
 
-TEST(ZoneFile, a_damaged_file_is_none) {
+TEST(ZoneFile, a_damaged_file_is_rejected) {
     std::string file = "TZif2" + std::string(15, '\0') + std::string(16, '\0') +
                        std::string("\0\0\0\1\0\0\0\0", 8) + std::string(6, '\0');
     file += file + "\nUTC0\n";

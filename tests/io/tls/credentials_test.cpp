@@ -1,4 +1,4 @@
-// Certificates as they are made, read and refused.
+// Tests generating, loading and reloading certificates, and the errors for invalid files.
 #include "io/tls/credentials.hpp"
 
 #include <gtest/gtest.h>
@@ -10,12 +10,12 @@ namespace {
 
 using std::chrono::days;
 
-std::string trouble(CredentialFiles files, TlsRules rules = {}) {
+std::string load_error(CredentialFiles files, TlsRules rules = {}) {
     const auto loaded = Credentials::load(std::move(files), std::move(rules));
     return loaded ? "" : loaded.error().message;
 }
 
-TEST(Credentials, tell_what_their_certificates_say) {
+TEST(Credentials, describe_their_certificates) {
     const TestAuthority authority;
     const WallTime now = wall_now();
     const auto files = authority.issue(
@@ -42,32 +42,32 @@ TEST(Credentials, are_refused_with_the_file_and_the_remedy) {
     const auto good = authority.issue("good");
     const auto other = authority.issue("other");
     authority.write("no.pem", "no certificate\n");
-    EXPECT_EQ(trouble(good), "");
+    EXPECT_EQ(load_error(good), "");
 
     CredentialFiles files = good;
     files.ca_file = authority.path("missing.pem");
-    EXPECT_EQ(trouble(files), files.ca_file + ": there is no such file; correct its path");
+    EXPECT_EQ(load_error(files), files.ca_file + ": there is no such file; correct its path");
     files = good;
     files.certificate = authority.path("no.pem");
-    EXPECT_NE(trouble(files).find("no.pem: holds no certificate"), std::string::npos);
+    EXPECT_NE(load_error(files).find("no.pem: holds no certificate"), std::string::npos);
     files = good;
     files.key = authority.path("no.pem");
-    EXPECT_NE(trouble(files).find("no.pem: holds no private key"), std::string::npos);
+    EXPECT_NE(load_error(files).find("no.pem: holds no private key"), std::string::npos);
     files = good;
     files.key = other.key;
-    EXPECT_NE(trouble(files).find("is not the key of " + good.certificate), std::string::npos);
+    EXPECT_NE(load_error(files).find("is not the key of " + good.certificate), std::string::npos);
     files = good;
     files.key.clear();
-    EXPECT_NE(trouble(files).find("belong together"), std::string::npos);
-    EXPECT_NE(trouble(good, {.cipher_suites = {"TLS_WITH_LUCK"}}).find("TLS_WITH_LUCK"),
+    EXPECT_NE(load_error(files).find("must be set together"), std::string::npos);
+    EXPECT_NE(load_error(good, {.cipher_suites = {"TLS_WITH_LUCK"}}).find("TLS_WITH_LUCK"),
               std::string::npos);
-    EXPECT_EQ(trouble(good, {.cipher_suites = {"TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305",
-                                               "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
-                                               "TLS_AES_128_GCM_SHA256"}}),
+    EXPECT_EQ(load_error(good, {.cipher_suites = {"TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305",
+                                                  "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+                                                  "TLS_AES_128_GCM_SHA256"}}),
               "");
 }
 
-TEST(Credentials, stay_as_they_were_where_new_files_are_of_no_use) {
+TEST(Credentials, are_kept_if_a_reload_fails) {
     const TestAuthority authority;
     const auto files = authority.issue("agent");
     const auto loaded = *Credentials::load(files);
@@ -80,14 +80,14 @@ TEST(Credentials, stay_as_they_were_where_new_files_are_of_no_use) {
     EXPECT_NE(loaded->certificates().front().serial, before);
 }
 
-TEST(Authority, signs_no_names_that_are_none) {
+TEST(Authority, rejects_invalid_names_and_a_wrong_key) {
     const auto authority = *make_authority({.subject = {.common_name = "CA"}}, wall_now());
     const auto refusal = [&](CertificateWish wish) {
         const auto made = sign_certificate(authority, wish, wall_now());
         return made ? "" : made.error().message;
     };
-    EXPECT_EQ(refusal({.dns_names = {"a b"}}), "\"a b\" is no DNS name");
-    EXPECT_EQ(refusal({.addresses = {"10.0.0"}}), "\"10.0.0\" is no IP address");
+    EXPECT_EQ(refusal({.dns_names = {"a b"}}), "\"a b\" is not a valid DNS name");
+    EXPECT_EQ(refusal({.addresses = {"10.0.0"}}), "\"10.0.0\" is not a valid IP address");
     const auto other = *make_authority({.subject = {.common_name = "CA"}}, wall_now());
     EXPECT_FALSE(sign_certificate({authority.certificate, other.key}, {}, wall_now()));
 }

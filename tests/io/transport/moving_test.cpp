@@ -1,5 +1,5 @@
-// Agents whose addresses change, pass to others or vanish, and sockets for every address. What
-// takes addresses away happens in a network of its own, which only root can make.
+// Tests the transport with wildcard listeners and with addresses that change, are reused or
+// disappear. Tests that remove addresses run in a private network namespace and need root.
 #include <gtest/gtest.h>
 
 #include <sched.h>
@@ -46,7 +46,7 @@ struct Agent {
         EXPECT_TRUE(outcome.wait_for_count(1));
         return outcome.values().at(0);
     }
-    // Waits for the first event of the kind that satisfies the condition.
+    // Waits for an event of type Event that satisfies the condition.
     template <class Event, class Condition>
     [[nodiscard]] bool sees(Condition condition) {
         return events.wait_until([&](const std::vector<PeerEvent>& all) {
@@ -58,12 +58,12 @@ struct Agent {
     }
 
     Collected<PeerEvent> events;
-    std::unique_ptr<Transport> transport;  // last: no handler runs after it is gone
+    std::unique_ptr<Transport> transport;  // destroyed first, so no handler outlives `events`
 };
 
 void run(const std::string& command) { ASSERT_EQ(std::system(command.c_str()), 0) << command; }
 
-// On a thread of its own, whose sockets live in a network that nobody else sees.
+// Runs the test on a new thread in a private network namespace.
 template <class Test>
 void in_a_network_of_its_own(Test test) {
     bool made = false;
@@ -76,7 +76,7 @@ void in_a_network_of_its_own(Test test) {
     if (!made) GTEST_SKIP() << "needs root, to make a network namespace";
 }
 
-TEST(Moving, whoever_answers_at_an_address_that_belongs_to_somebody_else_is_told_nothing) {
+TEST(Moving, a_request_is_not_sent_to_another_node_at_the_same_address) {
     Agent asker{options_of("asker", "127.0.0.1:0")};
     Agent heir{options_of("heir", "127.0.0.1:0")};
     const std::string address = heir.transport->address();
@@ -125,7 +125,7 @@ TEST(Moving, a_peer_that_dials_us_is_dialled_at_once) {
     EXPECT_TRUE(waiting.sees<PeerConnected>([](const auto& one) { return one.dialled; }));
 }
 
-TEST(Moving, connections_over_an_address_that_is_gone_are_closed_and_the_new_one_is_told) {
+TEST(Moving, an_address_change_closes_old_connections_and_advertises_the_new_one) {
     in_a_network_of_its_own([] {
         Agent server{options_of("server", "0.0.0.0:0")};
         TransportOptions options = options_of("mover", "0.0.0.0:0");
@@ -147,12 +147,12 @@ TEST(Moving, connections_over_an_address_that_is_gone_are_closed_and_the_new_one
     });
 }
 
-TEST(Moving, a_machine_that_vanishes_is_missed_though_nothing_is_said) {
+TEST(Moving, keepalive_detects_a_vanished_peer_on_an_idle_connection) {
     in_a_network_of_its_own([] {
         Agent server{options_of("server", "0.0.0.0:0")};
         TransportOptions options = options_of("client", "0.0.0.0:0");
         options.vanished_timeout = seconds{2};
-        options.idle_timeout = options.waiting_timeout = hours{1};  // the kernel alone finds out
+        options.idle_timeout = options.waiting_timeout = hours{1};  // only TCP keepalive is left
         Agent client{options};
         EXPECT_TRUE(client.ask({"10.99.0.1" + server.port()}));
         run("ip link set lo down");

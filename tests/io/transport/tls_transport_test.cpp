@@ -1,5 +1,4 @@
-// Agents that talk to each other in TLS: what arrives, who is believed, and what happens where one
-// side does not encrypt.
+// Tests the transport over TLS: delivery, certificate verification, and peers that do not use TLS.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -19,9 +18,9 @@ using std::chrono::milliseconds;
 
 constexpr Duration long_enough = std::chrono::seconds{20};
 
-struct Speaker {
-    Speaker(const std::string& node, std::optional<TransportTls> tls,
-            const std::function<void(TransportOptions&)>& adjust = {}) {
+struct TestPeer {
+    TestPeer(const std::string& node, std::optional<TransportTls> tls,
+             const std::function<void(TransportOptions&)>& adjust = {}) {
         TransportOptions options;
         options.self = {Lane::general, "cluster-1", "global", node, "", "0.3.0", 1, 1};
         options.listen = "127.0.0.1:0";
@@ -46,8 +45,8 @@ struct Speaker {
         };
         transport = *Transport::start(std::move(options), std::move(handlers));
     }
-    // The answer, or why there is none.
-    std::string ask(const Speaker& other, std::size_t size = 4) {
+    // Returns the response or the reason for the failure.
+    std::string ask(const TestPeer& other, std::size_t size = 4) {
         Collected<std::string> heard;
         transport->request(Address{other.transport->address()}, std::string(size, 'x'), long_enough,
                            [&](RequestOutcome outcome) {
@@ -74,10 +73,10 @@ TransportTls changing(std::shared_ptr<const Credentials> credentials) {
     return {std::move(credentials), true, {}};
 }
 
-TEST(TlsTransport, carries_everything_and_knows_who_speaks) {
+TEST(TlsTransport, delivers_messages_and_identifies_the_peer) {
     const TestAuthority authority;
-    Speaker left{"left", tls(authority.credentials("left-one"))};
-    Speaker right{"right", tls(authority.credentials("right-one"))};
+    TestPeer left{"left", tls(authority.credentials("left-one"))};
+    TestPeer right{"right", tls(authority.credentials("right-one"))};
     EXPECT_EQ(left.ask(right), "left-one asked 4");
     EXPECT_EQ(right.ask(left, 30U << 20U), "right-one asked " + std::to_string(30U << 20U));
     std::vector<std::string> expected;
@@ -89,67 +88,67 @@ TEST(TlsTransport, carries_everything_and_knows_who_speaks) {
     EXPECT_EQ(right.messages.values(), expected);
 }
 
-TEST(TlsTransport, believes_no_other_authority) {
+TEST(TlsTransport, rejects_an_untrusted_ca) {
     const TestAuthority authority, foreign;
-    Speaker left{"left", tls(foreign.credentials("left"))};
-    Speaker right{"right", tls(authority.credentials("right"))};
+    TestPeer left{"left", tls(foreign.credentials("left"))};
+    TestPeer right{"right", tls(authority.credentials("right"))};
     holds(left.ask(right), "signed by a CA that this side does not believe");
     ASSERT_TRUE(right.rejections.wait_for_count(1));
-    holds(right.rejections.values().at(0), "another CA has signed it");
+    holds(right.rejections.values().at(0), "a CA that the peer does not trust");
 }
 
-// It believes the server, which does not believe it.
+// The client trusts the server's CA, but the server does not trust the client's.
 TEST(TlsTransport, tells_both_sides_why_a_certificate_is_refused) {
     const TestAuthority authority, foreign;
     CredentialFiles files = foreign.issue("left");
     files.ca_file = authority.ca_file();
-    Speaker left{"left", tls(*Credentials::load(files))};
-    Speaker right{"right", tls(authority.credentials("right"))};
+    TestPeer left{"left", tls(*Credentials::load(files))};
+    TestPeer right{"right", tls(authority.credentials("right"))};
     holds(left.ask(right), "the other side refuses this one's certificate");
     ASSERT_TRUE(right.rejections.wait_for_count(1));
     holds(right.rejections.values().at(0), "signed by a CA that this side does not believe");
 }
 
-TEST(TlsTransport, refuses_a_certificate_that_has_ended) {
+TEST(TlsTransport, rejects_an_expired_certificate) {
     const TestAuthority authority;
     const auto old = authority.issue("old", {.valid = std::chrono::days{1}},
                                      wall_now() + -Duration{std::chrono::days{2}});
-    Speaker left{"left", tls(authority.credentials("left"))};
-    Speaker right{"right", tls(*Credentials::load(old))};
+    TestPeer left{"left", tls(authority.credentials("left"))};
+    TestPeer right{"right", tls(*Credentials::load(old))};
     holds(left.ask(right), "has expired");
     holds(right.ask(left), "has expired");
 }
 
-TEST(TlsTransport, asks_its_owner_whom_to_admit) {
+TEST(TlsTransport, consults_the_admission_callback) {
     const TestAuthority authority;
     TransportTls choosy = tls(authority.credentials("right"));
     choosy.admits = [](const Peer& peer, bool dialled) -> Result<void> {
         if (peer.certificate->name == "guest" && !dialled) return {};
         return fail(Errc::permission_denied, peer.certificate->name + " is no guest");
     };
-    Speaker right{"right", choosy};
-    Speaker guest{"guest", tls(authority.credentials("guest"))};
-    Speaker left{"left", tls(authority.credentials("left"))};
+    TestPeer right{"right", choosy};
+    TestPeer guest{"guest", tls(authority.credentials("guest"))};
+    TestPeer left{"left", tls(authority.credentials("left"))};
     EXPECT_EQ(guest.ask(right), "guest asked 4");
     holds(left.ask(right), "left is no guest");
 }
 
 TEST(TlsTransport, says_what_to_do_where_only_one_side_encrypts) {
     const TestAuthority authority;
-    Speaker plain{"plain", {}};
-    Speaker encrypting{"encrypting", tls(authority.credentials("encrypting"))};
+    TestPeer plain{"plain", {}};
+    TestPeer encrypting{"encrypting", tls(authority.credentials("encrypting"))};
     holds(plain.ask(encrypting), "takes encrypted connections only");
     holds(encrypting.ask(plain), "it may not use it");
     ASSERT_TRUE(plain.rejections.wait_for_count(1));
     holds(plain.rejections.values().at(0), "it speaks TLS, and this agent does not");
 }
 
-TEST(TlsTransport, speaks_both_ways_while_a_cluster_changes) {
+TEST(TlsTransport, upgrade_mode_accepts_tls_and_plaintext) {
     const TestAuthority authority;
-    Speaker plain{"plain", {}};
-    Speaker both{"both", changing(authority.credentials("both"))};
-    Speaker other{"other", changing(authority.credentials("other"))};
-    Speaker strict{"strict", tls(authority.credentials("strict"))};
+    TestPeer plain{"plain", {}};
+    TestPeer both{"both", changing(authority.credentials("both"))};
+    TestPeer other{"other", changing(authority.credentials("other"))};
+    TestPeer strict{"strict", tls(authority.credentials("strict"))};
     EXPECT_EQ(plain.ask(both), "somebody asked 4");
     EXPECT_EQ(both.ask(plain), "somebody asked 4");
     EXPECT_TRUE(both.failures.values().empty()) << "the second attempt is part of the first";
@@ -161,22 +160,22 @@ TEST(TlsTransport, speaks_both_ways_while_a_cluster_changes) {
 TEST(TlsTransport, uses_new_certificates_for_new_connections_and_keeps_the_old_ones_open) {
     const TestAuthority authority;
     const auto credentials = *Credentials::load(authority.issue("left"));
-    Speaker left{"left", tls(credentials)};
-    Speaker right{"right", tls(authority.credentials("right"))};
+    TestPeer left{"left", tls(credentials)};
+    TestPeer right{"right", tls(authority.credentials("right"))};
     EXPECT_EQ(left.ask(right), "left asked 4");
     authority.issue("left", {.common_name = "renewed"});
     ASSERT_TRUE(credentials->reload());
     EXPECT_EQ(left.ask(right), "left asked 4");
     EXPECT_EQ(left.disconnections, 0);
-    Speaker later{"later", tls(authority.credentials("later"))};
+    TestPeer later{"later", tls(authority.credentials("later"))};
     EXPECT_EQ(left.ask(later), "renewed asked 4");
 }
 
-TEST(TlsTransport, waits_for_no_handshake_that_does_not_come) {
+TEST(TlsTransport, times_out_a_missing_handshake) {
     const TestAuthority authority;
-    Speaker right{"right", tls(authority.credentials("right")),
-                  [](TransportOptions& options) { options.handshake_timeout = milliseconds{50}; }};
-    // Somebody who connects and says nothing.
+    TestPeer right{"right", tls(authority.credentials("right")),
+                   [](TransportOptions& options) { options.handshake_timeout = milliseconds{50}; }};
+    // Connect without sending anything.
     const auto address = right.transport->address();
     const int port = std::stoi(address.substr(address.rfind(':') + 1));
     const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -1,4 +1,4 @@
-// Looking into the directory of an allocation whose tasks have put traps there.
+// Tests the file API on an allocation directory that contains hostile symlinks and special files.
 #include "drivers/shared/alloc_dir/alloc_files.hpp"
 
 #include <fcntl.h>
@@ -113,8 +113,8 @@ TEST_F(AllocFiles, special_files_are_described_and_not_opened) {
     EXPECT_EQ(file->info()->mode, "prw-------");
     const auto reader = file->read({});
     ASSERT_FALSE(reader);
-    EXPECT_NE(reader.error().message.find("no plain file"), std::string::npos);
-    // Whoever writes into the pipe would wait no longer, had somebody opened it.
+    EXPECT_NE(reader.error().message.find("not a regular file"), std::string::npos);
+    // A non-blocking open for writing would succeed if the FIFO had been opened for reading.
     EXPECT_LT(::open(pipe.c_str(), O_WRONLY | O_NONBLOCK), 0);
 }
 
@@ -137,7 +137,7 @@ TEST_F(AllocFiles, a_listing_is_sorted_and_follows_no_link) {
     EXPECT_FALSE(AllocFile::find(root(), "web/local/blob")->list());
 }
 
-TEST_F(AllocFiles, a_part_is_what_was_asked_for) {
+TEST_F(AllocFiles, reads_the_requested_range) {
     write(root() / "alloc/data/text", "0123456789");
     struct Row {
         AllocFile::Range range;
@@ -155,7 +155,7 @@ TEST_F(AllocFiles, a_part_is_what_was_asked_for) {
     EXPECT_FALSE(content("alloc/data"));
 }
 
-TEST_F(AllocFiles, whoever_follows_sees_what_is_appended_cut_and_deleted) {
+TEST_F(AllocFiles, follow_reports_appends_truncation_and_deletion) {
     const fs::path path = root() / "alloc/data/text";
     write(path, "one");
     auto reader = AllocFile::find(root(), "alloc/data/text")->read({0, false, {}, true});

@@ -1,4 +1,4 @@
-// Further commands inside tasks that run: what they are given, what reaches them, how they end.
+// Tests `alloc exec` in process tasks: the command's environment, streams and termination.
 #include <csignal>
 #include <sstream>
 
@@ -7,7 +7,7 @@
 namespace drover::drivers {
 namespace {
 
-// What a command says, and its end as something one can wait for.
+// Collects a command's output and lets the test wait for its exit.
 class Listener {
 public:
     [[nodiscard]] ExecReceiver receiver() const {
@@ -51,13 +51,13 @@ private:
     std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
-class EntranceTest : public testing::Test {
+class AllocExecTest : public testing::Test {
 protected:
-    EntranceTest() {
-        ::signal(SIGPIPE, SIG_IGN);  // as the agent does
+    AllocExecTest() {
+        ::signal(SIGPIPE, SIG_IGN);  // the agent ignores SIGPIPE too
         task_.spec.environment.emplace_back("FLAVOUR", "sour");
     }
-    ~EntranceTest() override {
+    ~AllocExecTest() override {
         if (!started_) return;
         EXPECT_TRUE(driver_.destroy(started_->handle).has_value());
     }
@@ -72,7 +72,7 @@ protected:
                                               const Listener& listener, bool tty = false) {
         return driver_.exec(started_->handle, {std::move(arguments), tty}, listener.receiver());
     }
-    // Its output.
+    // Runs the script with `alloc exec` and returns its stdout.
     std::string run(const std::string& script) {
         const Listener listener;
         const auto session = exec({"sh", "-c", script}, listener);
@@ -89,7 +89,7 @@ protected:
     std::optional<StartedTask> started_;
 };
 
-TEST_F(EntranceTest, a_command_tells_output_errors_and_how_it_ended) {
+TEST_F(AllocExecTest, reports_stdout_stderr_and_the_exit_code) {
     start();
     struct Row {
         const char* script;
@@ -107,7 +107,7 @@ TEST_F(EntranceTest, a_command_tells_output_errors_and_how_it_ended) {
     }
 }
 
-TEST_F(EntranceTest, it_gets_what_the_task_has_and_nothing_of_the_agent) {
+TEST_F(AllocExecTest, inherits_the_tasks_environment_and_not_the_agents) {
     ::setenv("AGENT_SECRET", "x", 1);
     start();
     const std::string output =
@@ -119,7 +119,7 @@ TEST_F(EntranceTest, it_gets_what_the_task_has_and_nothing_of_the_agent) {
     EXPECT_EQ(output.find("\n4\n"), std::string::npos) << "3 is the listing itself:\n" << output;
 }
 
-TEST_F(EntranceTest, it_is_the_tasks_user_with_no_more_rights) {
+TEST_F(AllocExecTest, runs_with_the_tasks_user_and_privileges) {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root";
     task_.spec.user = "nobody";
     start();
@@ -131,7 +131,7 @@ TEST_F(EntranceTest, it_is_the_tasks_user_with_no_more_rights) {
     EXPECT_EQ(run("cat /proc/self/cgroup"), run("cat /proc/" + pid + "/cgroup"));
 }
 
-TEST_F(EntranceTest, much_input_and_output_pass_unchanged) {
+TEST_F(AllocExecTest, much_input_and_output_pass_unchanged) {
     start();
     std::string input(std::size_t{32} << 20, '\0');
     for (std::size_t i = 0; i < input.size(); ++i) input[i] = static_cast<char>(i * 7 + i / 251);
@@ -144,11 +144,11 @@ TEST_F(EntranceTest, much_input_and_output_pass_unchanged) {
     EXPECT_TRUE(listener.output() == input) << listener.output().size() << " bytes came back";
 }
 
-TEST_F(EntranceTest, with_a_terminal_it_is_asked_for_its_size_and_hears_of_changes) {
+TEST_F(AllocExecTest, a_terminal_can_be_resized) {
     start();
     const Listener listener;
     const auto session = exec({"sh", "-c",
-                               // The signal may end a read that waits.
+                               // Read in a loop, because SIGWINCH may interrupt `read`.
                                "trap 'stty size' WINCH; tty; echo $TERM; "
                                "until [ \"$word\" = one ]; do read word && echo got $word; done"},
                               listener, true);
@@ -162,20 +162,20 @@ TEST_F(EntranceTest, with_a_terminal_it_is_asked_for_its_size_and_hears_of_chang
     EXPECT_EQ(listener.end().value_or(-1), 0);
 }
 
-TEST_F(EntranceTest, all_of_it_ends_when_nobody_wants_it_any_more) {
+TEST_F(AllocExecTest, closing_the_session_kills_all_its_processes) {
     start();
     const Listener listener;
     auto session =
         exec({"sh", "-c", "sleep 601 & setsid sleep 602 & echo ready; cat >&2"}, listener);
     ASSERT_TRUE(session) << session.error().message;
     ASSERT_TRUE(listener.hears("ready"));
-    // A process shows no environment while it is inside exec.
+    // Poll, because /proc shows no environment for a process that is in the middle of execve.
     EXPECT_TRUE(eventually([&] { return survivors_of(task_.spec.alloc_id).size() >= 4; }));
     session->reset();
     EXPECT_EQ(survivors_of(task_.spec.alloc_id), std::vector{static_cast<pid_t>(started_->pid)});
 }
 
-TEST_F(EntranceTest, a_writer_that_is_held_up_can_be_let_go) {
+TEST_F(AllocExecTest, interrupt_unblocks_a_writer) {
     start();
     const Listener listener;
     const auto session = exec({"sleep", "600"}, listener);
@@ -185,7 +185,7 @@ TEST_F(EntranceTest, a_writer_that_is_held_up_can_be_let_go) {
     writer.join();
 }
 
-TEST_F(EntranceTest, the_end_of_the_task_is_its_end_too) {
+TEST_F(AllocExecTest, the_command_ends_with_the_task) {
     start();
     const Listener listener;
     const auto session = exec({"sleep", "600"}, listener);
@@ -200,7 +200,7 @@ TEST_F(EntranceTest, the_end_of_the_task_is_its_end_too) {
     EXPECT_EQ(late.error().message, "the task has ended");
 }
 
-TEST_F(EntranceTest, a_command_that_cannot_run_is_an_error_that_names_it) {
+TEST_F(AllocExecTest, a_command_that_cannot_run_is_an_error_that_names_it) {
     start();
     const Listener listener;
     const auto session = exec({"no-such-command"}, listener);
@@ -208,7 +208,7 @@ TEST_F(EntranceTest, a_command_that_cannot_run_is_an_error_that_names_it) {
     EXPECT_EQ(session.error().message, "the task has no command \"no-such-command\"");
 }
 
-// Of /proc/<pid>/status: whose it is, and what it may do.
+// Extracts the user, group, capability and seccomp lines from /proc/<pid>/status.
 std::string rights_in(const std::string& status) {
     std::string found;
     std::istringstream lines{status};
@@ -220,9 +220,9 @@ std::string rights_in(const std::string& status) {
     return found;
 }
 
-using IsolatedEntranceTest = IsolatedTest;
+using IsolatedAllocExecTest = IsolatedTest;
 
-TEST_F(IsolatedEntranceTest, it_stands_where_the_isolated_task_stands) {
+TEST_F(IsolatedAllocExecTest, joins_the_tasks_namespaces_and_root) {
     ScriptTask task{root_.path(), "echo ready; exec sleep 600"};
     Exec driver{exec_options()};
     const ExitCatcher catcher;

@@ -1,4 +1,4 @@
-// Limits that hold: real tasks in control groups of this host.
+// Tests resource limits with real tasks in this host's cgroups.
 #include "drivers/shared/cgroup/cgroup.hpp"
 
 #include <sys/wait.h>
@@ -16,7 +16,7 @@ namespace {
 
 constexpr const char* parent = "drover-test";
 
-class ControlGroupTest : public testing::Test {
+class CgroupTest : public testing::Test {
 protected:
     void SetUp() override {
         const auto usable = ControlGroups{parent}.check();
@@ -41,7 +41,7 @@ protected:
     RawExec driver_{raw_exec_options()};
 };
 
-TEST_F(ControlGroupTest, ATaskThatTakesTooMuchMemoryIsKilledAndToldSo) {
+TEST_F(CgroupTest, ATaskOverItsMemoryLimitIsOomKilled) {
     ScriptTask task{root_.path(), "head -c 200M /dev/zero | tail"};
     task.spec.limits.memory_mib = 30;
     const auto exit = run(task);
@@ -49,7 +49,7 @@ TEST_F(ControlGroupTest, ATaskThatTakesTooMuchMemoryIsKilledAndToldSo) {
     EXPECT_NE(exit.exit_code, 0);
 }
 
-TEST_F(ControlGroupTest, MemoryMaxIsTheLimitWhereItIsSet) {
+TEST_F(CgroupTest, MemoryMaxIsTheLimitWhereItIsSet) {
     ScriptTask task{root_.path(), "head -c 60M /dev/zero | tail > /dev/null"};
     task.spec.limits.memory_mib = 20;
     task.spec.limits.memory_max_mib = 300;
@@ -58,14 +58,14 @@ TEST_F(ControlGroupTest, MemoryMaxIsTheLimitWhereItIsSet) {
     EXPECT_EQ(exit.exit_code, 0);
 }
 
-TEST_F(ControlGroupTest, AMemoryMaxOfMinusOneIsNoLimit) {
+TEST_F(CgroupTest, AMemoryMaxOfMinusOneIsNoLimit) {
     ScriptTask task{root_.path(), "head -c 60M /dev/zero | tail > /dev/null"};
     task.spec.limits.memory_mib = 20;
     task.spec.limits.memory_max_mib = -1;
     EXPECT_TRUE(run(task).succeeded());
 }
 
-TEST_F(ControlGroupTest, PagesThatProcessesShareCountOnce) {
+TEST_F(CgroupTest, PagesThatProcessesShareCountOnce) {
     for (const char* groups : {parent, ""}) {
         ScriptTask task{root_.path(), "for i in $(seq 30); do sleep 1000 & done; echo ready; wait"};
         task.spec.control_groups = groups;
@@ -73,7 +73,7 @@ TEST_F(ControlGroupTest, PagesThatProcessesShareCountOnce) {
         const auto started = driver_.start(task.spec, exit_.callback());
         ASSERT_TRUE(started.has_value()) << started.error().message;
         EXPECT_TRUE(task.is_ready());
-        EXPECT_TRUE(eventually([&] {  // until all have loaded the C library
+        EXPECT_TRUE(eventually([&] {  // wait until all processes have loaded libc
             const TaskUse use = measure_allocation(task.spec.alloc_id, Duration{})["web"];
             std::uint64_t of_processes = 0;
             for (const auto& [pid, one] : use.processes) of_processes += one.resident;
@@ -83,8 +83,8 @@ TEST_F(ControlGroupTest, PagesThatProcessesShareCountOnce) {
     }
 }
 
-TEST_F(ControlGroupTest, AHardLimitOfProcessorsHolds) {
-    // What a busy loop got, in ticks of 10 ms, and the time on the clock before and after it.
+TEST_F(CgroupTest, AHardLimitOfProcessorsHolds) {
+    // The script prints a busy loop's CPU time in 10 ms ticks, and the uptime before and after.
     ScriptTask task{root_.path(),
                     "read before rest < /proc/uptime; timeout 2 sh -c 'while :; do :; done'; "
                     "read after rest < /proc/uptime; "
@@ -101,7 +101,7 @@ TEST_F(ControlGroupTest, AHardLimitOfProcessorsHolds) {
     EXPECT_LE(ticks / 100 / (after - before), 0.3) << told.str();
 }
 
-TEST_F(ControlGroupTest, ATaskStartsNoMoreProcessesThanItMay) {
+TEST_F(CgroupTest, ATaskStartsNoMoreProcessesThanItMay) {
     ScriptTask task{root_.path(),
                     "for i in 1 2 3 4 5 6 7 8 9; do sleep 5 & done; echo all; kill $(jobs -p)"};
     task.spec.config["pids_limit"] = 4;
@@ -110,7 +110,7 @@ TEST_F(ControlGroupTest, ATaskStartsNoMoreProcessesThanItMay) {
     EXPECT_EQ(content_of(task.spec.log_dir + "/web.stdout.0"), "");
 }
 
-TEST_F(ControlGroupTest, NothingIsLeftOnceATaskHasEnded) {
+TEST_F(CgroupTest, NothingIsLeftOnceATaskHasEnded) {
     ScriptTask task{root_.path(), "env -i setsid sleep 600 & sleep 0.05"};
     run(task);
     ASSERT_FALSE(folders().empty());
@@ -119,8 +119,8 @@ TEST_F(ControlGroupTest, NothingIsLeftOnceATaskHasEnded) {
     }
 }
 
-// Such a process has neither the session nor the environment of its task.
-TEST_F(ControlGroupTest, AKilledExecutorLeavesNoProcess) {
+// The background process has neither the task's session nor its environment.
+TEST_F(CgroupTest, AKilledExecutorLeavesNoProcess) {
     ScriptTask task{root_.path(), "env -i setsid sleep 600 & sleep 600"};
     task.spec.control_groups = parent;
     const auto started = driver_.start(task.spec, exit_.callback());
@@ -133,7 +133,7 @@ TEST_F(ControlGroupTest, AKilledExecutorLeavesNoProcess) {
     EXPECT_TRUE(eventually([&] { return group.processes().empty(); }));
 }
 
-TEST_F(ControlGroupTest, CoresOfATaskAreClosedToTheOthers) {
+TEST_F(CgroupTest, CoresOfATaskAreClosedToTheOthers) {
     const auto cores = [&](std::vector<std::uint32_t> own) {
         ScriptTask task{root_.path(), "grep Cpus_allowed_list /proc/self/status | cut -f2"};
         task.spec.limits.cores = std::move(own);
@@ -156,7 +156,7 @@ TEST_F(ControlGroupTest, CoresOfATaskAreClosedToTheOthers) {
     EXPECT_EQ(cores({}), all);
 }
 
-TEST(ControlGroupMissing, ALimitThatNobodyCanKeepIsRefused) {
+TEST(CgroupMissing, HardLimitsAreRejectedWithoutCgroups) {
     const TemporaryDirectory root;
     RawExec driver{raw_exec_options()};
     for (const char* key : {"pids_limit", "cpu_hard_limit"}) {
@@ -170,8 +170,8 @@ TEST(ControlGroupMissing, ALimitThatNobodyCanKeepIsRefused) {
     }
 }
 
-// What a task starts may make groups of its own there, as container engines do.
-TEST_F(ControlGroupTest, GroupsThatATaskHasMadeEndWithIt) {
+// A task may create child cgroups, as container runtimes do.
+TEST_F(CgroupTest, GroupsThatATaskHasMadeEndWithIt) {
     ScriptTask task{root_.path(), "sleep 600"};
     task.spec.control_groups = parent;
     const auto started = driver_.start(task.spec, exit_.callback());
@@ -198,8 +198,8 @@ TEST_F(ControlGroupTest, GroupsThatATaskHasMadeEndWithIt) {
     }
 }
 
-// The files of a machine whose control groups are of version 2, as far as they are written.
-class SecondVersion : public testing::Test {
+// Fakes the cgroup v2 files that the code writes, in a temporary directory.
+class CgroupV2 : public testing::Test {
 protected:
     void SetUp() override {
         put("/proc/self", "cgroup", "0::/pods/one/drover.service\n");
@@ -224,16 +224,16 @@ protected:
     TemporaryDirectory root_;
 };
 
-TEST_F(SecondVersion, ControllersAreHandedDownStepByStep) {
+TEST_F(CgroupV2, ControllersAreEnabledAtEveryLevel) {
     ASSERT_TRUE(ControlGroups("a/b", root_.path()).check().has_value());
     for (const char* folder : {"", "/pods", "/pods/one", "/pods/one/a", "/pods/one/a/b"}) {
         EXPECT_NE(value(std::string{folder} + "/cgroup.subtree_control"), "") << folder;
     }
 }
 
-TEST_F(SecondVersion, WeightsAreInProportion) {
+TEST_F(CgroupV2, WeightsAreInProportion) {
     const auto weight_of = [&](std::int64_t mhz) {
-        GroupLimits limits;
+        CgroupLimits limits;
         limits.cpu_mhz = mhz;
         const auto made = ControlGroups("a/b", root_.path()).make("x", limits);
         EXPECT_TRUE(made.has_value()) << made.error().message;
@@ -247,7 +247,7 @@ TEST_F(SecondVersion, WeightsAreInProportion) {
     EXPECT_LE(weight_of(100'000'000), 10'000);
 }
 
-TEST(AboveUnits, StopsWhereSystemdDivides) {
+TEST(AboveUnits, StopsAtTheFirstSystemdUnit) {
     EXPECT_EQ(above_units("/system.slice/drover.service"), "");
     EXPECT_EQ(above_units("/kubepods/pod1/abc"), "/kubepods/pod1/abc");
     EXPECT_EQ(above_units("/lxc/one/user.slice/user-0.slice"), "/lxc/one");

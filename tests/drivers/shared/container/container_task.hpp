@@ -1,4 +1,4 @@
-// A task for drivers of containers, in an allocation directory of its own.
+// Builds a task spec and an allocation directory for tests of container drivers.
 #pragma once
 
 #include <unistd.h>

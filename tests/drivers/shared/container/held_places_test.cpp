@@ -1,4 +1,4 @@
-// Which folders of an allocation a container may see, whatever links its tasks have made.
+// Tests which allocation paths a container may mount, even if tasks have planted symlinks.
 #include "drivers/shared/container/held_places.hpp"
 
 #include <sys/wait.h>
@@ -8,7 +8,7 @@
 namespace drover::drivers {
 namespace {
 
-TEST(HeldPlaces, lie_in_the_allocation_and_are_for_tasks) {
+TEST(PinnedPaths, must_be_task_directories_of_the_allocation) {
     if (::geteuid() != 0) GTEST_SKIP() << "only root can hold a place by a mount";
     TemporaryDirectory root;
     const ContainerTask task{root.path()};
@@ -30,14 +30,14 @@ TEST(HeldPlaces, lie_in_the_allocation_and_are_for_tasks) {
         {"../other", false},      {"../other/secrets", false}, {"../other/executor", false},
         {"container", false},
     };
-    HeldPlaces places{task.spec.task_dir + "/container/1"};
+    PinnedPaths places{task.spec.task_dir + "/container/1"};
     for (const auto& [path, allowed] : rows) {
         const auto held = places.hold(task.spec.task_dir, path, true);
         EXPECT_EQ(held.has_value(), allowed) << path;
     }
 }
 
-TEST(HeldPlaces, stay_what_they_were_when_a_link_takes_their_name) {
+TEST(PinnedPaths, are_unaffected_by_a_symlink_swap) {
     if (::geteuid() != 0) GTEST_SKIP() << "only root can hold a place by a mount";
     TemporaryDirectory root;
     const ContainerTask task{root.path()};
@@ -47,7 +47,7 @@ TEST(HeldPlaces, stay_what_they_were_when_a_link_takes_their_name) {
     ASSERT_TRUE(replace_file(conf, "text", "own", Durability::process_crash));
     ASSERT_TRUE(replace_file(root.path(), "text", "foreign", Durability::process_crash));
     {
-        HeldPlaces places{folder};
+        PinnedPaths places{folder};
         const auto held = places.hold(task.spec.task_dir, "local/conf", true);
         ASSERT_TRUE(held.has_value()) << held.error().message;
         ASSERT_EQ(::rename(conf.c_str(), (conf + "2").c_str()), 0);
@@ -58,7 +58,7 @@ TEST(HeldPlaces, stay_what_they_were_when_a_link_takes_their_name) {
     EXPECT_EQ(content_of(conf + "2/text"), "own") << "and what was mounted is whole";
 }
 
-TEST(HeldPlaces, of_an_agent_that_was_killed_do_not_keep_the_allocation) {
+TEST(PinnedPaths, left_by_a_killed_agent_do_not_block_cleanup) {
     if (::geteuid() != 0) GTEST_SKIP() << "only root can hold a place by a mount";
     TemporaryDirectory root;
     const ContainerTask task{root.path()};
@@ -68,7 +68,7 @@ TEST(HeldPlaces, of_an_agent_that_was_killed_do_not_keep_the_allocation) {
     ASSERT_TRUE(replace_file(conf, "text", "own", Durability::process_crash));
     const pid_t agent = ::fork();
     if (agent == 0) {
-        HeldPlaces places{folder};
+        PinnedPaths places{folder};
         const bool held = places.hold(task.spec.task_dir, "local/conf", true).has_value() &&
                           places.hold(task.spec.task_dir, "local/conf/text", true).has_value();
         ::_exit(held ? 0 : 1);

@@ -1,4 +1,4 @@
-// Where images come from, and when they go.
+// Tests pulling, loading and garbage-collecting images, and registry credentials.
 #include "drivers/podman/podman.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
 #include "tests/drivers/shared/container/played_engine.hpp"
@@ -16,8 +16,8 @@ protected:
         return std::make_unique<Docker>(*docker_options_of(options));
     }
     void offer(const std::string& image) {
-        engine.on_pull = [this, image](const PlayedEngine::Request& request,
-                                       PlayedEngine::Reply& reply) {
+        engine.on_pull = [this, image](const FakeRuntime::Request& request,
+                                       FakeRuntime::Reply& reply) {
             last_pull = request;
             reply.begin(200);
             reply.send("{\"status\":\"Pulling\",\"id\":\"latest\"}\r\n");
@@ -30,16 +30,16 @@ protected:
 
     TemporaryDirectory root;
     std::string socket = root.path() + "/engine.sock";
-    PlayedEngine::Request last_pull;
-    PlayedEngine engine{socket};
+    FakeRuntime::Request last_pull;
+    FakeRuntime engine{socket};
 };
 
 TEST_F(Images, are_pulled_once_for_all_who_wait) {
     offer("app:1");
     const auto pull = engine.on_pull;
     std::atomic<int> waiting{0};
-    engine.on_pull = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
-        // A task that joins after the pull has ended reports no progress.
+    engine.on_pull = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
+        // Wait for all eight tasks, because one that joins after the pull reports no progress.
         (void)eventually([&] { return waiting >= 8; });
         pull(request, reply);
     };
@@ -63,7 +63,7 @@ TEST_F(Images, are_pulled_once_for_all_who_wait) {
     EXPECT_EQ(tasks[3]->progress, std::vector<std::string>{"Downloading image app:1"});
 }
 
-TEST_F(Images, a_missing_one_is_worth_another_try) {
+TEST_F(Images, a_missing_image_is_a_recoverable_error) {
     ContainerTask task{root.path(), "nowhere:1"};
     const auto started = driver()->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
@@ -72,7 +72,7 @@ TEST_F(Images, a_missing_one_is_worth_another_try) {
 }
 
 TEST_F(Images, a_malformed_name_fails_for_good) {
-    engine.on_pull = [](const PlayedEngine::Request&, PlayedEngine::Reply& reply) {
+    engine.on_pull = [](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
         reply.end(400, R"({"message":"invalid reference format"})");
     };
     ContainerTask task{root.path(), "No Name"};
@@ -98,7 +98,7 @@ TEST_F(Images, a_login_is_found_by_the_host_in_its_key) {
 }
 
 TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {
-    engine.on_pull = [&](const PlayedEngine::Request&, PlayedEngine::Reply& reply) {
+    engine.on_pull = [&](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
         reply.begin(200);
         while (reply.send("{}\n")) std::this_thread::sleep_for(std::chrono::milliseconds{5});
     };
@@ -108,7 +108,7 @@ TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {
     EXPECT_TRUE(is_recoverable(started.error()));
     EXPECT_NE(started.error().message.find("image_pull_timeout"), std::string::npos);
 
-    engine.on_pull = [&](const PlayedEngine::Request&, PlayedEngine::Reply& reply) {
+    engine.on_pull = [&](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
         reply.begin(200);
         std::this_thread::sleep_for(std::chrono::seconds{1});
     };
@@ -117,9 +117,9 @@ TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {
     EXPECT_NE(started.error().message.find("pull_activity_timeout"), std::string::npos);
 }
 
-TEST_F(Images, a_load_ends_with_the_wish_for_its_task) {
+TEST_F(Images, a_load_is_canceled_with_its_task) {
     std::stop_source wish;
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/images/load") return false;
         wish.request_stop();
         reply.begin(200);
@@ -137,7 +137,7 @@ TEST_F(Images, a_load_ends_with_the_wish_for_its_task) {
     EXPECT_EQ(engine.container_count(), 0U);
 }
 
-TEST_F(Images, latest_is_looked_for_again_and_what_is_here_will_do) {
+TEST_F(Images, latest_is_pulled_again_and_falls_back_to_the_local_image) {
     engine.images["app"] = R"({"Id":"sha256:1"})";
     ContainerTask task{root.path(), "app"};
     EXPECT_TRUE(driver()->start(task.spec, {}).has_value());
@@ -163,7 +163,7 @@ TEST_F(Images, logins_come_from_the_task_or_from_a_file) {
         offer(image);
         ContainerTask task{root.path(), image};
         EXPECT_TRUE(driver(options)->start(task.spec, {}).has_value());
-        EXPECT_EQ(sent(), image[0] == 'r' ? "eyJwYXNz" : "none");  // {"pass
+        EXPECT_EQ(sent(), image[0] == 'r' ? "eyJwYXNz" : "none");  // base64 of {"pass
     }
     offer("third.example/app:1");
     ContainerTask task{root.path(), "third.example/app:1"};
@@ -174,7 +174,7 @@ TEST_F(Images, logins_come_from_the_task_or_from_a_file) {
 }
 
 TEST_F(Images, podman_takes_any_certificate_where_the_task_says_so) {
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (!request.path.ends_with("/libpod/images/pull")) return false;
         last_pull = request;
         engine.images["own.example/app:1"] = from_registry;
@@ -189,8 +189,8 @@ TEST_F(Images, podman_takes_any_certificate_where_the_task_says_so) {
     EXPECT_NE(last_pull.query.find("tlsVerify=false"), std::string::npos) << last_pull.query;
 }
 
-TEST_F(Images, go_a_while_after_the_last_task_if_the_agent_has_pulled_them) {
-    // With containerd's image store, an image that was built on the node has a digest too.
+TEST_F(Images, are_garbage_collected_only_if_the_agent_pulled_them) {
+    // With containerd's image store, a locally built image has a digest too.
     engine.images["own:1"] = R"({"Id":"sha256:2","RepoDigests":["own@sha256:2"]})";
     const Config options{{"gc", Config{{"image_delay", "10ms"}}}};
     const auto docker = driver(options);
@@ -215,7 +215,7 @@ TEST_F(Images, go_a_while_after_the_last_task_if_the_agent_has_pulled_them) {
 }
 
 TEST_F(Images, the_error_of_a_pull_is_read_from_its_detail) {
-    engine.on_pull = [](const PlayedEngine::Request&, PlayedEngine::Reply& reply) {
+    engine.on_pull = [](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
         reply.end(200, R"({"errorDetail":{"message":"no space left on device"}})");
     };
     ContainerTask task{root.path(), "big:1"};

@@ -1,4 +1,4 @@
-// The life of a task on an engine that is played: what goes wrong, and what is left of it.
+// Tests a container task's lifecycle, failures and cleanup against a fake runtime.
 #include <fcntl.h>
 #include <sys/stat.h>
 
@@ -21,7 +21,7 @@ protected:
 
     TemporaryDirectory root;
     std::string socket = root.path() + "/engine.sock";
-    PlayedEngine engine{socket};
+    FakeRuntime engine{socket};
 };
 
 constexpr const char* early = "2026-12-24T10:00:01.000000001Z";
@@ -48,8 +48,8 @@ TEST_F(ContainerLife, runs_prints_and_ends) {
     EXPECT_EQ(engine.container_count(), 0U);
 }
 
-TEST_F(ContainerLife, a_task_that_joins_one_that_is_not_there_yet_is_worth_another_try) {
-    engine.on_request = [](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+TEST_F(ContainerLife, joining_a_task_that_has_not_started_is_recoverable) {
+    engine.on_request = [](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/containers/create") return false;
         reply.end(500, R"({"message":"no such container"})");
         return true;
@@ -60,7 +60,7 @@ TEST_F(ContainerLife, a_task_that_joins_one_that_is_not_there_yet_is_worth_anoth
     EXPECT_TRUE(is_recoverable(driver()->start(task.spec, {}).error()));
 }
 
-TEST_F(ContainerLife, a_lack_of_memory_is_told_where_it_ended_the_task) {
+TEST_F(ContainerLife, an_oom_kill_is_reported_only_if_the_task_failed) {
     const auto docker = driver();
     for (const int code : {0, 137}) {
         ContainerTask task{root.path()};
@@ -89,7 +89,7 @@ TEST_F(ContainerLife, the_same_attempt_twice_is_one_container) {
 
 TEST_F(ContainerLife, a_start_waits_for_the_removal_of_the_attempt_before) {
     int refused = 0;
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.method != "DELETE" || ++refused > 2) return false;
         reply.end(409, R"({"message":"removal of container web is already in progress"})");
         return true;
@@ -104,11 +104,11 @@ TEST_F(ContainerLife, a_start_waits_for_the_removal_of_the_attempt_before) {
     EXPECT_EQ(engine.container_count(), 1U);
 }
 
-// A busy engine makes a container that a killed agent has asked for when the next agent has found
-// none.
+// A slow runtime creates the container that a killed agent requested, just after the next agent has
+// looked for it.
 TEST_F(ContainerLife, a_container_that_comes_late_is_replaced) {
     bool has_come = false;
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply&) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply&) {
         if (request.path != "/containers/create" || std::exchange(has_come, true)) return false;
         HttpLoop killed{{.socket = socket}};
         const auto made = killed.call(
@@ -123,7 +123,7 @@ TEST_F(ContainerLife, a_container_that_comes_late_is_replaced) {
     EXPECT_EQ(engine.container(task.container()).status, "running");
 }
 
-TEST_F(ContainerLife, an_attempt_that_is_found_again_while_it_prints_prints_once) {
+TEST_F(ContainerLife, reattaching_does_not_duplicate_output) {
     const auto docker = driver();
     ContainerTask task{root.path()};
     ExitCatcher exits;
@@ -184,7 +184,7 @@ TEST_F(ContainerLife, output_of_a_long_absence_is_copied_or_reported_missing) {
         engine.stop();
         if (is_rotated) engine.drop_output(task.container());
         std::string expected = "first\n";
-        for (int i = 0; i < 1500; ++i) {  // more than the tail that is tried first
+        for (int i = 0; i < 1500; ++i) {  // more than the 1000-line tail
             engine.print(task.container(), {false, late, std::to_string(i) + "\n"});
             expected += std::to_string(i) + "\n";
         }
@@ -215,7 +215,7 @@ TEST_F(ContainerLife, a_task_is_gone_after_a_reboot_although_the_engine_is_away)
     const auto found = driver()->recover(handle, {});
     EXPECT_EQ(found->state, Recovered::State::gone);
     EXPECT_TRUE(found->reason.starts_with("the host was restarted")) << found->reason;
-    // 0.3.0 wrote no such file.
+    // Release 0.3.0 did not write the process file.
     ASSERT_TRUE(remove_tree(folder + "/process"));
     EXPECT_EQ(driver()->recover(handle, {})->state, Recovered::State::running);
     const std::array<timespec, 2> long_ago{};
@@ -227,7 +227,7 @@ TEST_F(ContainerLife, a_task_fails_if_its_process_has_ended_and_the_engine_stays
     ContainerTask task{root.path()};
     const TaskHandle handle = driver()->start(task.spec, {}).value().handle;
     engine.stop();
-    // No process has this pid together with this start time.
+    // No process has this PID and this start time.
     ASSERT_TRUE(replace_file(task.spec.task_dir + "/container/1", "process",
                              std::to_string(::getpid()) + " 1 1 " + boot_id(),
                              Durability::process_crash));
@@ -241,7 +241,7 @@ TEST_F(ContainerLife, a_task_fails_if_its_process_has_ended_and_the_engine_stays
 
 TEST_F(ContainerLife, the_api_version_is_negotiated_and_again_after_an_upgrade) {
     std::atomic<bool> is_upgraded{false};
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (!is_upgraded) {
             EXPECT_EQ(request.version, request.path == "/version" ? "" : "1.41");
             return false;
@@ -266,7 +266,7 @@ TEST_F(ContainerLife, the_api_version_is_negotiated_and_again_after_an_upgrade) 
         EXPECT_EQ(text_in(body, {"MacAddress"}).empty(), upgrades);
         EXPECT_TRUE(docker->destroy(started->handle));
     }
-    engine.stop();  // its handler uses this frame
+    engine.stop();  // on_request refers to local variables
 }
 
 TEST_F(ContainerLife, goes_on_when_the_engine_was_away) {
@@ -317,7 +317,7 @@ TEST_F(ContainerLife, a_start_that_the_engine_fails_at_is_tried_again_unless_the
         {"runc create failed: context deadline exceeded", true},
         {"exec: \\\"serve\\\": executable file not found in $PATH", false}};
     for (const auto& [message, again] : messages) {
-        engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+        engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
             if (!request.path.ends_with("/start")) return false;
             reply.end(500, R"({"message":")" + message + R"("})");
             return true;
@@ -330,8 +330,8 @@ TEST_F(ContainerLife, a_start_that_the_engine_fails_at_is_tried_again_unless_the
     }
 }
 
-TEST_F(ContainerLife, an_answer_that_is_no_json_is_an_error) {
-    engine.on_request = [](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+TEST_F(ContainerLife, a_response_that_is_not_json_is_an_error) {
+    engine.on_request = [](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/containers/create") return false;
         reply.end(201, "<html>");
         return true;
@@ -342,7 +342,7 @@ TEST_F(ContainerLife, an_answer_that_is_no_json_is_an_error) {
     EXPECT_NE(started.error().message.find("is not JSON"), std::string::npos);
 }
 
-TEST_F(ContainerLife, an_engine_is_found_when_it_comes) {
+TEST_F(ContainerLife, a_runtime_that_starts_late_is_detected) {
     engine.stop();
     const auto docker = driver();
     using Health = DriverFingerprint::Health;
@@ -357,12 +357,13 @@ TEST_F(ContainerLife, an_engine_is_found_when_it_comes) {
     EXPECT_EQ(found.attributes.at("driver.docker.version"), "1.2.3");
 }
 
-// An agent that was killed while it removed its last container starts again without any.
-TEST_F(ContainerLife, containers_that_nobody_knows_go_where_no_task_runs) {
+// An agent that was killed while removing its last container restarts with no tasks, and must still
+// sweep.
+TEST_F(ContainerLife, dangling_containers_are_removed_on_an_idle_node) {
     const auto dangling = Config{{"period", "50ms"}, {"creation_grace", "0s"}};
     const auto docker = driver({{"gc", Config{{"dangling_containers", dangling}}}});
     docker->serve_node("this-node");
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/containers/json") return false;
         reply.end(200, R"([{"Id":"stranger","Created":1}])");
         return true;
@@ -370,11 +371,11 @@ TEST_F(ContainerLife, containers_that_nobody_knows_go_where_no_task_runs) {
     EXPECT_TRUE(eventually([&] { return engine.count("DELETE", "/containers/stranger") > 0; }));
 }
 
-// An agent that starts again needs some time to find all of its tasks.
-TEST_F(ContainerLife, containers_are_no_strangers_before_the_grace_is_over) {
+// A restarted agent needs time to recover its tasks before it sweeps.
+TEST_F(ContainerLife, the_first_sweep_waits_for_the_grace_period) {
     constexpr auto grace = std::chrono::milliseconds{400};
     const auto dangling = Config{{"period", "20ms"}, {"creation_grace", "400ms"}};
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/containers/json") return false;
         reply.end(200, R"([{"Id":"stranger","Created":1}])");
         return true;
@@ -403,12 +404,12 @@ TEST_F(ContainerLife, an_attempt_is_found_before_anything_is_prepared_for_it) {
     EXPECT_TRUE(later->destroy((*found)->handle).has_value());
 }
 
-TEST_F(ContainerLife, containers_that_nobody_knows_go) {
+TEST_F(ContainerLife, dangling_containers_are_removed) {
     const auto dangling = Config{{"period", "50ms"}, {"creation_grace", "0s"}};
     const auto docker = driver({{"gc", Config{{"dangling_containers", dangling}}}});
     ContainerTask task{root.path()};
     ASSERT_TRUE(docker->start(task.spec, {}).has_value());
-    engine.on_request = [&](const PlayedEngine::Request& request, PlayedEngine::Reply& reply) {
+    engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/containers/json") return false;
         const std::string id = engine.container(task.container()).id;
         reply.end(200, R"([{"Id":"stranger","Created":1},{"Id":")" + id + R"(","Created":1}])");

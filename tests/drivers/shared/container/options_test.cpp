@@ -1,5 +1,4 @@
-// What the keys of a task's config become, in the forms in which people write them, and what they
-// must not ask for.
+// Tests how task config keys translate to the runtime's API, and which values are rejected.
 #include "drivers/shared/container/container_address.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
 
@@ -13,7 +12,7 @@ struct ShownDocker : Docker {
 
 using List = ConfigValue::List;
 
-Result<ContainerOrder> order_of(const Config& config, Config plugin = {}) {
+Result<ContainerSpec> order_of(const Config& config, Config plugin = {}) {
     plugin["endpoint"] = "/nowhere";
     TaskSpec spec;
     spec.task = "web";
@@ -75,7 +74,7 @@ TEST(ContainerOptions, are_taken_in_every_form) {
     }
 }
 
-// Job files from before Nomad 0.12 ask for ports in the resources of a task.
+// Job files written before Nomad 0.12 request ports in the task's resources.
 TEST(ContainerOptions, publish_the_tasks_own_ports_named_or_not) {
     TaskSpec spec;
     spec.task = "db";
@@ -93,10 +92,10 @@ TEST(ContainerOptions, publish_the_tasks_own_ports_named_or_not) {
     EXPECT_EQ(find_in(body, {"HostConfig", "PortBindings", "80/tcp"}), nullptr);
 }
 
-TEST(ContainerOptions, that_open_the_machine_need_the_operators_word) {
+TEST(ContainerOptions, that_weaken_isolation_need_a_plugin_option) {
     struct Row {
         Config config;
-        Config plugin;  // allows it
+        Config plugin;  // plugin options that allow `config`
         const char* refusal;
     };
     const Config volumes{{"volumes", Config{{"enabled", true}}}};
@@ -134,7 +133,7 @@ TEST(ContainerOptions, that_open_the_machine_need_the_operators_word) {
     }
 }
 
-TEST(ContainerOptions, that_nobody_may_have_or_that_are_mistaken_are_named) {
+TEST(ContainerOptions, that_are_forbidden_or_invalid_are_named_in_the_error) {
     const Config everything{{"allow_privileged", true}, {"volumes", Config{{"enabled", true}}}};
     const std::pair<Config, const char*> rows[]{
         {{{"image", ""}}, "\"image\" is required"},
@@ -175,18 +174,18 @@ TEST(ContainerOptions, follow_what_the_scheduler_gave_and_not_the_environment) {
 
 TEST(ContainerOptions, name_the_engine_in_every_form) {
     for (const char* text : {"unix:///run/a", "unix://run/a", "unix:/run/a", "/run/a"})
-        EXPECT_EQ(EngineAddress::parse(text).value_or(EngineAddress{}).socket, "/run/a") << text;
-    EXPECT_EQ(EngineAddress::parse("tcp://[::1]:2376/").value_or(EngineAddress{}).host,
+        EXPECT_EQ(RuntimeAddress::parse(text).value_or(RuntimeAddress{}).socket, "/run/a") << text;
+    EXPECT_EQ(RuntimeAddress::parse("tcp://[::1]:2376/").value_or(RuntimeAddress{}).host,
               "[::1]:2376");
     for (const char* text : {"", "run/a", "unix://", "tcp://host", "tcp://a/b:1", "ssh://a:22"})
-        EXPECT_FALSE(EngineAddress::parse(text)) << text;
+        EXPECT_FALSE(RuntimeAddress::parse(text)) << text;
     const auto idle = docker_options_of({{"endpoint", "/run/a"}, {"tls", Config{{"ca", "/ca"}}}});
     ASSERT_TRUE(idle.has_value());
     EXPECT_FALSE(idle->containers.address.uses_tls());
     EXPECT_EQ(idle->containers.warnings.size(), 1U);
 }
 
-TEST(ContainerOptions, without_effect_are_said_so) {
+TEST(ContainerOptions, without_effect_cause_a_warning) {
     const auto order = order_of({{"network_mode", "task:db"}, {"hostname", "web"}});
     ASSERT_TRUE(order.has_value());
     ASSERT_EQ(order->warnings.size(), 1U);

@@ -10,12 +10,12 @@
 
 namespace drover::drivers {
 
-void PlayedEngine::Reply::begin(int status) {
+void FakeRuntime::Reply::begin(int status) {
     begun_ = true;
     send("HTTP/1.1 " + std::to_string(status) + " So\r\nConnection: close\r\n\r\n");
 }
 
-bool PlayedEngine::Reply::send(std::string_view bytes) {
+bool FakeRuntime::Reply::send(std::string_view bytes) {
     while (!bytes.empty()) {
         const ssize_t sent = ::send(connection_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
         if (sent <= 0) return false;
@@ -24,12 +24,12 @@ bool PlayedEngine::Reply::send(std::string_view bytes) {
     return true;
 }
 
-void PlayedEngine::Reply::end(int status, const std::string& body) {
+void FakeRuntime::Reply::end(int status, const std::string& body) {
     if (!begun_) begin(status);
     send(body);
 }
 
-void PlayedEngine::start() {
+void FakeRuntime::start() {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     std::copy(socket_.begin(), socket_.end(), address.sun_path);
@@ -41,7 +41,7 @@ void PlayedEngine::start() {
     acceptor_ = std::thread{[this] { accept(); }};
 }
 
-void PlayedEngine::stop() {
+void FakeRuntime::stop() {
     {
         const std::lock_guard lock{mutex_};
         stopping_ = true;
@@ -56,7 +56,7 @@ void PlayedEngine::stop() {
     ::unlink(socket_.c_str());
 }
 
-void PlayedEngine::accept() {
+void FakeRuntime::accept() {
     while (true) {
         const int connection = ::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC);
         const std::lock_guard lock{mutex_};
@@ -67,7 +67,7 @@ void PlayedEngine::accept() {
     }
 }
 
-void PlayedEngine::serve(int connection) {
+void FakeRuntime::serve(int connection) {
     std::string bytes;
     std::array<char, 4096> part;
     const auto receive = [&] {
@@ -108,7 +108,7 @@ void PlayedEngine::serve(int connection) {
     ::close(connection);
 }
 
-void PlayedEngine::answer(const Request& request, Reply& reply) {
+void FakeRuntime::answer(const Request& request, Reply& reply) {
     if (request.path == "/version") {
         reply.end(200, R"({"Version":"1.2.3","ApiVersion":"1.41","Os":"linux"})");
     } else if (request.path == "/info") {
@@ -131,14 +131,14 @@ void PlayedEngine::answer(const Request& request, Reply& reply) {
     }
 }
 
-PlayedEngine::Container* PlayedEngine::find(const std::string& name) {
+FakeRuntime::Container* FakeRuntime::find(const std::string& name) {
     for (auto& [id, container] : containers_) {
         if (id == name || container.name == name) return &container;
     }
     return nullptr;
 }
 
-void PlayedEngine::answer_container(const Request& request, Reply& reply) {
+void FakeRuntime::answer_container(const Request& request, Reply& reply) {
     std::unique_lock lock{mutex_};
     if (request.path == "/containers/create") {
         const std::string wanted = request.query.empty() ? "" : request.query.substr(5);
@@ -179,12 +179,12 @@ void PlayedEngine::answer_container(const Request& request, Reply& reply) {
     reply.end(200, "{}");
 }
 
-bool PlayedEngine::has_ended(const std::string& name) {
+bool FakeRuntime::has_ended(const std::string& name) {
     const Container* container = find(name);
     return stopping_ || container == nullptr || container->status == "exited";
 }
 
-void PlayedEngine::show_output(const std::string& name, const Request& request, Reply& reply) {
+void FakeRuntime::show_output(const std::string& name, const Request& request, Reply& reply) {
     const bool follow = request.query.find("follow=1") != std::string::npos;
     const std::string since = request.query.substr(request.query.find("since=") + 6);
     const std::int64_t begin = std::atoll(since.c_str()) * 1'000'000'000;
@@ -210,7 +210,7 @@ void PlayedEngine::show_output(const std::string& name, const Request& request, 
     }
 }
 
-std::string PlayedEngine::describe(const Container& container) {
+std::string FakeRuntime::describe(const Container& container) {
     const ConfigValue::Object state{{"Status", container.status},
                                     {"ExitCode", container.exit_code},
                                     {"OOMKilled", container.oom_killed},
@@ -220,13 +220,13 @@ std::string PlayedEngine::describe(const Container& container) {
         ConfigValue::Object{{"Id", container.id}, {"State", state}, {"Config", container.order}});
 }
 
-void PlayedEngine::print(const std::string& name, Line line) {
+void FakeRuntime::print(const std::string& name, Line line) {
     const std::lock_guard lock{mutex_};
     if (Container* found = find(name)) found->output.push_back(std::move(line));
     changed_.notify_all();
 }
 
-void PlayedEngine::end(const std::string& name, int exit_code, bool oom_killed) {
+void FakeRuntime::end(const std::string& name, int exit_code, bool oom_killed) {
     const std::lock_guard lock{mutex_};
     if (Container* found = find(name)) {
         found->status = "exited";
@@ -236,28 +236,28 @@ void PlayedEngine::end(const std::string& name, int exit_code, bool oom_killed) 
     changed_.notify_all();
 }
 
-void PlayedEngine::drop_output(const std::string& name) {
+void FakeRuntime::drop_output(const std::string& name) {
     const std::lock_guard lock{mutex_};
     if (Container* found = find(name)) found->output.clear();
 }
 
-void PlayedEngine::set_image(const std::string& name, std::string json) {
+void FakeRuntime::set_image(const std::string& name, std::string json) {
     const std::lock_guard lock{mutex_};
     images[name] = std::move(json);
 }
 
-PlayedEngine::Container PlayedEngine::container(const std::string& name) {
+FakeRuntime::Container FakeRuntime::container(const std::string& name) {
     const std::lock_guard lock{mutex_};
     const Container* found = find(name);
     return found == nullptr ? Container{} : *found;
 }
 
-std::size_t PlayedEngine::container_count() {
+std::size_t FakeRuntime::container_count() {
     const std::lock_guard lock{mutex_};
     return containers_.size();
 }
 
-int PlayedEngine::count(const std::string& method, const std::string& path_part) {
+int FakeRuntime::count(const std::string& method, const std::string& path_part) {
     const std::lock_guard lock{mutex_};
     return static_cast<int>(
         std::count_if(requests_.begin(), requests_.end(), [&](const std::string& request) {

@@ -1,5 +1,5 @@
-// A container engine that is played: it speaks the few calls of Docker's API that drivers need, on
-// a socket of its own, and runs nothing. Tests tell it what goes wrong.
+// A fake container runtime. It serves the Docker API calls that the drivers use on a Unix socket,
+// runs no containers, and lets tests inject failures.
 #pragma once
 
 #include <condition_variable>
@@ -16,22 +16,22 @@
 
 namespace drover::drivers {
 
-class PlayedEngine {
+class FakeRuntime {
 public:
     struct Request {
         std::string method;
-        std::string path;     // without the version and the query
-        std::string version;  // of the API; empty if the request names none
+        std::string path;     // without the version prefix and the query
+        std::string version;  // API version; empty if the request has none
         std::string query;
         std::string head;
         std::string body;
     };
-    // The connection of one request; what is sent after the status is the body.
+    // Writes the response to one request: the status first, then the body.
     class Reply {
     public:
         explicit Reply(int connection) : connection_{connection} {}
         void begin(int status);
-        bool send(std::string_view bytes);  // false once nobody listens
+        bool send(std::string_view bytes);  // returns false if the client has disconnected
         void end(int status, const std::string& body);
 
     private:
@@ -40,7 +40,7 @@ public:
     };
     struct Line {
         bool is_stderr = false;
-        std::string time;  // as the engine writes it
+        std::string time;  // RFC 3339 timestamp
         std::string text;
     };
     struct Container {
@@ -54,29 +54,30 @@ public:
         std::vector<Line> output;
     };
 
-    explicit PlayedEngine(std::string socket) : socket_{std::move(socket)} { start(); }
-    ~PlayedEngine() { stop(); }
-    PlayedEngine(const PlayedEngine&) = delete;
-    PlayedEngine& operator=(const PlayedEngine&) = delete;
+    explicit FakeRuntime(std::string socket) : socket_{std::move(socket)} { start(); }
+    ~FakeRuntime() { stop(); }
+    FakeRuntime(const FakeRuntime&) = delete;
+    FakeRuntime& operator=(const FakeRuntime&) = delete;
 
-    // What it knows stays, as with an engine that is restarted.
+    // Containers and images survive stop() and start(), as in a restarted runtime.
     void start();
     void stop();
 
-    // Both wake up whoever waits for a container.
+    // Both functions wake the requests that are waiting on the container.
     void print(const std::string& name, Line line);
     void end(const std::string& name, int exit_code, bool oom_killed = false);
-    // As the engine's log rotation does, while no stream of the container is open.
+    // Simulates log rotation. Call this only while no log stream of the container is open.
     void drop_output(const std::string& name);
     void set_image(const std::string& name, std::string json);
     [[nodiscard]] Container container(const std::string& name);
     [[nodiscard]] std::size_t container_count();
     [[nodiscard]] int count(const std::string& method, const std::string& path_part);
 
-    // Set before the driver asks.
-    std::map<std::string, std::string> images;               // name to JSON
-    std::function<void(const Request&, Reply&)> on_pull;     // none: there is no such image
-    std::function<bool(const Request&, Reply&)> on_request;  // true: it has answered
+    // Set the following members before the driver sends requests.
+    std::map<std::string, std::string> images;            // inspect JSON by image name
+    std::function<void(const Request&, Reply&)> on_pull;  // if unset, pulls fail with 404
+    // returns true if it handled the request
+    std::function<bool(const Request&, Reply&)> on_request;
 
 private:
     void accept();
@@ -91,7 +92,7 @@ private:
     const std::string socket_;
     std::mutex mutex_;
     std::condition_variable_any changed_;
-    std::map<std::string, Container> containers_;  // by id
+    std::map<std::string, Container> containers_;  // by container ID
     std::vector<std::string> requests_;
     std::list<int> connections_;
     std::vector<std::thread> threads_;

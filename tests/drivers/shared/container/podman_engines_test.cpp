@@ -1,4 +1,4 @@
-// A node with several engines of Podman, each played.
+// Tests the podman driver with several sockets, each served by a fake runtime.
 #include "drivers/podman/podman.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
 #include "tests/drivers/shared/container/played_engine.hpp"
@@ -24,8 +24,8 @@ protected:
     }
 
     TemporaryDirectory root;
-    PlayedEngine usual{root.path() + "/usual.sock"};
-    PlayedEngine other{root.path() + "/other.sock"};
+    FakeRuntime usual{root.path() + "/usual.sock"};
+    FakeRuntime other{root.path() + "/other.sock"};
 };
 
 TEST_F(SeveralPodmans, a_task_runs_on_the_engine_it_names_and_is_found_there_again) {
@@ -41,7 +41,7 @@ TEST_F(SeveralPodmans, a_task_runs_on_the_engine_it_names_and_is_found_there_aga
     EXPECT_EQ(other.container_count(), 0U);
 }
 
-TEST_F(SeveralPodmans, the_wait_for_an_end_names_an_interval) {
+TEST_F(SeveralPodmans, the_wait_request_sets_a_polling_interval) {
     const ContainerTask task{root.path()};
     const auto podman = driver();
     ASSERT_TRUE(podman->start(task.spec, {}).has_value());
@@ -56,7 +56,7 @@ TEST_F(SeveralPodmans, an_unknown_engine_is_refused_with_the_known_ones) {
     EXPECT_TRUE(started.error().message.ends_with("its sockets are: default, other"));
 }
 
-TEST_F(SeveralPodmans, the_plugins_own_words_reach_the_default_engine) {
+TEST_F(SeveralPodmans, podman_specific_keys_reach_the_default_socket) {
     ContainerTask task{root.path()};
     task.spec.config["logging"] = Config{{"driver", "nomad"}};
     task.spec.config["init"] = true;

@@ -22,7 +22,7 @@ constexpr const char* podman_settings =
 
 }  // namespace
 
-RealEngine::RealEngine(std::string name)
+RealRuntime::RealRuntime(std::string name)
     : name_{std::move(name)}, control_groups_{"drover-test-" + std::to_string(::getpid())} {
     const std::string program = name_ == "docker" ? "dockerd" : "podman";
     if (::geteuid() != 0) {
@@ -36,7 +36,7 @@ RealEngine::RealEngine(std::string name)
     }
 }
 
-std::string RealEngine::command() const {
+std::string RealRuntime::command() const {
     const std::string& root = root_.path();
     const std::string socket = "unix://" + root + "/engine.sock";
     if (name_ == "docker") {
@@ -52,7 +52,7 @@ std::string RealEngine::command() const {
            "/networks system service --time=0 " + socket;
 }
 
-void RealEngine::write_certificates() const {
+void RealRuntime::write_certificates() const {
     const auto authority = io::make_authority({.subject = {"engines"}}, wall_now()).value();
     const auto own =
         io::sign_certificate(authority, {"engine", {}, {"127.0.0.1"}}, wall_now()).value();
@@ -63,7 +63,7 @@ void RealEngine::write_certificates() const {
     }
 }
 
-Config RealEngine::tls_options() const {
+Config RealRuntime::tls_options() const {
     const std::string& root = root_.path();
     return {{"endpoint", "tcp://127.0.0.1:2376"},
             {"tls", Config{{"ca", root + "/ca.pem"},
@@ -71,7 +71,7 @@ Config RealEngine::tls_options() const {
                            {"key", root + "/key.pem"}}}};
 }
 
-void RealEngine::start() {
+void RealRuntime::start() {
     write_certificates();
     const std::string log = root_.path() + "/log";
     (void)replace_file(root_.path(), "conf", podman_settings, Durability::process_crash);
@@ -80,7 +80,7 @@ void RealEngine::start() {
         const int output = ::open(log.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600);
         ::dup2(output, STDOUT_FILENO);
         ::dup2(output, STDERR_FILENO);
-        (void)!::chdir(root_.path().c_str());  // something of Podman writes where it stands
+        (void)!::chdir(root_.path().c_str());  // Podman writes files to its working directory
         ::execlp("unshare", "unshare", "--net", "sh", "-c", command().c_str(), nullptr);
         ::_exit(127);
     }
@@ -95,7 +95,7 @@ void RealEngine::start() {
     why_not_ = name_ + " does not start here: " + content_of(log).substr(0, 2000);
 }
 
-void RealEngine::import_image() {
+void RealRuntime::import_image() {
     const std::string root = root_.path() + "/root";
     const std::string archive = root_.path() + "/root.tar";
     const bool packed =
@@ -107,25 +107,25 @@ void RealEngine::import_image() {
     const auto imported = loop.call({.method = "POST",
                                      .path = "/images/create?fromSrc=-&repo=localhost%2Fbusy%3A1",
                                      .body_file = file.get()});
-    // Nobody may look for it elsewhere.
+    // Verify the import, so that no test tries to pull the image from a registry.
     const auto found = loop.call({.path = "/images/localhost%2Fbusy%3A1/json"});
     if (!packed || !found || found->status != 200) {
         why_not_ = "the image cannot be made: " + (imported ? imported->body : "no answer");
     }
 }
 
-std::unique_ptr<ContainerDriver> RealEngine::driver(Config options) const {
+std::unique_ptr<ContainerDriver> RealRuntime::driver(Config options) const {
     options[name_ == "docker" ? "endpoint" : "socket_path"] = socket();
     if (name_ == "docker") return std::make_unique<Docker>(*docker_options_of(options));
     return std::make_unique<Podman>(*podman_options_of(options));
 }
 
-RealEngine::~RealEngine() {
+RealRuntime::~RealRuntime() {
     if (process_ > 0) {
         ::kill(process_, SIGTERM);
         ::waitpid(process_, nullptr, 0);
     }
-    // Where control groups have several hierarchies, it has made one in each.
+    // With cgroup v1, the runtime has created a cgroup in each hierarchy.
     (void)runs("find /sys/fs/cgroup -depth -type d -path '*/" + control_groups_ +
                "*' -exec rmdir {} +");
     (void)runs("awk '{print $2}' /proc/mounts | grep '^" + root_.path() +

@@ -1,5 +1,5 @@
-// Docker or Podman itself, started by hand for the tests: with a socket, files and control groups
-// of its own, in a network namespace that goes away with it.
+// Starts a real Docker or Podman daemon for tests, with its own socket, data directory, cgroups and
+// network namespace.
 #pragma once
 
 #include <sys/types.h>
@@ -12,19 +12,19 @@
 
 namespace drover::drivers {
 
-class RealEngine {
+class RealRuntime {
 public:
-    explicit RealEngine(std::string name);
-    ~RealEngine();
-    RealEngine(const RealEngine&) = delete;
-    RealEngine& operator=(const RealEngine&) = delete;
+    explicit RealRuntime(std::string name);
+    ~RealRuntime();
+    RealRuntime(const RealRuntime&) = delete;
+    RealRuntime& operator=(const RealRuntime&) = delete;
 
-    // Why there is none; empty where it runs.
+    // Returns why the runtime could not be started, or an empty string if it is running.
     [[nodiscard]] const std::string& why_not() const { return why_not_; }
     [[nodiscard]] std::unique_ptr<ContainerDriver> driver(Config options = {}) const;
     [[nodiscard]] std::string socket() const { return root_.path() + "/engine.sock"; }
-    // Docker also listens on a TCP port, where it demands TLS and a client's certificate. This is
-    // the plugin block for that, for a thread that has entered network().
+    // Returns the plugin options for Docker's TCP port, which requires TLS and a client
+    // certificate. The port is reachable only from a thread that has entered network().
     [[nodiscard]] Config tls_options() const;
     [[nodiscard]] std::string network() const {
         return "/proc/" + std::to_string(process_) + "/ns/net";

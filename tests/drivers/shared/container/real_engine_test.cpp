@@ -1,4 +1,4 @@
-// Tasks in real containers, where an engine can be started.
+// Tests tasks in real containers. The tests are skipped if the runtime cannot be started.
 #include "tests/drivers/shared/container/real_engine.hpp"
 
 #include <fcntl.h>
@@ -15,7 +15,7 @@ class RealContainers : public testing::TestWithParam<const char*> {
 protected:
     void SetUp() override {
         auto& one = engines()[GetParam()];
-        if (!one) one = std::make_unique<RealEngine>(GetParam());
+        if (!one) one = std::make_unique<RealRuntime>(GetParam());
         if (!one->why_not().empty()) GTEST_SKIP() << GetParam() << ": " << one->why_not();
         driver = one->driver();
     }
@@ -28,8 +28,8 @@ protected:
         made->spec.config["network_mode"] = "none";
         return made;
     }
-    static std::map<std::string, std::unique_ptr<RealEngine>>& engines() {
-        static std::map<std::string, std::unique_ptr<RealEngine>> all;
+    static std::map<std::string, std::unique_ptr<RealRuntime>>& engines() {
+        static std::map<std::string, std::unique_ptr<RealRuntime>> all;
         return all;
     }
 
@@ -38,7 +38,7 @@ protected:
     ExitCatcher exits;
 };
 
-// Ends its task whatever the test finds.
+// Starts a task, and destroys it at the end of the scope even if the test fails.
 class Running {
 public:
     Running(ContainerDriver& driver, const TaskSpec& spec, const ExitCatcher& exits)
@@ -76,7 +76,7 @@ TEST_P(RealContainers, see_their_folders_and_keep_their_limits) {
     EXPECT_EQ(one->output("stderr"), "oh\n");
 }
 
-TEST_P(RealContainers, tell_that_memory_was_short) {
+TEST_P(RealContainers, report_an_oom_kill) {
     const auto one = task("x=$(dd if=/dev/zero bs=1M count=100 2>/dev/null | tr '\\0' x)");
     one->spec.limits.memory_mib = 20;
     const Running running{*driver, one->spec, exits};
@@ -133,12 +133,12 @@ TEST_P(RealContainers, do_not_start_without_the_source_of_a_bind_mount) {
 }
 
 TEST_P(RealContainers, stop_by_a_real_time_signal_of_their_image) {
-    EngineApi engine{{.socket = engines()[GetParam()]->socket()}};
+    RuntimeApi engine{{.socket = engines()[GetParam()]->socket()}};
     const Config base{{"Image", "localhost/busy:1"},
                       {"Cmd", ConfigValue::List{"true"}},
                       {"StopSignal", "SIGRTMIN+3"}};
     ASSERT_TRUE(engine.post("/containers/create?name=base", base));
-    // Docker takes the signal from the container, and Podman from the parameter.
+    // Docker takes the stop signal from the container, and Podman from the `changes` parameter.
     std::string commit = "/commit?container=base&repo=localhost%2Finit&tag=1";
     if (GetParam() == std::string_view{"podman"}) commit += "&changes=STOPSIGNAL%20SIGRTMIN%2B3";
     const auto made = engine.post(commit, Config{});
@@ -199,7 +199,7 @@ struct Heard {
     }
 };
 
-TEST_P(RealContainers, run_further_commands) {
+TEST_P(RealContainers, support_alloc_exec) {
     const auto one = task("sleep 1000");
     const Running running{*driver, one->spec, exits};
     Heard heard;
@@ -232,13 +232,14 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     one->spec.config.erase("network_mode");
     one->spec.network.mode = "bridge";
     one->spec.network.namespace_path = network;
-    EngineApi engine{{.socket = engines()[GetParam()]->socket()}};
+    RuntimeApi engine{{.socket = engines()[GetParam()]->socket()}};
     const auto containers = [&] {
         const ConfigValue all = engine.get("/containers/json?all=1").value();
         return list_in(all, {}).size();
     };
     const std::size_t before = containers();
-    if (GetParam() == std::string_view{"docker"}) {  // as an agent that was killed leaves it
+    // leave a stale helper, as a killed agent would
+    if (GetParam() == std::string_view{"docker"}) {
         EXPECT_TRUE(start_network_joiner(engine, one->spec, "localhost/busy:1", root.path()));
     }
     {
@@ -255,8 +256,8 @@ TEST_P(RealContainers, join_the_network_of_their_allocation) {
     EXPECT_EQ(std::system(("umount " + network).c_str()), 0);
 }
 
-TEST_P(RealContainers, tell_their_address_in_a_network_of_the_engine) {
-    EngineApi engine{{.socket = engines()[GetParam()]->socket()}};
+TEST_P(RealContainers, report_their_address_in_a_user_defined_network) {
+    RuntimeApi engine{{.socket = engines()[GetParam()]->socket()}};
     const auto made =
         engine.post("/networks/create", ConfigValue::Object{{"Name", "own"}, {"Internal", true}});
     ASSERT_TRUE(made) << made.error().message;
@@ -309,7 +310,7 @@ TEST_P(RealContainers, cannot_forge_the_records_of_drivers) {
 
 TEST_P(RealContainers, are_reached_over_tls_with_a_certificate_only) {
     if (GetParam() != std::string_view{"docker"}) GTEST_SKIP() << "Podman's API has no TLS";
-    const RealEngine& engine = *engines()[GetParam()];
+    const RealRuntime& engine = *engines()[GetParam()];
     const auto inside = [&] {
         const UniqueFd network{::open(engine.network().c_str(), O_RDONLY | O_CLOEXEC)};
         ASSERT_EQ(::setns(network.get(), CLONE_NEWNET), 0);

@@ -1,4 +1,4 @@
-// What an allocation takes over from the one before it on the same node.
+// Tests moving data from an allocation to its replacement on the same node.
 #include <filesystem>
 
 #include "tests/drivers/support.hpp"
@@ -47,7 +47,7 @@ TEST_F(InheritTest, ALinkInPlaceOfAFolderStaysBehind) {
     EXPECT_TRUE(fs::is_empty(new_.local("web")));
 }
 
-TEST_F(InheritTest, NothingHappensWithoutTheOther) {
+TEST_F(InheritTest, NothingHappensWithoutThePreviousAllocation) {
     new_.inherit(AllocDir{root_.path(), "elsewhere"}, {"web"});
     EXPECT_TRUE(fs::exists(new_.shared() + "/data"));
 }

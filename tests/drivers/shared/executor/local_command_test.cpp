@@ -1,4 +1,4 @@
-// A task's own command gets the right to run; no file elsewhere does.
+// Tests that a command in the task directory becomes executable, and that other files do not.
 #include "drivers/shared/executor/local_command.hpp"
 
 #include <sys/stat.h>
@@ -10,9 +10,9 @@
 namespace drover::drivers {
 namespace {
 
-class OwnProgramTest : public testing::Test {
+class LocalCommandTest : public testing::Test {
 protected:
-    OwnProgramTest() {
+    LocalCommandTest() {
         for (const char* folder : {"/task", "/task/local"}) {
             ::mkdir((root_.path() + folder).c_str(), 0755);
         }
@@ -28,7 +28,7 @@ protected:
 
     mode_t mode_after(const std::string& command, const std::string& path) {
         order_.command = command;
-        make_own_program_executable(order_);
+        make_local_command_executable(order_);
         struct stat info{};
         EXPECT_EQ(::stat(path.c_str(), &info), 0) << path;
         ::chmod(path.c_str(), 0640);
@@ -39,7 +39,7 @@ protected:
     TaskOrder order_;
 };
 
-TEST_F(OwnProgramTest, is_found_by_every_way_to_name_it) {
+TEST_F(LocalCommandTest, is_found_by_every_way_to_name_it) {
     const std::string fetched = make_file("task/local/tool");
     const std::string rendered = make_file("task/run.sh");
     EXPECT_EQ(mode_after("tool", fetched), 0755U);
@@ -51,7 +51,7 @@ TEST_F(OwnProgramTest, is_found_by_every_way_to_name_it) {
     EXPECT_EQ(mode_after("/local/tool", fetched), 0755U);
 }
 
-TEST_F(OwnProgramTest, leaves_files_outside_as_they_are) {
+TEST_F(LocalCommandTest, leaves_files_outside_as_they_are) {
     const std::string outside = make_file("outside");
     ASSERT_EQ(::symlink(outside.c_str(), (order_.task_dir + "/link").c_str()), 0);
     ASSERT_EQ(::link(outside.c_str(), (order_.task_dir + "/name").c_str()), 0);

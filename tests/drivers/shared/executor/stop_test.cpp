@@ -1,5 +1,5 @@
-// A task that is to end does end, whatever the machine makes of the wish: a signal that nobody
-// knows, an executor that hangs or is gone, a disk that the task has filled.
+// Tests that stopping a task always works, even with an unknown signal, a hung or killed executor,
+// or a full disk.
 #include <sched.h>
 #include <sys/mount.h>
 
@@ -15,7 +15,7 @@ using std::chrono::seconds;
 
 class Stopping : public testing::Test {
 protected:
-    // Runs the script until it says "ready".
+    // Starts the task and waits until it prints "ready".
     StartedTask begin(const ScriptTask& task) {
         auto started = driver_.start(task.spec, catcher_.callback());
         EXPECT_TRUE(started.has_value()) << started.error().message;
@@ -28,7 +28,7 @@ protected:
     ExitCatcher catcher_;
 };
 
-TEST_F(Stopping, a_signal_that_nobody_knows_stands_for_the_default) {
+TEST_F(Stopping, an_unknown_signal_falls_back_to_the_default) {
     ScriptTask task{root_.path(), "trap 'exit 9' INT; echo ready; while :; do sleep 0.01; done"};
     const auto started = begin(task);
     ASSERT_TRUE(driver_.stop(started.handle, "SIGTREM", std::chrono::hours{1}));
@@ -58,7 +58,7 @@ TEST_F(Stopping, the_whole_group_is_killed_when_time_is_up) {
     EXPECT_EQ(survivors_of(task.spec.alloc_id), std::vector<pid_t>{});
 }
 
-TEST_F(Stopping, an_executor_that_hangs_neither_saves_its_task_nor_keeps_us_waiting) {
+TEST_F(Stopping, a_hung_executor_blocks_neither_stop_nor_the_kill) {
     ScriptTask task{root_.path(), "trap '' INT TERM; echo ready; while :; do sleep 0.01; done"};
     const auto started = begin(task);
     signal_process(*task.run().executor(), SIGSTOP);
@@ -92,7 +92,7 @@ TEST_F(Stopping, an_executor_that_hangs_after_it_has_answered_is_ended_as_well) 
     EXPECT_EQ(survivors_of(task.spec.alloc_id), std::vector<pid_t>{});
 }
 
-// Its sibling in the same allocation stays.
+// Another task in the same allocation must survive.
 TEST_F(Stopping, a_child_in_a_session_of_its_own_goes_with_a_killed_executor) {
     ScriptTask task{root_.path(), "setsid sleep 1000 & echo ready; while :; do sleep 0.01; done"};
     ScriptTask sibling{root_.path(), "echo ready; while :; do sleep 0.01; done", "db"};
@@ -108,7 +108,7 @@ TEST_F(Stopping, a_child_in_a_session_of_its_own_goes_with_a_killed_executor) {
     signal_process(*task.run().executor(), SIGKILL);
     EXPECT_NE(catcher_.wait().error.find("the executor was killed"), std::string::npos);
     const auto left = survivors_of(task.spec.alloc_id);
-    // The sibling's short sleeps may have ended since they were listed.
+    // The sibling's short sleeps may have exited since they were listed.
     EXPECT_TRUE(std::ranges::none_of(left, [&](pid_t one) {
         return was_started_with(one, "NOMAD_TASK_NAME=" + task.spec.task);
     }));
@@ -117,8 +117,8 @@ TEST_F(Stopping, a_child_in_a_session_of_its_own_goes_with_a_killed_executor) {
     EXPECT_TRUE(driver_.destroy(started.handle));
 }
 
-// A file system of our own is seen by this thread, and by those that it begins.
-TEST(FullDisk, a_task_that_fills_its_disk_ends_as_it_says) {
+// The tmpfs is visible only to this thread and the threads that it starts.
+TEST(FullDisk, a_task_that_fills_its_disk_keeps_its_exit_code) {
     if (::unshare(CLONE_NEWNS) != 0 ||
         ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
         GTEST_SKIP() << "no file system can be mounted here; run the tests as root";

@@ -1,4 +1,4 @@
-// A task in the network of its allocation, and the files by which it finds others there.
+// Tests tasks in an allocation's network namespace, and their /etc/hosts and /etc/resolv.conf.
 #include <sched.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -11,8 +11,7 @@
 namespace drover::drivers {
 namespace {
 
-// A namespace with nothing in it but a loopback device; it lives as long as the process that made
-// it.
+// A network namespace with only a loopback device, kept alive by a child process.
 class EmptyNetwork {
 public:
     EmptyNetwork() {
@@ -81,7 +80,7 @@ TEST_F(TaskNetworkTest, a_program_of_the_host_is_in_the_network_as_well) {
     EXPECT_HAS(lost.error().message, "cannot join the allocation's network /no/such/network");
 }
 
-TEST_F(TaskNetworkTest, a_task_that_sees_little_of_the_host_still_finds_others) {
+TEST_F(TaskNetworkTest, hosts_and_resolv_conf_are_mounted_without_etc) {
     const Config options{{"chroot_env", ConfigValue::Object{{"/bin", "/bin"},
                                                             {"/lib", "/lib"},
                                                             {"/lib64", "/lib64"},
@@ -91,7 +90,7 @@ TEST_F(TaskNetworkTest, a_task_that_sees_little_of_the_host_still_finds_others) 
     EXPECT_EQ(output, "hosts\nresolv.conf\nssl\n" + content_of("/etc/hosts"));
 }
 
-TEST_F(TaskNetworkTest, a_file_of_names_is_found_where_its_link_leads) {
+TEST_F(TaskNetworkTest, resolv_conf_is_mounted_at_its_symlink_target) {
     TemporaryDirectory host;
     ASSERT_TRUE(replace_file(host.path(), "names", "# given\n", Durability::process_crash));
     ::chmod((host.path() + "/names").c_str(), 0644);
