@@ -1,4 +1,4 @@
-// See agent_key_flags.hpp.
+// Implements agent_key_flags.hpp.
 #include "agent/cli/agent_key_flags.hpp"
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace {
 
 using schema::JsonValue;
 
-// -consul-ca-file is ca_file in the block consul.
+// Each flag sets the key of the same name: -consul-ca-file sets ca_file in the consul block.
 constexpr std::array block_flags{
     FlagSpec{"consul-address", true, "address of Consul's agent (default 127.0.0.1:8500)"},
     FlagSpec{"consul-token", true, "ACL token for Consul"},
@@ -25,7 +25,7 @@ constexpr std::array block_flags{
     FlagSpec{"vault-enabled", false,
              "enable the Vault integration, which gives tasks Vault tokens and secrets"},
     FlagSpec{"vault-address", true, "address of Vault"},
-    FlagSpec{"vault-namespace", true, "namespace in Vault"},
+    FlagSpec{"vault-namespace", true, "Vault namespace"},
     FlagSpec{"vault-create-from-role", true, "Vault role for tasks that do not specify a role"},
     FlagSpec{"vault-ca-file", true, "CA certificate file for verifying Vault"},
     FlagSpec{"vault-ca-path", true, "directory of CA certificates for verifying Vault"},
@@ -38,9 +38,10 @@ constexpr FlagSpec network_speed_flag{"network-speed", true,
                                       "speed of the node's network in Mbit/s (default: detected)"};
 
 constexpr std::array refused_flags{
-    FlagSpec{"dev-connect", false, "is refused: this release has no service mesh"},
-    FlagSpec{"dev-consul", false, "is refused: write -dev with -consul-address"},
-    FlagSpec{"dev-vault", false, "is refused: write -dev with -vault-enabled and -vault-address"}};
+    FlagSpec{"dev-connect", false, "is not supported: this release has no service mesh"},
+    FlagSpec{"dev-consul", false, "is not supported: use -dev with -consul-address"},
+    FlagSpec{"dev-vault", false,
+             "is not supported: use -dev with -vault-enabled and -vault-address"}};
 
 constexpr std::array idle_switches{"rejoin",
                                    "eventlog",

@@ -1,5 +1,5 @@
-// Flags of `drover agent` that are another way to write a key of its configuration, and Nomad's
-// flags that have no effect here or are refused.
+// Declares the flags of `drover agent` that map directly to configuration keys, and the Nomad flags
+// that Drover ignores or rejects.
 #pragma once
 
 #include <vector>
@@ -10,7 +10,7 @@
 namespace drover::agent::cli {
 
 [[nodiscard]] std::vector<FlagSpec> key_flags();
-// They are read like one more file, so they are checked as their keys are.
+// Merges these flags like one more configuration file, so they get the same validation as the keys.
 [[nodiscard]] Result<void> apply_key_flags(Config& config, const Flags& flags);
 
 }  // namespace drover::agent::cli

@@ -27,8 +27,8 @@ std::optional<JsonValue> meant_allocation(const Invocation& invocation,
     if (!invocation.flags.on("job")) {
         auto found = find_allocation(invocation, told, command + " -job");
         if (!found || group == nullptr || text(*found, "TaskGroup") == *group) return found;
-        report_error("Allocation \"" + told + "\" is of group \"" + text(*found, "TaskGroup") +
-                     "\", not of \"" + *group + "\"; leave -group out");
+        report_error("Allocation \"" + told + "\" belongs to group \"" + text(*found, "TaskGroup") +
+                     "\", not to \"" + *group + "\"; leave -group out");
         return std::nullopt;
     }
     const auto job = find_job(invocation, told);

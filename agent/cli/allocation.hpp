@@ -1,4 +1,4 @@
-// Which allocation a command is about.
+// Resolves a command's arguments to an allocation and a task.
 #pragma once
 
 #include <optional>
@@ -8,18 +8,19 @@
 
 namespace drover::agent::cli {
 
-// By the beginning of its id. `for_job` is the command that takes a job's name instead, which
-// newcomers tend to give. Reports what is wrong and returns none.
+// Finds an allocation by ID prefix. Prints an error and returns nullopt on failure. If `id` looks
+// like a job name, the error suggests the command `for_job`.
 [[nodiscard]] std::optional<schema::JsonValue> find_allocation(
     const Invocation& invocation, const std::string& id, const std::string& for_job = "job allocs");
 
-// The one that the first argument means: with -job that is a job, and one of its allocations that
-// runs, or else its newest one; -group says of which group. `command` is for advice: "alloc logs".
+// Resolves the first argument to an allocation. With -job, the argument is a job, and the result is
+// its newest allocation, preferring running ones; -group restricts the choice to one group.
+// `command`, such as "alloc logs", is used in error messages.
 [[nodiscard]] std::optional<schema::JsonValue> meant_allocation(const Invocation& invocation,
                                                                 const std::string& command);
 
-// The task that is meant: the named one, or the only one. Reports what is wrong and returns an
-// empty name.
+// Returns `named`, or the allocation's only task if `named` is empty. Prints an error and returns
+// an empty string if the task is ambiguous.
 [[nodiscard]] std::string meant_task(const std::string& named, const schema::JsonValue& allocation);
 
 }  // namespace drover::agent::cli

@@ -200,7 +200,7 @@ Result<Reply> ApiClient::send(const std::string& method, const std::string& path
     auto json = schema::parse_json(response->body);
     if (!json)
         return fail(Errc::corrupt,
-                    "the answer of " + address_ + " is no JSON: " + json.error().message);
+                    "the answer of " + address_ + " is not valid JSON: " + json.error().message);
     reply.json = std::move(*json);
     return reply;
 }

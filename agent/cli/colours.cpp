@@ -1,4 +1,4 @@
-// See colours.hpp.
+// Implements colours.hpp.
 #include "agent/cli/colours.hpp"
 
 #include <unistd.h>

@@ -1,4 +1,4 @@
-// Colours, where standard output is a terminal or the user asks for them.
+// Colours the output if standard output is a terminal or the user forces colours.
 #pragma once
 
 #include <cstdint>
@@ -10,9 +10,9 @@ namespace drover::agent::cli {
 
 enum class Colour : std::uint8_t { bold = 1, red = 31, green = 32, yellow = 33 };
 
-// Both escape their text, and their results go to raw_output().
+// Returns the text escaped and coloured. Write the result to raw_output(), not to std::cout.
 [[nodiscard]] std::string painted(const Flags& flags, Colour colour, const std::string& words);
-// The +, - and +/- that begin the lines of a job's difference.
+// Like painted(), but colours only the +, - and +/- that start the lines of a job diff.
 [[nodiscard]] std::string painted_diff(const Flags& flags, const std::string& diff);
 
 }  // namespace drover::agent::cli

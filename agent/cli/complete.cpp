@@ -14,7 +14,7 @@ namespace {
 
 using schema::JsonValue;
 
-// What the usage calls an argument, and what /v1/search calls it.
+// Maps an argument in a command's usage string to its /v1/search context.
 struct Kind {
     std::string_view argument, context;
 };
@@ -29,14 +29,14 @@ constexpr std::array kinds{Kind{"job>", "jobs"},
                            Kind{"[id]", "all"}};
 
 std::string_view context_of(const Command& command, const Flags& flags) {
-    if (flags.on("job")) return "jobs";  // of `alloc logs`: the argument is a job
+    if (flags.on("job")) return "jobs";  // with -job, the argument is a job
     for (const Kind& kind : kinds) {
         if (command.usage.find(kind.argument) != std::string_view::npos) return kind.context;
     }
     return {};
 }
 
-// /v1/search knows no services.
+// Services need their own requests, because /v1/search does not cover them.
 int complete_services(ApiClient& api, const Flags& flags, const std::string& prefix) {
     const bool wants_id = !flags.positional().empty();
     const auto reply = wants_id ? api.get("/v1/service/" + segment(flags.positional().front()))

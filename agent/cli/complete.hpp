@@ -1,4 +1,4 @@
-// What the shell's completion asks for: ids that the agent knows.
+// The hidden command `complete`, which shell completion calls to fetch IDs from the agent.
 #pragma once
 
 #include <string>
@@ -6,8 +6,8 @@
 
 namespace drover::agent::cli {
 
-// Prints those that begin with the first word and may follow the others. Where there are none, or
-// no agent answers, it prints nothing: the shell runs it while the user is typing.
+// Prints the IDs that start with `words[0]` and can follow the command line in the other words.
+// Errors are not printed, because the shell runs this command while the user is typing.
 int complete_ids(const std::vector<std::string>& words);
 
 }  // namespace drover::agent::cli

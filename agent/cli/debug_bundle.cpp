@@ -1,4 +1,4 @@
-// See debug_bundle.hpp.
+// Implements debug_bundle.hpp.
 #include "agent/cli/debug_bundle.hpp"
 
 #include <archive.h>
@@ -25,8 +25,10 @@ bool names_secret(const std::string& name, const JsonValue& value) {
                                     "Header", "Body", "GetterHeaders", "GetterOptions"}) {
         if (name == whole) return true;
     }
-    if (name == "Payload") return value.text() != nullptr;  // that of an event is an object
-    if (value.object() != nullptr) return false;            // "ACLToken" has harmless members
+    // A job's payload is a string. An event's payload is an object, which is redacted field by
+    // field.
+    if (name == "Payload") return value.text() != nullptr;
+    if (value.object() != nullptr) return false;  // "ACLToken" also has non-secret fields
     std::string lower = name;
     for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     for (const char* const part :
@@ -36,7 +38,7 @@ bool names_secret(const std::string& name, const JsonValue& value) {
     return lower.ends_with("auth") || (lower.ends_with("key") && name != "Key");
 }
 
-// An artifact's source and a check's path carry keys and tokens there.
+// Redacts a URL's query string. Artifact sources and check paths can carry keys and tokens in it.
 void redact_query(JsonValue& json) {
     const std::size_t at = json.text() == nullptr ? std::string::npos : json.text()->find('?');
     if (at != std::string::npos) json = json.text()->substr(0, at + 1) + std::string{redacted};
@@ -91,7 +93,7 @@ std::string without_secrets(std::string words, const std::vector<std::string>& k
     for (std::size_t at = words.find("://"); at != none; at = words.find("://", at + 1)) {
         const std::size_t end = words.find_first_of("@/\" \n", at + 3);
         if (end != none && words[end] == '@') words.replace(at + 3, end - at - 3, redacted);
-        // Events of tasks quote the addresses that they could not fetch.
+        // Redact the query string too, because task events quote the URLs of failed downloads.
         constexpr const char* ends_address = "\"\\ \n";
         const std::size_t last = std::min(words.find_first_of(ends_address, at), words.size());
         const std::size_t query = std::string_view{words}.substr(0, last).find('?', at);
@@ -116,7 +118,7 @@ void DebugBundle::add_bytes(const std::string& name, const std::string& bytes) {
     if (size >= file_bytes_max) return;
     size += bytes.size();
     const std::filesystem::path file = folder_ / name;
-    std::error_code ignored;  // the write tells
+    std::error_code ignored;  // the write below reports any failure
     std::filesystem::create_directories(file.parent_path(), ignored);
     std::ofstream out{file, std::ios::binary | std::ios::app};
     if (!(out << bytes << std::flush) && !error_)

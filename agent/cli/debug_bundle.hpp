@@ -1,5 +1,5 @@
-// The files that `operator debug` collects. They are meant to be passed on, so all that goes into
-// them loses its secrets first.
+// Writes the files that `operator debug` collects. Users share these bundles, so secrets are
+// redacted before anything is written.
 #pragma once
 
 #include <filesystem>
@@ -14,27 +14,27 @@
 
 namespace drover::agent::cli {
 
-// Replaces the texts under names such as "SecretID" or "db_password", and all texts where users
-// keep what they like: environments, templates, payloads and the configuration of drivers.
+// Redacts the strings under keys such as "SecretID" or "db_password". Also redacts free-form user
+// data: environments, templates, payloads and driver configuration.
 [[nodiscard]] schema::JsonValue without_secrets(schema::JsonValue json);
-// Replaces the `known` secrets, and the user and password of URLs.
+// Redacts each secret in `known`, and the credentials and query strings of URLs.
 [[nodiscard]] std::string without_secrets(std::string words, const std::vector<std::string>& known);
 
-// Several threads may add to it. A file ends at 256 MiB.
+// The add functions are thread-safe. A file stops growing at 256 MiB.
 class DebugBundle {
 public:
-    // The folder exists and is empty.
+    // `folder` must exist and be empty.
     DebugBundle(std::filesystem::path folder, std::vector<std::string> secrets)
         : folder_{std::move(folder)}, secrets_{std::move(secrets)} {}
 
-    // `name` is relative, as "cluster/members.json". Each appends to the file.
+    // Each function appends to the file `name`, a relative path such as "cluster/members.json".
     void add_json(const std::string& name, schema::JsonValue json, bool pretty = true);
     void add_text(const std::string& name, std::string words);
     void add_bytes(const std::string& name, const std::string& bytes);
 
-    // Writes index.json. Fails if anything could not be written.
+    // Writes index.json. Fails if any write to the bundle has failed.
     [[nodiscard]] Result<void> finish();
-    // A new tar.gz file, whose entries lie in a folder called `top`.
+    // Creates the tar.gz archive `file`, with all entries under the directory `top`.
     [[nodiscard]] Result<void> pack(const std::string& file, const std::string& top) const;
 
 private:

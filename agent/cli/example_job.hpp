@@ -8,27 +8,27 @@ namespace drover::agent::cli {
 inline constexpr std::string_view example_job =
     R"hcl(# A first job. It needs neither root nor containers.
 #
-#   drover job run example.nomad.hcl     runs it; after a change, run it again
-#   drover job status example            shows how it is
-#   drover alloc logs -job example       prints what it writes
-#   drover job stop example              stops it
+#   drover job run example.nomad.hcl     runs the job, or updates it after a change
+#   drover job status example            shows the job's status
+#   drover alloc logs -job example       prints the job's logs
+#   drover job stop example              stops the job
 job "example" {
-  # "service" runs until you stop it; "batch" runs until it is done.
+  # "service" runs until you stop it; "batch" runs to completion.
   type = "service"
 
-  # How a change is rolled out: one allocation at a time, each healthy for 3 seconds first.
+  # Updates replace one allocation at a time. Each must be healthy for 3 seconds before the next.
   update {
     max_parallel     = 1
     min_healthy_time = "3s"
     healthy_deadline = "1m"
   }
 
-  # A group is what runs together on one node. Each instance is an allocation: try count = 2.
+  # A group's tasks run together on one node. Each instance is an allocation: try count = 2.
   group "web" {
     count = 1
 
-    # When a task exits although it should not: start it again here, twice at most in half an hour.
-    # After that the allocation has failed, and another one replaces it.
+    # If a task exits unexpectedly, restart it on the same node, at most twice in 30 minutes.
+    # After that, the allocation fails and the scheduler replaces it.
     restart {
       attempts = 2
       interval = "30m"
@@ -38,7 +38,7 @@ job "example" {
 
     # A task is one program.
     task "server" {
-      # raw_exec runs it as it is, without isolation. `drover agent -dev` allows that; other agents
+      # raw_exec runs the program without isolation. `drover agent -dev` allows that; other agents
       # must have it enabled: plugin "raw_exec" { config { enabled = true } }
       driver = "raw_exec"
 
@@ -51,7 +51,7 @@ job "example" {
         GREETING = "hello"
       }
 
-      # What the scheduler sets aside for the task, in MHz and MiB.
+      # The scheduler reserves these resources for the task, in MHz and MiB.
       resources {
         cpu    = 100
         memory = 64

@@ -9,7 +9,8 @@
 namespace drover::agent::cli {
 namespace {
 
-// Why this machine runs no tasks of the driver; empty where it does.
+// Returns why the node cannot run tasks of this driver, or an empty string if the driver is
+// healthy.
 std::string trouble_of(const schema::Node& node, std::string_view name) {
     const auto driver = std::ranges::find(node.drivers(), name, &schema::DriverInfo::name);
     if (driver == node.drivers().end()) return "the client's options exclude the driver";
@@ -31,9 +32,9 @@ const std::vector<Step>& first_steps() {
     static const std::vector<Step> steps{
         {"drover job init", "Write an example job file, example.nomad.hcl"},
         {"drover job run example.nomad.hcl", "Run the job"},
-        {"drover job status example", "Show how it is"},
-        {"drover alloc logs -job example", "Print what it writes"},
-        {"drover job stop example", "Stop it"}};
+        {"drover job status example", "Show the job's status"},
+        {"drover alloc logs -job example", "Print the job's logs"},
+        {"drover job stop example", "Stop the job"}};
     return steps;
 }
 
@@ -50,9 +51,10 @@ std::vector<std::string> missing_here(const schema::Node& node, bool is_root) {
         std::ranges::find(node.attributes(), "os.cgroups.usable", &schema::StringPair::key);
     if (limits == node.attributes().end() || limits->value() != "true")
         missing.emplace_back(
-            "Tasks may use more CPU and memory than they ask for: nothing limits them.");
+            "CPU and memory limits are not enforced, because cgroups are not usable.");
     if (!is_root)
-        missing.emplace_back("Tasks run as the user who started the agent: it is not root.");
+        missing.emplace_back(
+            "Tasks run as the user who started the agent, because the agent is not root.");
     return missing;
 }
 

@@ -1,4 +1,4 @@
-// What a newcomer is told: what to type first, and what will not work on this machine.
+// Hints for new users: the first commands to try, and the features that this machine lacks.
 #pragma once
 
 #include <string>
@@ -12,14 +12,14 @@ class Node;
 
 namespace drover::agent::cli {
 
-// A command, and what it does.
+// A command line and its description.
 using Step = std::pair<std::string_view, std::string_view>;
 [[nodiscard]] const std::vector<Step>& first_steps();
 
-// Each a line; empty where everything works.
+// Returns one sentence for each feature that does not work on this node.
 [[nodiscard]] std::vector<std::string> missing_here(const schema::Node& node, bool is_root);
 
-// What `drover agent -dev` says when it has started.
+// Returns the welcome text that `drover agent -dev` prints after startup.
 [[nodiscard]] std::string dev_welcome(const std::string& http_address,
                                       const std::vector<std::string>& missing);
 

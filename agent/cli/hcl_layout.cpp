@@ -1,4 +1,4 @@
-// See hcl_layout.hpp.
+// Implements hcl_layout.hpp.
 #include "agent/cli/hcl_layout.hpp"
 
 #include <algorithm>
@@ -12,9 +12,10 @@ namespace {
 
 using hcl::TokenKind;
 
-constexpr TokenKind comment_kind = TokenKind::unclosed_comment;  // the lexer has no token for one
+// The lexer has no token kind for comments, so the formatter reuses this kind for them.
+constexpr TokenKind comment_kind = TokenKind::unclosed_comment;
 
-// A token; a whole string, heredoc or comment counts as one.
+// A token. A whole string, heredoc or comment counts as one token.
 struct Word {
     TokenKind kind;
     std::string_view text;
@@ -34,7 +35,8 @@ int nesting_of(const Word& word) {
                                                                                               : 0;
 }
 
-// Reads a text that the parser has accepted, so the parser's limits bound the recursion.
+// Splits the source into lines of tokens. The parser must have accepted the source, so that the
+// parser's nesting limit also bounds the recursion here.
 class LineReader {
 public:
     LineReader(std::string_view source, hcl::Dialect dialect) : lexer_{source}, dialect_{dialect} {}
@@ -119,7 +121,7 @@ bool has_space_before(const std::vector<Word>& words, std::size_t i) {
     const Word &left = words[i - 1], &right = words[i];
     const Word* const earlier = i > 1 ? &words[i - 2] : nullptr;
     if (left.kind == identifier && right.kind == open_paren) return false;
-    // Without the space, the steps of `a.0 .1` would be read as the number 0.1.
+    // Keep the space in `a.0 .1`. Without it, the two indexes would be lexed as the number 0.1.
     if (right.kind == dot)
         return left.kind == number && i + 1 < words.size() && words[i + 1].kind == number;
     if (left.kind == dot || right.kind == comma || right.kind == ellipsis) return false;
@@ -133,12 +135,13 @@ bool has_space_before(const std::vector<Word>& words, std::size_t i) {
     return nesting_of(left) <= 0 && nesting_of(right) >= 0;
 }
 
-// A line in three columns. The second begins with `=`, the third is a comment.
+// A line split into three columns: the text before `=`, the text from `=` on, and the comment.
 struct Cells {
     std::string lead, assignment, comment;
 };
 
-// The `=` whose value ends on its line; the size where there is none.
+// Returns the index of the `=` to align, or `words.size()` if the line has no single-line
+// assignment.
 std::size_t aligned_sign(const std::vector<Word>& words) {
     const auto sign = std::ranges::find(words, TokenKind::assign, &Word::kind);
     int open = 0;
@@ -147,7 +150,8 @@ std::size_t aligned_sign(const std::vector<Word>& words) {
     return is_aligned ? static_cast<std::size_t>(sign - words.begin()) : words.size();
 }
 
-// `levels` holds how many brackets each line above has left open: one line is one level.
+// Returns the line's indentation level and updates `levels`, which counts the unclosed brackets of
+// each earlier line. A line adds at most one level, however many brackets it opens.
 std::size_t level_of(const SourceLine& line, std::vector<int>& levels) {
     int open = 0;
     for (const Word& word : line.words) open += nesting_of(word);
@@ -186,9 +190,9 @@ std::size_t width_of_last_line(std::string_view cell) {
         cell, [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }));
 }
 
-// Appends a column to the leads, at the same place in neighbouring lines that have it.
+// Appends `column` to each line's lead, aligned across consecutive lines that have this column.
 void append_aligned(std::vector<Cells>& lines, std::string Cells::* column) {
-    // One very long line must not pad thousands of others.
+    // Limit the padding, so that one very long line cannot inflate thousands of other lines.
     constexpr std::size_t width_max = 400;
     for (std::size_t first = 0; first < lines.size();) {
         std::size_t end = first, widest = 0;
@@ -226,7 +230,7 @@ Result<std::string> lay_out_hcl(std::string_view source, const std::string& file
     const std::vector<SourceLine> lines = LineReader{source, dialect}.read();
     constexpr std::string_view mark = "\xEF\xBB\xBF";
     std::string out = std::string{source.starts_with(mark) ? mark : ""} + laid_out(lines);
-    // The result replaces a user's file, so it is checked rather than trusted.
+    // The result overwrites a user's file, so verify that it still parses to the same tokens.
     if (!hcl::parse(out, filename, dialect) || LineReader{out, dialect}.read() != lines)
         return fail(Errc::internal, filename + ": formatting would change its meaning");
     return out;

@@ -1,6 +1,6 @@
-// HCL in its usual layout: two spaces a level, one space around operators, and the `=` signs and
-// the comments of neighbouring lines aligned. Only blanks between tokens change. Strings, heredocs,
-// comments, line ends and a byte-order mark stay as they are.
+// Formats HCL canonically: two spaces per indentation level, one space around operators, and
+// aligned `=` signs and comments in consecutive lines. Only whitespace between tokens changes.
+// Strings, heredocs, comments, line endings and a byte-order mark are preserved.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace drover::agent::cli {
 
-// The text is a job file or an agent's configuration. The error names the place in `filename`.
+// Formats a job file or an agent configuration. A syntax error gives its position in `filename`.
 [[nodiscard]] Result<std::string> lay_out_hcl(std::string_view source, const std::string& filename);
 
 }  // namespace drover::agent::cli

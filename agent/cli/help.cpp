@@ -14,7 +14,8 @@ namespace {
 
 using Line = std::pair<std::string, std::string>;
 
-constexpr std::size_t left_max = 34;  // a longer name has its meaning below it
+// A name wider than this gets its description on the next line.
+constexpr std::size_t left_max = 34;
 
 void print_lines(std::ostream& out, const std::vector<Line>& lines) {
     std::size_t left = 0;
@@ -71,8 +72,7 @@ void print_overview(std::ostream& out) {
     }
     print_lines(out, lines);
     out << "  Also: " << wrapped(others, 8) << "\n";
-    out << "`drover job` lists the commands of \"job\", and `drover job run -help` explains "
-           "one.\n";
+    out << "Run `drover job` to list subcommands, or `drover job run -help` for options.\n";
 }
 
 void print_commands_of(std::ostream& out, std::string_view words) {
@@ -97,7 +97,7 @@ void print_commands_of(std::ostream& out, std::string_view words) {
         lines.emplace_back(name.substr(start.size()), command.summary);
     }
     print_topic();
-    out << "\n`drover " << words << " <command> -help` explains one.\n";
+    out << "\n`drover " << words << " <command> -help` explains a command.\n";
 }
 
 void print_help(std::ostream& out, const Command& command) {

@@ -1,4 +1,4 @@
-// What the command line says of itself: all commands, those of one noun, and one command.
+// Prints the help: the overview, the list of a command group, and the help of one command.
 #pragma once
 
 #include <ostream>
@@ -8,9 +8,9 @@
 
 namespace drover::agent::cli {
 
-// For who types `drover` alone: the first steps, then the nouns.
+// Prints the output of plain `drover`: the first steps, then the command groups.
 void print_overview(std::ostream& out);
-// The commands whose names begin with these words, such as "job" or "operator raft".
+// Lists the commands whose names start with `words`, such as "job" or "operator raft".
 void print_commands_of(std::ostream& out, std::string_view words);
 void print_help(std::ostream& out, const Command& command);
 

@@ -1,4 +1,4 @@
-// See input_text.hpp.
+// Implements input_text.hpp.
 #include "agent/cli/input_text.hpp"
 
 #include <filesystem>
@@ -9,7 +9,7 @@
 namespace drover::agent::cli {
 namespace {
 
-// As "FILE", "@FILE" or "key=@FILE".
+// Returns true if the argument is "FILE", "@FILE" or "key=@FILE" and that file exists.
 bool names_existing_file(const std::string& argument) {
     std::error_code ignored;
     if (std::filesystem::exists(argument, ignored)) return true;
@@ -54,7 +54,8 @@ std::optional<InvalidMember> find_invalid_member(const schema::JsonValue& json) 
 
 Result<void> check_argument_text(const Command& command, const Flags& flags) {
     for (const FlagSpec& flag : flags_of(command)) {
-        if (flag.name.ends_with("-dir") || flag.name == "output") continue;  // may not exist yet
+        // Skip output paths: they may hold any bytes, but do not exist yet.
+        if (flag.name.ends_with("-dir") || flag.name == "output") continue;
         for (const std::string& value : flags.values(flag.name)) {
             if (auto valid = check_argument("-" + std::string{flag.name}, value); !valid)
                 return valid;
@@ -62,7 +63,7 @@ Result<void> check_argument_text(const Command& command, const Flags& flags) {
     }
     if (command.usage.ends_with("[file]") || command.usage.ends_with("[filename]")) return {};
     const std::vector<std::string>& arguments = flags.positional();
-    // `var lock` passes its further arguments to a local program.
+    // `var lock` passes the arguments after the first to a local program, so they are not checked.
     const bool runs_local_program = command.names.front() == "var lock";
     for (std::size_t i = 0; i < arguments.size() && (i == 0 || !runs_local_program); ++i) {
         if (auto valid = check_argument("argument " + std::to_string(i + 1), arguments[i]); !valid)

@@ -1,5 +1,5 @@
-// Rejects text that is not UTF-8 before a command sends it. JSON would replace such bytes in
-// silence, and so store another name or password than the user gave. No error quotes the text.
+// Rejects invalid UTF-8 before a command sends it. JSON encoding would silently replace the invalid
+// bytes, and the servers would store a different name or password. Errors never quote the text.
 #pragma once
 
 #include "agent/cli/command.hpp"
@@ -8,10 +8,11 @@
 
 namespace drover::agent::cli {
 
-// Names of local files may hold any bytes.
+// Checks a command's flags and arguments. Local file names are exempt and may hold any bytes.
 [[nodiscard]] Result<void> check_argument_text(const Command& command, const Flags& flags);
 
-// For text from files, standard input and the environment. The error names the member.
+// Serializes a request body. Fails, naming the field, if text from a file, standard input or the
+// environment is not valid UTF-8.
 [[nodiscard]] Result<std::string> request_body(const schema::JsonValue& body);
 
 }  // namespace drover::agent::cli

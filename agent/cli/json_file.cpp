@@ -1,4 +1,4 @@
-// See json_file.hpp.
+// Implements json_file.hpp.
 #include "agent/cli/json_file.hpp"
 
 #include <optional>
@@ -16,7 +16,8 @@ char first_character_of(std::string_view text) {
     return at == std::string_view::npos ? '\0' : text[at];
 }
 
-// Names the first habit of other formats that stands outside the strings.
+// Returns a hint about the first common mistake outside of strings, such as a comment or a trailing
+// comma.
 std::string likely_json_mistake(std::string_view text) {
     if (text.find_first_not_of(json_blanks) == std::string_view::npos) return "; the file is empty";
     bool is_in_string = false;
@@ -74,7 +75,7 @@ Result<schema::JsonValue> parse_json_file(const std::string& name, std::string_v
     }
     if (const auto key = repeated_json_key(*json)) {
         return fail(Errc::invalid_argument,
-                    name + ": the key " + drover::quoted(*key) + " is there twice; write it once");
+                    name + ": the key " + drover::quoted(*key) + " appears twice; write it once");
     }
     return json;
 }

@@ -1,4 +1,4 @@
-// JSON files that people write. Whatever would lose a value in silence is an error here.
+// Parses hand-written JSON files strictly. Input that would silently lose a value is an error.
 #pragma once
 
 #include <string>
@@ -9,12 +9,11 @@
 
 namespace drover::agent::cli {
 
-// True if the text begins with a brace, which no HCL file does. Lines of comments before it are
-// skipped, so that the error is one about JSON.
+// Returns true if the text starts with a brace, which an HCL file never does. Leading comment lines
+// are skipped, so that JSON with comments gets a JSON error and not an HCL error.
 [[nodiscard]] bool is_json_file(std::string_view text);
 
-// Rejects text that is not UTF-8, and a key that an object has twice. An error names the file and
-// the cause, and never a value.
+// Rejects invalid UTF-8 and duplicate keys. Errors name the file and the cause, but never a value.
 [[nodiscard]] Result<schema::JsonValue> parse_json_file(const std::string& name,
                                                         std::string_view text);
 

@@ -1,4 +1,4 @@
-// See narrow_token.hpp.
+// Implements narrow_token.hpp.
 #include "agent/cli/narrow_token.hpp"
 
 #include <iostream>
@@ -46,7 +46,7 @@ int monitor_if_allowed(ApiClient& api, const std::string& id, const MonitorOptio
     const auto reply = api.get("/v1/evaluation/" + id);
     if (reply || !is_refusal(reply.error())) return monitor_evaluation(api, id, options);
     std::cout << "Evaluation ID: " << id << "\n";
-    std::cerr << "The change was made. Following its evaluation needs the capability read-job.\n";
+    std::cerr << "The change was made. Monitoring its evaluation needs the capability read-job.\n";
     return 0;
 }
 

@@ -1,5 +1,6 @@
-// A token may allow what a command is for, and not the look-ups around it. These do without a
-// look-up that is refused, and leave it to the command's own request to be refused or not.
+// Lookups that tolerate ACL tokens with few permissions. A token may allow a command's main request
+// but not the lookups before it. These functions skip a denied lookup, so that the servers decide
+// on the main request.
 #pragma once
 
 #include <optional>
@@ -10,20 +11,22 @@
 
 namespace drover::agent::cli {
 
-// The error is an answer with status 403.
+// Returns true if the error is an HTTP 403 response.
 [[nodiscard]] bool is_refusal(const Error& error);
 
-// As find_job(). Where the job may not be read, `id` counts as whole and is all that is known.
+// Like find_job(). If reading the job is denied, treats `id` as a full ID and returns only that ID.
 [[nodiscard]] std::optional<schema::JsonValue> job_to_act_on(const Invocation& invocation,
                                                              const std::string& id);
-// As meant_allocation(). Where it may not be read, a whole id is all that is known of it.
+// Like resolve_allocation(). If the argument is a full ID and reading the allocation is denied,
+// returns an object with only that ID.
 [[nodiscard]] std::optional<schema::JsonValue> allocation_to_act_on(const Invocation& invocation,
                                                                     const std::string& command);
-// As meant_task(), also for an allocation of which only the id is known.
+// Like resolve_task(), but also accepts an allocation object that holds only an ID.
 [[nodiscard]] std::string task_to_act_on(const std::string& named,
                                          const schema::JsonValue& allocation);
 
-// As monitor_evaluation(), after a change that was made. It returns 0 where it may not follow.
+// Like monitor_evaluation(), but returns 0 if reading the evaluation is denied, because the change
+// itself has succeeded.
 [[nodiscard]] int monitor_if_allowed(ApiClient& api, const std::string& id,
                                      const MonitorOptions& options);
 

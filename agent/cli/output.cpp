@@ -1,4 +1,4 @@
-// See output.hpp.
+// Implements output.hpp.
 #include "agent/cli/output.hpp"
 
 #include <iostream>
@@ -9,8 +9,8 @@
 namespace drover::agent::cli {
 namespace {
 
-// It buffers nothing, so escaped and raw output keep their order. Each write is escaped by itself
-// and must therefore hold whole characters.
+// A stream buffer that escapes control characters. It is unbuffered, so escaped and raw output stay
+// in order. Each write is escaped separately and must therefore hold whole UTF-8 characters.
 class EscapingBuffer : public std::streambuf {
 public:
     explicit EscapingBuffer(std::ostream& stream) : stream_{stream}, target_{stream.rdbuf(this)} {}
@@ -39,7 +39,7 @@ private:
     std::streambuf* target_;
 };
 
-std::ostream* unescaped_stream = nullptr;  // set while an EscapedOutput lives
+std::ostream* unescaped_stream = nullptr;  // set while an EscapedOutput exists
 
 }  // namespace
 

@@ -1,5 +1,5 @@
-// The one place where the command line escapes text for a terminal. Everything that goes to
-// std::cout and std::cerr has its control characters escaped, except line feeds and tabs.
+// Escapes the CLI's output for terminals. All control characters written to std::cout and std::cerr
+// are escaped, except line feeds and tabs.
 #pragma once
 
 #include <memory>
@@ -9,7 +9,7 @@
 
 namespace drover::agent::cli {
 
-// Escapes both streams while it lives. A second one inside the first does nothing.
+// Escapes std::cout and std::cerr for the lifetime of this object. A nested instance has no effect.
 class EscapedOutput {
 public:
     EscapedOutput();
@@ -22,10 +22,10 @@ private:
     std::unique_ptr<Streams> streams_;
 };
 
-// Standard output without escaping, for data that the user asked for: logs, files, JSON, templates.
+// Returns standard output without escaping, for requested data: logs, files, JSON and templates.
 [[nodiscard]] std::ostream& raw_output();
 
-// For a name or value inside a line: line feeds and tabs are escaped too.
+// Escapes a name or value for use inside a line. Line feeds and tabs are escaped too.
 [[nodiscard]] std::string on_one_line(std::string_view text);
 
 }  // namespace drover::agent::cli

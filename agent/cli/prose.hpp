@@ -1,5 +1,5 @@
-// How commands are described: paragraphs between empty lines, `names` between backticks, and
-// examples indented by two spaces.
+// Parses and wraps help text. Empty lines separate paragraphs, backticks mark `code`, and examples
+// are indented by two spaces.
 #pragma once
 
 #include <string>
@@ -10,12 +10,12 @@ namespace drover::agent::cli {
 
 struct Paragraph {
     bool is_example{};
-    std::string text;  // one line, except of an example
+    std::string text;  // a single line, unless the paragraph is an example
 };
 
 [[nodiscard]] std::vector<Paragraph> paragraphs_of(std::string_view text);
 
-// Lines of at most 80 columns; all but the first begin with so many spaces.
+// Wraps the text at 80 columns, and indents every line after the first by `indent` spaces.
 [[nodiscard]] std::string wrapped(std::string_view text, std::size_t indent);
 
 }  // namespace drover::agent::cli

@@ -1,4 +1,4 @@
-// See refusals.hpp.
+// Implements refusals.hpp.
 #include "agent/cli/refusals.hpp"
 
 #include <string_view>
@@ -9,8 +9,8 @@ namespace {
 
 constexpr std::string_view of_enterprise = "it belongs to Nomad Enterprise";
 constexpr std::string_view no_volumes =
-    "The list is always empty, because Drover supports neither CSI volumes nor dynamic host "
-    "volumes. The list does not include the host volumes in a client's configuration.";
+    "Drover has neither CSI nor dynamic host volumes. Declare a host_volume in the client's "
+    "configuration";
 constexpr std::string_view completion_is_installed = "the package installs the completion for bash";
 
 constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
@@ -28,10 +28,11 @@ constexpr std::pair<std::string_view, std::string_view> refused_commands[]{
     {"volume init", no_volumes},
     {"volume register", no_volumes},
     {"volume snapshot", no_volumes},
-    {"event sink", "Drover sends events to no sinks. `drover event` follows the event stream"},
-    {"operator raft migrate-backend", "Drover has one store for its log, so there is no other"},
-    {"operator keyring", "its successor is `drover operator gossip keyring`"},
-    {"keyring", "its successor is `drover operator gossip keyring`"},
+    {"event sink", "Drover has no event sinks. Use `drover event` to stream events"},
+    {"operator raft migrate-backend",
+     "Drover has only one Raft log store, so there is nothing to migrate to"},
+    {"operator keyring", "use `drover operator gossip keyring` instead"},
+    {"keyring", "use `drover operator gossip keyring` instead"},
     {"setup",
      "Drover does not configure Consul or Vault. Create a JWT auth method there that trusts the "
      "agent's /.well-known/jwks.json"},

@@ -1,4 +1,4 @@
-// Commands of Nomad's that Drover does not offer. A script that calls one is told why it fails.
+// Lists the Nomad commands that Drover does not support, each with the reason to print.
 #pragma once
 
 #include <optional>
@@ -7,7 +7,7 @@
 
 namespace drover::agent::cli {
 
-// The sentence for the command that the arguments begin with; none for any other command.
+// Returns the error message if the arguments start with an unsupported command, otherwise nullopt.
 [[nodiscard]] std::optional<std::string> refusal_of(const std::vector<std::string>& arguments);
 
 }  // namespace drover::agent::cli

@@ -37,8 +37,8 @@ void write_all(int descriptor, std::string_view bytes) {
     }
 }
 
-// Signals that change the terminal's size, or would end us without its being put right again. They
-// come as something to read, and to no other thread.
+// Returns a signalfd for SIGWINCH and, with a TTY, for the termination signals. Those signals are
+// blocked, so that they cannot kill the process before the terminal's settings are restored.
 int catch_signals(bool tty) {
     sigset_t caught;
     ::sigemptyset(&caught);
@@ -95,7 +95,7 @@ private:
         changed_.notify_all();
     }
 
-    // ---- output: this thread
+    // ---- output, on the calling thread
 
     void listen() {
         socket_->next();
@@ -129,10 +129,10 @@ private:
         if (end_->code == normal_end) return report_error("The command ended without an exit code");
         if (end_->code != 1006) return report_error("Failed to run the command: " + end_->reason);
         return report_error("Lost the connection to " + address + " (" + end_->reason +
-                            "); the command ends with it");
+                            "); the command was terminated");
     }
 
-    // ---- input: a thread of its own
+    // ---- input, on its own thread
 
     void send_input() {
         if (options_.tty) send_size();
@@ -160,7 +160,8 @@ private:
         return false;
     }
 
-    // False when nothing more will come.
+    // Forwards one read of standard input. Returns false at end of file or after the escape
+    // sequence.
     bool send_some() {
         const ssize_t count = ::read(STDIN_FILENO, buffer_.data(), buffer_.size());
         if (count < 0 && (errno == EINTR || errno == EAGAIN)) return true;
@@ -185,7 +186,7 @@ private:
              ",\"width\":" + std::to_string(size->columns) + "}}");
     }
 
-    // Waits where the command takes its input slowly.
+    // Sends a message, and blocks while the socket's send buffer is full.
     void send(const std::string& message) {
         std::unique_lock lock{mutex_};
         while (!is_over_) {
@@ -202,11 +203,11 @@ private:
     const int stop_;
     std::array<char, read_size> buffer_{};
     const io::WebSocket* socket_ = nullptr;
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::condition_variable changed_;
     std::optional<std::string> message_;
     std::optional<io::WebSocketEnd> end_;
-    std::optional<int> left_with_;  // the person has left: with this exit code
+    std::optional<int> left_with_;  // the exit code if the user has ended the session
     std::optional<int> exit_code_;
     bool has_room_ = false;
     bool is_over_ = false;

@@ -1,4 +1,5 @@
-// Standard input, output and errors of a command that runs in a task.
+// Connects the local standard streams to a command that runs in a task (`alloc exec`, `job
+// action`).
 #pragma once
 
 #include <optional>
@@ -9,16 +10,17 @@
 namespace drover::agent::cli {
 
 struct SessionOptions {
-    bool interactive = true;  // otherwise the command finds the end of its input at once
-    bool tty = false;         // it gets a terminal, and ours passes every key on
+    bool interactive = true;  // if false, the command's standard input is closed immediately
+    bool tty = false;         // if true, the command gets a TTY and the local terminal is raw
     std::optional<char> escape;
 };
 
-// -i, -t and -e, and what holds without them; none, with the reason told, where one is wrong.
+// Reads the flags -i, -t and -e. Prints an error and returns nullopt if a value is invalid.
 [[nodiscard]] std::optional<SessionOptions> session_options(const Flags& flags);
 [[nodiscard]] const std::vector<FlagSpec>& session_flags();
 
-// Until the command ends: its exit code, or 1 where it could not run or its end is unknown.
+// Runs the session until the command exits. Returns the command's exit code, or 1 if the command
+// could not start or its exit code is unknown.
 int run_session(ApiClient& api, const std::string& path, Parameters parameters,
                 const SessionOptions& options);
 

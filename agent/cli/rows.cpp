@@ -153,7 +153,8 @@ Parameters paging(const Flags& flags) {
 
 int tell_next_page(const Reply& reply) {
     if (!reply.next_token.empty()) {
-        std::cout << "\nThere is more: go on with -page-token=" << reply.next_token << "\n";
+        std::cout << "\nThere are more results: continue with -page-token=" << reply.next_token
+                  << "\n";
     }
     return 0;
 }

@@ -130,7 +130,7 @@ Result<void> check_json_keys(const schema::JsonValue& json,
         }
         if (!seen.insert(field->json_name).second) {
             return fail(Errc::invalid_argument, "the key " + drover::quoted(path + key) +
-                                                    " is there twice; write it once");
+                                                    " appears twice; write it once");
         }
         if (field->map_key != nullptr || field->field->message_type() == nullptr) continue;
         if (auto good = check_json_keys(value, *field->field->message_type(), path + key + ".");

@@ -1,4 +1,4 @@
-// See streams.hpp.
+// Implements streams.hpp.
 #include "agent/cli/streams.hpp"
 
 #include "agent/cli/text.hpp"
@@ -8,7 +8,7 @@
 namespace drover::agent::cli {
 namespace {
 
-// Finds where an object ends, however the bytes were cut.
+// Detects the end of each top-level JSON object, one byte at a time.
 class ObjectEnds {
 public:
     bool ends_with(char c) {
@@ -43,12 +43,13 @@ Result<void> stream_objects(ApiClient& api, const std::string& path, const Param
             if (!ends.ends_with(c) && pending.size() <= schema::JsonLimits{}.bytes) continue;
             const auto json = schema::parse_json(pending);
             pending.clear();
-            if (!json) read = fail(Errc::corrupt, "the answer is no JSON: " + json.error().message);
+            if (!json)
+                read = fail(Errc::corrupt, "the answer is not valid JSON: " + json.error().message);
             if (!json || !receiver(*json)) return false;
         }
         return true;
     });
-    // An agent whose answer has begun tells of an error in plain text.
+    // After a response has started, the agent reports an error as plain text in the body.
     const bool has_rest = pending.find_first_not_of(" \r\n") != std::string::npos;
     if (read && has_rest && pending.find('{') == std::string::npos)
         return fail(Errc::internal, clean_text(pending, 1000));

@@ -1,4 +1,4 @@
-// Answers that go on: JSON objects one after another, as logs and events come.
+// Reads streaming responses that consist of consecutive JSON objects, such as logs and events.
 #pragma once
 
 #include <functional>
@@ -8,12 +8,13 @@
 
 namespace drover::agent::cli {
 
-// Until the answer ends or the receiver returns false. A heartbeat is an object without members.
+// Passes each object to `receiver` until the response ends or `receiver` returns false. Heartbeats
+// arrive as empty objects.
 [[nodiscard]] Result<void> stream_objects(
     ApiClient& api, const std::string& path, const Parameters& parameters,
     const std::function<bool(const schema::JsonValue&)>& receiver);
 
-// The bytes that a frame of a log carries.
+// Returns the decoded payload of a log frame.
 [[nodiscard]] std::string frame_data(const schema::JsonValue& frame);
 
 }  // namespace drover::agent::cli

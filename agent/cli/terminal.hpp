@@ -1,4 +1,4 @@
-// The terminal that a person sits at, while what is typed goes to a program elsewhere.
+// Controls the local terminal while keystrokes are forwarded to a remote command.
 #pragma once
 
 #include <termios.h>
@@ -9,7 +9,7 @@
 
 namespace drover::agent::cli {
 
-// Passes every key on, until it goes.
+// Puts the terminal into raw mode, and restores its settings on destruction.
 class RawTerminal {
 public:
     RawTerminal();
@@ -26,19 +26,19 @@ struct TerminalSize {
 };
 [[nodiscard]] std::optional<TerminalSize> terminal_size();
 
-// Finds the escape character and a dot at the beginning of a line: "~." ends the session. Typed
-// twice, the character is sent once.
+// Detects the escape sequence at the start of a line: "~." ends the session, and "~~" sends one
+// "~".
 class Escapes {
 public:
     explicit Escapes(std::optional<char> escape) : escape_{escape} {}
 
-    // What is to be sent of it; none where the session is to end.
+    // Returns the bytes to send for the typed input, or nullopt if the session must end.
     [[nodiscard]] std::optional<std::string> pass(std::string_view typed);
 
 private:
     const std::optional<char> escape_;
     bool begins_line_ = true;
-    bool escaped_ = false;  // the last character was the escape, and is kept back
+    bool escaped_ = false;  // the last character was the escape character and is not sent yet
 };
 
 }  // namespace drover::agent::cli

@@ -1,4 +1,4 @@
-// The arguments of one call of a function. It refers to them and copies none.
+// A view of the arguments of one function call. It holds pointers and copies no values.
 #pragma once
 
 #include <cstddef>
@@ -41,7 +41,7 @@ public:
     };
 
     explicit Arguments(Pointers values) : values_{std::move(values)} {}
-    // For a function that calls another.
+    // Lets one template function call another with a braced list of values.
     Arguments(std::initializer_list<std::reference_wrapper<const schema::JsonValue>> values) {
         for (const schema::JsonValue& one : values) values_.push_back(&one);
     }

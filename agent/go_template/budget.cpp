@@ -1,4 +1,4 @@
-// See budget.hpp.
+// Implements budget.hpp.
 #include "agent/go_template/budget.hpp"
 
 #include <algorithm>
@@ -10,9 +10,10 @@ namespace {
 
 using schema::JsonValue;
 
-constexpr std::size_t budget_steps = 10'000'000;  // about a second
+constexpr std::size_t budget_steps = 10'000'000;  // about one second of CPU time
 constexpr std::size_t budget_memory = 160UL << 20U;
-// Steps end nearly every template first. They cannot foresee how far a regular expression scans.
+// The step limit stops nearly every runaway template first. The time limit is for regular
+// expressions, whose cost the steps cannot predict.
 constexpr Duration budget_time = std::chrono::seconds{10};
 constexpr std::size_t steps_between_checks = 4096;
 constexpr std::size_t values_read_in_a_step = 8, bytes_read_in_a_step = 128;
@@ -27,7 +28,7 @@ Duration processor_time() {
     return std::chrono::seconds{time.tv_sec} + Duration{time.tv_nsec};
 }
 
-// Returns the number of keys.
+// Adds the size of `value` to `size`, and returns the number of map keys in `value`.
 std::size_t add_size(Size& size, const JsonValue& value, int depth) {
     if (depth > value_depth_max) refuse_at_limit("a value is nested more than 128 levels deep");
     ++size.values;

@@ -1,5 +1,5 @@
-// What one rendering may use: steps, bytes and processor time. Every check throws a Problem at its
-// limit. The checks find the budget of their thread, so functions need no further argument.
+// Limits the steps, memory and CPU time of one render. Every check throws a TemplateError when its
+// limit is exceeded. The budget is thread-local, so template functions need no extra argument.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,8 @@
 
 namespace drover::agent::go_template {
 
-// The values within a value, itself included, and the bytes of their strings and keys.
+// The size of a value: its number of nested values, including itself, and the bytes in all its
+// strings and keys.
 struct Size {
     std::size_t values = 0, bytes = 0;
 
@@ -22,7 +23,7 @@ struct Size {
     }
 };
 
-// Counts for its thread while it lives.
+// Acts as the budget of the current thread for the lifetime of this object.
 class Budget {
 public:
     explicit Budget(std::function<bool()> is_cancelled);
@@ -37,28 +38,29 @@ public:
 private:
     std::function<bool()> is_cancelled_;
     Budget* outer_;
-    Duration deadline_;  // on the thread's processor clock
+    Duration deadline_;  // in the thread's CPU time
     std::size_t steps_ = 0, next_check_ = 0, memory_ = 0;
 };
 
-// A step is about as much work as the evaluation of one variable.
+// Charges steps to the budget. One step is about the work of evaluating one variable.
 void spend_steps(std::size_t steps = 1);
-// For `times` passes over so much data.
+// Charges the steps for reading data of this size `times` times.
 void spend_reading(const Size& size, std::size_t times = 1);
-// Memory is never given back, so the limit also bounds the work of copying.
+// Charges allocated bytes. Freed memory is never credited, so the limit also bounds copying work.
 void spend_memory(std::size_t bytes);
 void spend_memory_for(const schema::JsonValue& made);
-// For work whose steps cannot be counted. It also notices a cancellation.
+// Checks the CPU time limit and cancellation. Call it during work whose steps cannot be counted.
 void check_clock();
 
-// Refuses a value that is nested too deeply.
+// Measures a value. Throws if the value is nested too deeply.
 [[nodiscard]] Size size_of(const schema::JsonValue& value);
-// Refuse a value that is too large. A function whose result can be many times as large as its
-// arguments calls them while the result grows.
+// These two functions throw if a value is too large. A template function whose result can be many
+// times larger than its arguments must call them while the result grows.
 void check_size(const Size& size);
 inline void check_text_size(std::size_t bytes) { check_size({1, bytes}); }
 
-// Its message is shown even where a template has read secrets, so it must not quote a value.
+// Throws a limit error. The message must not quote a value, because it is shown even after the
+// template has read secrets.
 [[noreturn]] void refuse_at_limit(std::string message);
 
 }  // namespace drover::agent::go_template

@@ -1,4 +1,4 @@
-// Private keys and certificates. Each call makes new ones.
+// Sprig's functions that generate private keys and certificates. Each call generates new ones.
 #include <openssl/core_names.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -26,8 +26,8 @@ void check_openssl(bool is_done, const char* what) {
     if (!is_done) refuse(std::string{what} + " cannot be made: " + io::openssl::take_reason());
 }
 
-// The search for primes has no fixed length, so it asks the budget's clock as it goes. An exception
-// must not pass through OpenSSL.
+// OpenSSL's progress callback. Key generation takes an unbounded time, so this checks the budget's
+// clock. The exception is stored and rethrown later, because it must not unwind through OpenSSL.
 int goes_on_searching(EVP_PKEY_CTX* context) {
     try {
         check_clock();
@@ -39,7 +39,7 @@ int goes_on_searching(EVP_PKEY_CTX* context) {
     }
 }
 
-// With `is_parameters` it makes what a DSA key is then made from.
+// Generates a key. With `is_parameters`, generates the domain parameters for a DSA key instead.
 KeyPtr generated(EVP_PKEY_CTX* made, bool is_parameters, const OSSL_PARAM& setting) {
     const std::unique_ptr<EVP_PKEY_CTX, io::openssl::Free<::EVP_PKEY_CTX_free>> context{made};
     const std::array<OSSL_PARAM, 2> settings{setting, ::OSSL_PARAM_construct_end()};
@@ -74,7 +74,7 @@ KeyPtr new_key(const std::string& type, std::size_t rsa_bits) {
     }
     if (type == "dsa") {
         spend_steps(2'000'000);
-        std::size_t subgroup_bits = 256;  // of a group of 2048, which is the default
+        std::size_t subgroup_bits = 256;  // for the default group size of 2048 bits
         const KeyPtr group =
             generated(context("DSA"), true,
                       ::OSSL_PARAM_construct_size_t(OSSL_PKEY_PARAM_FFC_QBITS, &subgroup_bits));
@@ -82,14 +82,16 @@ KeyPtr new_key(const std::string& type, std::size_t rsa_bits) {
     }
     spend_steps(2000);
     if (type == "ed25519") return generated(context("ED25519"), false, none);
-    if (type != "ecdsa") refuse("\"" + type + "\" is no type: write rsa, dsa, ecdsa or ed25519");
+    if (type != "ecdsa")
+        refuse("\"" + type + "\" is not a valid type: use rsa, dsa, ecdsa or ed25519");
     std::string curve = "P-256";
     return generated(
         context("EC"), false,
         ::OSSL_PARAM_construct_utf8_string(OSSL_PKEY_PARAM_GROUP_NAME, curve.data(), 0));
 }
 
-// The work with a key grows with the cube of its size.
+// Parses a private key. The size is limited, because key operations take cubic time in the key
+// size.
 KeyPtr private_key_in(const std::string& pem) {
     constexpr std::size_t key_bytes_max = 8192;
     if (pem.size() > key_bytes_max) refuse_at_limit("the private key is longer than 8 KiB");
@@ -106,7 +108,7 @@ X509Ptr certificate_in(const std::string& pem) {
     return std::move(all.front());
 }
 
-// In the older form of its type, as "RSA PRIVATE KEY", where there is one.
+// Returns the key as PEM, in the traditional format ("RSA PRIVATE KEY") if the key type has one.
 std::string key_text(EVP_PKEY* key) {
     const BioPtr memory{::BIO_new(::BIO_s_mem())};
     const auto write = ::EVP_PKEY_get_base_id(key) == EVP_PKEY_ED25519
@@ -144,7 +146,8 @@ void add_alternative_names(X509* certificate, const JsonValue& addresses, const 
                     : ::a2i_GENERAL_NAME(nullptr, nullptr, nullptr, type, text.c_str(), 0);
             if (name == nullptr) {
                 (void)io::openssl::take_reason();
-                refuse("\"" + text + "\" is no " + (type == GEN_DNS ? "DNS name" : "IP address"));
+                refuse("\"" + text + "\" is not a valid " +
+                       (type == GEN_DNS ? "DNS name" : "IP address"));
             }
             sk_GENERAL_NAME_push(names.get(), name);
         }
@@ -175,7 +178,7 @@ X509Ptr begin_certificate(const std::string& name, std::int64_t days, WallTime n
 
 enum class Certificate : std::uint8_t { authority, self_signed, signed_by_other };
 
-// NAME [ADDRESSES HOSTS] DAYS [AUTHORITY] [KEY]
+// Arguments: NAME [ADDRESSES HOSTS] DAYS [AUTHORITY] [KEY]
 JsonValue new_certificate(Certificate kind, bool has_key, WallTime now, Given all) {
     const bool is_authority = kind == Certificate::authority;
     const X509Ptr made =
@@ -190,7 +193,8 @@ JsonValue new_certificate(Certificate kind, bool has_key, WallTime now, Given al
         other = certificate_in(string_in(*certificate));
         other_key = private_key_in(string_in(*key));
         if (::X509_check_private_key(other.get(), other_key.get()) != 1)
-            refuse("the key of the CA does not fit its certificate: " + io::openssl::take_reason());
+            refuse("the key of the CA does not match its certificate: " +
+                   io::openssl::take_reason());
     }
     const KeyPtr key = has_key ? private_key_in(string_in(all.back())) : new_key("rsa", 2048);
     X509* const issuer = other ? other.get() : made.get();
@@ -207,7 +211,7 @@ JsonValue new_certificate(Certificate kind, bool has_key, WallTime now, Given al
     if (is_authority) add_extension(made.get(), issuer, NID_subject_key_identifier, "hash");
     if (other && ::X509_get0_subject_key_id(issuer) != nullptr)
         add_extension(made.get(), issuer, NID_authority_key_identifier, "keyid");
-    // An Edwards key brings its own digest.
+    // Ed25519 has a built-in digest, so OpenSSL requires a null digest argument.
     const bool is_edwards = ::EVP_PKEY_get_base_id(signer) == EVP_PKEY_ED25519;
     const BioPtr memory{::BIO_new(::BIO_s_mem())};
     check_openssl(::X509_sign(made.get(), signer, is_edwards ? nullptr : ::EVP_sha256()) != 0 &&

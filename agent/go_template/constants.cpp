@@ -1,4 +1,4 @@
-// Strings, characters and numbers as Go writes them.
+// Parses Go's string, character and number literals.
 #include <charconv>
 #include <cstdint>
 
@@ -9,7 +9,7 @@
 namespace drover::agent::go_template {
 namespace {
 
-// What stands behind a backslash; `at` ends behind it.
+// Decodes the escape sequence that starts at `at`, just after its backslash, and advances `at`.
 void append_escaped(std::string& out, std::string_view text, std::size_t& at) {
     constexpr std::string_view letters = "abfnrtv\\\"'";
     constexpr std::string_view meant = "\a\b\f\n\r\t\v\\\"'";
@@ -33,7 +33,7 @@ void append_escaped(std::string& out, std::string_view text, std::size_t& at) {
         digits > 3 ? value <= 0x10FFFF && (value < 0xD800 || value > 0xDFFF) : value <= 0xFF;
     if (digits == 0 || number.size() != digits || read.ptr != end || read.ec != std::errc{} ||
         !fits)
-        refuse("\\" + std::string{letter} + " is no escape that is known here, in " +
+        refuse("\\" + std::string{letter} + " is not a valid escape sequence, in " +
                std::string{text});
     at += digits;
     if (digits > 3)
@@ -50,7 +50,8 @@ schema::JsonValue read_quoted(std::string_view text) {
     std::string out;
     for (std::size_t at = 0; at < inner.size();) {
         if (inner[at] != '\\') {
-            if (inner[at] == '\n') refuse("a line ends within a string: " + std::string{text});
+            if (inner[at] == '\n')
+                refuse("a string literal contains a line break: " + std::string{text});
             out += inner[at++];
         } else if (++at < inner.size()) {
             append_escaped(out, inner, at);
@@ -58,9 +59,9 @@ schema::JsonValue read_quoted(std::string_view text) {
     }
     if (text[0] == '"') return out;
     if (out.size() == 1) return std::int64_t{static_cast<unsigned char>(out[0])};
-    constexpr std::size_t two_characters = 8;  // at least
+    constexpr std::size_t two_characters = 8;  // enough bytes for two UTF-8 characters
     const std::u32string points = hcl::code_points_of(out.substr(0, two_characters));
-    if (points.size() != 1) refuse(std::string{text} + " is no single character");
+    if (points.size() != 1) refuse(std::string{text} + " is not a single character");
     return static_cast<std::int64_t>(points[0]);
 }
 
@@ -69,7 +70,7 @@ std::optional<schema::JsonValue> read_constant(std::string_view word) {
     const std::size_t first = word.find_first_not_of("+-");
     if (first > 1 || (word[first] != '.' && (word[first] < '0' || word[first] > '9'))) return {};
     if (const auto whole = parse_whole(word, 0)) return *whole;
-    if (const auto whole = parse_whole(word, 10)) return *whole;  // 08 is no octal number
+    if (const auto whole = parse_whole(word, 10)) return *whole;  // 08 is not valid octal
     if (const auto real = parse_real(word)) return *real;
     return {};
 }

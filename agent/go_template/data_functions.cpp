@@ -1,4 +1,4 @@
-// Lists and maps, and the texts that hold them.
+// Template functions that convert to and from JSON, YAML and TOML, and that search lists.
 #include <algorithm>
 
 #include "agent/go_template/budget.hpp"
@@ -17,7 +17,8 @@ JsonValue to_json(const Arguments& all) {
     return json_text(all[0], pretty, escaped);
 }
 
-// Counted before the text is parsed, since a value takes twenty times the bytes of "0,".
+// Counts the values in JSON text without parsing it. The size limit is checked first, because a
+// parsed value takes twenty times the memory of the text "0,".
 std::size_t values_in_json(std::string_view text) {
     std::size_t values = 1;
     bool in_string = false;
@@ -30,7 +31,7 @@ std::size_t values_in_json(std::string_view text) {
     return values;
 }
 
-// In Go every number of JSON is a float64, and the last member of a name counts.
+// Applies Go's JSON rules: every number becomes a float64, and the last duplicate key wins.
 void read_as_go(JsonValue& value) {
     if (const auto number = number_of(value)) {
         value = *number;
@@ -60,14 +61,15 @@ JsonValue must_read_json(const std::string& text) {
     return std::move(*read);
 }
 
-// To consul-template, an empty text is an empty map.
+// As in consul-template, empty input parses as an empty map.
 template <JsonValue (*Parse)(const std::string&)>
 JsonValue parsed_data(Given all) {
     const std::string text = text_in(all[0]);
     return text.empty() ? JsonValue{JsonValue::Object{}} : Parse(text);
 }
 
-// As in Go, a whole number is not among fractions, such as those of parseJSON.
+// Tests for a substring or a list element. As in Go, an integer never equals a float, such as the
+// numbers from parseJSON.
 bool holds(const JsonValue& in, const JsonValue& value) {
     if (in.text() != nullptr && value.text() != nullptr)
         return find_text(*in.text(), *value.text()) != std::string::npos;
@@ -83,7 +85,7 @@ JsonValue dumps(Given all) {
     return out;
 }
 
-// How many of the first list are in the second.
+// Returns how many elements of the first list are also in the second.
 std::size_t common(const Arguments& all) {
     const auto& wanted = list_in(all[0]);
     spend_reading(size_of(all[1]), wanted.size());
@@ -91,7 +93,7 @@ std::size_t common(const Arguments& all) {
         std::ranges::count_if(wanted, [&](const auto& one) { return holds(all[1], one); }));
 }
 
-// {"a/b": 1} as {"a": {"b": 1}}.
+// Converts {"a/b": 1} to {"a": {"b": 1}}.
 JsonValue explode_map(const Arguments& all) {
     JsonValue out{JsonValue::Object{}};
     std::size_t folders = 0;

@@ -1,4 +1,4 @@
-// Values as JSON, as TOML and as a dump, in the shape that Go's usual libraries give them.
+// Serializes values as JSON, TOML and spew dumps, in the same format as the common Go libraries.
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -14,7 +14,7 @@ namespace {
 
 using schema::JsonValue;
 
-// The shortest digits that read as the same number, without an exponent.
+// Returns the shortest decimal text without an exponent that parses back to the same number.
 std::string fixed_text(double number) {
     std::array<char, 32> room{};
     const char* const end =
@@ -41,7 +41,7 @@ std::string json_number(double number) {
     return replaced_text(number_text(number), "e-0", "e-");
 }
 
-// `more`: the characters of ASCII that are escaped although JSON allows them.
+// `more` lists ASCII characters to escape although JSON does not require it.
 void append_json_string(std::string& out, std::string_view text, std::string_view more) {
     constexpr std::string_view letters = "bfnrt\\\"", meant = "\b\f\n\r\t\\\"";
     spend_steps(text.size() / 8);

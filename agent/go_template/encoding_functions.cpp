@@ -1,4 +1,4 @@
-// Base 64, base 32, and digests.
+// Template functions for base64, base32 and hash digests.
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <zlib.h>
@@ -20,7 +20,7 @@ using schema::JsonValue;
 
 constexpr std::string_view base32_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
-// Digests and encodings are slower than a copy.
+// Charges extra steps for the input, because hashing and encoding are slower than copying.
 std::string paid_for(std::string bytes) {
     spend_steps(bytes.size() / 16);
     return bytes;
@@ -65,7 +65,9 @@ JsonValue from_base32(Given all) {
     const std::size_t digits = std::min(text.find_first_not_of(base32_digits), text.size());
     if (text.size() != (digits + 7) / 8 * 8 || digits * 5 % 8 >= 5 ||
         text.find_first_not_of('=', digits) != std::string::npos)
-        refuse("is no base32: that has groups of eight of A to Z, 2 to 7, and = at the end");
+        refuse(
+            "is not valid base32: expected groups of eight characters from A to Z and 2 to 7, "
+            "padded with =");
     std::string out;
     unsigned held = 0, bits = 0;
     for (std::size_t i = 0; i < digits; ++i) {

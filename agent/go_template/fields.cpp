@@ -1,4 +1,4 @@
-// See fields.hpp.
+// Implements fields.hpp.
 #include "agent/go_template/fields.hpp"
 
 #include <algorithm>
@@ -10,8 +10,8 @@ namespace {
 
 using schema::JsonValue;
 
-// They are in the order of keys, so that sorting keeps the form, and they are no UTF-8, so that no
-// JSON text has them.
+// The two keys of a value with fields. They are in sorted order, so sorting a map keeps their
+// positions. They are invalid UTF-8, so no JSON input can contain them.
 constexpr std::string_view content_key = "\xfe";
 constexpr std::string_view fields_key = "\xff";
 

@@ -1,6 +1,6 @@
-// Values that have fields beside their content, as Go's values have methods: the items of a
-// variable are a map, and also have .Keys and .Metadata. Such a value is an object of a form that
-// only this file knows. Functions get the content alone unless they ask for more (Function::Takes).
+// Attaches named fields to a JSON value, to emulate the methods of Go values. For example, the
+// items of a variable are a map that also has .Keys and .Metadata. The representation is private to
+// fields.cpp. A function receives only the content unless its Function::Takes requests the fields.
 #pragma once
 
 #include <string_view>
@@ -9,30 +9,31 @@
 
 namespace drover::agent::go_template {
 
-// This field is printed in place of the content.
+// If a value has this field, the field is printed instead of the content.
 constexpr const char* printed_field = "String";
-// This field stands for every member that the content lacks, unless that is an error.
+// This field is the default for keys that the content lacks, unless a missing key is an error.
 constexpr const char* missing_field = "";
-// The name of the type, of a value that is a struct in Go. Such a value counts as true whatever its
-// content, and the functions that are named "TYPE.Name" are its methods.
+// This field holds the Go type name of a value that emulates a struct. Such a value is always true,
+// and the functions named "TYPE.Name" are its methods.
 constexpr const char* type_field = "#type";
-// A map with this field has numbers as keys, which its content holds as text.
+// This field marks a map with integer keys. The content stores those keys as strings.
 constexpr const char* number_keys_field = "#numbers";
 
 [[nodiscard]] schema::JsonValue with_fields(schema::JsonValue content,
                                             schema::JsonValue::Object fields);
-// Go's map of strings: a member that it lacks is an empty string.
+// Emulates Go's map[string]string, in which a missing key yields an empty string.
 [[nodiscard]] schema::JsonValue string_map(schema::JsonValue members);
-// Go's nil slice: it is printed as [], and is null in JSON.
+// Emulates Go's nil slice, which prints as [] and is null in JSON.
 [[nodiscard]] schema::JsonValue nil_list();
-// The value itself where it has no fields. Its members may have some.
+// Returns the value without its top-level fields. Nested values may still have fields.
 [[nodiscard]] const schema::JsonValue& content_of(const schema::JsonValue& value);
-// Null where it has no such field.
+// Returns null if the value has no field of this name.
 [[nodiscard]] const schema::JsonValue* field_of(const schema::JsonValue& value,
                                                 std::string_view name);
-// At any depth.
+// Returns true if the value or any nested value has fields.
 [[nodiscard]] bool holds_fields(const schema::JsonValue& value);
-// Removes the fields at every depth. `for_printing` puts each printed_field in its value's place.
+// Removes all fields recursively. With `for_printing`, a value that has a printed_field is replaced
+// by that field.
 void drop_fields(schema::JsonValue& value, bool for_printing);
 
 }  // namespace drover::agent::go_template

@@ -1,4 +1,4 @@
-// The functions that every template may call, as Go's text/template has them.
+// The built-in functions of Go's text/template, which every template can call.
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -23,7 +23,7 @@ std::int64_t length(const JsonValue& value) {
     refuse(std::string{value.kind()} + " has no length");
 }
 
-// An index from parseJSON is a fraction by its type.
+// Converts a key to a list index. Accepts whole floats, because parseJSON returns only floats.
 std::size_t index_in(const JsonValue& key, std::int64_t size) {
     const std::int64_t at = integer_in(key);
     if (at < 0 || at >= size)
@@ -51,7 +51,7 @@ const JsonValue& element_at(const JsonValue& whole, const JsonValue& key) {
     const bool is_key =
         key.text() != nullptr || (is_number && field_of(whole, number_keys_field) != nullptr);
     if (value.object() == nullptr || !is_key)
-        refuse(std::string{key.kind()} + " is no key of " + value.kind());
+        refuse(std::string{key.kind()} + " cannot be used to index " + value.kind());
     const JsonValue* found =
         is_number ? member_named(value, shown(key)) : member_named(value, *key.text());
     if (found == nullptr) found = field_of(whole, missing_field);
@@ -65,14 +65,14 @@ const JsonValue& index(const Arguments& arguments) {
     return *value;
 }
 
-// Part of a string or list, from one index up to another.
+// Returns the part of a string or list between two indexes.
 JsonValue slice(const Arguments& arguments) {
     const JsonValue& whole = content_of(arguments[0]);
     if (whole.text() == nullptr && whole.array() == nullptr)
-        refuse(std::string{whole.kind()} + " has no parts");
+        refuse(std::string{whole.kind()} + " cannot be sliced");
     const std::int64_t size = length(whole);
     if (whole.text() != nullptr && arguments.size() > 3) refuse("a string takes two indexes");
-    std::array<std::int64_t, 3> bounds{0, size, size};  // the third is the capacity in Go
+    std::array<std::int64_t, 3> bounds{0, size, size};  // the third bound is Go's capacity
     for (std::size_t i = 1; i < arguments.size(); ++i) bounds.at(i - 1) = integer_in(arguments[i]);
     if (bounds[0] < 0 || bounds[2] > size || !std::ranges::is_sorted(bounds))
         refuse(std::to_string(bounds[0]) + " to " + std::to_string(bounds[1]) +
@@ -83,7 +83,8 @@ JsonValue slice(const Arguments& arguments) {
     return JsonValue::Array(whole.array()->begin() + bounds[0], whole.array()->begin() + bounds[1]);
 }
 
-// Blanks stand between two of which neither is a text; println puts them everywhere.
+// Implements print and println. print adds a space between two operands only if neither is a
+// string. println always adds a space.
 std::string printed(const Arguments& arguments, bool line, const Style& style) {
     std::string out;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
@@ -95,7 +96,7 @@ std::string printed(const Arguments& arguments, bool line, const Style& style) {
     return line ? out + '\n' : out;
 }
 
-// What html, js and urlquery escape.
+// Joins the arguments into the text that html, js and urlquery escape.
 std::string text_to_escape(const Arguments& arguments) {
     static const JsonValue nothing{"<no value>"};
     Arguments::Pointers values;
@@ -166,7 +167,8 @@ void define(Functions& all, std::initializer_list<Definition> rows) {
 
 Functions language_functions(const Style& style) {
     Functions all = comparisons();
-    // Whoever runs them evaluates no more arguments than they need.
+    // These entries are placeholders: the evaluator implements `and` and `or` with
+    // short-circuiting.
     all["and"] = all["or"] = {1, Function::any, [](const Arguments& one) { return one.back(); }};
     all["not"] = {1, 1, [](const Arguments& one) { return JsonValue{!is_true(one[0])}; }};
     all["len"] = {1, 1, [](const Arguments& one) { return JsonValue{length(one[0])}; }};
@@ -175,9 +177,10 @@ Functions language_functions(const Style& style) {
     all["urlquery"] = {0, Function::any, urlquery};
     all["html"] = {0, Function::any, html};
     all["js"] = {0, Function::any, js};
-    all["call"] = {1, Function::any, [](const Arguments& one) -> JsonValue {
-                       refuse(std::string{one[0].kind()} + " is no function: call one by its name");
-                   }};
+    all["call"] = {
+        1, Function::any, [](const Arguments& one) -> JsonValue {
+            refuse(std::string{one[0].kind()} + " is not a function: call functions by name");
+        }};
     all["print"] = {0, Function::any,
                     [=](const Arguments& some) { return JsonValue{printed(some, false, style)}; }};
     all["println"] = {0, Function::any,

@@ -1,6 +1,6 @@
-// Go's text/template: what `-t` of the command line and the `template` blocks of tasks are written
-// in. Fields, variables, if, with, range, pipelines, templates within templates, and functions that
-// the caller chooses. Values are JSON; fields.hpp stands in for methods.
+// Implements Go's text/template, for the CLI's `-t` option and for the `template` blocks of tasks.
+// It supports fields, variables, if, with, range, pipelines, nested templates, and functions that
+// the caller supplies. Values are JSON, and fields.hpp emulates methods.
 //
 //     {{range .}}{{.ID}} {{if .Enabled}}on{{else}}off{{end}}{{"\n"}}{{end}}
 #pragma once
@@ -19,61 +19,64 @@
 
 namespace drover::agent::go_template {
 
-// How a function refuses its arguments. render() makes a Result of it.
+// The exception that the parser and template functions throw. render() converts it to a Result.
 struct Problem {
     std::string message;
-    bool is_limit{};  // of budget.hpp
+    bool is_limit{};  // true if a limit of budget.hpp was exceeded
 };
 [[noreturn]] inline void refuse(std::string message) { throw Problem{std::move(message)}; }
 
 struct Function {
     static constexpr std::size_t any = static_cast<std::size_t>(-1);
 
-    // Of arguments that have fields (fields.hpp).
+    // How the function receives arguments with fields (fields.hpp): as their content, in their
+    // printed form, or with the fields.
     enum class Takes : std::uint8_t { content, printed, fields };
 
-    std::size_t least{}, most{any};  // arguments
+    std::size_t least{}, most{any};  // minimum and maximum number of arguments
     std::function<schema::JsonValue(const Arguments&)> run{};
-    std::string refusal{};  // not empty: why no template may call it
+    std::string refusal{};  // if not empty, the reason why templates cannot call the function
     Takes takes{};
-    // It looks at no member of its arguments, so a call costs the same whatever their size.
+    // True if the function never reads its arguments' elements, so a call has a constant cost.
     bool is_shallow{};
-    // In place of `run`, for a shallow function that gives a part of its first argument, or a
-    // constant: the result is shared and not copied.
+    // Replaces `run` for a shallow function that returns a constant or a part of its first
+    // argument. The result is shared instead of copied.
     const schema::JsonValue& (*pick)(const Arguments&) = nullptr;
 };
 using Functions = std::map<std::string, Function, std::less<>>;
 
-// How values become text.
+// Controls how values are printed.
 struct Style {
-    // Whether members of this name are durations: JSON has them as numbers, and Go prints 1m30s.
+    // Returns true if fields of this name hold durations, which JSON stores as numbers and Go
+    // prints like "1m30s".
     bool (*is_duration)(std::string_view name) = nullptr;
-    std::string_view nothing{"<nil>"};  // for a value that is null
+    std::string_view nothing{"<nil>"};  // the text printed for null
 };
 
-// Those of the language: and, or, not, len, index, slice, eq and its like, print and its like.
+// Returns the built-in functions: and, or, not, len, index, slice, comparisons, print and so on.
 [[nodiscard]] Functions language_functions(const Style& style);
 
 struct Options {
-    // Of a member that an object does not have.
+    // What happens when a template reads a key that a map does not have.
     enum class Missing : std::uint8_t {
-        null,           // it is null
-        refused,        // a mistake, told with the names that there are
-        refused_short,  // the same, without them: they may be secrets
+        null,           // the result is null
+        refused,        // an error that lists the existing keys
+        refused_short,  // an error without the keys, which may be secret
     };
 
     std::string left{"{{"}, right{"}}"};
     Style style{};
     Missing missing{Missing::refused};
-    // Asked when a function fails, whose message may repeat its arguments.
+    // Called when a function fails. If it returns true, the function's message is hidden, because
+    // the message may quote secret arguments.
     std::function<bool()> has_read_secrets{};
-    // Asked every few thousand steps. Once it is true, the rendering ends with an error.
+    // Polled every few thousand steps. If it returns true, rendering stops with an error.
     std::function<bool()> is_cancelled{};
 };
 
-// Errors name the action that is wrong, and what could stand there. Time and memory are bounded,
-// whatever the template says (budget.hpp).
-// The error is `unsupported` where the text itself is at fault, so that no data can help.
+// Renders a template within the time and memory limits of budget.hpp. An error names the failing
+// action and, if possible, suggests a correction. The error code is `unsupported` if the template
+// cannot be parsed, so that retrying with other data is pointless.
 [[nodiscard]] Result<std::string> render(std::string_view text, const schema::JsonValue& data,
                                          const Functions& functions, const Options& options = {});
 

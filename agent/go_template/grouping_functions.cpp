@@ -1,4 +1,4 @@
-// Functions that put the instances of services, and pairs of keys and values, into groups.
+// Template functions that group service instances and key/value pairs, such as byTag and byKey.
 #include <cctype>
 #include <map>
 #include <utility>
@@ -50,7 +50,8 @@ JsonValue by_port(const Arguments& all) {
     return with_fields(std::move(out), {{number_keys_field, true}});
 }
 
-// "shard|int" pads the number, so that the groups are in its order.
+// Returns a metadata value. A name such as "shard|int" pads the value with zeros, so that the
+// groups sort numerically.
 std::string meta_value_in(const JsonValue& meta, std::string_view name) {
     constexpr std::string_view of_number = "|int";
     constexpr std::size_t digits = 5;
@@ -60,11 +61,11 @@ std::string meta_value_in(const JsonValue& meta, std::string_view name) {
     std::string value = found == nullptr ? "" : text_in(*found);
     if (!is_number) return value.empty() ? "_no_" + std::string{name} + "_" : value;
     if (value.find_first_not_of("0123456789") != std::string::npos)
-        refuse("\"" + value + "\" is no whole number");
+        refuse("\"" + value + "\" is not a whole number");
     return std::string(digits - std::min(value.size(), digits), '0') + value;
 }
 
-// Other characters than those of a name become _.
+// Replaces every character except ASCII letters, digits and dashes with an underscore.
 std::string group_name(const std::string& text) {
     std::string out;
     for (const char32_t c : points_in(text)) {
@@ -98,8 +99,8 @@ JsonValue by_meta(const Arguments& all) {
     return map_of_groups(std::move(groups));
 }
 
-// By the first part of each key, and then by the rest, which the pairs keep as their key. Keys of
-// one part are left out.
+// Groups pairs by the first path segment of their key, and removes that segment from each key. Keys
+// with only one segment are dropped.
 JsonValue by_key(const Arguments& all) {
     JsonValue groups{JsonValue::Object{}};
     for (const JsonValue& pair : list_in(content_of(all[0]))) {

@@ -1,4 +1,4 @@
-// The groups of functions that task_functions() is made of. Internal to this folder.
+// Declares the function groups that task_functions() combines. Internal to this directory.
 #pragma once
 
 #include <initializer_list>
@@ -13,8 +13,8 @@ using Given = const Arguments&;
 using Takes = Function::Takes;
 constexpr std::size_t any_count = Function::any;
 
-// One row of a table of functions. A method is named "TYPE.Name" (fields.hpp), and its value is its
-// first argument.
+// One row of a function table. A method is named "TYPE.Name" (see fields.hpp), and gets its
+// receiver as the first argument.
 struct Definition {
     const char* name;
     std::size_t least, most;
@@ -24,7 +24,7 @@ struct Definition {
 };
 void define(Functions& all, std::initializer_list<Definition> rows);
 
-// A function that gives one of its arguments, or a part of the first, without a copy.
+// Defines a function that returns one of its arguments, or a part of the first, without copying.
 [[nodiscard]] inline Function picking(std::size_t least, std::size_t most,
                                       const schema::JsonValue& (*pick)(Given)) {
     return {.least = least, .most = most, .takes = Takes::fields, .is_shallow = true, .pick = pick};
@@ -36,21 +36,21 @@ void add_regex_functions(Functions& all);
 void add_encoding_functions(Functions& all);
 void add_path_functions(Functions& all);
 void add_number_functions(Functions& all);
-void add_sprig_number_functions(Functions& all);  // after add_number_functions()
+void add_sprig_number_functions(Functions& all);  // call after add_number_functions()
 void add_data_functions(Functions& all);
 void add_list_functions(Functions& all);
 void add_map_functions(Functions& all);
-void add_grouping_functions(Functions& all);  // after add_data_functions()
+void add_grouping_functions(Functions& all);  // call after add_data_functions()
 void add_time_functions(Functions& all);
 void add_version_functions(Functions& all);
 void add_secret_functions(Functions& all);
-void add_sprig_functions(Functions& all);  // after all above: it gives second names
+void add_sprig_functions(Functions& all);  // call after all of the above: it adds aliases
 
-// These need the time of day.
+// These two groups need the current time.
 void add_clock_functions(Functions& all, WallTime now);
 void add_certificate_functions(Functions& all, WallTime now);
 
-// Values as text, and back.
+// Serializers and parsers that several groups use.
 [[nodiscard]] std::string json_text(const schema::JsonValue& value, bool is_pretty,
                                     bool is_escaped);
 [[nodiscard]] std::string toml_text(const schema::JsonValue& value);
@@ -59,7 +59,7 @@ void add_certificate_functions(Functions& all, WallTime now);
 [[nodiscard]] schema::JsonValue parse_yaml(const std::string& text);
 
 [[nodiscard]] std::string hmac_sha256(std::string_view message, std::string_view key);
-// From 0 up to, and without, `count`, which is not 0.
+// Returns a uniform random number in [0, count). `count` must not be 0.
 [[nodiscard]] std::uint64_t random_below(std::uint64_t count);
 
 }  // namespace drover::agent::go_template

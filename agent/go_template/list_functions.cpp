@@ -1,4 +1,4 @@
-// Sprig's functions of lists. Each gives a new list.
+// Sprig's list functions. They never modify their arguments.
 #include <algorithm>
 #include <iterator>
 
@@ -70,7 +70,7 @@ JsonValue unique(Given all) {
     const auto& list = list_in(all[0]);
     if (list.size() > 10'000) refuse("the list is too long: it has more than 10000 elements");
     for (const auto& one : list) {
-        spend_reading(size_of(one), out.size() / 4);  // most comparisons end early
+        spend_reading(size_of(one), out.size() / 4);  // most comparisons stop early
         if (std::ranges::find(out, one) == out.end()) out.push_back(one);
     }
     return out;
@@ -101,7 +101,7 @@ JsonValue reversed(Given all) {
     return JsonValue::Array(list.rbegin(), list.rend());
 }
 
-// The elements that are not null, as strings. Any other value counts as a list of one.
+// Returns a list's non-null elements as strings. A non-list value counts as a one-element list.
 JsonValue::Array strings_of(const JsonValue& value) {
     JsonValue::Array out;
     if (content_of(value).array() == nullptr && !content_of(value).is_null())

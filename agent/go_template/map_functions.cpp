@@ -1,4 +1,4 @@
-// Functions of maps. Those that set, unset and merge change their first argument (shared.hpp).
+// Map functions. The set, unset and merge functions modify their first argument (see shared.hpp).
 #include <vector>
 
 #include "agent/go_template/budget.hpp"
@@ -18,7 +18,7 @@ const JsonValue* member_of_map(const JsonValue& map, std::string_view key) {
     return member_named(content_of(map), key);
 }
 
-// For functions that pay for no argument as a whole.
+// Charges for reading a key. Shallow functions need this, because their arguments are not charged.
 std::string paid_key(std::string key) {
     spend_reading({0, key.size()});
     return key;
@@ -67,7 +67,7 @@ void merge_into(const JsonValue& into, const JsonValue::Object& from, bool overr
 template <bool overrides>
 const JsonValue& merged(Given all) {
     (void)object_in(all[0]);
-    // Copies, since the others may be parts of the map that changes.
+    // Copy the source maps, because they may be nested inside the map that is modified.
     std::vector<JsonValue::Object> others;
     for (std::size_t i = 1; i < all.size(); ++i) {
         spend_memory_for(all[i]);
@@ -114,7 +114,7 @@ JsonValue chosen_members(Given all) {
     return out;
 }
 
-// KEY... DEFAULT MAP
+// Arguments: KEY... DEFAULT MAP
 JsonValue dug(Given all) {
     const JsonValue* at = &all.back();
     for (std::size_t i = 0; i + 2 < all.size(); ++i) {

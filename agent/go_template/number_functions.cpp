@@ -1,5 +1,5 @@
-// Numbers: from strings, and with each other. As in consul-template the second argument comes
-// first, so that `10 | divide 2` is 5.
+// Number parsing and arithmetic. As in consul-template, the last argument is the left operand, so
+// `10 | divide 2` is 5.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -20,14 +20,15 @@ JsonValue parsed(const std::string& text, const char* what) {
     const std::size_t sign = text[0] == '+' && !text.starts_with("+-") ? 1 : 0;
     const char* const end = text.data() + text.size();
     const auto read = std::from_chars(text.data() + sign, end, value);
-    if (read.ptr != end || read.ec != std::errc{}) refuse("\"" + text + "\" is no " + what);
+    if (read.ptr != end || read.ec != std::errc{})
+        refuse("\"" + text + "\" is not a valid " + what);
     return value;
 }
 
 JsonValue parse_float(const Arguments& all) {
     const std::string text = text_in(all[0]);
     const auto number = text.empty() ? 0.0 : parse_real(text);
-    if (!number) refuse("\"" + text + "\" is no number");
+    if (!number) refuse("\"" + text + "\" is not a number");
     return *number;
 }
 
@@ -80,7 +81,7 @@ double number_in(const JsonValue& value) {
     const auto number = number_of(value);
     if (!number)
         refuse(std::string{"a number is needed, not "} + value.kind() +
-               (value.text() != nullptr ? ": parseInt makes one of a string" : ""));
+               (value.text() != nullptr ? ": use parseInt to convert a string" : ""));
     return *number;
 }
 
@@ -110,7 +111,7 @@ JsonValue loop(const Arguments& all) {
     const std::int64_t to = bound(all.back());
     constexpr std::int64_t count_max = 500'000;
     if (to > from && (from < -count_max || to - count_max > from))
-        refuse("more than " + std::to_string(count_max) + " rounds are too many");
+        refuse("more than " + std::to_string(count_max) + " iterations are too many");
     JsonValue::Array rounds;
     for (std::int64_t i = from; i < to; ++i) rounds.emplace_back(i);
     return rounds;
@@ -124,7 +125,7 @@ void add_number_functions(Functions& all) {
                            return parsed<std::int64_t>(text_in(one[0]), "whole number");
                        }};
     all["parseUint"] = {1, 1, [](const Arguments& one) {
-                            return parsed<std::uint64_t>(text_in(one[0]), "whole number from 0 on");
+                            return parsed<std::uint64_t>(text_in(one[0]), "unsigned whole number");
                         }};
     all["parseFloat"] = {1, 1, parse_float};
     all["add"] = {2, 2, calculated<Operation::add>};

@@ -1,4 +1,5 @@
-// What a template is made of, between reading and running it. Internal to this folder.
+// The syntax tree of a template, which the parser builds and the evaluator runs. Internal to this
+// directory.
 #pragma once
 
 #include <map>
@@ -17,17 +18,17 @@ struct Expression {
         variable,
         literal,
         call,
-        method,  // its first argument is the value whose method it is
+        method,  // the first argument is the receiver
         group,
-        declare,  // a group that sets a variable: ($x := 1)
+        declare,  // a parenthesized declaration: ($x := 1)
         assign,
     };
     Kind kind{};
-    std::string name;  // of a variable, with its $, or of a function or method
+    std::string name;  // the variable (with its $), function or method
     const Function* function{};
     schema::JsonValue literal;
-    std::vector<Expression> arguments;  // of a call; a group has one
-    std::vector<std::string> fields;    // followed from there, one after the other
+    std::vector<Expression> arguments;  // a call's arguments, or a group's single expression
+    std::vector<std::string> fields;    // the chain of field accesses that follows: .a.b
 };
 
 struct Node {
@@ -41,12 +42,12 @@ struct Node {
         range,
         leave,
         next,
-        include,  // another template, by name
+        include,  // {{template "name"}}
     };
     Kind kind{};
-    std::string text{};         // as it is; of other kinds the action, for errors
-    std::string key{}, name{};  // variables that are set; of a range both
-    bool assigns{};             // of a range: the variables are known already
+    std::string text{};         // literal text; for other kinds, the action's source for errors
+    std::string key{}, name{};  // the variables to set; only a range uses `key`
+    bool assigns{};             // true if the variables are assigned with =, not declared with :=
     std::optional<Expression> expression{};
     std::vector<Node> body{}, otherwise{};
 };
@@ -54,16 +55,16 @@ struct Node {
 struct Template {
     std::vector<Node> nodes;
     std::map<std::string, std::vector<Node>, std::less<>> defined;
-    bool changes_maps{};  // it names a function that does (shared.hpp)
+    bool changes_maps{};  // true if it calls a function that modifies a map (shared.hpp)
 };
 
-// The functions must outlive the template.
+// Parses a template. `functions` must outlive the result.
 [[nodiscard]] Template read(std::string_view text, const Functions& functions,
                             std::string_view left, std::string_view right);
 
-// A string or character as Go writes it, from its first quote to its last.
+// Parses a Go string or character literal. `text` includes the quotes.
 [[nodiscard]] schema::JsonValue read_quoted(std::string_view text);
-// A number, or a boolean; none where the word is neither.
+// Parses a number or boolean literal. Returns nullopt for any other word.
 [[nodiscard]] std::optional<schema::JsonValue> read_constant(std::string_view word);
 
 }  // namespace drover::agent::go_template

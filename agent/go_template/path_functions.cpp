@@ -1,4 +1,4 @@
-// Paths and URLs as text. Nothing here looks at a file or at the network.
+// Sprig's path and URL functions. They only process text and access no files or network.
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -17,8 +17,8 @@ using schema::JsonValue;
 
 std::string clean_path(std::string_view path) {
     const bool is_absolute = path.starts_with('/');
-    std::string out;        // with a slash before each part
-    std::size_t above = 0;  // the bytes of the "/.." that it begins with
+    std::string out;        // each segment is preceded by a slash
+    std::size_t above = 0;  // the length of the leading "/.." segments in `out`
     while (!path.empty()) {
         spend_steps();
         const std::string_view part = path.substr(0, path.find('/'));
@@ -62,14 +62,14 @@ std::string percent_decoded(std::string_view text) {
         const std::string_view digits = text.substr(at + 1, 2);
         const auto is_hex = [](unsigned char c) { return std::isxdigit(c) != 0; };
         if (std::ranges::count_if(digits, is_hex) != 2)
-            refuse("a % in the URL has no two hexadecimal digits behind it: write %25");
+            refuse("a % in the URL is not followed by two hexadecimal digits: write %25");
         out += static_cast<char>(parse_whole(digits, 16).value_or(0));
         at += 2;
     }
     return out;
 }
 
-// "user:password", with the escapes that it needs and no others.
+// Normalizes the percent-encoding of "user:password", so that only the necessary escapes remain.
 std::string normal_user(std::string_view text) {
     const auto normal = [](std::string_view part) {
         return percent_encoded(percent_decoded(part), "-_.~$&+,;=");
@@ -81,7 +81,8 @@ std::string normal_user(std::string_view text) {
 
 JsonValue parse_url(Given all) {
     static const RE2::Options bytes{RE2::Latin1};
-    // The parts of RFC 3986, appendix B. Without a scheme, the path has no colon in its first part.
+    // Splits a URL as in RFC 3986, appendix B. Without a scheme, the first path segment must not
+    // contain a colon.
     static const RE2 shape{R"((?:([A-Za-z][A-Za-z0-9+.-]*):)?(?://(?:([^/?#]*)@)?([^/?#]*))?)"
                            R"(([^?#]*)(?:\?([^#]*))?(?:#(.*))?)",
                            bytes};
@@ -93,7 +94,7 @@ JsonValue parse_url(Given all) {
         !RE2::FullMatch(text, shape, &scheme, &user, &host, &path, &query, &fragment))
         refuse("the URL holds a control character: write it as %0A and the like");
     if (!RE2::FullMatch(host, host_shape, &literal, &name))
-        refuse("\"" + host + "\" is no host with a port, such as example.com:80");
+        refuse("\"" + host + "\" is not a valid host and port, such as example.com:80");
     if (scheme.empty() && path.find(':') < path.find('/'))
         refuse("the URL has no scheme before its colon: begin it with one, such as https:");
     if (!scheme.empty() && !path.starts_with('/')) opaque = std::exchange(path, "");

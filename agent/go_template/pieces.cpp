@@ -1,4 +1,4 @@
-// See pieces.hpp.
+// Implements pieces.hpp.
 #include "agent/go_template/pieces.hpp"
 
 #include <algorithm>
@@ -58,7 +58,7 @@ private:
         return open == std::string_view::npos ? rest.size() : open + left_.size();
     }
 
-    // Takes an action off the text. Whether it trims the text that follows.
+    // Consumes one action from `rest`. Returns true if the action ends with the trim marker "-".
     bool action(std::string_view& rest, std::size_t at) {
         const bool comment = without_front(rest).starts_with("/*");
         const std::size_t close = comment ? end_of_comment(rest) : end_of_action(rest);
@@ -79,7 +79,7 @@ private:
         if (end == std::string_view::npos) refuse("a comment is not closed by */" + right());
         const std::string_view between = without_front(text.substr(closed + 2, end - closed - 2));
         if (!between.empty() && between != "-")
-            refuse("a comment stands alone in its action: " +
+            refuse("a comment must be alone in its action: " +
                    std::string{cut_text(text.substr(0, end), 100)});
         return end;
     }
@@ -96,7 +96,7 @@ private:
 
     [[nodiscard]] std::string right() const { return std::string{right_}; }
 
-    // With its line, where there are several.
+    // Returns an action's source for error messages, with its line number in a multi-line template.
     [[nodiscard]] std::string place(std::size_t begin, std::size_t end) {
         constexpr std::size_t shown_max = 300;
         std::string action{cut_text(whole_.substr(begin, end - begin), shown_max)};

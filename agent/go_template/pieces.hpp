@@ -1,4 +1,4 @@
-// Cuts a template into its actions and the text between them.
+// The lexer: splits a template into actions and the literal text between them.
 #pragma once
 
 #include <string>
@@ -8,15 +8,15 @@
 namespace drover::agent::go_template {
 
 struct Piece {
-    std::string_view text;  // of an action what stands within its delimiters
+    std::string_view text;  // for an action, the text between its delimiters
     bool action{};
-    std::string place{};  // of an action, for errors
+    std::string place{};  // an action's position and source, for errors
 };
 
 [[nodiscard]] std::vector<Piece> pieces_of(std::string_view text, std::string_view left,
                                            std::string_view right);
 
-// Where the string or character that begins with this quote ends, behind the closing one.
+// Returns the index after the closing quote of the string or character literal that starts at `at`.
 [[nodiscard]] std::size_t end_of_quoted(std::string_view text, std::size_t at);
 
 constexpr std::string_view spaces = " \t\r\n";

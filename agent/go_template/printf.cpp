@@ -1,4 +1,4 @@
-// printf, as Go's package fmt has it.
+// Implements printf with the verbs of Go's fmt package.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -33,9 +33,10 @@ struct Verb {
     }
 };
 
-// Zeros stand between sign and digits.
+// Pads the text to the verb's width. For a number, zero padding goes between the sign and the
+// digits.
 std::string padded(const Verb& verb, std::string text, bool number) {
-    // Counting characters is slow, and none has more than four bytes.
+    // Skip the slow character count if the text is wide enough even at four bytes per character.
     if (text.size() >= 4 * static_cast<std::size_t>(verb.width)) return text;
     spend_steps(text.size() / 4);
     std::int64_t size = 0;
@@ -87,7 +88,7 @@ std::string fraction(const Verb& verb, double value) {
     std::string out(static_cast<std::size_t>(std::max(size, 0)) + 1, '\0');
     (void)std::snprintf(out.data(), out.size(), format.c_str(), precision, value);
     out.pop_back();
-    // An exponent has two digits at least.
+    // Go prints at least two digits in the exponent.
     if (verb.is("xX") && out.find('p') + 3 == out.size()) out.insert(out.size() - 1, "0");
     return padded(verb, with_sign(verb, verb.is("X") ? in_capitals(out) : out), true);
 }
@@ -130,8 +131,9 @@ std::string quoted_string(const Verb& verb, std::string_view text) {
     return quoted_text(text, '"', verb.plus);
 }
 
-// None where the verb does not suit the value. Unlike in Go, %s takes numbers and booleans, and %d
-// and %f take any number that they can show: the data of -t have lost their types.
+// Formats a scalar, or returns nullopt if the verb does not fit its type. Unlike in Go, %s accepts
+// numbers and booleans, and %d and %f accept any number that they can represent. The reason is that
+// the JSON data of -t has lost its Go types.
 std::optional<std::string> scalar(const Verb& verb, const JsonValue& value) {
     if (const auto* const text = value.text()) {
         if (verb.is("q") || (verb.is("v") && verb.sharp))
@@ -157,7 +159,7 @@ std::optional<std::string> scalar(const Verb& verb, const JsonValue& value) {
 
 void append_formatted(std::string& out, const Verb& verb, const JsonValue& given, bool is_element);
 
-// The verb applies to each element. %#v writes Go's syntax.
+// Formats a list or map by applying the verb to each element. %#v prints Go syntax.
 void append_collection(std::string& out, const Verb& verb, const JsonValue& value) {
     const bool is_syntax = verb.is("v") && verb.sharp;
     const char* const separator = is_syntax ? ", " : " ";
@@ -197,7 +199,7 @@ void append_formatted(std::string& out, const Verb& verb, const JsonValue& given
 
 std::string formatted(Verb verb, const JsonValue& value, const Style& style) {
     if (verb.is("T")) return padded(verb, type_name(value), false);
-    if (verb.is("v")) verb.plus = false;  // it asks for the names of a struct's fields
+    if (verb.is("v")) verb.plus = false;  // in %+v, the plus requests field names, not a sign
     if (verb.is("v") && !verb.sharp && verb.width == 0 && verb.precision < 0)
         return shown(value, style);
     std::string out;
@@ -244,7 +246,7 @@ private:
         if (at_ >= format_.size()) return complaint + "%!(NOVERB)";
         verb.letter = format_[at_++];
         if (verb.letter == '%') return complaint + "%";
-        // A verb of several bytes suits no value, and is named in full.
+        // A multi-byte verb is always invalid. Read all its bytes, so that the error can show it.
         std::string_view rest = format_.substr(at_ - 1);
         (void)take_character(rest);
         const std::string tail{format_.substr(at_, format_.size() - rest.size() - at_)};
@@ -253,7 +255,7 @@ private:
             return complaint + "%!" + verb.letter + tail +
                    (is_bad_index_ ? "(BADINDEX)" : "(MISSING)");
         const JsonValue& value = (*arguments_)[next_++];
-        spend_reading(size_of(value), 2);  // "%[1]v" may name it any number of times
+        spend_reading(size_of(value), 2);  // "%[1]v" can reuse a value any number of times
         std::string text = formatted(verb, value, *style_);
         if (!tail.empty() && text.starts_with("%!")) text.insert(3, tail);
         return complaint + text;
@@ -285,7 +287,8 @@ private:
         return true;
     }
 
-    // Digits, or the next argument for a star; none if that is no whole number.
+    // Reads a width or precision: digits, or the next argument for `*`. Returns nullopt if that
+    // argument is missing or not a number.
     std::optional<std::int64_t> count(bool& minus) {
         std::int64_t value = 0;
         if (take('*')) {
@@ -305,7 +308,7 @@ private:
         return value;
     }
 
-    // "[2]": which argument is next, counted from 1.
+    // Reads an explicit argument index such as "[2]", which counts from 1.
     void index() {
         if (at_ >= format_.size() || format_[at_] != '[') return;
         std::size_t value = 0;

@@ -1,4 +1,4 @@
-// From the text of a template to its parts.
+// The parser: builds the syntax tree of parts.hpp from the text of a template.
 #include <algorithm>
 #include <cstdint>
 #include <utility>
@@ -13,7 +13,8 @@ namespace drover::agent::go_template {
 namespace {
 
 constexpr int depth_max = 100;
-// Each stage nests the expression once more, also within parentheses.
+// Limits the pipeline stages in one action, including those in parentheses, because each stage
+// deepens the expression tree.
 constexpr int stages_of_action_max = 300;
 
 bool is_name(char c) {
@@ -26,7 +27,7 @@ struct Targets {
     bool assigns{};
 };
 
-// Reads what stands within one action.
+// Parses the content of one action.
 class Reader {
 public:
     Reader(const Piece& piece, const Functions& functions, Template& whole)
@@ -54,7 +55,8 @@ public:
         if (!done()) fail("there is unexpected text after the value");
     }
 
-    // "$i, $one := ", "$one := " or "$one = ": the names, or none where no variable is set.
+    // Parses "$i, $one := ", "$one := " or "$one = ". Returns no names if the action sets no
+    // variable.
     Targets targets() {
         const std::string_view before = left_;
         std::vector<std::string> names;
@@ -68,12 +70,12 @@ public:
         return {};
     }
 
-    // What the stages before give is the last argument of the next.
+    // Parses a pipeline. The result of each stage becomes the last argument of the next stage.
     Expression pipeline() {
         Expression value = command(false);
         for (int stages = 0; take("|");) {
             if (++stages > depth_max || ++stages_ > stages_of_action_max)
-                fail("too many stages: 100 may follow each other, and an action may have 300");
+                fail("too many stages: a pipeline may have 100, and an action 300");
             Expression next = command(true);
             if (!takes_arguments(next)) fail("only a function can follow a |");
             next.arguments.push_back(std::move(value));
@@ -84,7 +86,7 @@ public:
 
     std::string template_name() {
         if (done() || (left_[0] != '"' && left_[0] != '`'))
-            fail("the name of a template stands in quotes");
+            fail("the name of a template must be in quotes");
         return *quoted().literal.text();
     }
 
@@ -121,8 +123,8 @@ private:
 
     bool has_operand() { return !done() && left_[0] != ')' && left_[0] != '|'; }
 
-    // The last field is a method if some type has one of that name. Lists have no type, so
-    // `.Tags.Contains "a"` is `in .Tags "a"`.
+    // Turns the last field access into a method call if any type has a method of that name. Lists
+    // have no type, so `.Tags.Contains "a"` is rewritten to `in .Tags "a"`.
     [[nodiscard]] Expression method_call(Expression value) const {
         Expression call;
         call.kind = Expression::Kind::method;
@@ -197,7 +199,7 @@ private:
                std::string_view{"()|,"}.find(left_[size]) == std::string_view::npos) {
             ++size;
         }
-        // Fields may follow a function: sprig_now.Year
+        // A field access may follow a function name, as in sprig_now.Year.
         const std::size_t dot = left_.substr(0, size).find('.');
         if (dot != std::string_view::npos && !functions_->contains(left_.substr(0, size)) &&
             functions_->contains(left_.substr(0, dot)))
@@ -243,7 +245,7 @@ public:
 
     Template all() {
         template_.nodes = until_end();
-        if (at_ < pieces_.size()) refuse(place() + " has no block that it belongs to");
+        if (at_ < pieces_.size()) refuse(place() + " does not belong to any block");
         return std::move(template_);
     }
 
@@ -256,7 +258,7 @@ private:
         return at_ < pieces_.size() && pieces_[at_].action && reader().take_word(word);
     }
 
-    // Leaves off at the piece that is no part of the block any more.
+    // Parses nodes up to, but not including, the next {{end}} or {{else}} of this block.
     std::vector<Node> until_end() {
         std::vector<Node> nodes;
         for (; at_ < pieces_.size() && !at_word("end") && !at_word("else"); ++at_) {
@@ -270,7 +272,7 @@ private:
         return nodes;
     }
 
-    // None for a definition, which shows nothing where it stands.
+    // Parses one action. Returns nullopt for {{define}}, which produces no output.
     std::optional<Node> action(Reader reader) {
         Node node{.kind = Kind::show, .text = place()};
         for (const auto& [word, kind] :
@@ -307,7 +309,7 @@ private:
     }
 
     std::vector<Node> body(const Node& of) {
-        if (++depth_ > depth_max) refuse(of.text + ": too many blocks within each other");
+        if (++depth_ > depth_max) refuse(of.text + ": too many nested blocks");
         ++at_;
         std::vector<Node> nodes = until_end();
         --depth_;
@@ -318,7 +320,7 @@ private:
         if (!at_word("end")) refuse(of.text + " has no {{end}}");
     }
 
-    // Leaves off at the piece that closes it.
+    // Parses an if, with or range block, and stops at its {{end}}.
     Node branch(Node node, Kind kind, Reader& reader) {
         node.kind = kind;
         read_value(node, reader);
@@ -331,8 +333,8 @@ private:
             (void)rest.take_word("else");
             if (rest.done()) {
                 node.otherwise = body(node);
-            } else {  // "else if": one block more, closed by the same end
-                if (++depth_ > depth_max) rest.fail("too many blocks within each other");
+            } else {  // "else if" is a nested block that shares this {{end}}
+                if (++depth_ > depth_max) rest.fail("too many nested blocks");
                 if (auto next = action(rest)) node.otherwise.push_back(std::move(*next));
                 --depth_;
             }
@@ -344,12 +346,12 @@ private:
     std::optional<Node> define(Reader& reader) {
         const Node node{.kind = Kind::include, .text = place(), .name = reader.template_name()};
         reader.finish();
-        if (depth_ > 0) reader.fail("a template is defined outside of all blocks");
+        if (depth_ > 0) reader.fail("a template must be defined outside of all blocks");
         template_.defined[node.name] = body_of_template(node);
         return std::nullopt;
     }
 
-    // A definition, and its use in the same place.
+    // Parses {{block}}, which defines a template and also executes it in place.
     Node block(Node node, Reader& reader) {
         node.kind = Kind::include;
         node.name = reader.template_name();

@@ -1,4 +1,4 @@
-// See reading.hpp.
+// Implements reading.hpp.
 #include "agent/go_template/reading.hpp"
 
 #include <algorithm>
@@ -25,7 +25,8 @@ std::string text_in(const JsonValue& given) {
 const std::string& string_in(const JsonValue& given) {
     const JsonValue& value = content_of(given);
     if (value.text() == nullptr)
-        refuse(std::string{"a string is needed, not "} + value.kind() + ": print makes one of it");
+        refuse(std::string{"a string is needed, not "} + value.kind() +
+               ": use print to convert the value");
     return *value.text();
 }
 
@@ -36,7 +37,7 @@ std::int64_t integer_in(const JsonValue& given) {
         *value.real() == static_cast<double>(static_cast<std::int64_t>(*value.real())))
         return static_cast<std::int64_t>(*value.real());
     refuse(std::string{"a whole number is needed, not "} + value.kind() +
-           (value.text() != nullptr ? ": parseInt makes one of a string" : ""));
+           (value.text() != nullptr ? ": use parseInt to convert a string" : ""));
 }
 
 const JsonValue::Array& list_in(const JsonValue& given) {
@@ -60,7 +61,7 @@ std::u32string points_in(const std::string& text) {
     std::u32string points;
     for (std::string_view rest = text; !rest.empty();) {
         points += take_character(rest);
-        if (points.back() >= 0x80) spend_steps();  // their cases are searched in a table
+        if (points.back() >= 0x80) spend_steps();  // non-ASCII case mapping needs a table lookup
     }
     return points;
 }
@@ -99,7 +100,7 @@ std::optional<std::int64_t> parse_whole(std::string_view text, int base) {
 
 std::optional<double> parse_real(std::string_view text) {
     const auto has = [&](const char* bytes) { return text.find_first_of(bytes) != text.npos; };
-    // These are the forms that only C reads.
+    // Reject the forms that strtod() accepts and Go does not.
     if (text.empty() || has(" \t\n\v\f\r(") || (has("xX") && !has("pP"))) return std::nullopt;
     std::string plain{text};
     if (!text.starts_with('_') && !text.ends_with('_')) std::erase(plain, '_');
@@ -120,7 +121,7 @@ std::int64_t integer_of(const JsonValue& given) {
     std::string_view text = *value.text();
     const std::size_t last = text.find_last_not_of('0');
     if (last != text.npos && last + 1 < text.size() && text[last] == '.')
-        text = text.substr(0, last);  // "1.00"
+        text = text.substr(0, last);  // "1.00" becomes "1"
     return parse_whole(text, 0).value_or(0);
 }
 

@@ -1,5 +1,5 @@
-// Arguments as functions want them. What cannot be read so is refused. Of a value with fields they
-// read the content.
+// Converts the arguments of template functions to the types that they need. A conversion throws if
+// the argument has the wrong type. For a value with fields, it uses the content.
 #pragma once
 
 #include <cstdint>
@@ -11,24 +11,24 @@
 
 namespace drover::agent::go_template {
 
-// Numbers and booleans too, as they are printed.
+// Accepts strings, and also numbers and booleans in their printed form.
 [[nodiscard]] std::string text_in(const schema::JsonValue& value);
-// Strings alone.
+// Accepts only strings.
 [[nodiscard]] const std::string& string_in(const schema::JsonValue& value);
 [[nodiscard]] std::int64_t integer_in(const schema::JsonValue& value);
-// null is an empty one.
+// These two functions treat null as an empty list or map.
 [[nodiscard]] const schema::JsonValue::Array& list_in(const schema::JsonValue& value);
 [[nodiscard]] const schema::JsonValue::Object& object_in(const schema::JsonValue& value);
-// The characters of a text. They take four bytes each, which count against the budget.
+// Decodes UTF-8 into code points, and charges four bytes for each input byte to the budget.
 [[nodiscard]] std::u32string points_in(const std::string& text);
 
-// Objects in the order of their keys, all the way down, as Go goes through maps.
+// Sorts all maps by key, recursively, because Go templates iterate over maps in key order.
 [[nodiscard]] schema::JsonValue sorted(schema::JsonValue value);
 
-// Numbers as Go's package strconv reads them. With base 0 a prefix names the base, as 0x does.
+// Parse numbers like Go's strconv package. With base 0, a prefix such as 0x selects the base.
 [[nodiscard]] std::optional<std::int64_t> parse_whole(std::string_view text, int base);
 [[nodiscard]] std::optional<double> parse_real(std::string_view text);
-// As Sprig converts: strings and booleans too, and 0 for all else.
+// Convert leniently like Sprig: strings and booleans are accepted, and anything else becomes 0.
 [[nodiscard]] std::int64_t integer_of(const schema::JsonValue& value);
 [[nodiscard]] double real_of(const schema::JsonValue& value);
 

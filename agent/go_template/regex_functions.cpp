@@ -1,4 +1,4 @@
-// Regular expressions, with the rules of Go's package regexp for empty matches and for $1.
+// Regular expression functions. Empty matches and $1 follow the rules of Go's regexp package.
 #include <re2/re2.h>
 
 #include <cctype>
@@ -15,21 +15,22 @@ namespace {
 
 using schema::JsonValue;
 
-// RE2 bounds the program that it compiles, but not the memory with which it parses a pattern.
+// Limits the pattern's size, because RE2 bounds the compiled program but not the parser's memory.
 std::string pattern_in(const JsonValue& value) {
     constexpr std::size_t pattern_bytes_max = 32UL << 10U;
     std::string pattern = text_in(value);
     if (pattern.size() > pattern_bytes_max)
         refuse_at_limit("the regular expression is longer than 32 KiB; use several shorter ones");
     spend_steps(20 + pattern.size());
-    // Debian's RE2 knows a named group only as (?P<name>...). Escapes and classes stay as they are.
+    // Rewrite (?<name>...) to (?P<name>...), the only form that Debian's RE2 accepts. Escapes and
+    // character classes are skipped.
     static const RE2 named{R"(^((?:\\.|\[(?:\\.|[^\\\]])*\]|[^\\\[])*?\(\?)(<\w))"};
     while (pattern.find("(?<") != std::string::npos && RE2::Replace(&pattern, named, "\\1P\\2"))
         spend_steps(pattern.size());
     return pattern;
 }
 
-// The matches of a pattern in a text, one after the other.
+// Iterates over the matches of a pattern in a text.
 class Matches {
 public:
     Matches(const JsonValue& pattern, const JsonValue& text)
@@ -41,13 +42,13 @@ public:
             refuse_at_limit(
                 "the regular expression has more than 256 groups; write (?:...) for some");
         groups_.resize(groups + 1);
-        // A match cannot be interrupted, so its worst case is paid for before it begins.
+        // A match cannot be interrupted, so charge its worst-case cost in advance.
         spend_steps(program() + text_.size() * program() * (1 + groups / 16) / 32);
     }
 
     [[nodiscard]] bool is_valid() const { return pattern_.ok(); }
 
-    // An empty match directly behind another one does not count.
+    // Advances to the next match. An empty match directly after the previous match is skipped.
     bool next() {
         if (!is_valid()) refuse(pattern_.pattern() + ": " + pattern_.error());
         previous_end_ = end_;
@@ -67,7 +68,7 @@ public:
 
     [[nodiscard]] std::int64_t count() const { return count_; }
     [[nodiscard]] std::string match() const { return text_.substr(begin_, end_ - begin_); }
-    // Between the match before and this one.
+    // Returns the text between the previous match and the current match.
     [[nodiscard]] std::string before() const {
         return text_.substr(previous_end_, begin_ - previous_end_);
     }
@@ -75,7 +76,7 @@ public:
     [[nodiscard]] bool is_empty_at_begin() const { return end_ == 0; }
     [[nodiscard]] bool is_empty_at_end() const { return begin_ == text_.size(); }
 
-    // $1, ${1} and ${name}. What names no group is empty.
+    // Appends `to` with $1, ${1} and ${name} expanded. An unknown group expands to nothing.
     void append_expanded(std::string& out, const std::string& to) const {
         for (std::size_t at = 0; at < to.size(); ++at) {
             if (to[at] != '$' || at + 1 == to.size()) {
@@ -102,7 +103,7 @@ private:
         return static_cast<std::size_t>(pattern_.ProgramSize());
     }
 
-    // Each match may have scanned all the rest of the text.
+    // Checks the clock periodically, assuming that each match has scanned all the remaining text.
     void pay_for_match() {
         constexpr std::size_t scanned_between_checks = 4UL << 20U;
         spend_steps(2);
@@ -147,7 +148,7 @@ JsonValue first_match(Given all) {
     return matches.next() ? matches.match() : "";
 }
 
-// A negative number is no limit.
+// Returns at most as many matches as the third argument says, or all if that argument is negative.
 JsonValue all_matches(Given all) {
     Matches matches{string_in(all[0]), string_in(all[1])};
     const std::int64_t most = integer_in(all[2]);

@@ -1,4 +1,4 @@
-// Runs the parts of a template. See go_template.hpp.
+// The evaluator: runs a template's syntax tree, and implements render() of go_template.hpp.
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -25,7 +25,7 @@ const JsonValue& null_value() {
     return nothing;
 }
 
-// A copy only where there are fields to drop.
+// Returns the value without fields. The value is copied only if it has fields to drop.
 Shared without_fields(Shared value, bool for_printing) {
     if (!holds_fields(*value)) return value;
     JsonValue copy = *value;
@@ -43,7 +43,7 @@ public:
 
     Flow nodes(const std::vector<Node>& nodes, const Shared& dot) {
         if (++depth_ > depth_max)
-            refuse("templates are too deep within each other: the limit is 500 levels");
+            refuse("templates are nested too deeply: the limit is 500 levels");
         const std::size_t known = variables_.size();
         Flow flow = Flow::on;
         for (auto node = nodes.begin(); node != nodes.end() && flow == Flow::on; ++node) {
@@ -106,7 +106,7 @@ private:
         return flow;
     }
 
-    // Another template sees what it is given, and no variable.
+    // Executes a named template, which sees its argument but not the caller's variables.
     Flow include(const Node& node, const Shared& value) {
         spend_reading({0, node.name.size()}, 8);
         const auto found = template_->defined.find(node.name);
@@ -130,7 +130,7 @@ private:
         }
     }
 
-    // Over the elements of a list, the members of an object, or the numbers below a whole one.
+    // Iterates over a list, a map, or the integers from 0 to below a given integer.
     Flow range(const Node& node, const Shared& whole, const Shared& dot) {
         const JsonValue& over = content_of(*whole);
         const auto* const count = over.integer();
@@ -149,7 +149,8 @@ private:
         if (count != nullptr) {
             for (std::int64_t i = 0, end = *count; i < end && round(node, {}, Shared{i});) ++i;
         } else if (over.array() != nullptr) {
-            // The elements stay where they are, even if a change of a map moves the list.
+            // The span stays valid if a map change moves the list, because the elements are on the
+            // heap.
             std::int64_t i = 0;
             for (const JsonValue& one : std::span{*over.array()}) {
                 if (!round(node, i++, {whole, one, 1})) break;
@@ -164,7 +165,7 @@ private:
         const bool has_numbers = field_of(*whole, number_keys_field) != nullptr;
         const auto key_of = [&](const std::string& key) -> JsonValue {
             if (node.key.empty()) return {};
-            spend_memory(key.size());  // a variable may keep the copy
+            spend_memory(key.size());  // a variable may keep this copy of the key
             return has_numbers ? JsonValue{parse_whole(key, 10).value_or(0)} : JsonValue{key};
         };
         const JsonValue::Object& members = *content_of(*whole).object();
@@ -174,7 +175,7 @@ private:
             }
             return;
         }
-        // The rounds see the members that the map has now.
+        // The loop body may modify the map, so iterate over a snapshot of its current entries.
         std::vector<std::pair<JsonValue, Shared>> rounds;
         spend_memory(members.size() * sizeof rounds[0]);
         rounds.reserve(members.size());
@@ -185,7 +186,7 @@ private:
         }
     }
 
-    // Whether the range goes on.
+    // Runs one iteration of a range. Returns false after {{break}}.
     bool round(const Node& node, JsonValue key, const Shared& element) {
         spend_steps();
         const std::size_t known = variables_.size();
@@ -291,7 +292,8 @@ private:
         return run(expression.name, *expression.function, std::move(values), 0, is_written);
     }
 
-    // The value whose method is called is `implied`, and does not count in the message.
+    // Checks the number of arguments. `implied` is 1 for a method's receiver, which the error
+    // message does not count.
     static void check_count(const std::string& name, const Function& function, std::size_t count,
                             std::size_t implied) {
         if (count >= function.least && count <= function.most) return;
@@ -302,7 +304,8 @@ private:
                std::to_string(count - implied));
     }
 
-    // The same value may be named any number of times, so the sum of all has a limit.
+    // Charges for the arguments and drops their fields if needed. Their total size is limited,
+    // because a template can pass the same large value any number of times.
     static void prepare(const Function& function, std::vector<Shared>& values) {
         const bool keeps_fields = function.takes == Function::Takes::fields;
         if (function.is_shallow) {
@@ -315,7 +318,8 @@ private:
             const Size size = size_of(*one);
             spend_reading(size);
             all += size;
-            // Data of the command line may be larger than anything that a template makes.
+            // The check is lenient, because the CLI's input data may exceed the size limit for
+            // values that a template creates.
             if (values.size() > 2) check_size({all.values / 2, all.bytes / 2});
             if (!keeps_fields)
                 one = without_fields(std::move(one), function.takes == Function::Takes::printed);
@@ -332,7 +336,8 @@ private:
             spend_memory_for(*made);
             return made;
         }
-        // Otherwise maps could be put within maps without end, and nothing would measure the whole.
+        // Limit the depth here, because repeated map changes could otherwise nest maps without any
+        // size check on the whole value.
         constexpr std::size_t changed_depth_max = 128;
         if (changes_map(function) && values.front().depth() > changed_depth_max)
             refuse_at_limit("a value is nested more than 128 levels deep");
@@ -344,7 +349,8 @@ private:
         return {values.front(), picked, std::max<std::size_t>(values.size() - 1, 1)};
     }
 
-    // `is_written`: all arguments stand in the template, so an error may repeat them.
+    // Calls a function. `all_literals` is true if all arguments are literals, which an error
+    // message can safely quote.
     Shared run(const std::string& name, const Function& function, std::vector<Shared> values,
                std::size_t implied, bool is_written) const {
         check_count(name, function, values.size(), implied);
@@ -359,8 +365,8 @@ private:
         }
     }
 
-    // Arguments behind the one that decides are not evaluated: they may name fields that are
-    // missing.
+    // Implements `and` and `or` with short-circuiting, because later arguments may refer to missing
+    // fields.
     Shared first_that_decides(const Expression& expression, const Shared& dot) {
         Shared value = dot;
         check_count(expression.name, *expression.function, expression.arguments.size(), 0);
@@ -371,7 +377,7 @@ private:
         return value;
     }
 
-    // The name of the field that the expression ends with; empty where it ends with none.
+    // Returns the name of the expression's last field access, or an empty string if it has none.
     static std::string_view last_name(const Expression& expression) {
         if (!expression.fields.empty()) return expression.fields.back();
         const bool is_group = expression.kind == Expression::Kind::group;
@@ -382,7 +388,8 @@ private:
         const JsonValue& nothing = null_value();
         if (const JsonValue* const found = field_of(whole, field)) return *found;
         const JsonValue& of = content_of(whole);
-        // An item of a variable that has passed through a function has lost its fields.
+        // A variable's item loses its fields when it passes through a function, so .Value and
+        // .String of a plain string return the string.
         if (of.text() != nullptr && (field == "Value" || field == "String")) return of;
         const bool lenient = options_->missing == Options::Missing::null;
         if (lenient && of.is_null()) return nothing;
@@ -402,7 +409,7 @@ private:
     const Functions* functions_;
     const Options* options_;
     std::vector<std::pair<std::string_view, Shared>> variables_;
-    std::size_t first_visible_ = 0;  // those before belong to the templates that include this one
+    std::size_t first_visible_ = 0;  // earlier variables belong to the calling templates
     std::string out_;
     int depth_ = 0;
 };

@@ -1,4 +1,4 @@
-// Hashes of passwords, derived passwords, AES, and random numbers.
+// Sprig's cryptographic functions: password hashes, derived passwords, AES and random numbers.
 #include <openssl/evp.h>
 #include <openssl/rand.h>
 
@@ -28,7 +28,7 @@ std::string random_bytes(std::size_t count) {
     spend_steps(10);
     std::string bytes(count, '\0');
     if (::RAND_bytes(bytes_of(bytes), static_cast<int>(count)) != 1)
-        refuse("this machine gives no random numbers: " + io::openssl::take_reason());
+        refuse("random numbers are not available: " + io::openssl::take_reason());
     return bytes;
 }
 
@@ -51,7 +51,7 @@ std::string big_endian(std::size_t number) {
             static_cast<char>(number >> 8U), static_cast<char>(number)};
 }
 
-// The patterns and classes of characters are those of the Master Password algorithm, version 3.
+// The patterns and character classes come from version 3 of the Master Password algorithm.
 JsonValue::Array password_patterns(const std::string& type) {
     static const std::map<std::string, std::string_view> known{
         {"maximum", "anoxxxxxxxxxxxxxxxxx axxxxxxxxxxxxxxxxxno"},
@@ -66,7 +66,8 @@ JsonValue::Array password_patterns(const std::string& type) {
         {"basic", "aaanaaan aannaaan aaannaaa"},
         {"pin", "nnnn"}};
     if (!known.contains(type))
-        refuse("\"" + type + "\" is no type: write maximum, long, medium, short, basic or pin");
+        refuse("\"" + type +
+               "\" is not a valid type: use maximum, long, medium, short, basic or pin");
     return split_text(known.at(type), " ");
 }
 
@@ -83,7 +84,7 @@ std::string password_characters(char kind) {
     return classes.at(kind);
 }
 
-// COUNTER TYPE PASSWORD USER SITE
+// Arguments: COUNTER TYPE PASSWORD USER SITE
 JsonValue derived_password(Given all) {
     const std::int64_t counter = integer_in(all[0]);
     if (counter < 0 || counter > UINT32_MAX) refuse("the counter must be from 0 to 4294967295");
@@ -95,7 +96,7 @@ JsonValue derived_password(Given all) {
     std::string salt = scoped(string_in(all[3])), key(64, '\0');
     const std::string site =
         scoped(string_in(all[4])) + big_endian(static_cast<std::size_t>(counter));
-    spend_steps(500'000 + salt.size());  // scrypt takes 32 MiB, and gives them back
+    spend_steps(500'000 + salt.size());  // scrypt's 32 MiB are freed, so only steps count
     if (::EVP_PBE_scrypt(password.data(), password.size(), bytes_of(salt), salt.size(), 32768, 8, 2,
                          64UL << 20U, bytes_of(key), key.size()) != 1)
         refuse("scrypt failed: " + io::openssl::take_reason());
@@ -107,7 +108,7 @@ JsonValue derived_password(Given all) {
     return out;
 }
 
-// AES-256 in CBC mode. The password itself is the key, cut or filled with zeros.
+// Runs AES-256 in CBC mode. The key is the password, truncated or zero-padded to 32 bytes.
 std::string aes(std::string key, std::string vector, std::string input, bool encrypts) {
     spend_steps(20 + input.size() / 16);
     key.resize(32);
@@ -121,7 +122,7 @@ std::string aes(std::string key, std::string vector, std::string input, bool enc
         ::EVP_CipherUpdate(context.get(), bytes_of(out), &size, bytes_of(input),
                            static_cast<int>(input.size())) != 1 ||
         ::EVP_CipherFinal_ex(context.get(), bytes_of(out) + size, &last) != 1)
-        refuse("the password does not fit the text: " + io::openssl::take_reason());
+        refuse("the password does not decrypt the text: " + io::openssl::take_reason());
     out.resize(static_cast<std::size_t>(size) + static_cast<std::size_t>(last));
     return out;
 }
@@ -138,14 +139,15 @@ JsonValue aes_decrypted(Given all) {
     if (text.empty()) return "";
     const auto bytes = hcl::base64_decoded(text);
     if (!bytes) refuse("the text " + bytes.error());
-    if (bytes->size() < 2 * aes_block) refuse("the text is shorter than any of sprig_encryptAES");
+    if (bytes->size() < 2 * aes_block)
+        refuse("the text is too short to be a result of sprig_encryptAES");
     return aes(password, bytes->substr(0, aes_block), bytes->substr(aes_block), false);
 }
 
 }  // namespace
 
 std::uint64_t random_below(std::uint64_t count) {
-    // Numbers below this one would make the small results more likely.
+    // Reject random numbers below `least` to avoid modulo bias.
     const std::uint64_t least = (0 - count) % count;
     std::uint64_t number = 0;
     do {

@@ -1,4 +1,4 @@
-// See shared.hpp.
+// Implements shared.hpp.
 #include "agent/go_template/shared.hpp"
 
 #include <cstdint>
@@ -19,7 +19,8 @@ thread_local std::forward_list<JsonValue> kept_values;
 
 }  // namespace
 
-// Not inlined: g++ would take the list's pointer to a local reference for a dangling one.
+// This is not inlined, because g++ would falsely warn that the list keeps a dangling pointer to a
+// local Shared.
 [[gnu::noinline]] Shared::Shared(std::shared_ptr<JsonValue> owner, const JsonValue* value,
                                  std::size_t depth) noexcept
     : owner_{std::move(owner)},
@@ -69,7 +70,7 @@ void Shared::change_member(const JsonValue& map, const std::string& key,
     const auto [place, is_there] = member_place(members, key);
     if (!is_there && !value) return;
 
-    // Only direct members move: what lies deeper is on the heap, where it stays.
+    // Only the map's direct entries move. Nested values are on the heap and keep their addresses.
     std::vector<std::pair<Shared*, std::size_t>> affected;
     const auto begin = reinterpret_cast<std::uintptr_t>(members.data());
     std::size_t references = 0;

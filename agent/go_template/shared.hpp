@@ -1,8 +1,8 @@
-// References to values, and changes to the maps that they refer to.
+// Shared references to template values, and in-place changes to maps.
 //
-// Variables, arguments and parts of a value share it. Only maps change, as with `sprig_set`, and
-// every reference sees the change, as in Go. A change moves members in memory, so all references of
-// a thread are in one list, through which it corrects them.
+// Variables, arguments and sub-values share a value instead of copying it. Only maps are mutable,
+// for example through `sprig_set`, and every reference sees a change, as in Go. A change moves map
+// entries in memory, so each thread keeps a list of all its references and updates their pointers.
 #pragma once
 
 #include <cstddef>
@@ -17,9 +17,9 @@ namespace drover::agent::go_template {
 class Shared {
 public:
     explicit Shared(schema::JsonValue made);
-    // `part` lies `levels` deep within `whole`, or is a constant.
+    // Refers to `part`, which is nested `levels` deep in `whole` or is a constant.
     Shared(const Shared& whole, const schema::JsonValue& part, std::size_t levels);
-    // For a value that outlives the rendering and is never changed.
+    // Refers to a value without owning it. The value must outlive the render and must not change.
     [[nodiscard]] static Shared borrowed(const schema::JsonValue& value);
 
     Shared(const Shared& other);
@@ -30,14 +30,15 @@ public:
 
     const schema::JsonValue& operator*() const { return *value_; }
     const schema::JsonValue* operator->() const { return value_; }
-    // How deep the value lies within the one that owns it.
+    // Returns how deeply the value is nested in the value that owns it.
     [[nodiscard]] std::size_t depth() const { return depth_; }
 
-    // Sets or, without a value, removes a member of a map that is not borrowed. References to the
-    // old member keep it. Plain pointers to members of the map become invalid.
+    // Sets a key of a map, or removes the key if `value` is nullopt. The map must not be borrowed.
+    // Shared references to the old entry keep the old value, but raw pointers into the map become
+    // invalid.
     static void change_member(const schema::JsonValue& map, const std::string& key,
                               std::optional<schema::JsonValue> value);
-    // Keeps a value for as long as the thread has any reference.
+    // Keeps a value alive until the thread's last Shared is destroyed.
     static const schema::JsonValue& keep(schema::JsonValue value);
 
 private:
@@ -51,7 +52,7 @@ private:
     Shared* older_;
 };
 
-// Whether the function changes the map that is its first argument.
+// Returns true if the function modifies the map in its first argument.
 [[nodiscard]] bool changes_map(const Function& function);
 
 }  // namespace drover::agent::go_template

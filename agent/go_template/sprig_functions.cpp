@@ -1,4 +1,4 @@
-// Sprig's functions of defaults and types, and the second names of its other functions.
+// Sprig's functions for defaults and types, and the aliases of all Sprig functions.
 #include <algorithm>
 
 #include "agent/go_template/fields.hpp"
@@ -28,7 +28,7 @@ JsonValue required(Given all) {
     return all[1];
 }
 
-// The kinds have the names of Go's reflection.
+// Returns the value's kind, as Go's reflect package names it.
 std::string kind_name(const JsonValue& value) {
     std::string type = type_name(value);
     if (field_of(value, type_field) != nullptr) return type.starts_with('*') ? "ptr" : "struct";
@@ -55,7 +55,7 @@ void add_values(Functions& all) {
                     {"sprig_deepCopy", 1, 1, [](Given a) { return a[0]; }, Takes::fields},
                     {"sprig_deepEqual", 2, 2, [](Given a) -> JsonValue { return a[0] == a[1]; }},
                 });
-    // These look at no member of a value.
+    // These functions are shallow: they never read the elements of their arguments.
     for (const Definition& one : std::initializer_list<Definition>{
              {"sprig_empty", 1, 1, [](Given a) -> JsonValue { return !is_true(a[0]); }},
              {"sprig_all", 0, any_count,
@@ -96,7 +96,8 @@ void add_second_names(Functions& all) {
                                       {"push", "sprig_append"},
                                       {"must_date_modify", "sprig_mustDateModify"}})
         all[std::string{"sprig_"} + name] = all.at(known);
-    // osBase is base on Linux, and mustFirst differs from first only in how it fails in Go.
+    // The os and must variants are plain aliases. On Linux osBase equals base, and mustFirst
+    // differs from first only in how Go reports the error.
     const auto add_with = [&](const std::string& prefix, std::initializer_list<const char*> names) {
         for (const char* const name : names) {
             all["sprig_" + prefix + static_cast<char>(name[0] - 'a' + 'A') + (name + 1)] =

@@ -1,4 +1,4 @@
-// Sprig's conversions, arithmetic and sequences of numbers.
+// Sprig's number conversions, arithmetic and sequences.
 #include <algorithm>
 #include <cmath>
 
@@ -35,12 +35,12 @@ JsonValue integer_sum(Given all) {
 
 Decimal decimal_of(const JsonValue& value) {
     const double number = real_of(value);
-    if (!std::isfinite(number)) refuse(number_text(number) + " is no finite number");
+    if (!std::isfinite(number)) refuse(number_text(number) + " is not a finite number");
     spend_steps(50);
     return Decimal{number};
 }
 
-// To 16 decimal places.
+// Divides, and rounds the result to 16 decimal places.
 Decimal quotient(const Decimal& a, const Decimal& b) {
     if (b.is_zero()) refuse("nothing can be divided by 0");
     spend_steps(1000);
@@ -48,7 +48,7 @@ Decimal quotient(const Decimal& a, const Decimal& b) {
     return (exact + Decimal{exact.is_negative() ? -0.5 : 0.5}).whole_part() * Decimal{1e-16};
 }
 
-// In decimal, so that 0.1 and 0.2 are 0.3.
+// Calculates in decimal arithmetic, so that 0.1 + 0.2 is exactly 0.3.
 template <char operation>
 JsonValue decimal_result(Given all) {
     Decimal out = all.empty() ? Decimal{} : decimal_of(all[0]);
@@ -79,7 +79,8 @@ JsonValue extreme_real(Given all) {
     return out;
 }
 
-// Up where the rest reaches the third argument, and else down. Below 0 that is always down.
+// Rounds up if the fractional part is at least the third argument (default 0.5), and otherwise
+// down. Negative numbers always round down.
 JsonValue rounded(Given all) {
     const double scale = std::pow(10.0, static_cast<double>(integer_of(all[1])));
     const double scaled = real_of(all[0]) * scale;
@@ -94,7 +95,8 @@ JsonValue random_integer(Given all) {
     return static_cast<std::int64_t>(from + random_below(static_cast<std::uint64_t>(end) - from));
 }
 
-// Without `end`. Empty where the step leads away from it.
+// Returns the numbers from `from` up to, but excluding, `end`. The result is empty if `step` leads
+// away from `end`.
 JsonValue::Array sequence(std::int64_t from, std::int64_t end, std::int64_t step) {
     JsonValue::Array out;
     for (; step > 0 ? from < end : step < 0 && from > end; from = saturating_add(from, step)) {
@@ -104,7 +106,7 @@ JsonValue::Array sequence(std::int64_t from, std::int64_t end, std::int64_t step
     return out;
 }
 
-// As the program seq: [FIRST [STEP]] LAST.
+// Works like the seq command. Arguments: [FIRST [STEP]] LAST
 JsonValue sequence_text(Given all) {
     if (all.empty() || all.size() > 3) return "";
     const std::int64_t first = all.size() > 1 ? integer_in(all[0]) : 1;
@@ -118,8 +120,8 @@ JsonValue sequence_text(Given all) {
     return out;
 }
 
-// Sprig calculates with whole numbers, from left to right; consul-template's own functions take
-// the left operand last, where a pipe puts it.
+// Adds Sprig's integer arithmetic, which evaluates from left to right. The operands are swapped,
+// because the consul-template functions behind it take the left operand last.
 void add_arithmetic(Functions& all) {
     for (const auto& [name, known] : {std::pair{"sub", "subtract"},
                                       {"mul", "multiply"},

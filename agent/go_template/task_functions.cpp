@@ -1,4 +1,4 @@
-// See task_functions.hpp.
+// Implements task_functions.hpp.
 #include "agent/go_template/task_functions.hpp"
 
 #include <algorithm>
@@ -15,7 +15,8 @@ namespace {
 
 using schema::JsonValue;
 
-// Both ask the kernel. Each word of a query of addresses may be a call of its own.
+// `file` and `sockaddr` cost many steps, because they make system calls. Each word of a sockaddr
+// query may need its own call.
 constexpr std::size_t steps_of_a_file = 200, steps_of_a_query = 1000;
 
 struct Absent {
@@ -78,11 +79,12 @@ void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around
                            if (!found) refuse(found.error().message);
                            return JsonValue{std::move(*found)};
                        }};
-    // In Nomad these write to the agent's own output, which a job must not reach.
+    // These two functions do nothing. In Nomad they write to the agent's standard output, which a
+    // job must not be able to do.
     all["spew_dump"] = all["spew_printf"] = {0, any_count, [](Given) { return JsonValue{""}; }};
 }
 
-// The same functions as methods of the value `scratch`.
+// Registers the scratch functions also as methods of the value that `scratch` returns.
 void add_scratch_methods(Functions& all) {
     for (const std::string name : {"Key", "Get", "Set", "SetX", "MapSet", "MapSetX", "MapValues"}) {
         Function& function = all.at("scratch." + name);
@@ -99,7 +101,7 @@ void add_scratch_methods(Functions& all) {
                       [](Given) { return with_fields({}, {{type_field, "*template.Scratch"}}); }};
 }
 
-// Notes that a template keeps by name while it is filled in.
+// Adds the scratch functions, which give a template a key/value store while it renders.
 void add_scratch(Functions& all) {
     auto notes = std::make_shared<std::map<std::string, JsonValue>>();
     const auto kept = [](const std::string& name, const JsonValue& value) {
@@ -117,7 +119,7 @@ void add_scratch(Functions& all) {
         if (!notes->contains(name)) (*notes)[name] = kept(name, JsonValue::Object{});
         JsonValue& map = notes->at(name);
         if (&content_of(map) != &map) map = JsonValue{content_of(map)};
-        if (map.object() == nullptr) refuse("\"" + name + "\" is no map");
+        if (map.object() == nullptr) refuse("\"" + name + "\" is not a map");
         bool is_new = false;
         JsonValue& slot = member_slot(map, key, &is_new);
         if (replaces || is_new) slot = kept(key, one[2]);
@@ -172,7 +174,7 @@ Functions task_functions(Surroundings surroundings, const Style& style) {
     add_scratch_methods(all);
     if (around->add_functions) around->add_functions(all);
     for (const std::string& name : around->denied) {
-        // A function that no node has keeps its own reason, which names what to write instead.
+        // A function that is never available keeps its own message, which names the alternative.
         std::string& refusal = all[name].refusal;
         if (refusal.empty())
             refusal = "is refused by the configuration of this node (function_denylist)";

@@ -1,5 +1,5 @@
-// The functions of consul-template, which templates of tasks are written for: those that need no
-// service. What needs one is there by name, and says with what it comes.
+// Provides consul-template's functions to task templates. Functions that need Consul, Vault or the
+// cluster are registered as stubs, whose error says what is missing.
 #pragma once
 
 #include <functional>
@@ -12,23 +12,24 @@
 
 namespace drover::agent::go_template {
 
-// What templates see of their surroundings.
+// The host resources that a template can access.
 struct Surroundings {
     std::function<std::optional<std::string>(const std::string& name)> variable;
-    // The content of a file, by the name that the template gives.
+    // Returns the content of a file. `path` is exactly what the template passes.
     std::function<Result<std::string>(const std::string& path)> read_file;
-    // Addresses of the machine, by a query such as "GetPrivateIP".
+    // Returns the machine's addresses for a sockaddr query such as "GetPrivateIP".
     std::function<Result<std::string>(const std::string& query)> find_addresses;
-    // Adds the functions that need a service, in place of their refusals.
+    // Replaces the stubs with the functions that query Consul, Vault or the cluster.
     std::function<void(Functions& all)> add_functions;
     WallTime now{};
-    std::set<std::string> denied;  // functions that this node refuses
+    std::set<std::string> denied;  // the node's function_denylist
 };
 
-// Those that depend on their arguments alone. The command line has them too.
+// Returns the functions that depend only on their arguments. The CLI uses them too.
 [[nodiscard]] Functions pure_functions(const Style& style);
 
-// For one template: what it notes in its scratch is kept by the functions.
+// Returns all functions for one task template. Do not share the result between templates, because
+// it holds the template's scratch store.
 [[nodiscard]] Functions task_functions(Surroundings surroundings, const Style& style);
 
 }  // namespace drover::agent::go_template

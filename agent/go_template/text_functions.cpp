@@ -1,4 +1,4 @@
-// Strings: trimming, cutting, joining and indenting.
+// String functions that trim, split, join and indent.
 #include <algorithm>
 
 #include "agent/go_template/budget.hpp"
@@ -24,7 +24,8 @@ JsonValue trim_suffix(Given all) {
     return text.ends_with(suffix) ? text.substr(0, text.size() - suffix.size()) : text;
 }
 
-// consul-template trims the text first, and an empty one has no parts.
+// As in consul-template, the text is trimmed before splitting, and an empty text gives an empty
+// list.
 JsonValue::Array trimmed_parts(const JsonValue& separator, const JsonValue& whole) {
     const std::string between = text_in(separator), text = without_spaces(text_in(whole));
     return text.empty() ? JsonValue::Array{} : split_text(text, between);
@@ -43,7 +44,7 @@ JsonValue split_to_map(Given all) {
     return string_map(std::move(map));
 }
 
-// With the keys _0, _1 and so on.
+// Splits a string into a map with the keys _0, _1 and so on.
 JsonValue numbered_parts(Given all) {
     JsonValue::Object members;
     const std::int64_t most = all.size() > 2 ? integer_in(all[1]) : -1;
@@ -65,13 +66,13 @@ JsonValue join_texts(Given all) {
 }
 
 std::string margin_of(std::int64_t count) {
-    if (count < 0) refuse("the number of blanks must not be negative");
+    if (count < 0) refuse("the number of spaces must not be negative");
     check_text_size(static_cast<std::size_t>(count));
     spend_reading({0, static_cast<std::size_t>(count)});
     return std::string(static_cast<std::size_t>(count), ' ');
 }
 
-// Empty lines stay empty.
+// Indents every line that is not empty.
 JsonValue indented(Given all) {
     const std::string margin = margin_of(integer_in(all[0]));
     std::string out;
@@ -92,7 +93,7 @@ std::string all_lines_indented(Given all) {
     return margin + replaced_text(text_in(all[1]), "\n", '\n' + margin);
 }
 
-// It counts bytes, from the end where the number is negative.
+// Keeps the first N bytes, or the last bytes if N is negative.
 JsonValue truncated(Given all) {
     const std::int64_t count = integer_of(all[0]);
     const std::string text = text_in(all[1]);
@@ -121,7 +122,7 @@ JsonValue repeated(Given all) {
     return out;
 }
 
-// At most `width` bytes, dots included, among which is the one at `from`.
+// Shortens the text to at most `width` bytes, including the ellipses, and keeps the byte at `from`.
 JsonValue abbreviated(Given all) {
     const std::string& text = string_in(all.back());
     const std::int64_t from = all.size() > 2 ? integer_in(all[0]) : 0;
@@ -154,7 +155,7 @@ JsonValue wrapped(Given all) {
     return out.append(rest);
 }
 
-// The arguments that are not null, with blanks between them.
+// Joins the non-null arguments with spaces, each enclosed in `quote`.
 template <char quote>
 JsonValue listed(Given all) {
     std::string out;

@@ -1,4 +1,4 @@
-// Functions of times and durations, and the methods of a time.
+// Template functions for times and durations, and the methods of a time value.
 #include <array>
 #include <cmath>
 #include <utility>
@@ -20,7 +20,7 @@ Time time_in(const JsonValue& value) {
     auto time = time_of_value(value);
     if (!time)
         refuse(std::string{"a time is needed, not "} + content_of(value).kind() +
-               ": sprig_toDate makes one of a string");
+               ": use sprig_toDate to convert a string");
     return std::move(*time);
 }
 
@@ -29,7 +29,7 @@ Time time_or_seconds_in(const JsonValue& value) {
     return time_after({.seconds = 0}, integer_in(value), 0);
 }
 
-// Go's durations end at 292 years, and so do these.
+// Saturates at about 292 years, the limit of Go's time.Duration.
 Duration duration_of(std::int64_t seconds, std::int64_t nanoseconds = 0) {
     constexpr std::int64_t most = INT64_MAX / second_nanoseconds - 1;
     if (seconds > most || seconds < -most) return Duration{seconds > 0 ? INT64_MAX : -INT64_MAX};
@@ -44,13 +44,14 @@ template <bool must>
 JsonValue to_date(Given all) {
     const std::string &layout = string_in(all[0]), &text = string_in(all[1]);
     const auto time = parse_time(text, layout);
-    if (must && !time) refuse("\"" + text + "\" is no time of the layout \"" + layout + "\"");
+    if (must && !time) refuse("\"" + text + "\" does not match the time layout \"" + layout + "\"");
     return value_of_time(time.value_or(Time{}));
 }
 
 JsonValue modified_date(Given all) {
     const auto by = parse_duration(string_in(all[0]));
-    if (!by) refuse("\"" + string_in(all[0]) + "\" is no duration: write one such as \"-1.5h\"");
+    if (!by)
+        refuse("\"" + string_in(all[0]) + "\" is not a duration: use a value such as \"-1.5h\"");
     return value_of_time(time_after(time_in(all[1]), 0, by->count()));
 }
 
@@ -60,7 +61,7 @@ JsonValue duration_of_seconds(Given all) {
     return duration_text(duration_of(seconds));
 }
 
-// In the largest unit that the duration exceeds.
+// Formats a duration in the largest unit that it exceeds, such as "3d".
 std::string rough_duration(Duration duration) {
     constexpr std::int64_t day = 86'400;
     constexpr std::array<std::pair<std::int64_t, const char*>, 6> units{
@@ -78,7 +79,7 @@ JsonValue calendar_part(Given all) {
     return calendar_of(time_in(all[0])).*part;
 }
 
-// A number that is printed as its name.
+// Returns a month or weekday as a number that prints as its name.
 JsonValue named_part(Given all, std::int64_t Calendar::* part, const char* layout) {
     const Time time = time_in(all[0]);
     return with_fields(calendar_of(time).*part, {{printed_field, format_time(time, layout)}});
@@ -102,7 +103,7 @@ JsonValue in_utc(Given all) {
 JsonValue add_date(Given all) {
     const Time time = time_in(all[0]);
     const Calendar now = calendar_of(time);
-    // Larger numbers are refused as well, but must not overflow first.
+    // Clamp to avoid an overflow. A clamped value is still out of range and is rejected below.
     const auto by = [&](std::size_t i) {
         return std::clamp<std::int64_t>(integer_in(all[i]), -INT32_MAX, INT32_MAX);
     };

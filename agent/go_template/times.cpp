@@ -1,4 +1,4 @@
-// See times.hpp.
+// Implements times.hpp.
 #include "agent/go_template/times.hpp"
 
 #include <strings.h>
@@ -26,12 +26,12 @@ constexpr std::array<std::string_view, 12> month_names{
 constexpr std::array<std::string_view, 7> weekday_names{
     "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"};
 
-// The elements of a layout that stand for a number.
+// Describes a numeric element of a time layout, such as "2006" for the year.
 struct NumberElement {
     std::string_view text;
     std::int64_t Calendar::* field;
-    std::size_t digits;  // at most
-    char padding;        // 0: none
+    std::size_t digits;  // the maximum number of digits
+    char padding;        // 0 means no padding
     std::int64_t least, most;
 };
 constexpr std::array<NumberElement, 16> number_elements{{
@@ -64,7 +64,7 @@ bool is_fraction(std::string_view text) {
     return has_digit_at(text, 1) && (text[0] == '.' || text[0] == ',');
 }
 
-// The element that a layout begins with, or else its first byte.
+// Returns the layout element at the start of `layout`, or the first byte if there is no element.
 std::string_view first_element(std::string_view layout) {
     spend_steps(2);
     if (is_fraction(layout) && (layout[1] == '0' || layout[1] == '9')) {
@@ -138,7 +138,7 @@ public:
             const std::string_view element = first_element(layout);
             layout.remove_prefix(element.size());
             if (!take_element(element)) return std::nullopt;
-            // Seconds may have a fraction that the layout does not name.
+            // As in Go, the input may have fractional seconds even if the layout does not.
             const bool is_named = !layout.empty() && is_fraction(first_element(layout));
             if ((element == "05" || element == "5") && !is_named) (void)take_fraction();
         }
@@ -160,7 +160,7 @@ private:
         return true;
     }
 
-    // -1 where there are fewer digits.
+    // Consumes up to `most` digits and returns their value, or -1 if there are fewer than `least`.
     std::int64_t take_number(std::size_t least, std::size_t most) {
         std::int64_t value = 0;
         std::size_t size = 0;
@@ -170,7 +170,7 @@ private:
         return size < least ? -1 : value;
     }
 
-    // How many bytes it had.
+    // Consumes fractional seconds and returns the number of bytes consumed.
     std::size_t take_fraction() {
         if (!is_fraction(rest_)) return 0;
         std::size_t size = 1;
@@ -181,7 +181,7 @@ private:
         return size;
     }
 
-    // Counted from 1; 0 where there is none.
+    // Consumes one of the names and returns its position, counted from 1, or 0 if no name matches.
     std::int64_t take_name(std::span<const std::string_view> names, bool is_short) {
         for (std::size_t i = 0; i < names.size(); ++i) {
             const std::size_t size = is_short ? 3 : names[i].size();
@@ -321,7 +321,7 @@ JsonValue value_of_time(const Time& time) {
          {parts_field, JsonValue::Array{time.seconds, time.nanoseconds, time.offset, time.zone}}});
 }
 
-// A template can write any bytes as keys, so the parts are checked.
+// The field is validated, because a template can forge it by using arbitrary bytes as map keys.
 std::optional<Time> time_of_value(const JsonValue& value) {
     const JsonValue* const field = field_of(value, parts_field);
     const auto* const parts = field == nullptr ? nullptr : field->array();

@@ -1,4 +1,4 @@
-// See unicode.hpp.
+// Implements unicode.hpp.
 #include "agent/go_template/unicode.hpp"
 
 #include <re2/re2.h>

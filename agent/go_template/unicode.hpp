@@ -1,5 +1,4 @@
-// Classes of characters, and texts that are cut between characters, as Go's package strings does
-// it.
+// Character classes and UTF-8-aware string operations that behave like Go's strings package.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +11,7 @@ namespace drover::agent::go_template {
 
 constexpr char32_t replacement_character = 0xFFFD;
 
-// Removes the first character of a text that is not empty. An invalid byte counts as U+FFFD.
+// Removes and returns the first character of a non-empty text. An invalid byte yields U+FFFD.
 char32_t take_character(std::string_view& text);
 [[nodiscard]] std::string text_of_character(char32_t point);
 
@@ -22,16 +21,17 @@ char32_t take_character(std::string_view& text);
 [[nodiscard]] bool is_printable(char32_t c);
 
 [[nodiscard]] std::string without_spaces(std::string_view text);
-// Without the characters of `cut` at both ends.
+// Trims all characters that occur in `cut` from both ends of the text.
 [[nodiscard]] std::string without_ends(std::string_view text, const std::string& cut);
-// An empty separator cuts behind each character. A negative `most` is no limit.
+// Splits into at most `most` parts; a negative `most` means no limit. An empty separator splits
+// after every character.
 [[nodiscard]] schema::JsonValue::Array split_text(std::string_view text, std::string_view separator,
                                                   std::int64_t most = -1);
-// An empty `from` is found around each character.
+// Replaces every occurrence of `from`. An empty `from` matches before and after every character.
 [[nodiscard]] std::string replaced_text(std::string_view text, std::string_view from,
                                         std::string_view to);
 [[nodiscard]] std::string hex_text(std::string_view bytes, bool is_upper = false);
-// Keeps ASCII letters, digits and the bytes of `plain`, and writes all others as %2F.
+// Percent-encodes every byte except ASCII letters, digits and the bytes in `plain`.
 [[nodiscard]] std::string percent_encoded(std::string_view text, std::string_view plain);
 
 }  // namespace drover::agent::go_template

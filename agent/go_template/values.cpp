@@ -1,4 +1,4 @@
-// See values.hpp.
+// Implements values.hpp.
 #include "agent/go_template/values.hpp"
 
 #include <algorithm>
@@ -40,8 +40,8 @@ namespace {
            b.kind());
 }
 
-// Behind the last member of this name, if the keys are in order. Written out, since the standard's
-// search may not be given keys that are not.
+// Works like std::upper_bound on the keys. It is written out because the keys may be unsorted,
+// which would be undefined behaviour for the standard algorithm.
 std::size_t place_behind(const JsonValue::Object& members, std::string_view name) {
     std::size_t low = 0;
     for (std::size_t high = members.size(); low < high;) {
@@ -105,7 +105,8 @@ const JsonValue* member_named(const JsonValue& value, std::string_view name) {
 std::pair<std::size_t, bool> member_place(const JsonValue::Object& members, std::string_view name) {
     const std::size_t behind = place_behind(members, name);
     if (behind > 0 && members[behind - 1].first == name) return {behind - 1, true};
-    constexpr std::size_t few = 32;  // as many as a struct has, whose members are not in order
+    // Search small objects linearly, because the members of a struct are not sorted.
+    constexpr std::size_t few = 32;
     if (members.size() <= few) {
         spend_reading({1, name.size()}, members.size() / 2);
         const auto found = std::ranges::find(members, name, &JsonValue::Member::first);
@@ -195,7 +196,7 @@ std::string quoted_text(std::string_view text, char quote, bool only_ascii) {
 }
 
 std::string type_name(const JsonValue& given) {
-    constexpr std::size_t name_bytes_max = 64;  // a template can write any bytes as keys
+    constexpr std::size_t name_bytes_max = 64;  // a template can forge the type field
     const JsonValue* const type = field_of(given, type_field);
     if (type != nullptr && type->text() != nullptr)
         return std::string{cut_text(*type->text(), name_bytes_max)};

@@ -1,5 +1,5 @@
-// Semantic versions and their ranges, as Sprig has them. Those of a job's constraints have other
-// operators, and order prereleases in another way.
+// Sprig's semantic versions and version ranges. The code for job constraints is not reused, because
+// it has different operators and orders prereleases differently.
 #include <re2/re2.h>
 
 #include <array>
@@ -20,7 +20,7 @@ constexpr const char* version_type = "*semver.Version";
 
 struct Version {
     std::array<std::int64_t, 3> numbers{};
-    std::size_t given = 0;  // the numbers before the first that is missing, or is x or *
+    std::size_t given = 0;  // how many numbers precede the first missing one or wildcard
     std::string prerelease{}, metadata{};
 };
 
@@ -47,7 +47,7 @@ Version version_in(const std::string& text, bool is_pattern = false) {
             is_valid = false;
         }
     }
-    if (!is_valid) refuse("\"" + text + "\" is no semantic version, such as 1.2.3");
+    if (!is_valid) refuse("\"" + text + "\" is not a semantic version, such as 1.2.3");
     return version;
 }
 
@@ -59,7 +59,7 @@ std::strong_ordering compare_versions(const Version& a, const Version& b) {
     const JsonValue::Array left = split_text(a.prerelease, "."),
                            right = split_text(b.prerelease, ".");
     for (std::size_t i = 0; i < std::min(left.size(), right.size()); ++i) {
-        // Numbers come before words, and the shorter number is the smaller.
+        // Numeric identifiers sort before words, and a number with fewer digits is smaller.
         const std::string &x = *left[i].text(), &y = *right[i].text();
         const auto rank = [](const std::string& one) {
             return is_number_text(one) ? one.size() : SIZE_MAX;
@@ -69,7 +69,7 @@ std::strong_ordering compare_versions(const Version& a, const Version& b) {
     return left.size() <=> right.size();
 }
 
-// A prerelease fits only a bound that is a prerelease too.
+// Tests a version against one bound. A prerelease matches only if the bound is also a prerelease.
 bool fits_bound(const Version& version, const std::string& relation, const Version& bound) {
     const bool is_exact = bound.given == 3;
     const auto order = compare_versions(version, bound);
@@ -85,7 +85,7 @@ bool fits_bound(const Version& version, const std::string& relation, const Versi
     if (relation == "<") return order < 0;
     if (relation == ">=" || relation == "=>") return order >= 0;
     if (relation == "<=" || relation == "=<") return order < 0 || is_within;
-    if (relation == "^") {  // up to the first number that is not 0
+    if (relation == "^") {  // must match up to the bound's first non-zero number
         std::size_t count = std::min<std::size_t>(1, bound.given);
         while (count < bound.given && bound.numbers[count - 1] == 0) ++count;
         return order >= 0 && agrees_in(count);
@@ -95,7 +95,7 @@ bool fits_bound(const Version& version, const std::string& relation, const Versi
     return order >= 0 && (is_any || agrees_in(std::min<std::size_t>(bound.given, 2)));
 }
 
-// ">= 1.2, < 2 || 3 - 4"
+// Tests a version against a range such as ">= 1.2, < 2 || 3 - 4".
 JsonValue fits_range(Given all) {
     static const RE2 span{R"(([^\s,|]+)\s+-\s+([^\s,|]+))"};
     static const RE2 bound{R"(\s*(!=|>=|=>|<=|=<|~>|[=<>~^]|)\s*([^\s,]+)\s*,?\s*)"};
@@ -112,7 +112,7 @@ JsonValue fits_range(Given all) {
         do {
             std::string relation, pattern;
             if (!RE2::Consume(&rest, bound, &relation, &pattern))
-                refuse("\"" + string_in(all[0]) + "\" is no range of versions, such as >= 1.2");
+                refuse("\"" + string_in(all[0]) + "\" is not a version range, such as >= 1.2");
             fits_all = fits_bound(version, relation, version_in(pattern, true)) && fits_all;
         } while (!rest.empty());
         fits = fits || fits_all;
@@ -136,7 +136,7 @@ JsonValue value_of_version(const std::string& original) {
                               {"Original", original}});
 }
 
-// The next patch of a prerelease is its release.
+// Increments one part of a version. Incrementing the patch of a prerelease gives its release.
 template <std::size_t place>
 JsonValue next_version(Given all) {
     const Version version = version_in(string_in(all[0]));

@@ -1,4 +1,4 @@
-// Upper and lower case, and names made of words: snake_case, kebab-case, CamelCase.
+// Template functions that change letter case and convert to snake_case, kebab-case and CamelCase.
 #include <vector>
 
 #include "agent/go_template/budget.hpp"
@@ -18,7 +18,7 @@ bool is_of_name(char32_t c) { return c == '_' || is_digit(c) || is_letter(c); }
 
 char32_t other_case(char32_t c) { return is_capital(c) ? hcl::lower_case(c) : hcl::upper_case(c); }
 
-// Four digraphs, such as ǅ, have a form of their own for it.
+// Title case equals upper case, except for four digraphs such as ǅ.
 char32_t title_case(char32_t c) {
     if (c >= 0x1C4 && c <= 0x1CC) return 0x1C5 + (c - 0x1C4) / 3 * 3;
     return c >= 0x1F1 && c <= 0x1F3 ? 0x1F2 : hcl::upper_case(c);
@@ -31,7 +31,7 @@ JsonValue in_case(Given all) {
     return hcl::utf8_of(points);
 }
 
-// Unicode's words: one dot, colon or apostrophe does not end them.
+// Capitalizes each word. By Unicode's rules, a single dot, colon or apostrophe does not end a word.
 JsonValue title_of_words(Given all) {
     std::u32string points = points_in(text_in(all[0]));
     bool is_in_word = false, follows_mark = false;
@@ -47,7 +47,7 @@ JsonValue title_of_words(Given all) {
     return hcl::utf8_of(points);
 }
 
-// Here all punctuation of ASCII ends a word.
+// Capitalizes each word. Whitespace and all ASCII punctuation except the underscore end a word.
 JsonValue title_of_names(Given all) {
     std::u32string points = points_in(text_in(all[0]));
     bool begins = true;
@@ -86,7 +86,8 @@ Word kind_of_character(char32_t c) {
     return is_punctuation(c) ? Word::punctuation : Word::other;
 }
 
-// Runs of one kind. The last of some capitals begins a word if small letters follow: HTTP, Server.
+// Returns the end of the word at `at`. A word is a run of one character class, but a capital
+// followed by lower-case letters starts a new word, so HTTPServer splits into HTTP and Server.
 std::size_t end_of_word(const std::vector<Word>& kinds, std::size_t at) {
     const auto end_of_run = [&](std::size_t from) {
         std::size_t end = from;
@@ -98,7 +99,8 @@ std::size_t end_of_word(const std::vector<Word>& kinds, std::size_t at) {
     return end > at + 1 ? end - 1 : end_of_run(end);
 }
 
-// A number joins the word before it, unless small letters follow: bld4_floor_3rd.
+// Converts to snake or kebab case. A number attaches to the preceding word unless lower-case
+// letters follow it, as in bld4_floor_3rd.
 template <char32_t connector>
 JsonValue connected(Given all) {
     const std::u32string points = points_in(string_in(all[0]));
@@ -123,7 +125,8 @@ JsonValue connected(Given all) {
     return hcl::utf8_of(out);
 }
 
-// Only the last connector between two words goes. Capitals that begin a word become one.
+// Converts to CamelCase. Only the last connector between two words is removed. If a word starts
+// with several capitals, only the first stays upper case.
 JsonValue camel_case(Given all) {
     const std::u32string points = points_in(string_in(all[0]));
     std::u32string out;

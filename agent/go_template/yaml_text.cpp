@@ -1,5 +1,5 @@
-// YAML, read and written by the rules of YAML 1.1 as Go's usual library applies them. yamldecode()
-// of job files has other rules for numbers and dates.
+// Parses and writes YAML 1.1 in the same way as Go's common YAML library. The job file function
+// yamldecode() has its own parser, with different rules for numbers and dates.
 #include <re2/re2.h>
 #include <yaml-cpp/yaml.h>
 
@@ -20,7 +20,7 @@ namespace {
 
 using schema::JsonValue;
 
-// What a scalar without quotes means; none where it is a string.
+// Resolves an unquoted scalar to null, a boolean or a number. Returns nullopt if it is a string.
 std::optional<JsonValue> plain_meaning(const std::string& text) {
     const auto is_among = [&](std::initializer_list<std::string_view> words) {
         return std::ranges::find(words, text) != words.end();
@@ -57,7 +57,8 @@ JsonValue value_of_scalar(const YAML::Node& node) {
     return tag == "?" || is_typed ? plain_meaning(text).value_or(text) : text;
 }
 
-// `made` grows with each use of an anchor, and the depth with an anchor that is used within itself.
+// Converts a YAML node. `made` counts every use of an anchor against the size limit, and the depth
+// limit stops an anchor that refers to itself.
 JsonValue value_of_node(const YAML::Node& node, Size& made, int depth) {
     if (depth > 128) refuse_at_limit("a value is nested more than 128 levels deep");
     spend_steps(4);
@@ -78,7 +79,7 @@ JsonValue value_of_node(const YAML::Node& node, Size& made, int depth) {
             member_slot(map, shown(key)) = std::move(value);
             continue;
         }
-        // One map is merged, or a list of them, of which the first ones win.
+        // The merge key takes a map or a list of maps. Earlier maps take precedence.
         const auto merged = value.array() != nullptr ? *value.array() : JsonValue::Array(1, value);
         for (auto other = merged.rbegin(); other != merged.rend(); ++other) {
             for (const auto& [name, member] : object_in(*other)) member_slot(map, name) = member;
@@ -87,7 +88,8 @@ JsonValue value_of_node(const YAML::Node& node, Size& made, int depth) {
     return map;
 }
 
-// Letters come last, and numbers within keys are in the order of their values: a2, a10, ab.
+// Orders keys naturally: numbers in keys compare by value and sort before letters, as in a2, a10,
+// ab.
 bool is_key_before(const JsonValue::Member* left, const JsonValue::Member* right) {
     const std::string_view a = left->first, b = right->first;
     auto at = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
@@ -120,7 +122,7 @@ bool can_be_plain(const std::string& text) {
            text.find(": ") == std::string::npos && text.find(" #") == std::string::npos;
 }
 
-// Other readers take these for times.
+// Returns true if other YAML parsers would read the unquoted text as a date or time.
 bool looks_like_time(const std::string& text) {
     static const RE2 shape{R"([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|[0-9]{4}-[0-9]{1,2}-)"
                            R"([0-9]{1,2}([Tt ][0-9]{1,2}:[0-9]{1,2}:[0-9.]+(Z|[-+][0-9:]+)?)?)"};
@@ -151,7 +153,7 @@ class YamlWriter {
 public:
     [[nodiscard]] std::string take() { return std::move(out_); }
 
-    // A list or map begins where the line has got to. Its further lines have `margin` blanks.
+    // Writes a value from the current column. Further lines are indented by `margin` spaces.
     void write(const JsonValue& value, std::size_t margin) {
         spend_steps();
         if (const auto* const list = value.array(); list != nullptr && !list->empty()) {
@@ -184,7 +186,7 @@ private:
         column_ = margin;
     }
 
-    // Members that are not in the order of their keys are those of a struct, and stay as they are.
+    // An object with unsorted keys represents a struct, so its members keep their order.
     void write_map(const JsonValue::Object& members, std::size_t margin) {
         std::vector<const JsonValue::Member*> ordered;
         for (const auto& one : members) ordered.push_back(&one);
@@ -226,7 +228,7 @@ private:
         put(quote);
     }
 
-    // A line that is longer than 80 characters ends at its next blank.
+    // Writes the text, and breaks a line at the first space after column 80.
     void put_folded(std::string_view text, std::size_t margin, bool has_escapes) {
         constexpr std::size_t width = 80;
         for (std::size_t i = 0; i < text.size(); ++i) {
@@ -259,7 +261,8 @@ private:
 }  // namespace
 
 JsonValue parse_yaml(const std::string& text) {
-    // For each character that has a meaning, the parser may hold two tokens and a node.
+    // Charge for each YAML syntax character, because the parser may allocate two tokens and a node
+    // for each.
     const auto marks = static_cast<std::size_t>(std::ranges::count_if(text, [](char c) {
         return std::string_view{"[]{},:-?&*!'\""}.find(c) != std::string_view::npos;
     }));

@@ -14,7 +14,7 @@
 namespace drover::agent {
 namespace {
 
-constexpr std::size_t password_bytes_max = 72;  // bcrypt takes no notice of more
+constexpr std::size_t password_bytes_max = 72;  // bcrypt ignores further bytes
 
 template <auto Free>
 struct Freed {
@@ -27,7 +27,7 @@ using Bio = std::unique_ptr<BIO, Freed<BIO_free_all>>;
 using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
 using Context = std::unique_ptr<EVP_PKEY_CTX, Freed<EVP_PKEY_CTX_free>>;
 
-// Without it, the library would ask at the terminal.
+// A passphrase callback that only records the call. OpenSSL's default would prompt on the terminal.
 int no_passphrase(char*, int, int, void* asked) {
     *static_cast<bool*>(asked) = true;
     return 0;
@@ -58,7 +58,7 @@ tl::expected<std::string, std::string> hash_password(const std::string& password
         return tl::unexpected{std::string{"holds a zero byte, where bcrypt would end"}};
     }
     std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};
-    // Without bytes of ours, the salt comes from the system's entropy.
+    // With a null pointer for the random bytes, libcrypt takes the salt from the system's entropy.
     const bool salted = crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost), nullptr, 0,
                                          salt.data(), static_cast<int>(salt.size())) != nullptr;
     const auto room = std::make_unique<crypt_data>();

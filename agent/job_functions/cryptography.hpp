@@ -1,4 +1,4 @@
-// The cryptography that functions of job files ask for: bcrypt() and rsadecrypt().
+// Implements the job file functions bcrypt() and rsadecrypt().
 #pragma once
 
 #include <string>
@@ -7,11 +7,11 @@
 
 namespace drover::agent {
 
-// In the usual form, as "$2a$10$...", with a salt of its own each time.
+// Returns a bcrypt hash such as "$2a$10$...". Each call uses a new random salt.
 [[nodiscard]] tl::expected<std::string, std::string> hash_password(const std::string& password,
                                                                    int cost);
 
-// What was encrypted for the key with PKCS #1 v1.5 padding. The key is in PEM form.
+// Decrypts RSA ciphertext with PKCS #1 v1.5 padding. The private key is in PEM format.
 [[nodiscard]] tl::expected<std::string, std::string> decrypt_rsa(const std::string& encrypted,
                                                                  const std::string& private_key);
 

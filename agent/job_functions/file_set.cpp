@@ -13,7 +13,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t files_max = 10'000;
 constexpr std::string_view special = "*?[{\\";
 
-// A pattern of paths as a regular expression.
+// Translates a glob pattern to a regular expression.
 std::string expression_of(std::string_view pattern) {
     std::string text;
     std::size_t choices = 0;
@@ -31,7 +31,7 @@ std::string expression_of(std::string_view pattern) {
             text += "[^/]";
         } else if (c == '[') {
             const std::size_t end = pattern.find(']', at + 2);
-            if (end == std::string_view::npos) return "[";  // is no expression either
+            if (end == std::string_view::npos) return "[";  // an invalid regex, for an error later
             std::string letters{pattern.substr(at + 1, end - at - 1)};
             if (letters.starts_with('!')) letters[0] = '^';
             text += "[" + letters + "]";
@@ -52,7 +52,7 @@ std::string expression_of(std::string_view pattern) {
     return text;
 }
 
-// The folders that a pattern names plainly, and what is to be matched below them.
+// Splits a pattern into its leading directories without wildcards, and the rest.
 std::pair<fs::path, std::string> split(const fs::path& whole) {
     fs::path plain;
     std::string rest;

@@ -1,4 +1,4 @@
-// Which files a pattern names: fileset() of a job file.
+// Implements the job file function fileset(), which lists the files that match a glob pattern.
 #pragma once
 
 #include <string>
@@ -8,8 +8,9 @@
 
 namespace drover::agent {
 
-// Regular files below `folder` whose path matches: * ? [a-z] {a,b} within a name, ** over folders.
-// Paths are relative to `folder`, with slashes, in order. An absent folder holds no files.
+// Returns the sorted paths, relative to `folder`, of the regular files that match `pattern`. The
+// wildcards * ? [a-z] {a,b} match within a name, and ** matches across directories. The result is
+// empty if `folder` does not exist.
 [[nodiscard]] Result<std::vector<std::string>> file_set(const std::string& folder,
                                                         const std::string& pattern);
 

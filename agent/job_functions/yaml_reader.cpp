@@ -1,4 +1,4 @@
-// The events of the YAML library become values from the inside out.
+// Builds HCL values bottom-up from the parser events of yaml-cpp.
 #include "agent/job_functions/yaml_reader.hpp"
 
 #include <re2/re2.h>
@@ -123,7 +123,7 @@ private:
         YAML::anchor_t anchor = 0;
         hcl::List items{};
         hcl::Object members{};
-        hcl::Object merged{};  // from `<<`: weaker than all members
+        hcl::Object merged{};  // from the merge key `<<`; `members` take precedence
         std::optional<std::string> key{};
         bool merges = false;
         std::size_t weight = 0;
@@ -176,7 +176,7 @@ private:
         }
     }
 
-    // One map, or a list of them, of which the first ones win.
+    // Merges a map, or a list of maps, into `into`. Earlier maps take precedence.
     static void merge(const YAML::Mark& mark, const Value& from, hcl::Object& into) {
         const hcl::List all = from.is_list() ? from.as_list() : hcl::List{from};
         for (const Value& one : all) {

@@ -1,4 +1,4 @@
-// YAML text as a value of the job language, for yamldecode().
+// Parses YAML into an HCL value for the job file function yamldecode().
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace drover::agent {
 
-// One document. The error names line and column. Anchors count as often as they are used, so that
-// a small text cannot become an enormous value.
+// Parses exactly one document. Errors give the line and column. Every use of an anchor counts
+// towards the size limit, so that a small document cannot expand into a huge value.
 [[nodiscard]] tl::expected<hcl::Value, std::string> read_yaml(std::string_view text);
 
 }  // namespace drover::agent

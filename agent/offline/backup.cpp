@@ -18,9 +18,10 @@ namespace {
 namespace fs = std::filesystem;
 
 tl::unexpected<Error> failed(const fs::path& path, const std::string& reason) {
-    return fail(Errc::internal, "the backup " + path.string() + " cannot be made: " + reason +
-                                    "; nothing was changed: make room or set the permissions, "
-                                    "then start again");
+    return fail(
+        Errc::internal,
+        "the backup " + path.string() + " cannot be made: " + reason +
+            "; nothing was changed: free disk space or fix the permissions, then start again");
 }
 
 Result<void> sync_file(const fs::path& path) {

@@ -1,4 +1,4 @@
-// See client_state.hpp.
+// Implements client_state.hpp.
 #include "agent/offline/client_state.hpp"
 
 #include "agent/offline/parts.hpp"
@@ -49,13 +49,14 @@ Result<ClientRecords> read_client_records(const std::filesystem::path& directory
 Result<client::records::Stored> read_as_owner(const ClientRecords& durable) {
     schema::ClientAgentRecord owner;
     for (const auto& [key, value] : durable) {
-        // A damaged record is named by records::read.
+        // Ignore a parse failure here, because records::read reports damaged records.
         if (key == client::records::agent_key()) owner.ParseFromString(value);
     }
     return client::records::read(durable, owner.node_id());
 }
 
-// Null for a record that holds no text; records::read checks those.
+// Returns the protobuf type stored under `key`. Returns null for records without text fields, which
+// records::read checks.
 const google::protobuf::Message* client_record_prototype(const std::string& key) {
     namespace records = client::records;
     if (key.starts_with(records::job_key(""))) return &schema::Job::default_instance();

@@ -1,4 +1,4 @@
-// What a stopped client has on its disk about its allocations and their tasks.
+// Reads the allocations and tasks from the state store of a stopped client.
 #pragma once
 
 #include <filesystem>
@@ -8,7 +8,7 @@
 
 namespace drover::agent::offline {
 
-// `directory` is the data_dir, or the client's state_dir. Nothing in it changes.
+// `directory` is the agent's data_dir or the client's state_dir. The store is opened read-only.
 [[nodiscard]] Result<schema::JsonValue> client_state(const std::filesystem::path& directory);
 
 }  // namespace drover::agent::offline

@@ -26,7 +26,7 @@ void examine_joint(Examination& examined) {
         {"server/raft",
          "the log begins after entry " + std::to_string(begin) +
              ", but the newest snapshot that can be loaded ends with entry " +
-             std::to_string(reached) + ": what is between is not there",
+             std::to_string(reached) + ": the entries in between are missing",
          start_afresh});
 }
 

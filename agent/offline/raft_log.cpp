@@ -78,7 +78,7 @@ Result<LoggedEntry> logged(const raft::Entry& entry) {
     schema::Entry command;
     if (!schema::parse_repairing(bytes, command)) {
         return fail(Errc::corrupt, "its " + std::to_string(bytes.size()) +
-                                       " bytes are no entry of this release's schema");
+                                       " bytes are not a valid entry in this release's schema");
     }
     shown.type = type_of(command);
     shown.body = command_json(command);

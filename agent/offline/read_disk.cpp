@@ -18,8 +18,8 @@ std::optional<raft::EntryId> read_mark(const std::filesystem::path& raft_dir,
                                        std::vector<std::string>& notes) {
     const auto file = mark_path(raft_dir);
     const auto pass_over = [&](const std::string& why) {
-        notes.push_back(file.string() + " is passed over: " + why +
-                        "; an end of the log that is missing is not noticed this time");
+        notes.push_back(file.string() + " is skipped: " + why +
+                        "; a truncated log cannot be detected this time");
         return std::nullopt;
     };
     const auto bytes = io::MarkFile::read(file);

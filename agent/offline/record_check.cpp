@@ -1,4 +1,4 @@
-// See record_check.hpp.
+// Implements record_check.hpp.
 #include "agent/offline/record_check.hpp"
 
 #include <google/protobuf/message.h>

@@ -16,15 +16,17 @@ namespace drover::agent::offline {
 
 class RecordCheck {
 public:
-    // `name` says where the record is, as in "entry 17".
+    // `name` identifies the record in reports, for example "entry 17".
     void decode(std::string_view bytes, const google::protobuf::Message& prototype,
                 const std::string& name);
-    // Every record of every section that this release knows.
+    // Decodes every record in the snapshot's sections. Sections unknown to this release are
+    // skipped.
     void decode(const storage::SnapshotReader& snapshot);
 
-    // Each list names its first 20 records, and ends with the count of the others.
+    // Returns the first 20 malformed records, followed by a line that counts the rest.
     [[nodiscard]] std::vector<std::string> malformed() const { return malformed_.lines(); }
-    // This release repairs these whenever it reads them; releases up to 0.3.0 cannot read them.
+    // Like malformed(), for records that this release repairs on read. Releases up to 0.3.0 cannot
+    // read such records.
     [[nodiscard]] std::vector<std::string> repairable() const { return repairable_.lines(); }
 
 private:

@@ -1,4 +1,4 @@
-// See redact.hpp.
+// Implements redact.hpp.
 #include "agent/offline/redact.hpp"
 
 #include <google/protobuf/message.h>
@@ -15,7 +15,7 @@
 namespace drover::agent::offline {
 namespace {
 
-// Returns whether it cleared anything.
+// Clears the secret fields of a message, recursively. Returns true if any field was cleared.
 bool clear_secret_fields(google::protobuf::Message& row) {
     const auto& reflection = *row.GetReflection();
     bool has_cleared = false;
@@ -37,7 +37,8 @@ bool clear_secret_fields(google::protobuf::Message& row) {
     return has_cleared;
 }
 
-// Null for jobs and allocations, which have no secret field, and for sections that are no table.
+// Returns the row type of a section. Returns null for jobs and allocations, which have no secret
+// fields, and for sections that are not tables.
 const google::protobuf::Message* plain_row_of(std::string_view section) {
     const google::protobuf::Message* found = nullptr;
     state::for_each_kind([&]<class Kind>(Kind kind) {
@@ -48,8 +49,8 @@ const google::protobuf::Message* plain_row_of(std::string_view section) {
     return found;
 }
 
-// The pieces of a restore hold the raw records of another snapshot, and the fields of a later
-// release's section are not known.
+// Returns true if the section cannot be searched for secrets. That applies to the chunks of a
+// restore, which hold raw records of another snapshot, and to unknown sections of a later release.
 bool is_opaque(std::string_view section) {
     bool is_known = section == "state";
     state::for_each_kind([&](auto kind) { is_known = is_known || kind.name == section; });

@@ -1,4 +1,4 @@
-// A snapshot file that may be shown to others: it can be inspected, but not restored.
+// Removes the secrets from a snapshot, so that it can be shared. The result cannot be restored.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace drover::agent::offline {
 
-// The same snapshot with every field emptied that the schema marks as secret. Sections whose
-// records cannot be searched for such fields are emptied as a whole.
+// Returns the snapshot with every field cleared that the schema marks as secret. Sections that
+// cannot be searched for such fields are emptied completely.
 [[nodiscard]] Result<std::string> without_secrets(std::string_view snapshot);
 
 }  // namespace drover::agent::offline

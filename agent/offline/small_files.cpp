@@ -38,7 +38,7 @@ void examine_identity(const fs::path& server_dir, Examination& examined) {
     const auto bytes = content(server_dir / "node-id", place, examined);
     if (!bytes && examined.findings.size() == before && examined.store) {
         examined.findings.push_back(
-            {place, "the file is missing, but there is a log: the server would be another one",
+            {place, "the file is missing, but there is a log: the server would start with a new ID",
              "write the server's id into it, as `operator raft list-peers` shows it"});
     }
     if (!bytes) return;

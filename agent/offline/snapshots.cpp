@@ -27,7 +27,7 @@ Result<void> look_inside(const io::SnapshotFile& file, ExaminedSnapshot& seen, R
         seen.sections.push_back(std::move(one));
     }
     if (meta.index.value() != file.index || meta.term.value() != file.term) {
-        return fail(Errc::corrupt, "the file's name does not say what is inside: index " +
+        return fail(Errc::corrupt, "the file's name does not match its content: index " +
                                        std::to_string(meta.index.value()) + ", term " +
                                        std::to_string(meta.term.value()) +
                                        "; give the file its old name again");
@@ -63,8 +63,8 @@ Result<void> examine_snapshots(const fs::path& directory, Examination& examined)
                 finding_of("server/raft/snapshots/" + seen.file, good.error().message);
             // A server takes the newest file that is sound, so that one bad file need not matter.
             finding.remedy =
-                "move the file away: the server then starts from an older snapshot "
-                "where the log still begins early enough; else " +
+                "move the file away: the server then starts from an older snapshot, if the log "
+                "still reaches back to that snapshot; otherwise " +
                 std::string{start_afresh};
             seen.unusable = finding.problem;
             examined.findings.push_back(std::move(finding));

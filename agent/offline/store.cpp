@@ -21,7 +21,7 @@ void report_damage(const storage::Survey& store, Examination& examined) {
     if (store.damage_count() > store.damages().size()) {
         examined.findings.push_back({place,
                                      std::to_string(store.damage_count() - store.damages().size()) +
-                                         " more records do not pass their check",
+                                         " more records fail their check",
                                      start_afresh});
     }
     for (std::size_t i = 1; i < store.ranges().size(); ++i) {
@@ -94,8 +94,9 @@ Result<void> examine_store(const std::filesystem::path& directory, Examination& 
                        examined);
     }
     if (survey.unknown() > 0) {
-        examined.notes.push_back(std::to_string(survey.unknown()) +
-                                 " records of the store are of no kind that this release knows");
+        examined.notes.push_back(
+            std::to_string(survey.unknown()) +
+            " records of the store have a type that this release does not know");
     }
     examined.store = std::move(survey);
     return {};

@@ -1,4 +1,4 @@
-// A completion for bash: commands word by word, and their options.
+// Generates the bash completion script for commands and their options.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -9,7 +9,7 @@
 namespace drover::manual {
 namespace {
 
-// What may follow: the next words of commands, or the options of one.
+// The completions after a command prefix: its subcommands and its options.
 struct Choices {
     std::vector<std::string> words, options;
 };
@@ -32,7 +32,7 @@ void add_command(std::map<std::string, Choices>& choices, const std::string& nam
     choices[before].options = options;
 }
 
-// "-v,--verbose" has two names.
+// Adds each name of the option. An option such as "-v,--verbose" has two names.
 void add_names(std::vector<std::string>& words, const Option& option) {
     std::string_view names = option.name;
     while (!names.empty()) {
@@ -63,7 +63,7 @@ std::map<std::string, Choices> choices_of(const Program& program) {
     return choices;
 }
 
-// NAMES stands for the line that adds ids.
+// PROGRAM is replaced by the program's name, and NAMES by the line that completes IDs.
 constexpr std::string_view function = R"bash(
 _PROGRAM() {
     local word=${COMP_WORDS[COMP_CWORD]} command="" one next typed

@@ -1,4 +1,4 @@
-// The tables of `drover` as a manual's data.
+// Builds the description of `drover` from its command tables.
 #include <algorithm>
 
 #include "agent/cli/api_client.hpp"
@@ -34,6 +34,9 @@ Command command_of(const agent::cli::Command& from) {
                     .options = options_of(from.flags),
                     .takes_general_options = from.uses_api};
     command.others.assign(from.names.begin() + 1, from.names.end());
+    for (const FlagSpec& flag : from.flags) {
+        if (flag.help.empty()) command.ignored_options.push_back(option_of(flag).name);
+    }
     return command;
 }
 
@@ -46,28 +49,23 @@ std::vector<const FlagSpec*> all_flags() {
     return all;
 }
 
-bool holds(const std::vector<Option>& options, const std::string& name) {
-    return std::ranges::find(options, name, &Option::name) != options.end();
-}
-
 }  // namespace
 
 Program describe_drover() {
-    Program program{
-        .name = "drover",
-        .release = std::string{agent::release},
-        .summary = "deploy and keep running services and batch work on a fleet of machines",
-        .description =
-            "`drover` is the agent that runs on each machine, and the command line that talks to "
-            "an agent.\n\n"
-            "Options may stand before or after the other arguments, with one dash or two: "
-            "`-address=<value>`, `-address <value>` and `--address=<value>` are the same. `--` "
-            "ends the options.",
-        .general = options_of(agent::cli::client_flags()),
-        .exits = {{"0", "The command did what it was asked."},
-                  {"1", "It did not; standard error says why."},
-                  {"127", "There is no such command, or only a part of one was given."}},
-        .completes_arguments = "complete"};
+    Program program{.name = "drover",
+                    .release = std::string{agent::release},
+                    .summary = "deploy and run services and batch jobs on a cluster of machines",
+                    .description =
+                        "The `drover` program is both the agent that runs on each machine and the "
+                        "command-line client for the agent's HTTP API.\n\nOptions can come before "
+                        "or after the other arguments, and can start with one dash or two. "
+                        "`-address=<value>`, `-address <value>` and `--address=<value>` are "
+                        "equivalent. All arguments after `--` are treated as positional arguments.",
+                    .general = options_of(agent::cli::client_flags()),
+                    .exits = {{"0", "The command succeeded."},
+                              {"1", "The command failed and printed the reason to standard error."},
+                              {"127", "The command is unknown, or its subcommand is missing."}},
+                    .completes_arguments = "complete"};
     for (const auto& noun : agent::cli::nouns()) {
         program.nouns.push_back({std::string{noun.name}, std::string{noun.summary}, {}});
     }
@@ -78,8 +76,6 @@ Program describe_drover() {
     }
     for (const FlagSpec* const flag : all_flags()) {
         const Option option = option_of(*flag);
-        if (flag->help.empty() && !holds(program.without_effect, option.name))
-            program.without_effect.push_back(option);
         const std::string variable{flag->variable};
         if (variable.empty() || std::ranges::find(program.environment, variable, &Fact::name) !=
                                     program.environment.end())

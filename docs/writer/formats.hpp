@@ -1,4 +1,4 @@
-// What is written from a program's description.
+// Declares the output formats that are generated from a program's description.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace drover::manual {
 
-// The reference page, docs/reference/command-line.md.
+// Returns the Markdown reference page, docs/reference/command-line.md.
 [[nodiscard]] std::string markdown_page(const std::vector<Program>& programs);
 
 struct Page {
@@ -16,10 +16,10 @@ struct Page {
     std::string text;
 };
 
-// Pages for `man`: one for the program, and one for each noun.
+// Returns the man pages: one for the program, and one for each command group.
 [[nodiscard]] std::vector<Page> man_pages(const Program& program);
 
-// A completion for bash.
+// Returns the bash completion script.
 [[nodiscard]] std::string bash_completion(const Program& program);
 
 }  // namespace drover::manual

@@ -1,4 +1,4 @@
-// The build tool that writes the manual.
+// `write_manual`, the build tool that generates the reference page, man pages and completion.
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -16,7 +16,8 @@ bool write(const fs::path& path, const std::string& text) {
     if (path.has_parent_path()) fs::create_directories(path.parent_path(), error);
     std::ofstream out{path, std::ios::binary};
     out << text << std::flush;
-    if (!out) std::cerr << path.string() << ": cannot be written; check the folder\n";
+    if (!out)
+        std::cerr << path.string() << ": cannot be written; check the directory's permissions\n";
     return out.good();
 }
 
@@ -36,9 +37,9 @@ int main_(const std::vector<std::string>& arguments) {
         return write(arguments[1], markdown_page({describe_drover(), describe_sim()})) ? 0 : 1;
     if (arguments.size() == 2 && arguments[0] == "installed")
         return write_installed(arguments[1]) ? 0 : 1;
-    std::cerr
-        << "Usage: write_manual page <file>         the reference page, docs/reference/command-line.md\n"
-           "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
+    std::cerr << "Usage: write_manual page <file>         the reference page, "
+                 "docs/reference/command-line.md\n"
+                 "       write_manual installed <folder>  man1 and bash-completion, for packages\n";
     return 1;
 }
 

@@ -1,4 +1,4 @@
-// Pages for `man`, in its macros.
+// Generates the man pages in roff.
 #include <algorithm>
 #include <cctype>
 
@@ -12,7 +12,8 @@ namespace {
 using agent::cli::Paragraph;
 using agent::cli::paragraphs_of;
 
-// What a user types or reads letter by letter: a dash stays a dash when it is copied.
+// Escapes literal text for roff, so that dashes and quotes are still ASCII when a reader copies
+// them.
 std::string literal(std::string text) {
     text = replaced(std::move(text), "\\", "\\e");
     for (const auto& [letter, name] :
@@ -25,7 +26,8 @@ std::string literal(std::string text) {
 
 std::string bold(const std::string& text) { return "\\fB" + literal(text) + "\\fR"; }
 
-// A dash that begins a word belongs to an option; others are hyphens.
+// Escapes running text for roff. A dash at the start of a word is literal, as in an option. Other
+// dashes are hyphens.
 std::string prose(const std::string& text) {
     std::string out;
     for (std::size_t i = 0; i < text.size(); ++i) {
@@ -98,11 +100,13 @@ std::string command_text(const Program& program, const Command& command) {
         std::string names;
         for (const std::string& one : command.others)
             names += (names.empty() ? "`" : ", `") + program.name + " " + one + "`";
-        out += line("The same as " + names + ".");
+        out += line((command.others.size() == 1 ? "Alias: " : "Aliases: ") + names + ".");
     }
     out += text_of(command.help);
     if (!command.exits.empty()) out += ".PP\n" + line("Exit codes: " + command.exits + ".");
-    return out + options(command.options);
+    out += options(command.options);
+    if (!command.ignored_options.empty()) out += ".PP\n" + line(ignored_options_text(command));
+    return out;
 }
 
 std::string typed(const Program& program, const Command& command) {
@@ -130,6 +134,9 @@ std::string page_of(const Program& program, const Noun& noun) {
     if (is_command) {
         out += line("`" + program.name + " " + noun.name + "` " + noun.commands.front().usage) +
                ".SH DESCRIPTION\n" + command_text(program, noun.commands.front());
+        Noun subcommands = noun;
+        subcommands.commands.erase(subcommands.commands.begin());
+        if (!subcommands.commands.empty()) out += commands_text(program, subcommands);
     } else {
         out += line("`" + program.name + " " + noun.name + "` <command> [options] [arguments]") +
                commands_text(program, noun);
@@ -155,11 +162,15 @@ std::string main_page(const Program& program) {
         }
     }
     if (!program.general.empty()) {
-        out += ".SH GENERAL OPTIONS\n" + line("Every command that talks to an agent takes these.") +
+        out += ".SH GENERAL OPTIONS\n" +
+               line("Every command that calls an agent's API accepts the following options.") +
                options(program.general);
     }
     if (!program.environment.empty()) {
-        out += ".SH ENVIRONMENT\n" + line("A variable counts where its option is left out.") +
+        out += ".SH ENVIRONMENT\n" +
+               line(
+                   "Most of the following environment variables set the default for an option. An "
+                   "option on the command line takes precedence over its variable.") +
                facts(program.environment);
     }
     out += ".SH EXIT STATUS\n" + facts(program.exits);

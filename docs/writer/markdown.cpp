@@ -1,4 +1,4 @@
-// The reference page, for GitHub.
+// Generates the Markdown reference page.
 #include <algorithm>
 #include <map>
 
@@ -12,7 +12,8 @@ namespace {
 using agent::cli::Paragraph;
 using agent::cli::paragraphs_of;
 
-constexpr std::size_t common_min = 8;  // commands that share an option before it is told only once
+// An option that at least this many commands share is described once, under "Common options".
+constexpr std::size_t common_min = 8;
 
 std::string code(const std::string& text) { return "`" + text + "`"; }
 
@@ -49,7 +50,7 @@ std::string link(const std::string& title, const std::string& to) {
 }
 
 std::string table(const std::string& head, const std::vector<Fact>& rows) {
-    std::string out = "\n| " + head + " | |\n|---|---|\n";
+    std::string out = "\n| " + head + " | Description |\n|---|---|\n";
     for (const Fact& row : rows) out += "| " + row.name + " | " + line(row.meaning) + " |\n";
     return out;
 }
@@ -89,7 +90,8 @@ std::string command_text(const Program& program, const Command& command,
     std::string others;
     for (const std::string& one : command.others)
         others += (others.empty() ? "" : ", ") + code(program.name + " " + one);
-    if (!others.empty()) out += " The same as " + others + ".";
+    if (!others.empty())
+        out += (command.others.size() == 1 ? " Alias: " : " Aliases: ") + others + ".";
     out += "\n" + paragraphs(command.help);
     if (!command.exits.empty()) out += "\nExit codes: " + line(command.exits) + ".\n";
     std::vector<Option> own;
@@ -102,13 +104,20 @@ std::string command_text(const Program& program, const Command& command,
         }
     }
     out += option_table(own);
-    if (!shared.empty()) out += (own.empty() ? "\nOptions: " : "\nAlso: ") + shared + "\n";
+    if (!shared.empty()) out += "\nCommon options: " + shared + "\n";
+    if (!command.ignored_options.empty()) out += "\n" + line(ignored_options_text(command)) + "\n";
     return out;
 }
 
 std::string noun_text(const Program& program, const Noun& noun, const std::vector<Option>& common) {
-    if (noun.commands.front().name == noun.name)
-        return "\n## " + noun.name + "\n" + command_text(program, noun.commands.front(), common);
+    if (noun.commands.front().name == noun.name) {
+        std::string sections;
+        for (const Command& command : noun.commands) {
+            sections += (command.name == noun.name ? "\n## " : "\n### ") + command.name + "\n" +
+                        command_text(program, command, common);
+        }
+        return sections;
+    }
     std::string out = "\n## " + (noun.name.empty() ? program.name : noun.name) + "\n";
     if (!noun.summary.empty()) out += "\n" + noun.summary + ".\n";
     const std::string prefix = noun.name.empty() ? program.name + " " : "";
@@ -127,23 +136,18 @@ std::string noun_text(const Program& program, const Noun& noun, const std::vecto
 
 std::string general_text(const Program& program, const std::vector<Option>& common) {
     std::string out =
-        "\n## General options\n\nEvery command that talks to an agent takes these.\n" +
+        "\n## General options\n\nEvery command that calls an agent's API accepts the following "
+        "options.\n" +
         option_table(program.general) +
-        "\n## Common options\n\nMany commands take these; each names those that it "
-        "takes.\n" +
+        "\n## Common options\n\nMany commands accept the following options. The section of each "
+        "command lists the common options that the command accepts.\n" +
         option_table(common);
-    if (!program.without_effect.empty()) {
-        out +=
-            "\nThese are accepted, because scripts written for Nomad give them, and only cause a "
-            "warning:";
-        for (const Option& one : program.without_effect)
-            out += (&one == &program.without_effect.front() ? " " : ", ") + code(one.name);
-        out += ".\n";
-    }
     std::vector<Fact> variables;
     for (const Fact& one : program.environment) variables.push_back({code(one.name), one.meaning});
-    out += "\n## Environment variables\n\nA variable counts where its option is left out.\n" +
-           table("Variable", variables);
+    out +=
+        "\n## Environment variables\n\nMost of the following environment variables set the default "
+        "for an option. An option on the command line takes precedence over its variable.\n" +
+        table("Variable", variables);
     return out;
 }
 
@@ -155,7 +159,7 @@ std::string exits_text(const Program& program) {
                 rows.push_back({link(command.name, command.name), command.exits});
         }
     }
-    return table("Code", rows);
+    return table("Code or command", rows);
 }
 
 std::string contents(const std::vector<Program>& programs) {
@@ -176,8 +180,8 @@ std::string contents(const std::vector<Program>& programs) {
 
 std::string markdown_page(const std::vector<Program>& programs) {
     std::string out =
-        "<!-- Written by `write_manual page docs/reference/command-line.md` from the tables of the commands: "
-        "change those. -->\n# Command line\n";
+        "<!-- Written by `write_manual page docs/reference/command-line.md` from the help texts in "
+        "agent/cli and sim/cli. Edit those, not this page. -->\n# Command line\n";
     out += paragraphs(programs.front().description) + contents(programs);
     for (const Program& program : programs) {
         const std::vector<Option> common = common_options(program);

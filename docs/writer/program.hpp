@@ -1,4 +1,4 @@
-// A program's command line as data: what every form of the manual is written from.
+// Describes a program's command line as data, from which every output format is generated.
 #pragma once
 
 #include <string>
@@ -8,11 +8,11 @@ namespace drover::manual {
 
 struct Option {
     std::string name{};     // "-address"
-    std::string value{};    // "=<value>"; empty: it takes none
-    std::string meaning{};  // one line
+    std::string value{};    // "=<value>"; empty if the option takes no value
+    std::string meaning{};  // one line of help
 };
 
-// What an exit code, a variable of the environment or a file means.
+// A name with its description, such as an exit code or an environment variable.
 struct Fact {
     std::string name{};
     std::string meaning{};
@@ -20,17 +20,18 @@ struct Fact {
 
 struct Command {
     std::string name{};                 // "job run"
-    std::vector<std::string> others{};  // names that do the same: "run"
+    std::vector<std::string> others{};  // alternative names, such as "run"
     std::string usage{};                // "[options] <path>"
     std::string summary{};
-    std::string topic{};  // empty: it needs no heading
-    std::string help{};   // paragraphs, as agent/cli/prose.hpp says
-    std::string exits{};  // codes, where there are more than 0 and 1
+    std::string topic{};  // the heading to list the command under; may be empty
+    std::string help{};   // paragraphs in the format of agent/cli/prose.hpp
+    std::string exits{};  // describes the exit codes if there are more than 0 and 1
     std::vector<Option> options{};
     bool takes_general_options{};
+    std::vector<std::string> ignored_options{};  // accepted for compatibility with Nomad
 };
 
-// Commands that share their first word, and a page.
+// A command group: the commands that share their first word. Each group gets a man page.
 struct Noun {
     std::string name{};
     std::string summary{};
@@ -41,20 +42,19 @@ struct Program {
     std::string name{};
     std::string release{};
     std::string summary{};
-    std::string description{};      // paragraphs
-    std::vector<Noun> nouns{};      // a single one without a name: its commands need no pages
-    std::vector<Option> general{};  // options of most commands
-    std::vector<Option> without_effect{};  // taken for the sake of programs that give them
+    std::string description{};      // paragraphs of help text
+    std::vector<Noun> nouns{};      // a program without groups has one unnamed group
+    std::vector<Option> general{};  // the options that most commands accept
     std::vector<Fact> exits{};
     std::vector<Fact> environment{};
-    // Hidden command that prints what an argument may be: it gets the beginning of the argument,
-    // and the words before it. Empty: arguments are files.
+    // The hidden command that prints completions for an argument. It receives the argument's prefix
+    // and the preceding words. If this is empty, arguments are completed as file names.
     std::string completes_arguments{};
 };
 
-// From the tables of agent/cli.
+// Describes `drover` from the command tables in agent/cli.
 [[nodiscard]] Program describe_drover();
-// From the parser of the simulator's command.
+// Describes `sim` from its argument parser.
 [[nodiscard]] Program describe_sim();
 
 }  // namespace drover::manual

@@ -1,4 +1,4 @@
-// The parser of `sim` as a manual's data.
+// Builds the description of `sim` from its argument parser.
 #include <CLI/CLI.hpp>
 
 #include "agent/config/release.hpp"
@@ -19,7 +19,7 @@ Command command_of(const CLI::App& app) {
             const bool repeats = option->get_expected_max() > 1;
             const std::string name = "<" + option->get_name(true) + ">";
             command.usage += " " + name + (repeats ? "..." : "");
-            command.help += "`" + name + "`: " + option->get_description() + "\n";
+            command.help += "`" + name + "`: " + option->get_description() + "\n\n";
         } else if (option != app.get_help_ptr()) {
             command.options.push_back(
                 {option->get_name(false, true), value_of(*option), option->get_description()});
@@ -36,7 +36,7 @@ Program describe_sim() {
     sim::describe(app, arguments);
     Program program{.name = app.get_name(),
                     .release = std::string{agent::release},
-                    .summary = "run Drover's servers and clients in a simulated world",
+                    .summary = "run Drover's servers and clients in a deterministic simulation",
                     .description = app.get_description(),
                     .nouns = {Noun{}}};
     for (const CLI::App* const command : app.get_subcommands([](const CLI::App*) { return true; }))

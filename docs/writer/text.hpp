@@ -1,15 +1,20 @@
-// Text between its forms.
+// Text helpers that the output formats share.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "docs/writer/program.hpp"
+
 namespace drover::manual {
 
-// Pieces of a paragraph in turn: plain text first, then what stood between backticks, and so on.
+// Splits text at backticks. Parts with an even index are plain text, and the others are code.
 [[nodiscard]] std::vector<std::string> pieces_of(std::string_view text);
 
 [[nodiscard]] std::string replaced(std::string text, std::string_view what, std::string_view by);
+
+// Returns the sentence that lists the Nomad options that a command accepts and ignores.
+[[nodiscard]] std::string ignored_options_text(const Command& command);
 
 }  // namespace drover::manual

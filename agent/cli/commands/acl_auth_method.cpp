@@ -180,7 +180,8 @@ int auth_method_update(const Invocation& invocation) {
             return invocation.flags.value(flag.name) != nullptr;
         })) {
         return report_error(
-            "No option says what to change. `drover acl auth-method update -help` lists them.");
+            "Give at least one option to change. `drover acl auth-method update -help` lists "
+            "them.");
     }
     const auto stored = invocation.api->get(auth_method_path + segment(invocation.arguments()[0]));
     if (!stored) return report_acl_error("reading ACL auth method", stored.error());

@@ -96,7 +96,8 @@ int binding_rule_update(const Invocation& invocation) {
     }
     if (!take_binding_rule_flags(invocation.flags, rule)) {
         return report_error(
-            "No option says what to change. `drover acl binding-rule update -help` lists them.");
+            "Give at least one option to change. `drover acl binding-rule update -help` lists "
+            "them.");
     }
     return write_rule_to(invocation, path, rule, "updating ACL binding rule");
 }

@@ -57,7 +57,7 @@ std::optional<std::string> path_of_named_role(const Invocation& invocation) {
     const std::string& id = invocation.arguments()[0];
     if (Uuid::from_text(id)) return "/v1/acl/role/" + id;
     report_error(drover::quoted(id) +
-                 " is no role ID; `drover acl role info -by-name NAME` shows the ID of a role");
+                 " is not a role ID; `drover acl role info -by-name NAME` shows the ID of a role");
     return std::nullopt;
 }
 

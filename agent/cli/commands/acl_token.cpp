@@ -103,7 +103,7 @@ std::optional<std::string> path_of_named_token(const Invocation& invocation) {
     const std::string& accessor = invocation.arguments()[0];
     if (Uuid::from_text(accessor)) return "/v1/acl/token/" + accessor;
     report_error(drover::quoted(accessor) +
-                 " is no accessor ID; write the whole ID, as `drover acl token list` shows it");
+                 " is not an accessor ID; give the full ID, as `drover acl token list` shows it");
     return std::nullopt;
 }
 
@@ -128,7 +128,7 @@ int acl_token_create(const Invocation& invocation) {
     if (const auto* lifetime = invocation.flags.value("ttl")) {
         if (!parse_duration(*lifetime))
             return report_error("-ttl=" + drover::quoted(*lifetime) +
-                                " is no duration; write one such as 30m or 8h");
+                                " is not a duration; use a value such as 30m or 8h");
         token.set("ExpirationTTL", *lifetime);
     }
     const auto reply = invocation.api->put("/v1/acl/token", token);

@@ -55,7 +55,7 @@ std::optional<std::int64_t> count_of(const Invocation& invocation, const char* f
     const char* const end = told->data() + told->size();
     const auto [stop, error] = std::from_chars(told->data(), end, count);
     if (error == std::errc{} && stop == end && count >= 0) return count;
-    report_error(std::string{"-"} + flag + " takes a number from 0 on, not \"" + *told + "\"");
+    report_error(std::string{"-"} + flag + " must be a number of 0 or more, not \"" + *told + "\"");
     return std::nullopt;
 }
 

@@ -49,7 +49,8 @@ std::string running_allocation(const Invocation& invocation, const std::string& 
 
 int job_action(const Invocation& invocation) {
     const std::string wanted_job = told(invocation, "job");
-    if (wanted_job.empty()) return report_error("-job is missing: say whose action is meant");
+    if (wanted_job.empty())
+        return report_error("-job is missing: name the job that defines the action");
     const auto options = session_options(invocation.flags);
     const auto job = options ? find_job(invocation, wanted_job) : std::nullopt;
     if (!job) return 1;
@@ -70,7 +71,7 @@ int job_action(const Invocation& invocation) {
     }
     if (actions.size() > 1) {
         return report_error("Several tasks have the action \"" + name +
-                            "\"; say which with -group and -task");
+                            "\"; select one with -group and -task");
     }
     std::string allocation = told(invocation, "alloc");
     if (allocation.empty()) {

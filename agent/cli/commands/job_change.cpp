@@ -101,7 +101,7 @@ int job_revert(const Invocation& invocation) {
     const auto version = version_named(invocation, id, told);
     if (!version) {
         return report_error("\"" + told +
-                            "\" is no version: write a number or a tag that `job history` shows");
+                            "\" is not a version: give a number or a tag that `job history` shows");
     }
     const auto reply =
         invocation.api->put(path_of(id) + "/revert",
@@ -119,7 +119,7 @@ int job_scale(const Invocation& invocation) {
     if (group.empty()) return 1;
     const std::string& told = invocation.arguments().back();
     const auto count = whole_number(told);
-    if (!count) return report_error("\"" + told + "\" is no count: write a number, 0 or more");
+    if (!count) return report_error("\"" + told + "\" is not a count: give a number, 0 or more");
     const std::string id = text(*job, "ID");
     JsonValue body = JsonValue::Object{
         {"Count", *count},
@@ -152,7 +152,7 @@ int job_promote(const Invocation& invocation) {
         waits |= waits_for_promotion(state);
     if (!waits) {
         return report_error("Deployment \"" + text(latest->json, "ID") + "\" of job \"" + id +
-                            "\" has no canaries that wait for promotion");
+                            "\" has no canaries waiting for promotion");
     }
     return promote_deployment(invocation, text(latest->json, "ID"));
 }

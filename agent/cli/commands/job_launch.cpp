@@ -37,7 +37,8 @@ Result<std::string> read_payload(const std::string& path) {
     in.read(payload.data(), static_cast<std::streamsize>(payload.size()));
     payload.resize(static_cast<std::size_t>(in.gcount()));
     if (payload.size() > payload_max) {
-        return fail(Errc::invalid_argument, path + ": larger than 16 KiB, the most a payload has");
+        return fail(Errc::invalid_argument,
+                    path + ": larger than 16 KiB, the maximum size of a payload");
     }
     return payload;
 }
@@ -155,7 +156,7 @@ int job_tag_apply(const Invocation& invocation) {
         const auto [stop, error] = std::from_chars(told->data(), end, version);
         if (error != std::errc{} || stop != end || version < 0) {
             return report_error("-version=\"" + *told +
-                                "\" is no version: write a number that `job history` shows");
+                                "\" is not a version: give a number that `job history` shows");
         }
     }
     body.set("Version", version);
@@ -170,14 +171,14 @@ int job_tag_apply(const Invocation& invocation) {
 
 int job_tag_unset(const Invocation& invocation) {
     const auto* name = invocation.flags.value("name");
-    if (name == nullptr) return report_error("-name is missing: name the tag to take away");
+    if (name == nullptr) return report_error("-name is missing: name the tag to remove");
     const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
     const auto reply =
         invocation.api->remove(path_of(id) + "/versions/" + segment(*name) + "/tag", {});
     if (!reply) return report_error("Error taking the tag away: " + reply.error().message);
-    std::cout << "Tag \"" << on_one_line(*name) << "\" is gone from job \"" << on_one_line(id)
+    std::cout << "Tag \"" << on_one_line(*name) << "\" was removed from job \"" << on_one_line(id)
               << "\"\n";
     return 0;
 }

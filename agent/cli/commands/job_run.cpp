@@ -230,8 +230,8 @@ int job_plan(const Invocation& invocation) {
         << "Job Modify Index: " << index
         << "\nTo submit the job with version verification run:\n\ndrover job run -check-index "
         << index << " " << invocation.arguments()[0]
-        << "\n\nWith that flag nothing happens unless the job is still as this plan found it: "
-           "whoever\nregisters it in between changes its modify index.\n";
+        << "\n\nWith -check-index, the job is submitted only if it has not changed since this "
+           "plan.\nAny other submission of the job changes its modify index.\n";
     return exit_code_of(plan);
 }
 
@@ -284,7 +284,7 @@ int job_init(const Invocation& invocation) {
     std::ofstream out{name};
     out << *example;
     if (!out.flush())
-        return report_error("Failed to write '" + name + "'; check that the folder is writable");
+        return report_error("Failed to write '" + name + "'; check that the directory is writable");
     std::cout << "Example job file written to " << name << "\nRun it with `drover job run " << name
               << "`\n";
     return 0;

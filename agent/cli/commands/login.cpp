@@ -91,7 +91,7 @@ public:
         if (request.path != oidc_callback_path || state_.empty() ||
             parameter_text(request.query, "state") != state_) {
             return responder.respond(
-                {400, headers, "This is not the login that Drover waits for.\n"});
+                {400, headers, "This request does not belong to the login that is in progress.\n"});
         }
         responder.respond(
             {200, headers,
@@ -142,7 +142,8 @@ Result<std::string> state_of_auth_url(const std::string& url) {
     const auto target =
         io::parse_http_target("/" + url.substr(std::min(url.find('?'), url.size())));
     std::string state = is_plain && target ? parameter_text(target->query, "state") : "";
-    if (state.empty()) return login_mistake("the server gave no usable address of the provider");
+    if (state.empty())
+        return login_mistake("the server returned an invalid login URL for the provider");
     return state;
 }
 
@@ -185,7 +186,7 @@ Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& 
     open_in_browser(url);
 
     const auto query = browser.wait();
-    if (!query) return login_mistake("the browser did not come back within 10 minutes");
+    if (!query) return login_mistake("the browser login was not completed within 10 minutes");
     // Give the browser time to receive the response before the listener closes.
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
     if (const std::string error = parameter_text(*query, "error"); !error.empty()) {

@@ -26,7 +26,7 @@ constexpr std::chrono::milliseconds poll_interval{1000};
 std::optional<JsonValue> find_node(const Invocation& invocation) {
     const bool self = invocation.flags.on("self");
     if (self == !invocation.arguments().empty()) {
-        report_error("Name one node, or use -self for that of the agent");
+        report_error("Name one node, or use -self for the agent's own node");
         return std::nullopt;
     }
     std::string prefix = self ? "" : invocation.arguments()[0];
@@ -82,7 +82,7 @@ private:
         if (truth(node, "Drain") || complete_) return;
         canceled_ = text(at(node, "LastDrain"), "Status") == "canceled";
         complete_ = !canceled_;
-        line(canceled_ ? "Node \"" + id_ + "\" drain was called off"
+        line(canceled_ ? "Node \"" + id_ + "\" drain was canceled"
                        : "Drain complete for node " + id_);
     }
 
@@ -145,7 +145,8 @@ Result<DrainOrder> read_order(const Flags& flags) {
                     "-deadline, -force and -no-deadline exclude each other; give one of them");
     }
     if (!order.enable && deadlines > 0) {
-        return fail(Errc::invalid_argument, "-disable calls a drain off: it takes no deadline");
+        return fail(Errc::invalid_argument,
+                    "-disable cancels a drain and cannot be combined with a deadline");
     }
     if (flags.on("force")) order.deadline_ns = -1;
     if (flags.on("no-deadline")) order.deadline_ns = 0;

@@ -58,7 +58,8 @@ int node_config(const Invocation& invocation) {
     if (!updates && !invocation.flags.on("servers"))
         return report_error("Give -servers to list the client's servers, or -update-servers");
     if (updates == invocation.arguments().empty())
-        return report_error("Addresses go with -update-servers, which needs at least one");
+        return report_error(
+            "-update-servers needs at least one address, and addresses need -update-servers");
     if (updates) {
         Parameters parameters;
         for (const std::string& one : invocation.arguments())

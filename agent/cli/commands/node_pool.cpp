@@ -132,7 +132,7 @@ int node_pool_init(const Invocation& invocation) {
             : invocation.flags.on("quiet") ? without_comments(example_hcl)
                                            : std::string{example_hcl});
     if (!out.flush())
-        return report_error("Failed to write '" + name + "'; check that the folder is writable");
+        return report_error("Failed to write '" + name + "'; check that the directory is writable");
     std::cout << "Example node pool written to " << name << "\n";
     return 0;
 }

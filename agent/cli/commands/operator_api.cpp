@@ -155,7 +155,8 @@ int operator_metrics(const Invocation& invocation) {
     if (format != "json" && format != "prometheus")
         return report_error("-format=\"" + format + "\": write json or prometheus");
     if (format == "prometheus") {
-        if (is_shaped) return report_error("-json and -t do not go with -format=prometheus");
+        if (is_shaped)
+            return report_error("-json and -t cannot be combined with -format=prometheus");
         const auto done = invocation.api->stream("/v1/metrics", {{"format", format}}, print_piece);
         return done ? 0 : report_error("Error getting metrics: " + done.error().message);
     }

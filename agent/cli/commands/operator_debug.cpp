@@ -84,7 +84,7 @@ Result<void> choose_nodes(const Invocation& invocation, CapturePlan& plan) {
             if (node_class != nullptr && text(one, "NodeClass") != *node_class) continue;
             is_found = true;
             if (std::ssize(plan.nodes) == limit) {
-                std::cerr << "Warning: only the first " << limit << " nodes are watched\n";
+                std::cerr << "Warning: only the first " << limit << " nodes are captured\n";
                 return {};
             }
             plan.nodes.push_back({"client/" + folder_name(id), {{"node_id", id}}});

@@ -72,7 +72,7 @@ int raft_transfer_leadership(const Invocation& invocation) {
     if (!reply) return report_error("Failed to transfer leadership: " + reply.error().message);
     if (invocation.flags.on("json")) return print(reply->json);
     const JsonValue& to = at(reply->json, "To");
-    std::cout << (truth(reply->json, "Noop") ? "Leadership was there already: "
+    std::cout << (truth(reply->json, "Noop") ? "The server is already the leader: "
                                              : "Transferred leadership to ")
               << text(to, "Node") << " (" << text(to, "Address") << ")\n";
     return 0;

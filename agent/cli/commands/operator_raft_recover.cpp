@@ -30,9 +30,9 @@ void show(const offline::PeersRecovery& recovery) {
     show_members("Members Before", recovery.before);
     show_members("Members From Now On", recovery.members);
     std::cout << "\n"
-              << (recovery.backup.empty()
-                      ? "Nothing was changed.\n"
-                      : "Done. What was there before is in " + recovery.backup.string() + "\n");
+              << (recovery.backup.empty() ? "Nothing was changed.\n"
+                                          : "Done. The previous Raft data is saved in " +
+                                                recovery.backup.string() + "\n");
 }
 
 int raft_recover(const Invocation& invocation) {
@@ -42,7 +42,7 @@ int raft_recover(const Invocation& invocation) {
     if (!recovery) return report_error("Error recovering: " + recovery.error().message);
     if (!*recovery) {
         return report_error("Error recovering: there is no " + data_dir +
-                            "/server/raft/peers.json; write the servers that remain into it");
+                            "/server/raft/peers.json; list the surviving servers in that file");
     }
     show(**recovery);
     return 0;

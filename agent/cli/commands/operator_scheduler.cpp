@@ -140,7 +140,7 @@ int scheduler_set_config(const Invocation& invocation) {
             "the scheduler's configuration was changed by somebody else in the meantime; "
             "nothing was written: look at it with `operator scheduler get-config` and try again");
     }
-    std::cout << "The scheduler works by the new configuration.\n";
+    std::cout << "Scheduler configuration updated!\n";
     return 0;
 }
 

@@ -53,8 +53,8 @@ int any_status(const Invocation& invocation) {
         {"namespaces", "namespace status"}};
     const auto command = commands.find(kind);
     if (command != commands.end()) return run_named(command->second, invocation);
-    return report_error("\"" + told + "\" is one of the " + kind +
-                        ", which have no status command");
+    return report_error("\"" + told + "\" matches an object of type " + kind +
+                        ", which has no status command");
 }
 
 }  // namespace

@@ -76,7 +76,7 @@ Result<void> write_pair(const std::string& stem, const io::KeyPair& pair) {
         if (fs::exists(fs::symlink_status(file, error))) {
             return fail(Errc::conflict,
                         "'" + file.filename().string() +
-                            "' already exists; move it away, or work in another folder");
+                            "' already exists; move it away, or use another directory");
         }
     }
     if (auto written = io::write_file_durably(key, pair.key); !written) return written;
@@ -159,7 +159,7 @@ Result<void> check_authority(const std::string& file, const std::string& pem,
     }
     if (left < wish.valid) {
         std::cerr << "Warning: the CA expires at " << time_text(authority->ends.value())
-                  << ", and the certificate is of no use after that\n";
+                  << ", after which the new certificate is invalid too\n";
     }
     return {};
 }

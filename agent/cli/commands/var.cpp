@@ -249,7 +249,7 @@ int var_init(const Invocation& invocation) {
     const bool is_written =
         ::write(file, example.data(), example.size()) == static_cast<ssize_t>(example.size());
     if (file < 0 || ::close(file) != 0 || !is_written)
-        return report_error("Failed to write '" + name + "'; check that the folder is writable");
+        return report_error("Failed to write '" + name + "'; check that the directory is writable");
     if (!invocation.flags.on("quiet"))
         std::cout << "Example variable specification written to " << name << "\n";
     return 0;

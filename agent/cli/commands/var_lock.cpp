@@ -110,7 +110,7 @@ Result<std::optional<Instant>> acquire_lock(const Invocation& invocation, const 
             std::cerr << (is_held ? "Somebody else holds the lock" : error.message) << "\n";
         sleep_unless(wish.backoff, [] { return signal_during_lock != 0; });
     }
-    return fail(Errc::internal, "a signal has ended the wait");
+    return fail(Errc::internal, "interrupted by a signal");
 }
 
 // Starts the program and returns the PID argument for kill(), or 0 on failure. Without a terminal
@@ -143,7 +143,7 @@ pid_t start_locked_program(const Invocation& invocation) {
 // Renewals run on their own thread, so that a hanging renewal cannot delay the termination.
 int run_under_lock(const Invocation& invocation, const LockWish& wish, Instant acquired) {
     const pid_t program = start_locked_program(invocation);
-    if (program == 0) return report_error("Error running the program: no process can be made");
+    if (program == 0) return report_error("Error running the program: fork() failed");
     const Duration safe_time = wish.ttl + wish.ttl / 2;
     std::atomic<Instant> safe_until{acquired + safe_time};
     const std::jthread renewals{[&](const std::stop_token& stop) {

@@ -193,7 +193,7 @@ Result<std::string> variable_format(const Flags& flags, const std::vector<std::s
         return fail(Errc::invalid_argument, "-out=\"" + *told + "\": write one of " + all);
     }
     if (has_template != (*told == "go-template"))
-        return fail(Errc::invalid_argument, "-out=go-template and -template go together");
+        return fail(Errc::invalid_argument, "-out=go-template and -template must be used together");
     return *told;
 }
 

@@ -1,4 +1,4 @@
-// What the command line says to somebody who does not know it yet.
+// Tests the CLI's help, error messages and completion, and some commands against a dev agent.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -46,7 +46,7 @@ TEST(CommandLine, a_misspelt_name_gets_one_line_with_what_was_meant) {
          127,
          "drover job dep: no such command. Did you mean \"job deployments\"? `drover job` lists "
          "all.\n"},
-        {{"job", "logs"},  // there is one, elsewhere
+        {{"job", "logs"},  // `logs` exists under another command group
          127,
          "drover job logs: no such command. Did you mean \"alloc logs\"? `drover job` lists "
          "all.\n"},
@@ -59,7 +59,7 @@ TEST(CommandLine, a_misspelt_name_gets_one_line_with_what_was_meant) {
          1,
          "drover job status: no such option: -adress. Did you mean -address? `drover job status "
          "-help` says more.\n"},
-        {{"job", "plan"},  // its 1 means that something would change
+        {{"job", "plan"},  // exits with 255, since 1 means that the job would change
          255,
          "drover job plan: takes [options] <path>. `drover job plan -help` says more.\n"},
         {{"job", "run", "none.hcl"}, 1, "none.hcl: there is no such file\n"},
@@ -95,7 +95,8 @@ TEST(CommandLine, every_command_is_listed_under_its_noun) {
     for (const Command& command : commands()) {
         const std::string_view name = command.names.front();
         const auto noun = std::ranges::find(nouns(), noun_of(command), &Noun::name);
-        ASSERT_NE(noun, nouns().end()) << name << ": add its noun to agent/cli/commands/commands.cpp";
+        ASSERT_NE(noun, nouns().end())
+            << name << ": add its noun to agent/cli/commands/commands.cpp";
         EXPECT_TRUE(noun->topics.empty() ||
                     std::ranges::find(noun->topics, command.topic) != noun->topics.end())
             << name << ": topic \"" << command.topic << "\"";
@@ -148,7 +149,7 @@ TEST(DebugBundle, loses_secrets_by_name_by_place_and_by_value) {
                                   R"("Path":"/up?<redacted>","Body":"<redacted>"})"));
 }
 
-// A job of three allocations, each with two tasks, and the command line for its agent.
+// Runs a job with three allocations of two tasks each on a dev agent.
 class RunningJob : public testing::Test {
 protected:
     void SetUp() override {
@@ -177,7 +178,8 @@ protected:
         return type(words);
     }
 
-    // Three run, among so many in all, and task "a" of each has restarted so often.
+    // Waits until three of `in_all` allocations run, and task "a" of each has restarted `restarts`
+    // times.
     bool await_running(std::size_t in_all, std::int64_t restarts) {
         return agent.await("/v1/allocations", [&](const schema::JsonValue& all) {
             const auto count = std::ranges::count_if(elements(all), [&](const auto& one) {
@@ -310,7 +312,7 @@ TEST(CommandLine, a_jobs_name_leads_to_its_output_and_is_completed) {
     EXPECT_NE(type({"alloc", "logs", address, "example"}).error.find("alloc logs -job example"),
               std::string::npos);
 
-    // The completion asks with the beginning of the word, and with what stands before it.
+    // `complete` takes the prefix of the current word, followed by the preceding words.
     EXPECT_EQ(type({"complete", "exa", "job", "status", address}).out, "example\n");
     EXPECT_EQ(type({"complete", "exa", "alloc", "logs", address, "-job"}).out, "example\n");
     EXPECT_EQ(type({"complete", "", "alloc", "status", address}).out.size(), 37U);

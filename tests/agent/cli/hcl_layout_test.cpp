@@ -1,4 +1,4 @@
-// The layout that `fmt` gives, and what it must never change.
+// Tests how `fmt` formats HCL, and that formatting preserves the meaning.
 #include "agent/cli/hcl_layout.hpp"
 
 #include <gtest/gtest.h>
@@ -40,7 +40,8 @@ std::string meaning_of(const std::string& source) {
     if (!file) return "no HCL2";
     const auto value = hcl::to_value(*file);
     std::string json = value ? hcl::to_json(*value) : "no value";
-    // A name that only the node knows is kept as it was written, with its blanks.
+    // A runtime interpolation keeps its source text, including whitespace, so it cannot be
+    // compared.
     if (json.find("${") != std::string::npos) return "a name for the node";
     return json;
 }

@@ -1,4 +1,4 @@
-// Job files as they lie on disks: in any encoding, with the files that they name beside them.
+// Tests reading job files from disk: encodings, size limits, and the files that a job refers to.
 #include "agent/cli/job_file.hpp"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,7 @@ protected:
         std::ofstream{path, std::ios::binary} << text;
         return path.string();
     }
-    // The job's only meta value, or the error.
+    // Returns the job's only meta value, or the error message.
     static std::string meta_of(const std::string& path,
                                const std::vector<std::string>& arguments = {}) {
         const auto parsed = read_job_file(path, flags_of(arguments));

@@ -1,4 +1,4 @@
-// What a job file asks for in vain is said wherever the file is read.
+// Tests that every command that reads a job file warns about unknown fields.
 #include <gtest/gtest.h>
 
 #include <fstream>

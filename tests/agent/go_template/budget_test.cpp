@@ -1,5 +1,5 @@
-// Templates that ask for too much end with a message, and large ones that are linear get their
-// text.
+// Tests that templates fail when they exceed a resource limit, and that large templates with linear
+// cost still render.
 #include <gtest/gtest.h>
 
 #include "agent/go_template/task_functions.hpp"
@@ -31,7 +31,7 @@ void expect_refusals(Cases cases) {
     }
 }
 
-// Each would exceed the budget if a value were copied or searched in every round.
+// Each template would exceed the budget if a value were copied or searched in every iteration.
 TEST(TemplateBudget, large_values_are_shared) {
     const std::string list = "{{$l := loop 100000}}{{$n := 0}}";
     const std::string map =
@@ -119,7 +119,7 @@ TEST(TemplateBudget, sequences_and_layouts_have_limits) {
 }
 
 TEST(TemplateBudget, keys_and_hashes_are_paid_for_before_they_are_made) {
-    // This leaves less than 100,000 steps.
+    // This prefix uses up all but fewer than 100,000 steps of the budget.
     const std::string spent = R"({{$a := sprig_repeat 1000 (sprig_repeat 1000 "a")}})"
                               R"({{range 1270}}{{$_ := eq $a ""}}{{end}})";
     ASSERT_TRUE(rendered_in_budget(spent));

@@ -1,4 +1,4 @@
-// The language, row by row: what Go's text/template makes of the same text and data.
+// Tests the template language against the output of Go's text/template for the same input.
 #include <gtest/gtest.h>
 
 #include "agent/go_template/go_template.hpp"

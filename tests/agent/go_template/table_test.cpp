@@ -1,4 +1,4 @@
-// Every line of functions.tsv gives Nomad's result, or the one that the table lists as Drover's.
+// Tests that each template in functions.tsv gives Nomad's result, or Drover's listed difference.
 #include <gtest/gtest.h>
 #include <net/if.h>
 
@@ -30,7 +30,7 @@ std::vector<TableLine> read_table(const std::string& name) {
     return lines;
 }
 
-// The environment and the interfaces are those that `record` gives to Nomad.
+// Uses the same environment and network interfaces that the `record` script gives to Nomad.
 Functions functions_of_table(const Style& style) {
     Surroundings around;
     around.variable = [](const std::string& name) -> std::optional<std::string> {
@@ -96,7 +96,7 @@ TEST(TemplateTable, every_function_has_a_line) {
     }
     std::ranges::replace_if(
         all, [](char c) { return c == '{' || c == '}' || c == '(' || c == ')'; }, ' ');
-    // The stand-ins of the tests for Vault check these three.
+    // The Vault tests cover these three functions with a fake Vault server.
     const std::set<std::string> of_vault{"secret", "secrets", "pkiCert"};
     for (const auto& [name, function] : functions_of_table({})) {
         if (name.find('.') != std::string::npos || of_vault.contains(name)) continue;

@@ -1,4 +1,4 @@
-// The functions that templates of tasks may call.
+// Tests the functions that task templates can call.
 #include "agent/go_template/task_functions.hpp"
 
 #include <gtest/gtest.h>
@@ -185,7 +185,7 @@ TEST(TaskFunctions, a_signed_certificate_is_valid_for_its_names) {
     EXPECT_EQ(::ASN1_TIME_cmp_time_t(::X509_get0_notAfter(own), 1'700'000'000 + 2 * 86'400), 0);
 }
 
-// Each change may move the members of the map in memory.
+// Inserting or removing a key may move a map's entries in memory.
 RC_GTEST_PROP(TaskFunctions, variables_keep_their_members_while_a_map_changes, ()) {
     std::map<char, int> map;
     std::string text = "{{$d := sprig_dict}}", reads, expected;
@@ -229,8 +229,8 @@ TEST(TaskFunctions, those_that_are_not_there_say_why) {
     }
 }
 
-// What toYAML and toJSON write reads as the same text again, whatever stands in it. Another member
-// follows, since toYAML trims the end of its text.
+// Any string must survive a round trip through toYAML and toJSON. A second key follows the string,
+// because toYAML trims the end of its output.
 RC_GTEST_PROP(TaskFunctions, yaml_and_json_keep_every_string, ()) {
     const auto letters = *rc::gen::container<std::string>(
         rc::gen::elementOf(std::string{"ab: #-'\"\n\\{}[]1.0yes~|>&*!%@`,?=<"}));

@@ -1,4 +1,4 @@
-// bcrypt() and rsadecrypt() as job files call them.
+// Tests the job file functions bcrypt() and rsadecrypt().
 #include "agent/job_functions/cryptography.hpp"
 
 #include <crypt.h>
@@ -28,7 +28,7 @@ struct TestKey {
     TestKey(const TestKey&) = delete;
     TestKey& operator=(const TestKey&) = delete;
 
-    // In the older form that OpenSSL writes, or in today's.
+    // Returns the private key as PEM, in OpenSSL's traditional format or in PKCS #8.
     [[nodiscard]] std::string pem(bool as_of_old, const char* passphrase = nullptr) const {
         BIO* const out = BIO_new(BIO_s_mem());
         const auto* const cipher = passphrase == nullptr ? nullptr : EVP_aes_128_cbc();
@@ -71,7 +71,7 @@ TEST(Bcrypt, a_hash_holds_for_its_password_and_no_other) {
     crypt_data room{};
     EXPECT_EQ(hash, crypt_r("p\u00e4ss", hash.c_str(), &room));
     EXPECT_NE(hash, crypt_r("pass", hash.c_str(), &room));
-    EXPECT_NE(hash, evaluated("bcrypt(\"p\u00e4ss\", 5)"));  // another salt
+    EXPECT_NE(hash, evaluated("bcrypt(\"p\u00e4ss\", 5)"));  // each call uses a new salt
     EXPECT_TRUE(evaluated("bcrypt(\"x\")").starts_with("$2a$10$"));
 }
 

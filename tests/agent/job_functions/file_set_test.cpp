@@ -1,4 +1,4 @@
-// Which files a pattern names.
+// Tests which files the patterns of fileset() match.
 #include "agent/job_functions/file_set.hpp"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// YAML as values: what files for yamldecode() hold, and what is refused.
+// Tests which YAML yamldecode() accepts and rejects.
 #include "agent/job_functions/yaml_reader.hpp"
 
 #include <gtest/gtest.h>
@@ -64,7 +64,7 @@ TEST(Yaml, what_is_refused_has_its_place) {
     }
 }
 
-// Each line holds the one before nine times: a thousand bytes that mean a billion.
+// A "billion laughs" document: each line refers to the previous line nine times.
 TEST(Yaml, anchors_do_not_multiply_without_end) {
     std::string text = "- &a0 [x, x, x, x, x, x, x, x, x]\n";
     for (int i = 1; i < 12; ++i) {

@@ -1,4 +1,4 @@
-// What is written from the tables: the page in docs is up to date, and the others can be read.
+// Tests that the checked-in reference page is current, and that man pages and completion are valid.
 #include <gtest/gtest.h>
 
 #include <cstdio>
@@ -33,7 +33,7 @@ TEST(Manual, every_noun_says_what_its_commands_are_for) {
     }
 }
 
-// What bash offers after the line, with the completion that is written from the tables.
+// Returns the completions that bash offers for `line` with the generated completion script.
 std::string offered(const Program& program, const std::string& line) {
     const io::TemporaryDirectory folder;
     const std::string script = (folder.path() / "completion").string();
@@ -64,7 +64,7 @@ TEST(Manual, bash_completes_commands_and_options) {
     EXPECT_EQ(offered(sim, "sim run --se"), "--seed --seeds\n");
 }
 
-// `man` warns of what it cannot read; the name section is what `apropos` finds.
+// `apropos` needs the NAME section, and `man` warns about a line that starts with an unknown macro.
 TEST(Manual, pages_name_what_they_are_about) {
     for (const Program& program : {describe_drover(), describe_sim()}) {
         for (const Page& page : man_pages(program)) {
