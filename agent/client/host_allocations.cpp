@@ -42,7 +42,7 @@ void ClientHost::prepare_ground(const client::PrepareGround& effect) {
         if (made && !made->mended.empty()) {
             log(LogLevel::warn, "client.network",
                 effect.allocation.text() +
-                    ": its network was damaged and is made anew: " + made->mended);
+                    ": its network was damaged and has been rebuilt: " + made->mended);
         }
         if (made) {
             engine_->deliver(prepared_ground(effect.allocation, *made));

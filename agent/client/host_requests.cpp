@@ -128,7 +128,7 @@ std::unique_ptr<RunningCommand> ClientHost::run(CommandWish request, CommandRece
             if (config_.client.disable_remote_exec)
                 return fail(Errc::permission_denied,
                             "node " + node_name_ +
-                                " runs no further commands in its tasks: disable_remote_exec is "
+                                " does not allow exec in its tasks: disable_remote_exec is "
                                 "set in its agent's client block");
             const auto task = running_task(request.allocation, request.task);
             if (!task) return tl::unexpected{task.error()};

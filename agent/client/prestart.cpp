@@ -169,7 +169,7 @@ Prestart::Step Prestart::mount_secrets(const schema::Task& task,
     const auto mounted = directory.mount_secrets(task.name(), asked > 0 ? asked : usual_mebibytes);
     if (!mounted && !has_warned_of_disk_.exchange(true)) {
         log(LogLevel::warn, "client.alloc_dir",
-            "the secrets of tasks stay on the disk: " + mounted.error().message);
+            "task secrets are stored on disk, not in a tmpfs: " + mounted.error().message);
     }
     if (!mounted || !*mounted) return {};
     const auto forgotten = forget_artifacts_in_secrets(
@@ -310,7 +310,7 @@ client::VariablesPtr Prestart::keep_variables(const client::StartTask& start,
     const auto saved = kept_file_of(start.key).save_variables(of_templates, of_secrets);
     if (!saved && !start.task->services().empty()) {
         log(LogLevel::warn, "client.template",
-            start.key.task + ": its services lose its variables at a restart of the agent: " +
+            start.key.task + ": cannot save the template variables that its services use: " +
                 saved.error().message);
     }
     of_templates.merge(of_secrets);

@@ -27,8 +27,8 @@ bool has_use(const io::Certificate& certificate, const std::string& use) {
 std::string chain_warning(const TlsBlock& tls, const io::Credentials& credentials) {
     const std::string why = tls.rpc ? io::own_chain_trouble(credentials) : "";
     if (why.empty()) return {};
-    return "tls.cert_file " + tls.cert_file + " leads to no CA in tls.ca_file " + tls.ca_file +
-           " (" + why +
+    return "tls.cert_file " + tls.cert_file + " does not chain to a CA in tls.ca_file " +
+           tls.ca_file + " (" + why +
            "), so agents with that CA file refuse it; append the intermediate CAs to the first "
            "file, or add its CA to the second";
 }

@@ -26,7 +26,7 @@ PeerRule rule_for(PeerAct act) {
         case PeerAct::send_peer_message:
             return {false, "send Raft messages"};
         case PeerAct::name_servers:
-            return {false, "say where the servers are"};
+            return {false, "send server addresses"};
         case PeerAct::join:
             break;
     }

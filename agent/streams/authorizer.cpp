@@ -237,7 +237,7 @@ void StreamAuthorizer::check(const NodeRequest& request, bool runs_here, OnDecis
     if (!is_enabled_) return then(Grant{});
     if (request.inspection) return impl_->check_inspection(*request.inspection, then);
     if (!request.file && !request.operation && !request.command)
-        return then(fail(Errc::invalid_argument, "the stream's opening names no allocation"));
+        return then(fail(Errc::invalid_argument, "the request names no allocation"));
     const Credential& who = request.who;
     if (!who.node_id.empty() && request.file && request.file->wanted == FileRequest::Wanted::kept) {
         return impl_->ask(data_proof_check(who.node_id, request.file->allocation, who.data_proof),

@@ -131,7 +131,7 @@ Result<FileSource> open_source(const std::string& alloc_dir, const FileRequest& 
         case Wanted::kept:
             break;
     }
-    return fail(Errc::unsupported, "this release of the node's agent does not offer that");
+    return fail(Errc::unsupported, "the node's release does not support this request");
 }
 
 }  // namespace drover::agent

@@ -288,8 +288,7 @@ void NodeService::close() {
 
 void NodeService::serve(io::Transport& transport, const std::string& bytes, io::Stream stream) {
     const auto request = read_opening(bytes);
-    if (!request)
-        return refuse(stream, Errc::invalid_argument, "the stream's opening cannot be decoded");
+    if (!request) return refuse(stream, Errc::invalid_argument, "the request cannot be decoded");
     const bool is_here = request->node && request->node->text() == impl_->local_node;
     if (!request->inspection && (!request->node || (!is_here && !impl_->forwards)))
         return refuse(stream, Errc::not_found, "this agent does not know the node");

@@ -49,7 +49,7 @@ std::string bytes_of(const CommandInput& input) {
 class RemoteExecStream : public RunningCommand {
 public:
     explicit RemoteExecStream(io::Stream stream) : stream_{std::move(stream)} {}
-    ~RemoteExecStream() override { stream_.reset("nobody wants the command any more"); }
+    ~RemoteExecStream() override { stream_.reset("the caller has closed the exec session"); }
 
     Result<void> write(const CommandInput& input) override {
         return stream_.write(bytes_of(input));

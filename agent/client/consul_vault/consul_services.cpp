@@ -280,16 +280,16 @@ void ConsulServices::send_results(Entry& entry) {
     if (!entry.is_synced) return;
     for (const auto& [check, update] : std::exchange(entry.unsent_results, {})) {
         const Call call = call_for(entry, "/v1/agent/check/update/" + escaped(check), update);
-        context_.loop.send(
-            cluster_.endpoint, call,
-            [this, id = text_in(entry.registration, "ID"),
-             untold = std::pair{check, update}](const Answer& answer) {
-                if (answer.ok() || !wants(id)) return;
-                context_.warnings.warn("a script's result is not told yet: " + answer.error);
-                entries_.at(id).unsent_results.insert(untold);
-                entries_.at(id).is_synced = false;
-                pass_within(status_pause);
-            });
+        context_.loop.send(cluster_.endpoint, call,
+                           [this, id = text_in(entry.registration, "ID"),
+                            untold = std::pair{check, update}](const Answer& answer) {
+                               if (answer.ok() || !wants(id)) return;
+                               context_.warnings.warn(
+                                   "cannot report a script check's result yet: " + answer.error);
+                               entries_.at(id).unsent_results.insert(untold);
+                               entries_.at(id).is_synced = false;
+                               pass_within(status_pause);
+                           });
     }
 }
 

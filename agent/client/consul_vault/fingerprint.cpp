@@ -108,8 +108,8 @@ void ClusterFingerprinter::look(const Target& sought, unsigned failures) {
         }
         if (found.is_null() && failures == 0) {
             context_.warnings.warn(
-                (answer.ok() ? sought.endpoint->address + " tells no version" : answer.error) +
-                "; the agent keeps asking");
+                (answer.ok() ? sought.endpoint->address + " reports no version" : answer.error) +
+                "; retrying");
         }
         unasked_.erase(sought.key());
         if (unasked_.empty()) report_initial();

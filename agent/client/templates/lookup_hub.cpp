@@ -116,8 +116,7 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
             shared.retry.attempts != 0 && shared.failures > shared.retry.attempts;
         const bool must_notify =
             cached.failure != error || cached.retries_exhausted != retries_exhausted;
-        if (must_notify)
-            warnings.warn(shared.name + ": " + error.message + "; it is asked for again");
+        if (must_notify) warnings.warn(shared.name + ": " + error.message + "; retrying");
         // The cached value is dropped, so that a task that starts later cannot read data whose
         // permission was revoked.
         if (error.code == Errc::permission_denied) cached.value = nullptr;

@@ -118,8 +118,7 @@ void TaskTemplates::save_kept_values() {
     if (values == last_->saved) return;
     if (const auto saved = kept_file().save(values); !saved) {
         log(LogLevel::warn, "client.template",
-            task_.key.task +
-                ": its secrets and variables are not kept for a restart of the agent: " +
+            task_.key.task + ": cannot save its secrets and variables for an agent restart: " +
                 saved.error().message);
     }
     last_->saved = std::move(values);
@@ -375,7 +374,7 @@ bool TaskTemplates::recover_secrets() {
     if (secrets_) return true;
     if (has_begun_ || !std::ranges::all_of(gaps, is_answered)) return false;
     log(LogLevel::warn, "client.template",
-        task_.key.task + ": templates that use its secrets stay as they are: " +
+        task_.key.task + ": templates that use its secrets are not updated: " +
             (found ? missing_text(gaps) : found.error().reason));
     for (const auto& [variable, names] : task_.origin.secrets_in_env)
         task_.view.unknown_variables.insert(variable);
@@ -434,7 +433,7 @@ bool TaskTemplates::rerender(std::size_t index) {
     const auto warn = [&](const std::string& why) {
         log(LogLevel::warn, "client.template",
             task_.key.task + ": template \"" + part.block.dest_path() + "\": " + why +
-                "; the file stays as it is until this is mended");
+                "; the file is unchanged until this is fixed");
         return false;
     };
     if (part.awaits_answers || has_ended_) return false;

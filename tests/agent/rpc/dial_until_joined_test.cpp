@@ -13,7 +13,7 @@ io::Handshake someone() {
     return handshake;
 }
 
-TEST(Contact, is_made_with_whoever_answers) {
+TEST(Contact, succeeds_when_any_address_answers) {
     io::TransportOptions options;
     options.self = someone();
     options.listen = "127.0.0.1:0";
@@ -23,7 +23,7 @@ TEST(Contact, is_made_with_whoever_answers) {
     EXPECT_TRUE(contact->wait(1'000'000));
 }
 
-TEST(Contact, gives_up_after_so_many_rounds_and_says_why) {
+TEST(Contact, fails_after_the_attempt_limit_with_the_reasons) {
     const auto contact =
         *Contact::start({"127.0.0.1:1", "127.0.0.1:2"}, someone(), milliseconds{1});
     const auto met = contact->wait(3);
@@ -32,7 +32,7 @@ TEST(Contact, gives_up_after_so_many_rounds_and_says_why) {
               "127.0.0.1:1: Connection refused; 127.0.0.1:2: Connection refused");
 }
 
-TEST(Contact, tells_of_each_address_who_answered_there) {
+TEST(Contact, reports_the_result_of_each_address) {
     io::TransportOptions options;
     options.self = someone();
     options.self.node = "a server";

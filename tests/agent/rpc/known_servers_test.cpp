@@ -10,7 +10,7 @@ namespace {
 
 using Addresses = std::vector<std::string>;
 
-TEST(KnownServers, count_as_long_as_the_agent_is_told_to_join_the_same) {
+TEST(KnownServers, are_used_only_while_the_configured_servers_are_unchanged) {
     const std::string file = testing::TempDir() + "known-servers";
     std::filesystem::remove(file);
     const KnownServers told{file, {"10.0.0.1:4647"}};

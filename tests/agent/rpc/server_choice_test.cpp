@@ -34,7 +34,7 @@ TEST(ServerChoice, stays_with_the_server_that_answers) {
     EXPECT_EQ(choice.next(), "s2");
 }
 
-TEST(ServerChoice, goes_back_to_what_was_configured_for_ever) {
+TEST(ServerChoice, always_falls_back_to_the_configured_servers) {
     ServerChoice choice{{"name"}};
     choice.answered("name");
     for (const auto* const server : {"s1", "s2", "s3"}) choice.learn({server});
@@ -47,7 +47,7 @@ TEST(ServerChoice, goes_back_to_what_was_configured_for_ever) {
     EXPECT_EQ(choice.kept(), (Names{"s4"}));
 }
 
-TEST(ServerChoice, tries_all_in_turn_where_nobody_answers) {
+TEST(ServerChoice, rotates_through_all_servers_if_none_answers) {
     ServerChoice choice{{"name"}};
     choice.learn({"s1", "s2"});
     std::string order;
@@ -59,14 +59,14 @@ TEST(ServerChoice, tries_all_in_turn_where_nobody_answers) {
     EXPECT_EQ(order, "s1 s2 name s1 s2 name ");
 }
 
-TEST(ServerChoice, forgets_nothing_where_nobody_is_named) {
+TEST(ServerChoice, ignores_an_empty_server_list) {
     ServerChoice choice{{"name"}};
     choice.learn({"s1"});
     choice.learn({});
     EXPECT_EQ(choice.next(), "s1");
 }
 
-TEST(ServerChoice, turns_to_remembered_servers_last_and_only_until_it_hears_of_others) {
+TEST(ServerChoice, tries_remembered_servers_last_until_it_learns_a_new_list) {
     ServerChoice choice{{"name"}, {"s1"}};
     EXPECT_EQ(choice.next(), "name");
     EXPECT_EQ(choice.next({"name"}), "s1");
@@ -74,7 +74,7 @@ TEST(ServerChoice, turns_to_remembered_servers_last_and_only_until_it_hears_of_o
     EXPECT_EQ(choice.next({"name", "s2"}), "");
 }
 
-TEST(ServerChoice, says_who_is_not_named_any_more) {
+TEST(ServerChoice, returns_the_dropped_servers) {
     ServerChoice choice{{"s1"}};
     choice.learn({"s1", "s2"});
     EXPECT_EQ(choice.learn({"s1", "s2"}), std::nullopt);

@@ -14,7 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// Stands for a server: answers what it is asked, or keeps it.
+// A fake server that either answers each request or leaves it pending.
 class FakeServer {
 public:
     explicit FakeServer(std::string name, bool answers = true) : name_{std::move(name)} {
@@ -43,10 +43,10 @@ public:
         transport_ = *io::Transport::start(std::move(options), std::move(handlers));
     }
     [[nodiscard]] std::string address() const { return transport_->address(); }
-    // What it tells of the cluster, from the beginning on.
+    // Sets the server addresses that its responses report. Call this before the first request.
     void name(std::vector<std::string> others) { names_ = std::move(others); }
 
-    std::atomic<bool> is_cut_off{false};  // from the leader: it refuses writes
+    std::atomic<bool> is_cut_off{false};  // has no leader, so it rejects writes
     std::atomic<int> asked{0};
     std::atomic<int> abandoned{0};
 
@@ -58,7 +58,7 @@ private:
 };
 
 struct Answer {
-    std::string text;  // a server's name, or the reason why there is no answer
+    std::string text;  // the answering server's name, or the error
     bool never_sent{};
 };
 
@@ -98,21 +98,21 @@ protected:
     Asked asked_{};
 };
 
-TEST_F(ServerLinkTest, turns_to_the_next_server_where_one_refuses) {
+TEST_F(ServerLinkTest, tries_the_next_server_if_a_connection_is_refused) {
     FakeServer second{"second"};
     connect({"127.0.0.1:1", second.address()});
     EXPECT_EQ(ask(false).get().text, "second");
     EXPECT_EQ(link_->current(), second.address());
 }
 
-TEST_F(ServerLinkTest, names_the_trouble_where_nobody_answers) {
+TEST_F(ServerLinkTest, reports_the_error_if_no_server_answers) {
     connect({"127.0.0.1:1"});
     const Answer answer = ask(false).get();
     EXPECT_TRUE(answer.never_sent);
     EXPECT_NE(answer.text.find("127.0.0.1:1: "), std::string::npos) << answer.text;
 }
 
-TEST_F(ServerLinkTest, says_so_where_the_serf_port_was_configured) {
+TEST_F(ServerLinkTest, explains_that_the_serf_port_was_configured) {
     io::TransportOptions options;
     options.listen = "127.0.0.1:0";
     options.self.protocol_min = options.self.protocol_max = 1;
@@ -122,7 +122,7 @@ TEST_F(ServerLinkTest, says_so_where_the_serf_port_was_configured) {
     EXPECT_NE(why.find(serf->address() + " is a server's serf port"), std::string::npos) << why;
 }
 
-TEST_F(ServerLinkTest, asks_a_read_elsewhere_once_its_server_owes_another_answer) {
+TEST_F(ServerLinkTest, retries_a_read_elsewhere_after_another_request_times_out) {
     FakeServer silent{"silent", false};
     FakeServer other{"other"};
     connect({silent.address(), other.address()});
@@ -133,7 +133,7 @@ TEST_F(ServerLinkTest, asks_a_read_elsewhere_once_its_server_owes_another_answer
     EXPECT_EQ(read.get().text, "other");
 }
 
-TEST_F(ServerLinkTest, follows_a_service_elsewhere_once_its_server_has_no_leader) {
+TEST_F(ServerLinkTest, moves_a_service_watch_away_from_a_server_without_a_leader) {
     FakeServer lonely{"lonely", false};
     FakeServer other{"other"};
     lonely.is_cut_off = true;
@@ -154,10 +154,10 @@ TEST_F(ServerLinkTest, frees_an_abandoned_request_on_the_server_too) {
     while (silent.asked == 0) std::this_thread::yield();
     link_->abandon(asked_);
     while (silent.abandoned == 0) std::this_thread::yield();
-    EXPECT_THROW(read.get(), std::future_error);  // its callback is gone
+    EXPECT_THROW(read.get(), std::future_error);  // the callback was destroyed
 }
 
-TEST_F(ServerLinkTest, learns_the_servers_and_still_finds_the_way_back) {
+TEST_F(ServerLinkTest, learns_new_servers_and_falls_back_to_the_configured_one) {
     auto moving = std::make_unique<FakeServer>("moving");
     FakeServer configured{"configured"};
     configured.name({moving->address()});
@@ -168,11 +168,11 @@ TEST_F(ServerLinkTest, learns_the_servers_and_still_finds_the_way_back) {
     moving.reset();
     Answer answer;
     do {
-        answer = ask(false).get();  // what was under way when it went is not known to be undone
+        answer = ask(false).get();  // a write that was in flight fails and is not retried
     } while (answer.text != "configured");
 }
 
-TEST_F(ServerLinkTest, turns_away_from_a_server_that_another_one_says_has_moved) {
+TEST_F(ServerLinkTest, leaves_a_server_that_is_reported_to_have_moved) {
     FakeServer old{"old", false}, now{"now"}, configured{"configured", false};
     connect({configured.address()});
     const auto say = [&](const FakeServer& server) {

@@ -1,4 +1,5 @@
-// What is packed on one node is unpacked on another, and nothing of it lands anywhere else.
+// Tests that migrated data arrives unchanged, and that an archive cannot write outside its
+// directory.
 #include <archive.h>
 #include <archive_entry.h>
 #include <gtest/gtest.h>
@@ -20,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class MovingTest : public testing::Test {
+class MigrationArchive : public testing::Test {
 protected:
     void SetUp() override {
         std::string pattern = fs::temp_directory_path() / ("drover-moving-" + std::string(6, 'X'));
@@ -45,7 +46,7 @@ protected:
         return found;
     }
     Result<std::vector<std::string>> move() {
-        auto packing = Packing::begin((root / "from").string());
+        auto packing = ArchivePacker::begin((root / "from").string());
         if (!packing) return tl::unexpected{packing.error()};
         return unpack((root / "to").string(), [&]() -> Result<std::string> {
             for (;;) {
@@ -63,7 +64,7 @@ protected:
     std::size_t sent{}, most{};
 };
 
-TEST_F(MovingTest, what_tasks_have_kept_arrives_as_it_was) {
+TEST_F(MigrationArchive, task_data_arrives_unchanged) {
     write("from/alloc/data/rows", "1\n2\n");
     write("from/alloc/logs/web.stdout.0", "noise");
     write("from/web/secrets/token", "secret");
@@ -94,7 +95,7 @@ TEST_F(MovingTest, what_tasks_have_kept_arrives_as_it_was) {
     EXPECT_FALSE(fs::exists(root / "to/web/secrets"));
 }
 
-TEST_F(MovingTest, holes_are_not_sent_and_large_files_come_in_small_pieces) {
+TEST_F(MigrationArchive, holes_are_not_sent_and_large_files_are_chunked) {
     const std::string large(std::size_t{9} << 20, 'a');
     write("from/alloc/data/large", large);
     for (const char* name : {"from/alloc/data/hole", "from/alloc/data/islands"}) {
@@ -119,7 +120,7 @@ TEST_F(MovingTest, holes_are_not_sent_and_large_files_come_in_small_pieces) {
     EXPECT_EQ(land, "land");
 }
 
-TEST_F(MovingTest, links_that_lead_out_stay_behind) {
+TEST_F(MigrationArchive, escaping_symlinks_are_dropped) {
     fs::create_symlink("/etc/hostname", root / "from/web/local/host");
     fs::create_symlink("../../..", root / "from/web/local/up");
     fs::create_symlink("nowhere", root / "from/web/local/dangling");
@@ -133,7 +134,7 @@ TEST_F(MovingTest, links_that_lead_out_stay_behind) {
     EXPECT_FALSE(fs::exists(root / "to/alloc/data")) << "a link in place of the folder";
 }
 
-// An archive that no agent makes.
+// Builds a malicious archive, which no agent would send.
 std::string planted(const std::string& name, const char* symlink, const char* hardlink) {
     std::string bytes(std::size_t{64} << 10, '\0');
     std::size_t used = 0;
@@ -161,7 +162,7 @@ std::string planted(const std::string& name, const char* symlink, const char* ha
     return bytes;
 }
 
-TEST_F(MovingTest, nothing_is_written_out_of_the_folder) {
+TEST_F(MigrationArchive, nothing_is_written_out_of_the_folder) {
     write("outside", "mine");
     const std::string outside = (root / "outside").string();
     const std::string folder = root.string();
@@ -181,7 +182,7 @@ TEST_F(MovingTest, nothing_is_written_out_of_the_folder) {
     EXPECT_EQ(info("outside").st_nlink, 1U);
 }
 
-TEST_F(MovingTest, a_failure_on_the_way_comes_back_as_it_is) {
+TEST_F(MigrationArchive, a_stream_error_is_returned_unchanged) {
     const auto done = unpack((root / "to").string(), []() -> Result<std::string> {
         return fail(Errc::timed_out, "the line is cut");
     });

@@ -1,4 +1,4 @@
-// An HTTP server on loopback that answers with prepared bytes. It also takes requests as a proxy.
+// An HTTP server on loopback that returns prepared responses. It also accepts proxy requests.
 #pragma once
 
 #include <netinet/in.h>
@@ -38,7 +38,7 @@ public:
     FileServer& operator=(const FileServer&) = delete;
 
     [[nodiscard]] const std::string& url() const { return url_; }
-    // Returns the URL of the target.
+    // Registers a response for `target`, and returns its URL.
     std::string serve(const std::string& target, const std::string& body,
                       const std::string& encoding = "") {
         const std::lock_guard lock{mutex_};

@@ -1,4 +1,4 @@
-// Whole downloads in the forms of go-getter: which files come out, or why none do.
+// Runs complete downloads for go-getter's source syntax, and checks the resulting files or errors.
 #include <archive.h>
 #include <archive_entry.h>
 #include <gtest/gtest.h>
@@ -53,7 +53,7 @@ std::string gzip_of(const std::string& text) {
     return packed(ARCHIVE_FORMAT_RAW, ARCHIVE_FILTER_GZIP, {{"x", text}});
 }
 
-// Every name is marked as UTF-8, by bit 11 of the flags in both of its headers.
+// Builds a zip in which every name is flagged as UTF-8 (bit 11 of the flags, in both headers).
 std::string zip_of(const Texts& files) {
     std::string bytes = packed(ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE, files);
     for (const auto& [mark, offset] : {std::pair{"PK\3\4", 7U}, std::pair{"PK\1\2", 9U}}) {
@@ -77,8 +77,8 @@ testing::AssertionResult has(const std::string& text, const std::string& part) {
 class Forms : public testing::Test {
 protected:
     Forms() {
-        order_.download_bytes_max = order_.unpacked_bytes_max = 1'000'000;
-        order_.unpacked_files_max = 100;
+        request_.download_bytes_max = request_.unpacked_bytes_max = 1'000'000;
+        request_.unpacked_files_max = 100;
         clear_variables();
     }
     ~Forms() override {
@@ -91,16 +91,16 @@ protected:
             ::unsetenv(name);
     }
 
-    // "path=content" of every file, or the error.
+    // Runs the download, and returns "path=content" for every file, or the error.
     std::string result(const std::string& source, const Texts& options = {}, Mode mode = {}) {
         const fs::path work = folder_.path() / std::to_string(++count_);
         fs::create_directory(work);
         fs::current_path(work);
-        order_.source = source;
-        order_.options = options;
-        order_.mode = mode;
+        request_.source = source;
+        request_.options = options;
+        request_.mode = mode;
         try {
-            fetch(order_, "the user's host keys");
+            fetch(request_, "the user's host keys");
         } catch (const Failure& failure) {
             return "error: " + failure.message;
         }
@@ -117,11 +117,11 @@ protected:
     FileServer server_;
     io::TemporaryDirectory folder_;
     fs::path before_ = fs::current_path();
-    Order order_;
+    FetchRequest request_;
     int count_ = 0;
 };
 
-TEST_F(Forms, names_outside_ascii_are_kept_and_no_file_is_dropped_in_silence) {
+TEST_F(Forms, non_ascii_names_are_kept_and_no_file_is_silently_dropped) {
     const Texts files{{"a", "1"}, {"grüße", "2"}, {"日本/x", "3"}};
     EXPECT_EQ(result(server_.serve("/n.zip", zip_of(files))), "a=1 grüße=2 日本/x=3");
     EXPECT_EQ(result(server_.serve("/n.tgz", tar_of(files))), "a=1 grüße=2 日本/x=3");
@@ -137,7 +137,7 @@ TEST_F(Forms, a_damaged_or_empty_archive_is_refused) {
     EXPECT_TRUE(has(result(server_.serve("/a.tgz", tar_of({}))), "is empty"));
 }
 
-TEST_F(Forms, the_option_archive_or_else_the_url_says_what_is_unpacked) {
+TEST_F(Forms, the_archive_option_overrides_the_url_extension) {
     for (const auto& [kind, filter] : {std::pair{"tgz", ARCHIVE_FILTER_GZIP},
                                        {"tar.gz", ARCHIVE_FILTER_GZIP},
                                        {"tbz2", ARCHIVE_FILTER_BZIP2},
@@ -176,7 +176,7 @@ TEST(ArtifactInAJob, an_unknown_kind_of_archive_gets_a_warning) {
     EXPECT_FALSE(warns("http://a/x", "${meta.kind}"));
 }
 
-TEST_F(Forms, a_pattern_behind_two_slashes_must_match_one_folder) {
+TEST_F(Forms, a_subdirectory_pattern_must_match_one_directory) {
     const std::string one = server_.serve("/1.tgz", tar_of({{"app-1/a", "1"}, {"app-1/b/c", "2"}}));
     EXPECT_EQ(result(one + "//*"), "a=1 b/c=2");
     EXPECT_EQ(result(one + "//app-[0-9]/b/"), "c=2");
@@ -204,16 +204,16 @@ TEST_F(Forms, a_gzip_encoding_is_removed_within_the_limit_and_other_labels_are_i
     EXPECT_TRUE(has(result(server_.serve("/cut", gzip.substr(0, 14), "gzip")), "cut short"));
     EXPECT_TRUE(has(result(server_.serve("/big", gzip_of(std::string(2'000'000, 'a')), "gzip")),
                     "http_max_size"));
-    order_.headers = {{"accept-encoding", "gzip"}};
+    request_.headers = {{"accept-encoding", "gzip"}};
     EXPECT_EQ(result(url), "h=" + gzip);
 }
 
 TEST_F(Forms, blanks_are_escaped_and_headers_are_sent_as_written) {
     server_.serve("/a%20b", "hello");
-    order_.headers = {{"X-Empty", ""}};
+    request_.headers = {{"X-Empty", ""}};
     EXPECT_EQ(result(server_.url() + "/a b#part"), "a b=hello");
     EXPECT_TRUE(has(server_.last_request(), "X-Empty:"));
-    order_.headers = {{"X-Two", "a\nb"}};
+    request_.headers = {{"X-Two", "a\nb"}};
     EXPECT_TRUE(has(result(server_.url() + "/a b"), "one line"));
 }
 
@@ -232,7 +232,7 @@ TEST_F(Forms, a_list_of_checksums_is_read_in_both_styles) {
     EXPECT_TRUE(has(result("git::" + url, {{"checksum", sum}}), "has no checksum"));
 }
 
-TEST_F(Forms, the_proxy_in_capitals_is_used_except_for_loopback_and_no_proxy) {
+TEST_F(Forms, upper_case_http_proxy_is_used_except_for_loopback_and_no_proxy) {
     ::setenv("HTTP_PROXY", server_.url().c_str(), 1);
     server_.serve("http://files.invalid/h", "by proxy");
     EXPECT_EQ(result("http://files.invalid/h"), "h=by proxy");
@@ -244,7 +244,7 @@ TEST_F(Forms, the_proxy_in_capitals_is_used_except_for_loopback_and_no_proxy) {
     EXPECT_EQ(hosts_without_proxy("http://a/"), "*");
 }
 
-TEST_F(Forms, ssh_is_told_to_accept_known_host_keys_only) {
+TEST_F(Forms, ssh_accepts_only_known_host_keys) {
     if (std::system("git --version >/dev/null 2>&1") != 0) GTEST_SKIP() << "git is not installed";
     const fs::path script = folder_.path() / "ssh", words = folder_.path() / "words";
     std::ofstream{script} << "echo \"$@\" > " << words

@@ -1,4 +1,4 @@
-// What people write as the source of an artifact.
+// Tests the parser for an artifact's `source`.
 #include "agent/client/artifacts/getter/source.hpp"
 
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@ namespace {
 
 using Kind = Source::Kind;
 
-TEST(Source, forms_that_people_write) {
+TEST(Source, parses_the_common_forms) {
     struct Row {
         const char* text;
         Kind kind;
@@ -54,7 +54,7 @@ TEST(Source, forms_that_people_write) {
     }
 }
 
-TEST(Source, options_stand_in_the_query_or_beside_it) {
+TEST(Source, options_come_from_the_query_or_the_options_block) {
     const auto source = parse_source("https://u:secret@a.org/x.bin?token=abc&checksum=md5:1",
                                      {{"filename", "tool"}, {"archive", "false"}});
     ASSERT_TRUE(source);
@@ -92,7 +92,7 @@ TEST(Source, the_region_of_an_object_follows_from_its_host_or_an_option) {
     }
 }
 
-TEST(Source, refusals_say_what_can_stand_there) {
+TEST(Source, errors_name_the_valid_forms) {
     for (const auto& [text, part] : std::initializer_list<std::pair<std::string, std::string>>{
              {"", "is no URL"},
              {"https://a.org/a\nb", "one line"},

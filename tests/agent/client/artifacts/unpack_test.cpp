@@ -1,4 +1,4 @@
-// Archives that strangers have made: nothing of them lands outside, or with rights of its own.
+// Tests that an untrusted archive cannot write outside its directory or create setuid files.
 #include <archive.h>
 #include <archive_entry.h>
 #include <gtest/gtest.h>
@@ -27,12 +27,12 @@ protected:
         std::string pattern =
             (fs::temp_directory_path() / ("drover-unpack-" + std::string(6, 'X'))).string();
         root_ = ::mkdtemp(pattern.data());
-        order_.unpacked_bytes_max = 1000;
-        order_.unpacked_files_max = 5;
+        request_.unpacked_bytes_max = 1000;
+        request_.unpacked_files_max = 5;
     }
     ~Unpack() override { fs::remove_all(root_); }
 
-    // What is wrong with an archive of these entries; empty where it is unpacked.
+    // Unpacks an archive of these entries, and returns the error, or an empty string on success.
     std::string problem(const std::vector<Entry>& entries) {
         fs::remove_all(root_ / "out");
         fs::create_directory(root_ / "out");
@@ -58,8 +58,8 @@ protected:
         }
         ::archive_write_free(to);
         try {
-            unpack(order_, "tar.gz", (root_ / "a").string(), (root_ / "out").string(), "a");
-            inspect(order_, (root_ / "out").string());
+            unpack(request_, "tar.gz", (root_ / "a").string(), (root_ / "out").string(), "a");
+            inspect(request_, (root_ / "out").string());
         } catch (const Failure& failure) {
             return failure.message;
         }
@@ -67,10 +67,10 @@ protected:
     }
 
     fs::path root_;
-    Order order_;
+    FetchRequest request_;
 };
 
-TEST_F(Unpack, files_folders_and_links_within_are_there) {
+TEST_F(Unpack, unpacks_files_directories_and_internal_links) {
     EXPECT_EQ(problem({{"./d/", AE_IFDIR, 0755},
                        {"d/tool", AE_IFREG, 04755},
                        {"link", AE_IFLNK, 0777, "d/tool"},
@@ -82,7 +82,7 @@ TEST_F(Unpack, files_folders_and_links_within_are_there) {
     EXPECT_TRUE(fs::exists(root_ / "out" / "same"));
 }
 
-TEST_F(Unpack, what_leads_out_is_refused) {
+TEST_F(Unpack, escaping_paths_and_links_are_rejected) {
     const fs::path outside = root_ / "outside";
     EXPECT_NE(problem({{"../outside"}}), "");
     EXPECT_NE(problem({{"a/../../outside"}}), "");
@@ -91,7 +91,7 @@ TEST_F(Unpack, what_leads_out_is_refused) {
     EXPECT_NE(problem({{"l", AE_IFLNK, 0777, ".."}}), "");
     EXPECT_NE(problem({{"l", AE_IFLNK, 0777, ".."}, {"l/outside"}}), "");
     EXPECT_NE(problem({{"h", AE_IFREG, 0644, "../../etc/passwd"}}), "");
-    // Each alone stays within; together they do not.
+    // Each link alone stays inside the directory, but the chain of both escapes.
     EXPECT_NE(problem({{"x/y/", AE_IFDIR, 0755},
                        {"x/y/up", AE_IFLNK, 0777, "../.."},
                        {"x/y/out", AE_IFLNK, 0777, "up/.."}}),
@@ -99,11 +99,11 @@ TEST_F(Unpack, what_leads_out_is_refused) {
     EXPECT_FALSE(fs::exists(outside));
 }
 
-TEST_F(Unpack, devices_and_too_much_are_refused) {
+TEST_F(Unpack, devices_and_oversized_archives_are_rejected) {
     EXPECT_NE(problem({{"null", AE_IFCHR, 0666}}), "");
     EXPECT_NE(problem({{"pipe", AE_IFIFO, 0666}}), "");
     EXPECT_NE(problem({{"1"}, {"2"}, {"3"}, {"4"}, {"5"}, {"6"}}), "");
-    order_.unpacked_bytes_max = 5;
+    request_.unpacked_bytes_max = 5;
     EXPECT_NE(problem({{"123"}, {"456"}}), "");
 }
 

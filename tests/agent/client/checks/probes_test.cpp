@@ -1,4 +1,4 @@
-// Probes of servers on loopback that answer, hang, reset and never end.
+// Runs probes against loopback servers that respond, hang, reset the connection or send endlessly.
 #include <gtest/gtest.h>
 #include <nghttp2/nghttp2.h>
 
@@ -24,7 +24,7 @@ using cluster::mentions;
 using Outcome = ProbeResult::Outcome;
 using namespace std::chrono_literals;
 
-// Serves one connection after the other with a function of the test's.
+// A TCP server that passes each connection in turn to the test's function.
 class RawServer {
 public:
     explicit RawServer(std::function<void(int)> serve, const char* ip = "127.0.0.1") {
@@ -33,7 +33,7 @@ public:
         if (::bind(socket_.get(), address.raw(), address.size) != 0) return;
         ::getsockname(socket_.get(), address.raw(), &address.size);
         port = ntohs(reinterpret_cast<sockaddr_in*>(address.raw())->sin_port);
-        if (!serve) return;  // the port is taken, and refuses
+        if (!serve) return;  // bound but not listening, so connections are refused
         ::listen(socket_.get(), SOMAXCONN);
         thread_ = std::jthread{[this, serve = std::move(serve)] {
             while (true) {
@@ -71,10 +71,11 @@ std::function<void(int)> answering(const std::string& bytes) {
     };
 }
 
-// The health service of gRPC: the server and "up" serve, "down" does not, and others are unknown.
+// A gRPC health server. The empty service name and "up" are serving, "down" is not serving, and any
+// other service is unknown.
 void serve_grpc(int socket) {
     struct Call {
-        std::string question, answer;
+        std::string request, answer;
         static nghttp2_nv field(const char* name, const char* value) {
             const auto bytes = [](const char* text) {
                 return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text));
@@ -88,20 +89,20 @@ void serve_grpc(int socket) {
         callbacks, [](nghttp2_session* session, std::uint8_t, std::int32_t stream,
                       const std::uint8_t* data, std::size_t size, void* own) {
             Call& one = *static_cast<Call*>(own);
-            one.question.assign(reinterpret_cast<const char*>(data), size);
-            const bool is_up = size == 5 || one.question == std::string{"\0\0\0\0\4\n\2up", 9};
+            one.request.assign(reinterpret_cast<const char*>(data), size);
+            const bool is_up = size == 5 || one.request == std::string{"\0\0\0\0\4\n\2up", 9};
             one.answer = std::string{"\0\0\0\0\2\x08", 6} + (is_up ? "\1" : "\2");
             const std::array head{Call::field(":status", "200"), Call::field("grpc-status", "5")};
-            if (!is_up && !one.question.ends_with("down"))
+            if (!is_up && !one.request.ends_with("down"))
                 return ::nghttp2_submit_response(session, stream, head.data(), 2, nullptr);
             nghttp2_data_provider body{};
             body.read_callback = [](nghttp2_session* same, std::int32_t id, std::uint8_t* out,
                                     std::size_t, std::uint32_t* flags, nghttp2_data_source*,
-                                    void* told) {
+                                    void* user_data) {
                 *flags = NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
                 const nghttp2_nv status = Call::field("grpc-status", "0");
                 ::nghttp2_submit_trailer(same, id, &status, 1);
-                return std::ranges::copy(static_cast<Call*>(told)->answer, out).out - out;
+                return std::ranges::copy(static_cast<Call*>(user_data)->answer, out).out - out;
             };
             return ::nghttp2_submit_response(session, stream, head.data(), 1, &body);
         });
@@ -127,15 +128,15 @@ CheckTarget target_of(const char* type, int port, const char* path = "/") {
     target.port = port;
     return target;
 }
-CheckTarget impatient(CheckTarget target) {
+CheckTarget with_short_timeout(CheckTarget target) {
     target.check.set_timeout(Duration{100ms}.count());
     return target;
 }
 
-// Its command is its exit code; "hang" never ends.
-struct PlayedScript : drivers::ExecSession {
-    explicit PlayedScript(std::atomic<int>& count) : running{count} {}
-    ~PlayedScript() override { --running; }
+// A fake exec session. The command is the exit code, and the command "hang" never exits.
+struct FakeScript : drivers::ExecSession {
+    explicit FakeScript(std::atomic<int>& count) : running{count} {}
+    ~FakeScript() override { --running; }
     void write(std::string_view) override {}
     void close_input() override {}
     void resize(int, int) override {}
@@ -162,11 +163,11 @@ protected:
         receiver.on_output(command.arguments.at(1), false);
         if (program != "hang") receiver.on_end(std::stoi(program));
         ++scripts_;
-        return std::make_unique<PlayedScript>(scripts_);
+        return std::make_unique<FakeScript>(scripts_);
     }};
 };
 
-TEST_F(Probes, of_tcp_pass_where_a_connection_is_accepted) {
+TEST_F(Probes, tcp_passes_if_the_connection_is_accepted) {
     const RawServer open{[](int) {}}, closed{{}};
     for (const char* address : {"127.0.0.1", "localhost"}) {
         CheckTarget target = target_of("tcp", open.port);
@@ -189,7 +190,7 @@ TEST_F(Probes, reach_an_ipv6_address) {
     }
 }
 
-TEST_F(Probes, of_http_judge_by_the_status) {
+TEST_F(Probes, http_result_follows_the_status_code) {
     for (const auto& [status, outcome, output] :
          {std::tuple{200, Outcome::passing, "nomad: http ok"},
           {202, Outcome::passing, "one two"},
@@ -206,7 +207,7 @@ TEST_F(Probes, of_http_judge_by_the_status) {
     }
 }
 
-TEST_F(Probes, of_http_send_what_the_check_says_and_nothing_that_it_smuggles) {
+TEST_F(Probes, http_sends_the_configured_request_and_rejects_injection) {
     const RawServer echo{
         [](int socket) { sent(socket, "HTTP/1.0 201 X\r\n\r\n" + received(socket)); }};
     CheckTarget target = target_of("http", echo.port, "a b\r\n?x=1");
@@ -227,7 +228,7 @@ TEST_F(Probes, of_http_send_what_the_check_says_and_nothing_that_it_smuggles) {
     EXPECT_TRUE(probe(target).output.starts_with("address "));
 }
 
-TEST_F(Probes, of_http_follow_redirects_but_not_for_ever) {
+TEST_F(Probes, http_follows_a_limited_number_of_redirects) {
     const RawServer server{[](int socket) {
         const std::string request = received(socket);
         const std::string next = request.starts_with("GET /loop") ? "/loop" : "/sick";
@@ -247,22 +248,23 @@ TEST_F(Probes, keep_three_kibibytes_of_an_endless_body) {
     }};
     const ProbeResult result = probe(target_of("http", server.port));
     EXPECT_EQ(result.status_code, 500);
-    EXPECT_EQ(result.output.size(), 3070U);  // whole replacement characters
+    EXPECT_EQ(result.output.size(), 3070U);  // cut at a character boundary
 }
 
-TEST_F(Probes, are_refused_only_where_no_byte_of_an_answer_came) {
+TEST_F(Probes, count_as_refused_only_if_no_response_byte_arrived) {
     const RawServer closed{{}}, closing{[](int) {}}, silent{hang},
         other{answering("+OK ready\r\n")};
     for (const char* type : {"http", "grpc"})
         EXPECT_EQ(probe(target_of(type, closed.port)).outcome, Outcome::refused) << type;
     EXPECT_EQ(probe(target_of("http", closing.port)).outcome, Outcome::refused);
     EXPECT_EQ(probe(target_of("http", other.port)).outcome, Outcome::critical);
-    const ProbeResult late = probe(impatient(target_of("http", silent.port, "/?token=hush")));
+    const ProbeResult late =
+        probe(with_short_timeout(target_of("http", silent.port, "/?token=hush")));
     EXPECT_EQ(late.outcome, Outcome::critical);
     EXPECT_TRUE(mentions(late.output, "timeout") && !mentions(late.output, "hush")) << late.output;
 }
 
-TEST_F(Probes, of_https_verify_the_certificate_unless_told_not_to) {
+TEST_F(Probes, https_verifies_the_certificate_unless_tls_skip_verify_is_set) {
     const io::TemporaryDirectory folder;
     const auto save = [&](const char* name, const std::string& content) {
         std::ofstream{folder.path() / name} << content;
@@ -286,7 +288,7 @@ TEST_F(Probes, of_https_verify_the_certificate_unless_told_not_to) {
     EXPECT_EQ(probe(target).output, server->address());
 }
 
-TEST_F(Probes, of_grpc_pass_where_the_service_is_serving) {
+TEST_F(Probes, grpc_passes_if_the_service_is_serving) {
     const RawServer server{serve_grpc};
     for (const auto& [service, outcome, part] : {std::tuple{"", Outcome::passing, "grpc ok"},
                                                  {"up", Outcome::passing, "grpc ok"},
@@ -300,7 +302,7 @@ TEST_F(Probes, of_grpc_pass_where_the_service_is_serving) {
     }
 }
 
-TEST_F(Probes, of_scripts_judge_by_the_exit_code_and_end_what_hangs) {
+TEST_F(Probes, script_result_follows_the_exit_code_and_a_hung_script_is_killed) {
     CheckTarget target = target_of("script", 0);
     target.check.add_args("said");
     for (const auto& [command, outcome, output] :
@@ -314,7 +316,7 @@ TEST_F(Probes, of_scripts_judge_by_the_exit_code_and_end_what_hangs) {
         EXPECT_EQ(result.output, output);
     }
     target.check.set_command("hang");
-    EXPECT_TRUE(probe(impatient(target)).output.starts_with("the script timed out"));
+    EXPECT_TRUE(probe(with_short_timeout(target)).output.starts_with("the script timed out"));
     EXPECT_TRUE(cluster::eventually([&] { return scripts_ == 0; }));
     const auto unanswered = begin(target);
     EXPECT_TRUE(cluster::eventually([&] { return scripts_ == 1; }));
@@ -322,7 +324,7 @@ TEST_F(Probes, of_scripts_judge_by_the_exit_code_and_end_what_hangs) {
     EXPECT_EQ(scripts_, 0);
 }
 
-TEST_F(Probes, of_a_target_that_hangs_do_not_hold_up_others) {
+TEST_F(Probes, a_hanging_target_does_not_delay_other_targets) {
     const RawServer silent{hang}, open{[](int) {}};
     std::vector<std::future<ProbeResult>> hanging(5000);
     for (auto& one : hanging) one = begin(target_of("http", silent.port));
@@ -331,7 +333,7 @@ TEST_F(Probes, of_a_target_that_hangs_do_not_hold_up_others) {
     prober_.reset();
 }
 
-TEST(ProbeLanes, take_turns_within_their_limits_and_drop_what_was_given_up) {
+TEST(ProbeLanes, are_served_round_robin_within_limits_and_drop_overdue_probes) {
     ProbeQueue queue{{.all = 3, .per_lane = 2}};
     const auto now = SocketLoop::Clock::now();
     for (const char* lane : {"a", "a", "a", "a", "b", "b"})

@@ -1,4 +1,4 @@
-// The configuration and the HTTP client, without an agent.
+// Tests the Consul and Vault configuration and the HTTP client, without an agent.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -12,7 +12,7 @@ ReadVariable variables(std::map<std::string, std::string> all) {
     return [all](const char* name) mutable { return all[name]; };
 }
 
-std::string refusal_of(const std::string& text) {
+std::string error_of(const std::string& text) {
     Config config;
     if (auto merged = merge_text(config, "a.hcl", text); !merged) return merged.error().message;
     const auto usable = usable_clusters(config, variables({}));
@@ -27,7 +27,7 @@ TEST(Clusters, AnAgentWithoutABlockHasNoneUnlessConsulsAddressIsInItsEnvironment
     EXPECT_EQ(one->consul.at("default").endpoint.address, "https://c:1");
 }
 
-TEST(Clusters, BlocksOfOneNameAreMergedOverFilesAndIdleKeysAreNamed) {
+TEST(Clusters, BlocksAreMergedByNameAndIgnoredKeysGetAWarning) {
     Config config;
     ASSERT_TRUE(merge_text(config, "a.hcl", R"(
         consul {
@@ -61,7 +61,7 @@ TEST(Clusters, AnAddressMayBeATemplateThatGivesOneHost) {
     };
     EXPECT_EQ(address_of("127.0.0.1/32"), "http://127.0.0.1:8500");
     EXPECT_NE(address_of("240.0.0.1/32").find("no address of this machine"), std::string::npos);
-    EXPECT_NE(refusal_of(R"(consul { address = "{{ GetNothing }}:1" })").find("GetNothing"),
+    EXPECT_NE(error_of(R"(consul { address = "{{ GetNothing }}:1" })").find("GetNothing"),
               std::string::npos);
 }
 
@@ -81,7 +81,7 @@ TEST(Clusters, MistakesAreRefusedByName) {
              {R"(consul { address = "http://u:p@a" })", "must not hold a user"},
              {R"(consul { cert_file = "a" })", "both cert_file and key_file"},
              {"vault {\n default_identity { ttl = \"1h\" }\n}", "aud is missing"}}) {
-        EXPECT_NE(refusal_of(text).find(part), std::string::npos) << refusal_of(text);
+        EXPECT_NE(error_of(text).find(part), std::string::npos) << error_of(text);
     }
 }
 
@@ -110,20 +110,20 @@ void answer_well(const io::HttpRequest&, const io::HttpResponder& to) {
     to.respond({200, {}, "1"});
 }
 
-TEST(HttpLoop, TellsRefusalsFromPassingTroubleAndNeverRepeatsTheToken) {
+TEST(HttpLoop, DistinguishesRejectionsFromTransientErrorsAndMasksTheToken) {
     StandIn server{answer_well};
     for (const unsigned status : {403U, 404U, 429U, 500U, 503U}) {
         server.fail_with({{status, {}, R"({"errors":["bad\nthe-token"]})"}});
         const Answer answer = answer_from(server.url());
         EXPECT_EQ(answer.is_refusal(), status < 429);
-        EXPECT_TRUE(answer.trouble.ends_with(std::to_string(status) + ": bad *")) << answer.trouble;
+        EXPECT_TRUE(answer.error.ends_with(std::to_string(status) + ": bad *")) << answer.error;
     }
     server.fail_with({{200, {}, "<html>"}});
-    EXPECT_TRUE(answer_from(server.url()).trouble.ends_with("other than JSON"));
+    EXPECT_TRUE(answer_from(server.url()).error.ends_with("other than JSON"));
     server.fail_with({{200, {}, std::string(std::size_t{33} << 20U, ' ')}});
-    EXPECT_TRUE(answer_from(server.url()).trouble.ends_with("more than 32 MiB"));
+    EXPECT_TRUE(answer_from(server.url()).error.ends_with("more than 32 MiB"));
     EXPECT_TRUE(
-        answer_from(server.url(), Product::vault, "a\r\nB: c").trouble.ends_with("character"));
+        answer_from(server.url(), Product::vault, "a\r\nB: c").error.ends_with("character"));
 }
 
 TEST(HttpLoop, GivesUpOnASilentServerAndReachesAUnixSocket) {

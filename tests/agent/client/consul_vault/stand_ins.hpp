@@ -1,5 +1,5 @@
-// Stand-ins for Consul and Vault on loopback. They follow the documented HTTP APIs as far as a node
-// uses them.
+// Fake Consul and Vault servers on loopback. They implement the parts of the documented HTTP APIs
+// that a client agent uses.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,7 @@ inline std::string header_in(const io::HttpRequest& request, const char* name) {
     return value == nullptr ? "" : *value;
 }
 
-// Each stand-in's state is guarded by its mutex, which `with` takes for the test.
+// A mutex guards the fake server's state. Tests access that state through with().
 class StandIn {
 public:
     using Serve = std::function<void(const io::HttpRequest&, const io::HttpResponder&)>;
@@ -43,7 +43,7 @@ public:
         const std::lock_guard lock{mutex_};
         return work();
     }
-    // Every request gets this answer from now on.
+    // Makes the server answer every later request with `fault`.
     void fail_with(std::optional<io::HttpResponse> fault) {
         with([&] { fault_ = std::move(fault); });
     }
@@ -63,11 +63,11 @@ private:
 struct ConsulStandIn {
     Json services = Json::Object{}, checks = Json::Object{};
     std::map<std::string, std::string> pages;  // bodies by path, for blocking queries
-    std::map<std::string, Json> tokens;        // the claims that each was given for
+    std::map<std::string, Json> tokens;        // the JWT claims of each issued token
     std::uint64_t index{10};
     int logins{};
     bool has_leader{true};
-    std::string last_contact_ms{"0"};  // of stale answers
+    std::string last_contact_ms{"0"};  // reported for stale reads
     std::vector<std::pair<io::HttpRequest, io::HttpResponder>> blocked;
     StandIn http{[this](const auto& request, const auto& to) { serve(request, to); }};
 
@@ -138,7 +138,7 @@ struct ConsulStandIn {
 };
 
 struct VaultStandIn {
-    std::map<std::string, Json> tokens;  // the claims that each was given for
+    std::map<std::string, Json> tokens;  // the JWT claims of each issued token
     int logins{}, credentials{};
     bool renews_leases{true};
     StandIn http{[this](const auto& request, const auto& to) { to.respond(serve(request)); }};

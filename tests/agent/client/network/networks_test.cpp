@@ -1,4 +1,5 @@
-// Networks as they are made by the plugins of the distribution, on a machine of the test's own.
+// Tests allocation networks with the distribution's CNI plugins, in private network and mount
+// namespaces.
 #include "agent/client/network/networks.hpp"
 
 #include <arpa/inet.h>
@@ -29,13 +30,13 @@ protected:
     void SetUp() override {
         if (const auto reason = no_own_machine()) GTEST_SKIP() << *reason;
     }
-    static Wish bridge(const std::string& allocation) {
-        Wish wish;
-        wish.allocation = allocation;
-        wish.mode = "bridge";
-        return wish;
+    static NetworkSpec bridge(const std::string& allocation) {
+        NetworkSpec spec;
+        spec.allocation = allocation;
+        spec.mode = "bridge";
+        return spec;
     }
-    // Where the agent keeps its data; on the machine of the test, and gone with it.
+    // The records are stored on the test's private tmpfs, and disappear with it.
     static Networks agent(NetworkOptions options = {}) {
         options.plugin_path = "/run/plugins:/usr/lib/cni";
         options.list_folder = "/run/lists";
@@ -46,7 +47,7 @@ protected:
         std::ofstream{file} << text;
         std::filesystem::permissions(file, std::filesystem::perms::owner_all);
     }
-    // Nothing that belonged to an allocation; the chains that all of them share stay.
+    // Checks that no allocation left anything behind. The shared iptables chains may remain.
     static void expect_nothing_left() {
         EXPECT_EQ(printed("ls /run/netns"), "");
         EXPECT_EQ(printed("ls /run/agent/networks"), "");
@@ -70,7 +71,7 @@ int port_socket(int port, bool listens) {
     return -1;
 }
 
-// A server as a task of the allocation would run it: it says one word to one caller.
+// Starts a server in the allocation's namespace, which sends `word` to its first client.
 std::thread greeter(const std::string& space, const std::string& word) {
     int listening = -1;
     std::thread{[&] {
@@ -90,15 +91,15 @@ std::thread greeter(const std::string& space, const std::string& word) {
 TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
     on_own_machine([] {
         const Networks networks = agent();
-        Wish wish = bridge(first);
-        wish.ports = {{"10.0.0.1", host_port, inner_port}};
-        wish.dns.servers = {"192.0.2.53"};
-        wish.hostname = "shop";
-        const auto made = networks.make(wish);
+        NetworkSpec spec = bridge(first);
+        spec.ports = {{"10.0.0.1", host_port, inner_port}};
+        spec.dns.servers = {"192.0.2.53"};
+        spec.hostname = "shop";
+        const auto made = networks.make(spec);
         ASSERT_TRUE(made) << made.error().message;
         EXPECT_EQ(made->address, "172.26.64.2");
         EXPECT_EQ(made->interface, "eth0");
-        const Surroundings around = networks.surroundings(first, "bridge");
+        const TaskContext around = networks.surroundings(first, "bridge");
         EXPECT_EQ(around.namespace_path, "/run/netns/" + first);
         EXPECT_EQ(around.hostname, "shop");
         EXPECT_EQ(printed("tail -1 " + around.hosts_file), "172.26.64.2 shop\n");
@@ -116,7 +117,7 @@ TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
     });
 }
 
-// Calls `work` on a thread in that network namespace.
+// Calls `work` on a thread in the named network namespace.
 void inside(const std::string& name, const std::function<void()>& work) {
     std::thread{[&] {
         const int space = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
@@ -126,7 +127,8 @@ void inside(const std::string& name, const std::function<void()>& work) {
     }}.join();
 }
 
-// Whether a client in namespace `from` reaches a listener in namespace `to` through this address.
+// Returns true if a client in namespace `from` reaches a listener in namespace `to` through this
+// address.
 bool connects(const std::string& from, const std::string& to, const char* ip, int port) {
     int listening = -1;
     bool connected = false;
@@ -149,16 +151,16 @@ bool connects(const std::string& from, const std::string& to, const char* ip, in
 TEST_F(NetworksOnMachine, another_machine_reaches_a_port_although_forwarding_is_dropped) {
     on_own_machine([] {
         // The other machine has no route to the bridge, so it answers only masqueraded traffic.
-        ASSERT_TRUE(make_space("/run/netns", "other"));
+        ASSERT_TRUE(create_netns("/run/netns", "other"));
         ASSERT_EQ(printed("(ip link add out type veth peer name in netns other && "
                           "ip address add 192.0.2.1/24 dev out && ip link set out up && "
                           "ip -n other address add 192.0.2.2/24 dev in && "
                           "ip -n other link set in up && iptables -P FORWARD DROP)"),
                   "");
         const Networks networks = agent();
-        Wish wish = bridge(first);
-        wish.ports = {{"", host_port, inner_port}};
-        ASSERT_TRUE(networks.make(wish));
+        NetworkSpec spec = bridge(first);
+        spec.ports = {{"", host_port, inner_port}};
+        ASSERT_TRUE(networks.make(spec));
         EXPECT_TRUE(connects("other", first, "192.0.2.1", host_port));
         const std::string interface = printed("ip -n " + first + " -4 -o address");
         for (const char* reload : {"iptables -F NOMAD-ADMIN", "iptables -F FORWARD",
@@ -186,7 +188,7 @@ TEST_F(NetworksOnMachine, every_user_may_listen_on_low_ports_and_ping) {
         const std::string read =
             "cat /proc/sys/net/ipv4/ip_unprivileged_port_start /proc/sys/net/ipv4/ping_group_range";
         const std::string of_node = printed(read);
-        ASSERT_TRUE(make_space("/run/netns", first));
+        ASSERT_TRUE(create_netns("/run/netns", first));
         inside(first, [&] { EXPECT_EQ(printed(read), "0\n0\t2147483647\n"); });
         EXPECT_EQ(printed(read), of_node);
     });
@@ -207,19 +209,19 @@ TEST_F(NetworksOnMachine, a_plugin_that_times_out_is_named_and_can_be_asked_agai
     });
 }
 
-TEST_F(NetworksOnMachine, nothing_is_left_of_twenty) {
+TEST_F(NetworksOnMachine, twenty_concurrent_networks_leave_nothing_behind) {
     on_own_machine([] {
         const Networks networks = agent();
         std::vector<std::thread> all;
         std::vector<std::string> addresses(20);
         for (int i = 0; i < 20; ++i) {
             all.emplace_back([&, i] {
-                Wish wish = bridge(first.substr(0, 34) + std::to_string(10 + i));
-                wish.ports = {{"", host_port + i, inner_port}};
-                const auto made = networks.make(wish);
+                NetworkSpec spec = bridge(first.substr(0, 34) + std::to_string(10 + i));
+                spec.ports = {{"", host_port + i, inner_port}};
+                const auto made = networks.make(spec);
                 ASSERT_TRUE(made) << made.error().message;
                 addresses[static_cast<std::size_t>(i)] = made->address;
-                EXPECT_TRUE(networks.end(wish.allocation));
+                EXPECT_TRUE(networks.end(spec.allocation));
             });
         }
         for (auto& one : all) one.join();
@@ -228,25 +230,24 @@ TEST_F(NetworksOnMachine, nothing_is_left_of_twenty) {
     });
 }
 
-TEST_F(NetworksOnMachine, a_new_agent_finds_what_stands_and_removes_what_nobody_knows) {
+TEST_F(NetworksOnMachine, a_restarted_agent_reuses_networks_and_removes_orphans) {
     on_own_machine([] {
         const std::string second = first.substr(0, 35) + "2";
-        Wish wish = bridge(first);
-        wish.ports = {{"", host_port, inner_port}};
-        ASSERT_TRUE(agent().make(wish));
+        NetworkSpec spec = bridge(first);
+        spec.ports = {{"", host_port, inner_port}};
+        ASSERT_TRUE(agent().make(spec));
         ASSERT_TRUE(agent().make(bridge(second)));
         const Networks later = agent();
         EXPECT_EQ(later.left_behind({first}), std::vector{second});
         EXPECT_TRUE(later.end(second));
         const std::string before = printed("stat -Lc %i /run/netns/" + first);
-        const auto found = later.make(wish);
+        const auto found = later.make(spec);
         ASSERT_TRUE(found) << found.error().message;
         EXPECT_EQ(found->address, "172.26.64.2");
         EXPECT_EQ(found->mended, "");
-        // Somebody has emptied the firewall: it is mended, and tasks stay in the namespace they
-        // are in.
+        // After a firewall flush the network is repaired, and its namespace stays the same.
         ASSERT_EQ(printed("iptables -F CNI-FORWARD"), "");
-        EXPECT_NE(later.make(wish)->mended, "");
+        EXPECT_NE(later.make(spec)->mended, "");
         EXPECT_NE(printed("iptables-save | grep -c 's 172[.]26.*ACCEPT'"), "0\n");
         EXPECT_EQ(printed("stat -Lc %i /run/netns/" + first), before);
         EXPECT_TRUE(later.end(first));
@@ -254,35 +255,35 @@ TEST_F(NetworksOnMachine, a_new_agent_finds_what_stands_and_removes_what_nobody_
     });
 }
 
-TEST_F(NetworksOnMachine, a_restart_of_the_machine_takes_all_but_the_records) {
+TEST_F(NetworksOnMachine, a_network_is_created_again_after_a_reboot) {
     on_own_machine([] {
         const Networks networks = agent();
         ASSERT_TRUE(networks.make(bridge(first)));
-        ASSERT_TRUE(end_space("/run/netns/" + first));
+        ASSERT_TRUE(remove_netns("/run/netns/" + first));
         (void)printed("ip link del nomad; iptables -F; iptables -t nat -F; iptables -t nat -X");
         const auto made = networks.make(bridge(first));
         ASSERT_TRUE(made) << made.error().message;
-        EXPECT_TRUE(space_stands("/run/netns/" + first));
+        EXPECT_TRUE(netns_exists("/run/netns/" + first));
         EXPECT_EQ(printed("ls /var/lib/cni/networks/nomad | grep -c 172"), "1\n");
         EXPECT_TRUE(networks.end(first));
         expect_nothing_left();
     });
 }
 
-TEST_F(NetworksOnMachine, a_list_of_the_operators_is_called_with_the_jobs_arguments) {
+TEST_F(NetworksOnMachine, a_custom_cni_list_receives_the_job_arguments) {
     on_own_machine([] {
         write("/run/lists/lab.conflist",
               R"({"cniVersion": "1.0.0", "name": "lab", "plugins": [{"type": "noting"}]})");
         write("/run/plugins/noting",
               "#!/bin/sh\necho \"$CNI_COMMAND $CNI_ARGS\" >>/run/noted\n"
               "echo '{\"cniVersion\": \"1.0.0\", \"ips\": [{\"address\": \"10.1.2.3/24\"}]}'\n");
-        Wish wish = bridge(first);
-        wish.mode = "cni/lab";
-        wish.arguments = {{"colour", "blue"}};
-        const auto made = agent().make(wish);
+        NetworkSpec spec = bridge(first);
+        spec.mode = "cni/lab";
+        spec.arguments = {{"colour", "blue"}};
+        const auto made = agent().make(spec);
         ASSERT_TRUE(made) << made.error().message;
         EXPECT_EQ(made->address, "10.1.2.3");
-        ASSERT_TRUE(agent().make(wish));
+        ASSERT_TRUE(agent().make(spec));
         EXPECT_TRUE(agent().end(first));
         EXPECT_EQ(printed("cat /run/noted"),
                   "ADD IgnoreUnknown=true;colour=blue\nCHECK IgnoreUnknown=true;colour=blue\n"
@@ -299,17 +300,17 @@ TEST_F(NetworksOnMachine, a_plugin_that_fails_says_why_and_leaves_nothing) {
         ASSERT_FALSE(made);
         EXPECT_EQ(made.error().message, "network plugin \"portmap\": no more ports");
         expect_nothing_left();
-        Wish wish = bridge(first);
-        wish.mode = "cni/lab";
-        EXPECT_EQ(agent().make(wish).error().message, "no network \"lab\" in /run/lists");
+        NetworkSpec spec = bridge(first);
+        spec.mode = "cni/lab";
+        EXPECT_EQ(agent().make(spec).error().message, "no network \"lab\" in /run/lists");
     });
 }
 
-TEST_F(NetworksOnMachine, none_is_a_loopback_alone) {
+TEST_F(NetworksOnMachine, mode_none_has_only_a_loopback) {
     on_own_machine([] {
-        Wish wish = bridge(first);
-        wish.mode = "none";
-        const auto made = agent().make(wish);
+        NetworkSpec spec = bridge(first);
+        spec.mode = "none";
+        const auto made = agent().make(spec);
         ASSERT_TRUE(made) << made.error().message;
         EXPECT_EQ(made->address, "");
         const std::string links = printed("ip netns exec " + first + " ip -o link");

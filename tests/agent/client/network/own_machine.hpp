@@ -1,5 +1,5 @@
-// A thread that is on a machine of its own as far as networks go: interfaces, firewall, namespaces
-// and what plugins remember go with it.
+// Runs test code on a thread with private network and mount namespaces. Its interfaces, firewall
+// rules, nested namespaces and CNI state disappear when the thread ends.
 #pragma once
 
 #include <functional>
@@ -8,11 +8,11 @@
 
 namespace drover::network {
 
-// Why there can be none here: it needs root, the plugins and iptables.
+// Returns the reason to skip the test if root, the CNI plugins or iptables are unavailable.
 [[nodiscard]] std::optional<std::string> no_own_machine();
 void on_own_machine(const std::function<void()>& body);
 
-// What a command prints there.
+// Runs a shell command and returns its stdout and stderr.
 [[nodiscard]] std::string printed(const std::string& command);
 
 }  // namespace drover::network

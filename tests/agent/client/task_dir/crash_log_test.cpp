@@ -1,4 +1,4 @@
-// Which deaths of a process count against an allocation.
+// Tests which crashes of the agent are attributed to an allocation.
 #include "agent/client/task_dir/crash_log.hpp"
 
 #include <gtest/gtest.h>
@@ -21,7 +21,7 @@ protected:
     void SetUp() override { fs::create_directories(folder_); }
     void TearDown() override { fs::remove_all(folder_); }
 
-    // Runs `work` in a process that has opened the log, and that must not survive it.
+    // Runs `work` in a child process that has opened the crash log. The child is expected to die.
     void die_of(void (*work)()) const {
         const pid_t child = ::fork();
         if (child == 0) {
@@ -51,13 +51,13 @@ int recurse(const volatile char* outer, int left) {
 
 TEST_F(CrashLog, an_abort_and_a_stack_overflow_count) {
     die_of([] {
-        const WorkingOn working{allocation, WorkingOn::Memory::large};
+        const CrashScope working{allocation, CrashScope::Memory::large};
         std::abort();
     });
     EXPECT_EQ(crashes({"boot", 8}), std::vector{allocation});
     die_of([] {
         std::thread{[] {
-            const WorkingOn working{allocation};
+            const CrashScope working{allocation};
             const char first = 1;
             ::_exit(recurse(&first, INT32_MAX) == -1 ? 1 : 0);
         }}.join();
@@ -67,12 +67,12 @@ TEST_F(CrashLog, an_abort_and_a_stack_overflow_count) {
 
 TEST_F(CrashLog, a_crash_of_other_work_does_not_count) {
     die_of([] {
-        const WorkingOn working{allocation};
+        const CrashScope working{allocation};
         std::thread{[] { std::abort(); }}.join();
     });
     die_of([] {
         {
-            const WorkingOn done{allocation, WorkingOn::Memory::large};
+            const CrashScope done{allocation, CrashScope::Memory::large};
         }
         std::abort();
     });
@@ -81,7 +81,7 @@ TEST_F(CrashLog, a_crash_of_other_work_does_not_count) {
 
 TEST_F(CrashLog, a_kill_counts_only_if_the_kernel_ran_out_of_memory) {
     const auto killed = [] {
-        const WorkingOn working{allocation, WorkingOn::Memory::large};
+        const CrashScope working{allocation, CrashScope::Memory::large};
         ::raise(SIGKILL);
     };
     die_of(killed);

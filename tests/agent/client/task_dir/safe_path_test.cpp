@@ -1,4 +1,5 @@
-// Where paths of job files lead, and that no link leads elsewhere.
+// Tests how paths from job files are resolved, that symlinks cannot redirect them, and the parser
+// for env files.
 #include "agent/client/task_dir/safe_path.hpp"
 
 #include <gtest/gtest.h>
@@ -15,19 +16,19 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class Places : public testing::Test {
+class SafePaths : public testing::Test {
 protected:
-    Places() {
+    SafePaths() {
         std::string pattern = (fs::temp_directory_path() / ("drover-place-" + std::string(6, 'X')));
         root_ = ::mkdtemp(pattern.data());
         directory_.emplace(root_.string(), "one");
         EXPECT_TRUE(directory_->build());
         EXPECT_TRUE(directory_->build_task("web", ""));
     }
-    ~Places() override { fs::remove_all(root_); }
+    ~SafePaths() override { fs::remove_all(root_); }
 
-    [[nodiscard]] Result<Place> find(const std::string& path) const {
-        return find_place(*directory_, "web", path);
+    [[nodiscard]] Result<SafePath> find(const std::string& path) const {
+        return resolve_safe_path(*directory_, "web", path);
     }
     [[nodiscard]] std::string under(const std::string& path) const {
         const auto place = find(path);
@@ -39,7 +40,7 @@ protected:
     std::optional<drivers::AllocDir> directory_;
 };
 
-TEST_F(Places, paths_lead_into_the_task_or_to_what_tasks_share) {
+TEST_F(SafePaths, resolve_only_into_the_task_or_the_shared_directory) {
     const std::string whole = directory_->path();
     for (const auto& [path, expected] : std::initializer_list<std::pair<std::string, std::string>>{
              {"local/a.conf", "web/local/a.conf"},
@@ -60,27 +61,27 @@ TEST_F(Places, paths_lead_into_the_task_or_to_what_tasks_share) {
         EXPECT_TRUE(under(path).starts_with("refused: ")) << path << ": " << under(path);
 }
 
-TEST_F(Places, no_link_is_followed_when_writing_and_none_out_of_the_folder_when_reading) {
+TEST_F(SafePaths, no_link_is_followed_when_writing_and_none_out_of_the_folder_when_reading) {
     const fs::path outside = root_ / "outside";
     fs::create_directory(outside);
     std::ofstream{outside / "secret"} << "s";
     const fs::path local = directory_->local("web");
     fs::create_symlink(outside, local / "dir");
     fs::create_symlink(outside / "secret", local / "file");
-    EXPECT_FALSE(write_place(*find("local/dir/new"), "x", {}));
+    EXPECT_FALSE(write_safe_path(*find("local/dir/new"), "x", {}));
     EXPECT_FALSE(fs::exists(outside / "new"));
-    EXPECT_TRUE(write_place(*find("local/file"), "x", {0640, {}, {}}));
+    EXPECT_TRUE(write_safe_path(*find("local/file"), "x", {0640, {}, {}}));
     EXPECT_FALSE(fs::is_symlink(local / "file"));
-    EXPECT_EQ(read_place(*find("local/file")).value_or(""), "x");
+    EXPECT_EQ(read_safe_path(*find("local/file")).value_or(""), "x");
     EXPECT_EQ(fs::status(local / "file").permissions(), fs::perms{0640});
-    const auto read = read_place(*find("local/dir/secret"));
+    const auto read = read_safe_path(*find("local/dir/secret"));
     ASSERT_FALSE(read);
     EXPECT_NE(read.error().message.find("a link out of"), std::string::npos);
     ASSERT_EQ(::mkfifo((local / "pipe").c_str(), 0600), 0);
-    EXPECT_FALSE(read_place(*find("local/pipe")));
+    EXPECT_FALSE(read_safe_path(*find("local/pipe")));
 }
 
-TEST_F(Places, a_tree_joins_what_is_there) {
+TEST_F(SafePaths, a_tree_is_merged_into_existing_files) {
     const fs::path from = root_ / "from";
     fs::create_directories(from / "a" / "b");
     std::ofstream{from / "a" / "new"} << "new";
@@ -92,14 +93,14 @@ TEST_F(Places, a_tree_joins_what_is_there) {
     std::ofstream{to / "kept"} << "kept";
     for (const bool moves : {false, true}) {
         ASSERT_TRUE(put_tree(from.string(), *find("local"), moves));
-        EXPECT_EQ(read_place(*find("local/a/b/old")).value_or(""), "newer");
-        EXPECT_EQ(read_place(*find("local/a/link")).value_or(""), "new");
-        EXPECT_EQ(read_place(*find("local/a/kept")).value_or(""), "kept");
+        EXPECT_EQ(read_safe_path(*find("local/a/b/old")).value_or(""), "newer");
+        EXPECT_EQ(read_safe_path(*find("local/a/link")).value_or(""), "new");
+        EXPECT_EQ(read_safe_path(*find("local/a/kept")).value_or(""), "kept");
         EXPECT_EQ(fs::exists(from / "a" / "new"), !moves);
     }
 }
 
-TEST(EnvFile, is_read_as_editors_save_it_or_refused_with_the_cause) {
+TEST(EnvFile, handles_encodings_and_line_endings) {
     using namespace std::string_literals;
     const std::map<std::string, std::string> expected{{"X", "1"}, {"Y", "2"}};
     for (const std::string& text :
@@ -113,7 +114,7 @@ TEST(EnvFile, is_read_as_editors_save_it_or_refused_with_the_cause) {
     EXPECT_FALSE(parse_env(R"(X="a\u0000b")"));
 }
 
-TEST(EnvFile, takes_the_forms_that_people_write) {
+TEST(EnvFile, parses_quotes_comments_and_export) {
     const auto read = parse_env(
         "# comment\n\nA=1\nexport B = two words \nC='a \"b\" \\n'\nD=\"a\\n\\\"b\\\"\" # why\n"
         "E=x # why\nF=\nG=a#b\r\nH=k=v\nI.j-k=\"a\\u0026b\"  c 'd ' # why\n");

@@ -1,4 +1,4 @@
-// The hub of lookups, with a source whose answers the test gives.
+// Tests LookupHub with a data source whose responses the test controls.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -25,7 +25,7 @@ protected:
         OnFetched done;
     };
 
-    Known ask(std::uint64_t task, const std::string& key = "a") {
+    LookupState ask(std::uint64_t task, const std::string& key = "a") {
         const Fetch fetch = [this, task](std::uint64_t after, const std::stop_token& cancelled,
                                          OnFetched done) {
             const std::lock_guard lock{mutex_};
@@ -47,25 +47,25 @@ protected:
 
     std::mutex mutex_;
     std::deque<Call> calls_;
-    std::atomic<std::size_t> told_{0};
-    LookupHub hub_{[this](const std::set<Holder>& holders) { told_ += holders.size(); },
+    std::atomic<std::size_t> notified_{0};
+    LookupHub hub_{[this](const std::set<Holder>& holders) { notified_ += holders.size(); },
                    {3, milliseconds{1}, milliseconds{1}, milliseconds{1}}};
 };
 
-TEST_F(Hub, equal_keys_share_one_fetch_and_hear_only_of_another_value) {
+TEST_F(Hub, equal_keys_share_one_fetch_and_notify_only_on_change) {
     for (std::uint64_t task = 1; task <= 100; ++task) EXPECT_FALSE(ask(task).is_answered);
     next().done(Fetched{JsonValue{"x"}, 7});
     Call second = next();
     EXPECT_EQ(second.after, 7U);
-    EXPECT_EQ(told_, 100U);
+    EXPECT_EQ(notified_, 100U);
     EXPECT_EQ(*ask(1).value, JsonValue{"x"});
     second.done(Fetched{JsonValue{"x"}, 9});
     EXPECT_EQ(next().after, 9U);
-    EXPECT_EQ(told_, 100U);
+    EXPECT_EQ(notified_, 100U);
     EXPECT_EQ(waiting(), 0U);
 }
 
-TEST_F(Hub, another_task_takes_over_the_fetch_of_one_that_ends_and_the_last_one_ends_it) {
+TEST_F(Hub, a_fetch_passes_to_another_task_and_ends_with_the_last) {
     (void)ask(1);
     next().done(Fetched{JsonValue{"x"}, 7});
     const Call first = next();
@@ -101,9 +101,9 @@ TEST_F(Hub, failures_keep_the_value_unless_access_is_refused_and_are_retried_for
     EXPECT_EQ(*ask(1).value, JsonValue{"x"});
     next().done(fail(Errc::permission_denied, "no"));
     EXPECT_EQ(ask(1).value, nullptr);
-    EXPECT_FALSE(ask(1).is_hopeless);
+    EXPECT_FALSE(ask(1).retries_exhausted);
     next().done(fail(Errc::permission_denied, "no"));
-    EXPECT_TRUE(ask(1).is_hopeless);
+    EXPECT_TRUE(ask(1).retries_exhausted);
     const Call again = next();
     EXPECT_EQ(again.after, 0U);
     again.done(Fetched{JsonValue{"y"}, 7});
@@ -124,19 +124,19 @@ TEST_F(Hub, a_source_without_blocking_queries_says_when_it_is_asked_again) {
 
 TEST_F(Hub, lookups_are_bounded_and_a_stop_cancels_them) {
     for (const char* const key : {"a", "b", "c"}) EXPECT_FALSE(ask(1, key).failure);
-    EXPECT_TRUE(ask(1, "d").is_hopeless);
+    EXPECT_TRUE(ask(1, "d").retries_exhausted);
     const Call call = next();
     hub_.stop();
     EXPECT_TRUE(call.cancelled.stop_requested());
     call.done(Fetched{JsonValue{"late"}, 1});
-    EXPECT_EQ(told_, 0U);
+    EXPECT_EQ(notified_, 0U);
 }
 
-TEST_F(Hub, a_holder_that_was_refused_is_told_when_there_is_room) {
+TEST_F(Hub, a_rejected_holder_is_notified_when_capacity_is_free) {
     for (const char* const key : {"a", "b", "c"}) (void)ask(1, key);
     EXPECT_TRUE(ask(2, "d").failure);
     hub_.keep_only({1, 0}, {"a"});
-    EXPECT_TRUE(eventually([&] { return told_ == 1; }));
+    EXPECT_TRUE(eventually([&] { return notified_ == 1; }));
     EXPECT_FALSE(ask(2, "d").failure);
 }
 

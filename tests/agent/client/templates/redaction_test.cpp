@@ -1,4 +1,4 @@
-// Values of a task's variables in messages about it, however the message spells them.
+// Tests that the values of a task's variables are redacted from messages, in every spelling.
 #include "agent/client/templates/redaction.hpp"
 
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 namespace drover::agent {
 namespace {
 
-// The task's config names the variable, which has this value.
+// Redacts `message` for a task whose config refers to the variable `name`, which has `value`.
 std::string redacted_with(const std::string& name, const std::string& value,
                           const std::string& message) {
     schema::Task task;
@@ -28,7 +28,7 @@ TEST(Redaction, a_value_is_replaced_by_its_name_in_every_spelling) {
     EXPECT_EQ(redacted_with("S", key, drover::quoted(key)), "\"${S}...\"");
 }
 
-TEST(Redaction, the_rest_of_a_message_stays) {
+TEST(Redaction, the_rest_of_a_message_is_unchanged) {
     EXPECT_EQ(redacted_with("S", "e", "file e is there"), "file ${S} is there");
     EXPECT_EQ(redacted_with("NOMAD_TASK_DIR", "/local", "no /local/a"), "no /local/a");
     EXPECT_EQ(redacted_with("NOMAD_TOKEN", "abcd", "no abcd"), "no ${NOMAD_TOKEN}");

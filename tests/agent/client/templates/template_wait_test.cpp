@@ -1,4 +1,4 @@
-// How long changes of templates are gathered.
+// Tests the `wait` settings of templates and the debouncing of changes.
 #include "agent/client/templates/template_wait.hpp"
 
 #include <gtest/gtest.h>
@@ -11,13 +11,13 @@ namespace {
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-TEST(TemplateWait, a_job_outranks_the_node_within_its_bounds) {
+TEST(TemplateWait, the_job_overrides_the_client_default_within_wait_bounds) {
     constexpr Duration unset{-1};
     struct Row {
         const char* why;
-        Duration min, max;            // of the job
-        Duration least, most;         // of the node's bounds
-        Duration then_min, then_max;  // what holds
+        Duration min, max;            // the job's wait block
+        Duration least, most;         // the client's wait_bounds
+        Duration then_min, then_max;  // the expected wait
     };
     const Row rows[]{
         {"the node's own", unset, unset, {}, {}, seconds{5}, minutes{4}},
@@ -42,9 +42,9 @@ TEST(TemplateWait, a_job_outranks_the_node_within_its_bounds) {
     }
 }
 
-TEST(TemplateWait, changes_count_once_they_have_settled_or_go_on_for_too_long) {
-    GatheredChanges changes{{seconds{5}, seconds{12}}};
-    const GatheredChanges::Clock::time_point start{};
+TEST(TemplateWait, changes_apply_after_min_quiet_time_or_at_max) {
+    Debouncer changes{{seconds{5}, seconds{12}}};
+    const Debouncer::Clock::time_point start{};
     const auto looks = [&](int second, const std::string& trace) {
         return changes.settled({{"f", "old"}}, {{"f", trace}}, start + seconds{second});
     };
