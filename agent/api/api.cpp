@@ -137,7 +137,7 @@ void dispatch_in_region(const ExchangePtr& exchange) {
 void dispatch_with_body(const ExchangePtr& exchange) {
     constexpr std::size_t quick_body_bytes_max = std::size_t{1} << 20;
     if (exchange->body_bytes() <= quick_body_bytes_max) return dispatch_in_region(exchange);
-    exchange->work_aside(Exchange::Effort::by_size, dispatch_in_region);
+    exchange->run_in_background(Exchange::Effort::by_size, dispatch_in_region);
 }
 
 }  // namespace
@@ -145,7 +145,7 @@ void dispatch_with_body(const ExchangePtr& exchange) {
 struct Api::Impl {
     explicit Impl(Backend& servers) : backend{servers} {}
     Backend& backend;
-    std::shared_ptr<KnownAnswers> known_answers = std::make_shared<KnownAnswers>();
+    std::shared_ptr<ListCache> list_cache = std::make_shared<ListCache>();
     std::shared_ptr<OpenStreams> open_streams = std::make_shared<OpenStreams>();
 };
 
@@ -156,7 +156,7 @@ void Api::finish_streams() { impl_->open_streams->finish_all(); }
 
 void Api::handle(io::HttpRequest request, io::HttpResponder responder) {
     const auto exchange =
-        std::make_shared<Exchange>(impl_->backend, impl_->known_answers, impl_->open_streams,
+        std::make_shared<Exchange>(impl_->backend, impl_->list_cache, impl_->open_streams,
                                    std::move(request), std::move(responder));
     if (!exchange->admit()) return;
     if (const auto invalid = invalid_text_in(exchange->request()))

@@ -1,4 +1,4 @@
-// The names of all routes, so that a test can tell when its walk over them misses one.
+// Lists all routes, so that a test which visits every route can check that it missed none.
 #pragma once
 
 #include <string>
@@ -6,7 +6,8 @@
 
 namespace drover::agent {
 
-// The beginnings of paths by which Api chooses a route: "/v1/jobs", "/v1/operator/keyring".
+// Returns the path prefixes by which Api selects a route, such as "/v1/jobs" and
+// "/v1/operator/keyring".
 [[nodiscard]] std::vector<std::string> route_names();
 
 }  // namespace drover::agent

@@ -10,9 +10,9 @@
 namespace drover::agent {
 namespace {
 
-constexpr std::uint16_t rpc_port = 4647;  // of servers, where a node agent is told none
+constexpr std::uint16_t rpc_port = 4647;  // the default for a server address without a port
 
-// One of http, rpc and serf.
+// The address settings of one port: http, rpc or serf.
 struct Service {
     std::string name;
     const std::string& bound;
@@ -27,11 +27,11 @@ public:
 
     Addressing find() {
         const Addresses& bound = config_.addresses;
-        const Addresses& told = config_.advertise;
+        const Addresses& configured = config_.advertise;
         Addressing found;
-        found.http = endpoint({"http", bound.http, told.http, config_.ports.http});
-        found.rpc = endpoint({"rpc", bound.rpc, told.rpc, config_.ports.rpc});
-        found.serf = endpoint({"serf", bound.serf, told.serf, config_.ports.serf});
+        found.http = endpoint({"http", bound.http, configured.http, config_.ports.http});
+        found.rpc = endpoint({"rpc", bound.rpc, configured.rpc, config_.ports.rpc});
+        found.serf = endpoint({"serf", bound.serf, configured.serf, config_.ports.serf});
         if (config_.server.enabled) {
             const JoinBlock& join = config_.server.join;
             const std::uint16_t port = config_.ports.serf;
@@ -53,7 +53,7 @@ private:
         throw fail(Errc::invalid_argument, key + " \"" + value + "\": " + message);
     }
 
-    // With its templates carried out; several addresses stand in one text with blanks between them.
+    // Expands the address templates in `value`, and splits the result at spaces.
     std::vector<std::string> words(const std::string& key, const std::string& value) const {
         const auto text = io::expand_template(value, interfaces_);
         if (!text) refuse(key, value, text.error().message);
@@ -72,17 +72,18 @@ private:
         if (found.size() > 1)
             refuse(key, value,
                    "these are " + std::to_string(found.size()) +
-                       " addresses, and only one can stand here");
+                       " addresses, but only one is allowed here");
         return std::move(found.front());
     }
 
     Endpoint endpoint(const Service& service) {
         const bool own = !service.bound.empty();
-        const std::string& told = own ? service.bound : config_.bind_addr;
+        const std::string& configured = own ? service.bound : config_.bind_addr;
         const std::string key = own ? "addresses." + service.name : "bind_addr";
         std::vector<std::string> hosts{""};
-        if (!told.empty()) {
-            hosts = service.name == "http" ? words(key, told) : std::vector{only_word(key, told)};
+        if (!configured.empty()) {
+            hosts = service.name == "http" ? words(key, configured)
+                                           : std::vector{only_word(key, configured)};
         }
         Endpoint found;
         for (auto& host : hosts) {
@@ -111,7 +112,7 @@ private:
         return bracketed ? host.substr(1, host.size() - 2) : host;
     }
 
-    // An address that others can dial: the wildcard is not one.
+    // Returns an address that other agents can dial, in place of a wildcard address.
     std::string reachable(const std::string& host) {
         const auto ip = io::Ip::parse(host);
         const bool any =
@@ -134,10 +135,11 @@ private:
         return chosen->ip.text();
     }
 
-    std::vector<std::string> joined(const std::string& key, const std::vector<std::string>& told,
+    std::vector<std::string> joined(const std::string& key,
+                                    const std::vector<std::string>& configured,
                                     std::uint16_t port) const {
         std::vector<std::string> found;
-        for (const auto& value : told) {
+        for (const auto& value : configured) {
             if (value.starts_with("provider=") || value.starts_with("exec=")) {
                 refuse(
                     key, value,

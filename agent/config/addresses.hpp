@@ -1,5 +1,5 @@
-// On which addresses this agent listens, which it tells others, and whom it is to join. Pure: the
-// machine's addresses are an input.
+// Computes the addresses that this agent listens on, advertises and joins. The functions are pure:
+// the machine's addresses are an input.
 #pragma once
 
 #include <string>
@@ -12,23 +12,22 @@
 namespace drover::agent {
 
 struct Endpoint {
-    // "host:port", or "unix://path" for HTTP; only HTTP has several.
+    // "host:port", or "unix://path" for HTTP. Only HTTP can have several addresses.
     std::vector<std::string> listen;
-    std::string advertised;  // "host:port"; a host name stays one, and is resolved
-                             // at each dial
+    std::string advertised;  // "host:port"; a host name is resolved on each dial
 };
 struct Addressing {
     Endpoint http, rpc, serf;
     std::vector<std::string> start_join,
         retry_join;                    // serf addresses, for a server
-    std::vector<std::string> servers;  // RPC addresses, for a node agent
+    std::vector<std::string> servers;  // RPC addresses, for a client agent
     std::vector<std::string> warnings;
 };
 
-// Errors name the key, its value and what to write instead.
+// Errors name the key, its value and the remedy.
 [[nodiscard]] Result<Addressing> find_addresses(const Config& config,
                                                 const io::Interfaces& interfaces, bool has_ipv6);
-// Only this machine can dial it.
+// Whether a "host:port" is reachable only from this machine.
 [[nodiscard]] bool is_loopback(const std::string& address);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See clusters.hpp.
+// Parses the `consul` and `vault` blocks, and applies environment variables. See consul_vault.hpp.
 #include "agent/config/consul_vault.hpp"
 
 #include <algorithm>
@@ -16,17 +16,17 @@
 namespace drover::agent::external {
 namespace {
 
-using Idle = std::vector<std::string>;
+using IgnoredKeys = std::vector<std::string>;
 
 void read_default_identity(ConfigBlock& parent, const char* key, DefaultIdentity& identity,
-                           Idle& idle) {
+                           IgnoredKeys& ignored) {
     auto block = parent.block(key);
     if (!block) return;
     if (block->has("aud")) identity.audience.clear();
     block->read("aud", identity.audience);
     block->read("ttl", identity.ttl);
     block->read("extra_claims", identity.extra_claims);
-    block->accept({"env", "file", "filepath"}, idle);
+    block->accept({"env", "file", "filepath"}, ignored);
     block->finish();
     if (identity.audience.empty() && parent.has(key))
         parent.refuse(key, "aud is missing; name the audience that the auth method expects");
@@ -39,7 +39,7 @@ void read_endpoint(ConfigBlock& block, Endpoint& endpoint) {
     block.read("key_file", endpoint.key_file);
 }
 
-void read_cluster(ConfigBlock& block, ConsulCluster& cluster, Idle& idle) {
+void read_cluster(ConfigBlock& block, ConsulCluster& cluster, IgnoredKeys& ignored) {
     read_endpoint(block, cluster.endpoint);
     block.read("token", cluster.token);
     block.read("auth", cluster.endpoint.auth);
@@ -52,8 +52,8 @@ void read_cluster(ConfigBlock& block, ConsulCluster& cluster, Idle& idle) {
     block.read("namespace", cluster.space);
     block.read("service_auth_method", cluster.service_auth_method);
     block.read("task_auth_method", cluster.task_auth_method);
-    read_default_identity(block, "service_identity", cluster.service_identity, idle);
-    read_default_identity(block, "task_identity", cluster.task_identity, idle);
+    read_default_identity(block, "service_identity", cluster.service_identity, ignored);
+    read_default_identity(block, "task_identity", cluster.task_identity, ignored);
     block.accept(
         {"allow_unauthenticated", "auto_advertise", "checks_use_advertise", "client_auto_join",
          "client_failures_before_critical", "client_failures_before_warning",
@@ -61,10 +61,10 @@ void read_cluster(ConfigBlock& block, ConsulCluster& cluster, Idle& idle) {
          "server_auto_join", "server_failures_before_critical", "server_failures_before_warning",
          "server_http_check_name", "server_rpc_check_name", "server_serf_check_name",
          "server_service_name", "share_ssl", "tags"},
-        idle);
+        ignored);
 }
 
-void read_cluster(ConfigBlock& block, VaultCluster& cluster, Idle& idle) {
+void read_cluster(ConfigBlock& block, VaultCluster& cluster, IgnoredKeys& ignored) {
     read_endpoint(block, cluster.endpoint);
     block.read("enabled", cluster.enabled);
     block.read("ca_path", cluster.endpoint.ca_path);
@@ -73,13 +73,13 @@ void read_cluster(ConfigBlock& block, VaultCluster& cluster, Idle& idle) {
     block.read("namespace", cluster.space);
     block.read("jwt_auth_backend_path", cluster.auth_path);
     block.read("create_from_role", cluster.role);
-    read_default_identity(block, "default_identity", cluster.default_identity, idle);
-    block.accept({"allow_unauthenticated", "task_token_ttl", "token"}, idle);
+    read_default_identity(block, "default_identity", cluster.default_identity, ignored);
+    block.accept({"allow_unauthenticated", "task_token_ttl", "token"}, ignored);
 }
 
 template <class Cluster>
 void read_named(ConfigBlock& root, const char* key, std::map<std::string, Cluster>& all,
-                Idle& idle) {
+                IgnoredKeys& ignored) {
     for (ConfigBlock& block : root.blocks(key)) {
         std::string name = "default";
         block.read("name", name);
@@ -90,7 +90,7 @@ void read_named(ConfigBlock& root, const char* key, std::map<std::string, Cluste
         if (!std::ranges::all_of(name, is_plain))
             block.refuse("name", drover::quoted(name) + " must be letters, digits, - and _");
         all[name].name = name;
-        read_cluster(block, all[name], idle);
+        read_cluster(block, all[name], ignored);
         block.finish();
     }
 }
@@ -143,7 +143,7 @@ void add_environment(VaultCluster& cluster, const ReadVariable& variable) {
     if (!cluster.tls_skip_verify) cluster.tls_skip_verify = truth_of(variable("VAULT_SKIP_VERIFY"));
 }
 
-// "{{ GetPrivateIP }}:8500" must give exactly one host.
+// Expands a template such as "{{ GetPrivateIP }}:8500", which must yield exactly one host.
 Result<std::string> expanded_address(const std::string& address) {
     const auto text = io::read_interfaces().and_then(
         [&](const io::Interfaces& interfaces) { return io::expand_template(address, interfaces); });
@@ -161,10 +161,10 @@ Result<std::string> expanded_address(const std::string& address) {
     return word;
 }
 
-Result<void> complete_endpoint(Endpoint& endpoint, const std::string& label, const char* usual,
-                               bool uses_tls) {
+Result<void> complete_endpoint(Endpoint& endpoint, const std::string& label,
+                               const char* default_address, bool uses_tls) {
     std::string& address = endpoint.address;
-    if (address.empty()) address = usual;
+    if (address.empty()) address = default_address;
     if (io::is_template(address)) {
         const auto expanded = expanded_address(address);
         if (!expanded) {
@@ -177,7 +177,8 @@ Result<void> complete_endpoint(Endpoint& endpoint, const std::string& label, con
         address.insert(0, uses_tls ? "https://" : "http://");
     while (address.ends_with('/')) address.pop_back();
     const bool is_socket = address.starts_with("unix://");
-    // The address gets into log lines and into the environment of tasks.
+    // Credentials are rejected because the address appears in log lines and in the environment of
+    // tasks.
     if (!is_socket && address.find('@') != std::string::npos)
         return fail(Errc::invalid_argument, label + ": address must not hold a user or a password");
     const bool is_known =
@@ -188,17 +189,18 @@ Result<void> complete_endpoint(Endpoint& endpoint, const std::string& label, con
                         " must be HOST:PORT, or begin with http://, https:// or unix://");
     }
     if (endpoint.cert_file.empty() != endpoint.key_file.empty())
-        return fail(Errc::invalid_argument, label + ": give both cert_file and key_file, or none");
+        return fail(Errc::invalid_argument,
+                    label + ": set both cert_file and key_file, or neither");
     return {};
 }
 
 }  // namespace
 
-void read_clusters(ConfigBlock& root, Config& config, std::vector<std::string>& idle) {
+void read_clusters(ConfigBlock& root, Config& config, std::vector<std::string>& ignored) {
     auto all =
         std::make_shared<ExternalClusters>(config.external ? *config.external : ExternalClusters{});
-    read_named(root, "consul", all->consul, idle);
-    read_named(root, "vault", all->vault, idle);
+    read_named(root, "consul", all->consul, ignored);
+    read_named(root, "vault", all->vault, ignored);
     auto client = root.block("client");
     auto templates = client ? client->block("template") : std::nullopt;
     if (templates) templates->read("max_stale", all->max_stale);

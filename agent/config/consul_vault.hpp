@@ -17,19 +17,19 @@ namespace external {
 
 enum class Product : std::uint8_t { consul, vault };
 
-// Where a server listens, and how it is spoken to.
+// The address and connection settings of a Consul or Vault server.
 struct Endpoint {
     Product product{};
-    std::string address{};  // once resolved: http://, https:// or unix://, without a last slash
+    std::string address{};  // after resolution: http://, https:// or unix://, no trailing slash
     std::string auth{};     // user:password
     std::string ca_file{}, ca_path{}, cert_file{}, key_file{}, server_name{};
     bool verifies{true};
     Duration timeout{std::chrono::seconds{5}};
 };
 
-// What servers sign for a workload whose job has no `identity` block for the purpose.
+// The identity that servers sign for a workload whose job has no matching `identity` block.
 struct DefaultIdentity {
-    std::vector<std::string> audience{};  // empty: there is none
+    std::vector<std::string> audience{};  // empty means no default identity
     Duration ttl{};
     std::map<std::string, std::string> extra_claims{};
 };
@@ -58,22 +58,22 @@ struct VaultCluster {
 struct ExternalClusters {
     std::map<std::string, external::ConsulCluster> consul;
     std::map<std::string, external::VaultCluster> vault;
-    // client.template.max_stale: how long a Consul server may have been without its leader when it
-    // answers a template's query. 0: only the leader answers.
+    // client.template.max_stale: the longest time that a Consul server may be without a leader and
+    // still answer a template's query. 0 means that only the leader answers.
     Duration max_stale{std::chrono::hours{87'600}};
 };
 
 namespace external {
 
 // Merges the blocks of one file into config.external. Throws a ConfigError.
-void read_clusters(ConfigBlock& root, Config& config, std::vector<std::string>& idle);
+void read_clusters(ConfigBlock& root, Config& config, std::vector<std::string>& ignored);
 
-// Empty for a variable that is not set.
+// Reads an environment variable, and returns "" if it is not set.
 using ReadVariable = std::function<std::string(const char* name)>;
 [[nodiscard]] std::string own_variable(const char* name);
 
-// The clusters that a node talks to. For those named "default", the environment fills in what the
-// files leave out.
+// Returns the clusters that a node connects to. For the clusters named "default", environment
+// variables supply the settings that the files omit.
 [[nodiscard]] Result<ExternalClusters> usable_clusters(const Config& config,
                                                        const ReadVariable& variable = own_variable);
 

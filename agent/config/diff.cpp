@@ -1,4 +1,4 @@
-// See config_changes.hpp.
+// Flattens a configuration into key paths with digests, and compares them. See diff.hpp.
 #include "agent/config/diff.hpp"
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace {
 
 std::size_t combined(std::size_t earlier, std::size_t later) { return earlier * 31 + later; }
 
-// The depth of values is bounded by their parser. Repeated blocks share their paths.
+// The parser bounds the depth of this recursion. Repeated blocks share one path.
 void note_value(WrittenKeys& keys, const std::string& path, const hcl::Value& value, bool in_list) {
     if (value.is_object()) {
         for (const auto& [name, member] : value.as_object())
@@ -36,8 +36,8 @@ WrittenKeys keys_of(const hcl::Object& file) {
 
 void add_keys(WrittenKeys& earlier, const WrittenKeys& later) {
     for (const auto& [path, key] : later) {
-        WrittenKey& known = earlier[path];
-        known = {combined(key.is_list ? known.digest : 0, key.digest), key.is_list};
+        WrittenKey& merged = earlier[path];
+        merged = {combined(key.is_list ? merged.digest : 0, key.digest), key.is_list};
     }
 }
 

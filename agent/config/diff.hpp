@@ -1,4 +1,4 @@
-// Which keys two readings of the configuration files disagree about.
+// Finds the keys that differ between two loads of the configuration files.
 #pragma once
 
 #include <string>
@@ -10,15 +10,16 @@
 
 namespace drover::agent {
 
-// The keys of one file.
+// Returns the keys that one file sets.
 [[nodiscard]] WrittenKeys keys_of(const hcl::Object& file);
-// A later value replaces an earlier one, and lists add up.
+// Merges the keys of a later file: a later value replaces an earlier one, and lists are
+// concatenated.
 void add_keys(WrittenKeys& earlier, const WrittenKeys& later);
 
-// In alphabetic order: those that were added, removed or given another value.
+// Returns the keys that were added, removed or changed, in alphabetical order.
 [[nodiscard]] std::vector<std::string> changed_keys(const WrittenKeys& before,
                                                     const WrittenKeys& after);
-// Whether a running agent applies a change of this key.
+// Whether a reload applies a change of this key without a restart.
 [[nodiscard]] bool is_reloaded(std::string_view key);
 
 }  // namespace drover::agent

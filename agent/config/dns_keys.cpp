@@ -1,4 +1,4 @@
-// See dns_keys.hpp.
+// Parses and validates the DNS settings. See dns_keys.hpp.
 #include "agent/config/dns_keys.hpp"
 
 #include "io/net/host_name.hpp"
@@ -22,11 +22,12 @@ void read_dns(ConfigBlock& root, DnsBlock& dns) {
     read_dns_address(*block, "address", dns);
     block->read("enabled", dns.enabled);
     block->read("domain", dns.domain);
-    constexpr std::size_t domain_bytes_max = 128;  // names below it must fit into 255
+    constexpr std::size_t domain_bytes_max = 128;  // service names under it must fit into 255 bytes
     if (!io::parse_host_name(dns.domain) || dns.domain.size() > domain_bytes_max) {
-        block->refuse("domain", "\"" + dns.domain +
-                                    "\" is no domain of at most 128 characters; write one such as "
-                                    "drover or cluster.internal");
+        block->refuse("domain",
+                      "\"" + dns.domain +
+                          "\" is not a domain name of at most 128 characters; write one such as "
+                          "drover or cluster.internal");
     }
     block->read("ttl", dns.ttl);
     if (dns.ttl < Duration{} || dns.ttl > std::chrono::hours{24} ||

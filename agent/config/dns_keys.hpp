@@ -1,4 +1,4 @@
-// The keys of an agent's configuration that are about DNS.
+// Parses the DNS settings of an agent's configuration.
 #pragma once
 
 #include "agent/config/config.hpp"
@@ -6,10 +6,10 @@
 
 namespace drover::agent {
 
-// Each throws a ConfigError. Naming a port or an address turns DNS on.
+// These functions throw a ConfigError. Setting a port or an address enables DNS.
 void read_dns_port(ConfigBlock& block, std::string_view key, DnsBlock& dns);
 void read_dns_address(ConfigBlock& block, std::string_view key, DnsBlock& dns);
-// After `ports` and `addresses`, so that `enabled = false` prevails.
+// Call this after reading `ports` and `addresses`, so that `enabled = false` takes precedence.
 void read_dns(ConfigBlock& root, DnsBlock& dns);
 
 }  // namespace drover::agent

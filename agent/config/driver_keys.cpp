@@ -13,7 +13,7 @@ namespace {
 using Form = drivers::DriverOption::Form;
 using Options = std::map<std::string, std::string>;
 
-// An option of the client block that holds a list, with commas between the items.
+// An option of the client block whose value is a comma-separated list.
 struct ListOption {
     const char* key;
     const char* old_key;
@@ -39,10 +39,10 @@ std::vector<std::string> comma_separated(std::string_view rest) {
     return items;
 }
 
-std::vector<std::string> list_option(const Options& options, ListOption wanted,
+std::vector<std::string> list_option(const Options& options, ListOption list_key,
                                      std::vector<std::string> preset = {}) {
-    auto found = options.find(wanted.key);
-    if (found == options.end()) found = options.find(wanted.old_key);
+    auto found = options.find(list_key.key);
+    if (found == options.end()) found = options.find(list_key.old_key);
     return found == options.end() ? std::move(preset) : comma_separated(found->second);
 }
 
@@ -50,24 +50,24 @@ bool is_listed(const std::vector<std::string>& list, const std::string& name) {
     return std::ranges::find(list, name) != list.end();
 }
 
-// The block of this name among the options, which an earlier file may have begun.
+// Returns the nested block of this name, and creates it unless an earlier file already has.
 drivers::Config& inner_options(drivers::Config& options, const std::string& name) {
     return std::get<drivers::Config>(
         options.try_emplace(name, drivers::Config{}).first->second.value);
 }
 
-// The result is false where the text is not of the option's form.
-bool set_option(const std::vector<drivers::DriverOption>& known, std::string_view path,
+// Returns false if the text is not valid for the option's type.
+bool set_option(const std::vector<drivers::DriverOption>& declared, std::string_view path,
                 const std::string& text, drivers::Config& options) {
     const std::string name{path.substr(0, path.find('.'))};
-    const auto option = std::ranges::find(known, name, &drivers::DriverOption::name);
+    const auto option = std::ranges::find(declared, name, &drivers::DriverOption::name);
     if (option->form == Form::block) {
         return set_option(option->options, path.substr(name.size() + 1), text,
                           inner_options(options, name));
     }
     if (option->form == Form::truth) {
-        const drivers::Config told{{name, text}};
-        const auto truth = drivers::ConfigReader{"", told}.truth(name);
+        const drivers::Config raw{{name, text}};
+        const auto truth = drivers::ConfigReader{"", raw}.truth(name);
         if (truth) options[name] = *truth;
         return truth.has_value();
     }
@@ -80,7 +80,7 @@ bool set_option(const std::vector<drivers::DriverOption>& known, std::string_vie
     return true;
 }
 
-// The result is false where no driver knows the key.
+// Returns false if no driver declares the key.
 bool set_driver_option(ConfigBlock& block, const std::string& key, const std::string& text,
                        ClientBlock& client) {
     for (const drivers::DriverKind& kind : drivers::driver_kinds()) {
@@ -117,20 +117,20 @@ void read_plain_option(ConfigBlock& settings, const drivers::DriverOption& optio
     if (settings.has(option.name)) options[std::string{option.name}] = std::move(value);
 }
 
-void read_driver(ConfigBlock& settings, const std::vector<drivers::DriverOption>& known,
-                 drivers::Config& options, std::vector<std::string>& idle) {
-    for (const drivers::DriverOption& option : known) {
+void read_driver(ConfigBlock& settings, const std::vector<drivers::DriverOption>& declared,
+                 drivers::Config& options, std::vector<std::string>& ignored) {
+    for (const drivers::DriverOption& option : declared) {
         const std::string name{option.name};
         if (!option.has_effect) {
-            settings.accept({option.name}, idle);
+            settings.accept({option.name}, ignored);
         } else if (option.form == Form::block) {
             if (auto block = settings.block(name))
-                read_driver(*block, option.options, inner_options(options, name), idle);
+                read_driver(*block, option.options, inner_options(options, name), ignored);
         } else if (option.form == Form::blocks) {
             drivers::ConfigValue::List all;
             for (ConfigBlock& block : settings.blocks(name)) {
                 drivers::Config one;
-                read_driver(block, option.options, one, idle);
+                read_driver(block, option.options, one, ignored);
                 all.emplace_back(std::move(one));
             }
             if (!all.empty()) options[name] = std::move(all);
@@ -141,13 +141,13 @@ void read_driver(ConfigBlock& settings, const std::vector<drivers::DriverOption>
     settings.finish();
 }
 
-// Nomad names a plugin by its program, such as nomad-driver-podman.
+// Nomad names a plugin after its executable, such as nomad-driver-podman.
 std::string_view driver_of_plugin(std::string_view name) {
     constexpr std::string_view program = "nomad-driver-";
     return name.starts_with(program) ? name.substr(program.size()) : name;
 }
 
-// "root" and "0" are one user.
+// Compares users by id, so "root" and "0" are the same user.
 bool is_same_user(const std::string& one, const std::string& other) {
     if (one == other) return true;
     const auto ids = drivers::resolve_user(one);
@@ -157,21 +157,22 @@ bool is_same_user(const std::string& one, const std::string& other) {
 
 }  // namespace
 
-void read_plugins(ConfigBlock& root, ClientBlock& client, std::vector<std::string>& idle) {
+void read_plugins(ConfigBlock& root, ClientBlock& client, std::vector<std::string>& ignored) {
     for (auto& [name, plugin] : root.labelled("plugin")) {
         auto settings = plugin.block("config");
-        plugin.accept({"args"}, idle);
+        plugin.accept({"args"}, ignored);
         plugin.finish();
         const drivers::DriverKind* const kind = drivers::find_driver_kind(driver_of_plugin(name));
         if (kind == nullptr || kind->options.empty()) {
-            idle.push_back("plugin \"" + name + "\"");
+            ignored.push_back("plugin \"" + name + "\"");
         } else if (settings) {
-            read_driver(*settings, kind->options, client.drivers[std::string{kind->name}], idle);
+            read_driver(*settings, kind->options, client.drivers[std::string{kind->name}], ignored);
         }
     }
 }
 
-void read_client_options(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle) {
+void read_client_options(ConfigBlock& block, ClientBlock& client,
+                         std::vector<std::string>& ignored) {
     Options options;
     block.read("options", options);
     for (const auto& option : options) {
@@ -180,7 +181,7 @@ void read_client_options(ConfigBlock& block, ClientBlock& client, std::vector<st
         const bool is_list = std::ranges::any_of(
             list_options, [&](ListOption one) { return key == one.key || key == one.old_key; });
         if (!is_list && !set_driver_option(block, key, option.second, client))
-            idle.push_back("client.options.\"" + key + "\"");
+            ignored.push_back("client.options.\"" + key + "\"");
     }
 }
 

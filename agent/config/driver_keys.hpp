@@ -1,5 +1,5 @@
-// The keys of the agent's configuration that drivers declare: `plugin` blocks, and the `options` of
-// the client block, where older configurations have the same settings.
+// Parses the settings that drivers declare: `plugin` blocks, and the client block's `options`,
+// where older configurations have the same settings.
 #pragma once
 
 #include <string>
@@ -10,8 +10,9 @@
 
 namespace drover::agent {
 
-// Keys without effect are added to `idle`.
-void read_plugins(ConfigBlock& root, ClientBlock& client, std::vector<std::string>& idle);
-void read_client_options(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle);
+// Keys that have no effect are added to `ignored`.
+void read_plugins(ConfigBlock& root, ClientBlock& client, std::vector<std::string>& ignored);
+void read_client_options(ConfigBlock& block, ClientBlock& client,
+                         std::vector<std::string>& ignored);
 
 }  // namespace drover::agent

@@ -18,11 +18,11 @@ namespace {
 
 constexpr std::int64_t large = 1'000'000'000;
 
-// Programs that write configurations put "" for what they leave out, and Nomad takes it so.
+// Treats "" as unset, as Nomad does, because configuration generators write "" for omitted values.
 void read_unless_empty(ConfigBlock& block, std::string_view key, std::string& target) {
-    std::string told = target;
-    block.read(key, told);
-    if (!told.empty()) target = std::move(told);
+    std::string configured = target;
+    block.read(key, configured);
+    if (!configured.empty()) target = std::move(configured);
 }
 
 // "1M" and "1MB" are a million bytes, and "1MiB" is 2^20.
@@ -55,12 +55,13 @@ void read_log(ConfigBlock& root, Config& config) {
     read_unless_empty(root, "syslog_facility", outputs.syslog_facility);
 }
 
-// Drover never calls home, so only `false` asks for something that does not happen.
-void read_update_check(ConfigBlock& root, std::vector<std::string>& idle) {
+// Drover never checks for updates, so these keys are reported as ineffective only if they are
+// `false`.
+void read_update_check(ConfigBlock& root, std::vector<std::string>& ignored) {
     for (const char* key : {"disable_update_check", "disable_anonymous_signature"}) {
         bool disabled = true;
         root.read(key, disabled);
-        if (!disabled) idle.push_back(std::string{key} + " = false");
+        if (!disabled) ignored.push_back(std::string{key} + " = false");
     }
 }
 
@@ -87,7 +88,7 @@ void read_join_keys(ConfigBlock& block, JoinBlock& join) {
     block.read_number("retry_max", join.retry_max, 0, large);
 }
 
-// server_join and the older spellings of the same.
+// Reads the server_join block, and the older spelling of its keys directly in the parent block.
 void read_join(ConfigBlock& block, JoinBlock& join) {
     read_join_keys(block, join);
     if (auto server_join = block.block("server_join")) {
@@ -97,7 +98,7 @@ void read_join(ConfigBlock& block, JoinBlock& join) {
 }
 
 void read_first_scheduling(ConfigBlock& block, FirstScheduling& first,
-                           std::vector<std::string>& idle) {
+                           std::vector<std::string>& ignored) {
     first.told = true;
     block.read("scheduler_algorithm", first.algorithm);
     if (first.algorithm != "binpack" && first.algorithm != "spread") {
@@ -108,7 +109,7 @@ void read_first_scheduling(ConfigBlock& block, FirstScheduling& first,
     block.read("reject_job_registration", first.reject_jobs);
     block.read("pause_eval_broker", first.pause);
     block.read_number("node_limit_for_feasibility_checks", first.node_limit, 0, large);
-    block.accept({"node_limit_for_feasibility_checks"}, idle);  // it is shown, and that is all
+    block.accept({"node_limit_for_feasibility_checks"}, ignored);  // reported, but never used
     if (auto preemption = block.block("preemption_config")) {
         preemption->read("system_scheduler_enabled", first.preempts_for_system);
         preemption->read("sysbatch_scheduler_enabled", first.preempts_for_sysbatch);
@@ -120,19 +121,20 @@ void read_first_scheduling(ConfigBlock& block, FirstScheduling& first,
 }
 
 void read_autopilot(ConfigBlock& block, control::AutopilotConfig& autopilot,
-                    std::vector<std::string>& idle) {
+                    std::vector<std::string>& ignored) {
     block.read("cleanup_dead_servers", autopilot.cleanup_dead_servers);
     block.read("last_contact_threshold", autopilot.last_contact_threshold);
     block.read_number("max_trailing_logs", autopilot.max_trailing_logs, 0, large);
     block.read_number("min_quorum", autopilot.min_quorum, 0, large);
     block.read("server_stabilization_time", autopilot.server_stabilization_time);
     block.accept({"enable_redundancy_zones", "disable_upgrade_migration", "enable_custom_upgrades"},
-                 idle);
+                 ignored);
     block.finish();
 }
 
 void read_job_keys(ConfigBlock& block, ServerBlock& server) {
-    constexpr std::int64_t priority_max = 32766;  // the next one is that of the servers' own work
+    // 32767 is reserved for the servers' internal jobs
+    constexpr std::int64_t priority_max = 32766;
     block.read_number("job_max_count", server.job_max_count, 0, large);
     block.read_number("job_tracked_versions", server.job_tracked_versions, 1, large);
     block.read_number("job_default_priority", server.job_default_priority, 50, priority_max);
@@ -142,24 +144,24 @@ void read_job_keys(ConfigBlock& block, ServerBlock& server) {
     if (size.empty()) return;
     const auto bytes = size_in_bytes(size);
     if (!bytes)
-        block.refuse("job_max_source_size", "\"" + size + "\" is no size; write it like 1MB");
+        block.refuse("job_max_source_size", "\"" + size + "\" is not a size; write it like 1MB");
     server.job_max_source_size = *bytes;
 }
 
 void read_search(ConfigBlock& block, SearchBlock& search) {
     block.read("fuzzy_enabled", search.fuzzy_enabled);
-    // As in Nomad, 0 leaves a limit as it is.
+    // As in Nomad, 0 keeps a limit's current value.
     for (const auto& [key, limit] : {std::pair{"limit_query", &search.limit_query},
                                      std::pair{"limit_results", &search.limit_results},
                                      std::pair{"min_term_length", &search.min_term_length}}) {
-        std::int32_t told = *limit;
-        block.read_number(key, told, 0, large);
-        if (told != 0) *limit = told;
+        std::int32_t configured = *limit;
+        block.read_number(key, configured, 0, large);
+        if (configured != 0) *limit = configured;
     }
     block.finish();
 }
 
-void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::string>& idle) {
+void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::string>& ignored) {
     block.read("enabled", server.enabled);
     block.read("data_dir", server.data_dir);
     block.read_number("bootstrap_expect", server.bootstrap_expect, 0, 9);
@@ -187,7 +189,7 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
     block.read("max_heartbeats_per_second", server.max_heartbeats_per_second);
     read_join(block, server.join);
     if (auto first = block.block("default_scheduler_config")) {
-        read_first_scheduling(*first, server.first_scheduling, idle);
+        read_first_scheduling(*first, server.first_scheduling, ignored);
     }
     if (auto tracker = block.block("plan_rejection_tracker")) {
         tracker->read("enabled", server.tracks_plan_rejections);
@@ -215,7 +217,7 @@ void read_server(ConfigBlock& block, ServerBlock& server, std::vector<std::strin
                   "license_env",
                   "log_file",
                   "non_production"},
-                 idle);
+                 ignored);
     block.finish();
 }
 
@@ -255,7 +257,7 @@ void read_shutdown_drain(ConfigBlock& block, std::optional<ShutdownDrain>& drain
     block.finish();
 }
 
-void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle) {
+void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& ignored) {
     block.read("enabled", client.enabled);
     block.read("state_dir", client.state_dir);
     block.read("alloc_dir", client.alloc_dir);
@@ -268,7 +270,7 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     block.read("nomad_service_discovery", client.service_discovery);
     block.read_number("network_speed", client.network_speed, 0, large);
     block.read("meta", client.meta);
-    read_client_options(block, client, idle);
+    read_client_options(block, client, ignored);
     block.read("network_interface", client.network_interface);
     block.read("cgroup_parent", client.cgroup_parent);
     block.read("gc_interval", client.gc_interval);
@@ -299,23 +301,23 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
         read_shutdown_drain(*drain, client.drain_on_shutdown);
     read_networks(block, client.network);
     read_join(block, client.join);
-    read_file_rules(block, client, idle);
+    read_task_file_settings(block, client, ignored);
     block.accept({"alloc_mounts_dir", "host_volumes_dir", "host_volume_plugin_dir",
                   "common_plugin_dir", "cpu_disable_dmidecode", "client_min_port",
                   "client_max_port", "gc_volumes_on_node_gc", "users", "fingerprint", "log_file"},
-                 idle);
+                 ignored);
     block.finish();
 }
 
 }  // namespace
 
-void read_configuration(ConfigBlock& root, Config& config, std::vector<std::string>& idle) {
+void read_configuration(ConfigBlock& root, Config& config, std::vector<std::string>& ignored) {
     read_unless_empty(root, "region", config.region);
     read_unless_empty(root, "datacenter", config.datacenter);
     read_unless_empty(root, "name", config.name);
     read_unless_empty(root, "data_dir", config.data_dir);
     read_log(root, config);
-    read_update_check(root, idle);
+    read_update_check(root, ignored);
     read_unless_empty(root, "bind_addr", config.bind_addr);
     root.read("enable_debug", config.enable_debug);
     root.read("leave_on_interrupt", config.leave_on_interrupt);
@@ -331,21 +333,21 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     }
     read_dns(root, config.dns);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
-    read_protection(root, config.protection, idle);
+    read_security(root, config.protection, ignored);
     if (auto server = root.block("server")) {
-        read_server_protection(*server, config.protection);
-        read_server(*server, config.server, idle);
+        read_server_security(*server, config.protection);
+        read_server(*server, config.server, ignored);
     }
     if (auto client = root.block("client")) {
-        read_client_protection(*client, config.protection);
-        read_client(*client, config.client, idle);
+        read_client_security(*client, config.protection);
+        read_client(*client, config.client, ignored);
     }
     if (auto autopilot = root.block("autopilot"))
-        read_autopilot(*autopilot, config.server.autopilot, idle);
-    read_telemetry(root, config, idle);
-    read_plugins(root, config.client, idle);
-    external::read_clusters(root, config, idle);
-    root.accept({"plugin_dir", "eventlog", "rpc", "reporting", "sentinel", "ui"}, idle);
+        read_autopilot(*autopilot, config.server.autopilot, ignored);
+    read_telemetry(root, config, ignored);
+    read_plugins(root, config.client, ignored);
+    external::read_clusters(root, config, ignored);
+    root.accept({"plugin_dir", "eventlog", "rpc", "reporting", "sentinel", "ui"}, ignored);
     root.finish();
 }
 
@@ -382,8 +384,8 @@ std::vector<KnownKey> known_keys() {
                                        {"filter", hcl::Value::object(inside("NAME", {}))}})},
          {"client", hcl::Value::object(inside("host_network", inside("NAME", {})))}}};
     Config config;
-    std::vector<std::string> idle;
-    read_configuration(root, config, idle);
+    std::vector<std::string> ignored;
+    read_configuration(root, config, ignored);
     return known;
 }
 

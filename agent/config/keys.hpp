@@ -1,4 +1,5 @@
-// Every key of an agent's configuration: what it is called, where it stands, what may stand there.
+// Parses an agent's configuration. It defines the name, the block and the valid values of every
+// key.
 #pragma once
 
 #include <string>
@@ -10,13 +11,13 @@
 
 namespace drover::agent {
 
-// Those that are set and do nothing are added to `idle`. Throws a ConfigError.
-void read_configuration(ConfigBlock& root, Config& config, std::vector<std::string>& idle);
+// Keys that are set but have no effect are added to `ignored`. Throws a ConfigError.
+void read_configuration(ConfigBlock& root, Config& config, std::vector<std::string>& ignored);
 
-// Each key that read_configuration asks for, in the order in which it does. The manual is held to
-// it.
+// Lists every key that read_configuration() reads, in that order. A test compares the manual with
+// this list.
 [[nodiscard]] std::vector<KnownKey> known_keys();
-// Whether a key without effect is one that only Nomad Enterprise has.
+// Whether an ignored key exists only in Nomad Enterprise.
 [[nodiscard]] bool is_enterprise_key(std::string_view path);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// What the agent's configuration says of networks, and the plugin list that makes a bridge of it.
+// The network settings of an agent, and the CNI plugin list that creates the bridge network.
 #pragma once
 
 #include <map>
@@ -9,17 +9,17 @@
 
 namespace drover::network {
 
-// Operators put rules of their own into this chain, which is evaluated before those of plugins.
+// The iptables chain for the operator's own rules. It is evaluated before the plugins' chains.
 constexpr const char* admin_chain = "NOMAD-ADMIN";
 
 struct BridgeOptions {
     std::string name{"nomad"};
     std::string subnet{"172.26.64.0/20"};
-    std::string subnet_ipv6;  // empty: IPv4 only
-    bool hairpin{};           // an allocation reaches its own ports by the host's address
+    std::string subnet_ipv6;  // empty means IPv4 only
+    bool hairpin{};           // lets an allocation reach its own ports through the host's address
 };
 
-// A part of the host's addresses with a name, for ports that are to be on these alone.
+// A named subset of the host's addresses, for ports that must be bound only there.
 struct HostNetwork {
     std::string cidr, interface, reserved_ports;
 };
@@ -29,11 +29,11 @@ struct NetworkOptions {
     std::string list_folder{"/opt/cni/config"};                             // cni_config_dir
     BridgeOptions bridge;
     std::map<std::string, HostNetwork> host_networks;
-    // Ports are open on every address of the host while no host network is named.
+    // If set, ports are bound on all of the host's addresses while no host network is configured.
     bool binds_wildcard{true};
 };
 
-// Its plugins: bridge with host-local, firewall, portmap.
+// Returns the CNI plugin list for the bridge: bridge with host-local, firewall and portmap.
 [[nodiscard]] schema::JsonValue bridge_list(const BridgeOptions& options);
 
 // Rejects names and subnets that cannot work on any machine.

@@ -16,25 +16,25 @@ Result<std::string> parse_gossip_key(std::string_view text) {
     return std::move(*key);
 }
 
-Result<void> check_protection(const Protection& promised) {
-    if (promised.acl.requires_introduction && !promised.acl.enabled) {
+Result<void> check_security(const SecuritySettings& settings) {
+    if (settings.acl.requires_introduction && !settings.acl.enabled) {
         return fail(Errc::invalid_argument,
                     "server.client_introduction.enforcement = \"strict\": without access control "
                     "anybody can make an introduction token; set acl.enabled = true");
     }
-    if (!promised.gossip_key.empty()) {
-        if (const auto key = parse_gossip_key(promised.gossip_key); !key)
+    if (!settings.gossip_key.empty()) {
+        if (const auto key = parse_gossip_key(settings.gossip_key); !key)
             return fail(Errc::invalid_argument, "server.encrypt: " + key.error().message);
     }
-    return check_tls(promised.tls);
+    return check_tls(settings.tls);
 }
 
-std::string warn_of_open_door(const std::vector<std::string>& listening) {
+std::string acl_disabled_warning(const std::vector<std::string>& listening) {
     const std::string open = first_reachable(listening);
     if (open.empty()) return {};
     return "access control is off: anyone who can reach " + open +
            " may run any command on this cluster's nodes. Set acl.enabled = true and turn TLS on, "
-           "let only machines that you trust reach it, or set bind_addr";
+           "restrict access to trusted machines, or set bind_addr";
 }
 
 }  // namespace drover::agent

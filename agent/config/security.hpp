@@ -1,5 +1,5 @@
-// The settings that keep others out: access control, TLS, keys, limits and the audit log. An agent
-// that cannot keep such a promise does not start, since an open door that looks shut is the worst.
+// The security settings: ACLs, TLS, keys, limits and the audit log. An agent that cannot enforce
+// one of them refuses to start, so that it never looks secure while it is not.
 #pragma once
 
 #include <chrono>
@@ -21,12 +21,12 @@ struct TlsBlock {
     bool verify_https_client{};
     bool verify_server_hostname{};
     bool rpc_upgrade_mode{};
-    std::string cipher_suites;  // with commas between them
+    std::string cipher_suites;  // comma-separated
     std::string min_version{"tls12"};
     bool prefer_server_cipher_suites{};
 };
 
-// 0 stands for no limit.
+// In all of these limits, 0 means no limit.
 struct LimitsBlock {
     Duration https_handshake_timeout{std::chrono::seconds{5}};
     Duration rpc_handshake_timeout{std::chrono::seconds{5}};
@@ -38,34 +38,35 @@ struct KeyringBlock {
     Duration gc_interval{std::chrono::minutes{10}};
     Duration gc_threshold{std::chrono::hours{1}};
     Duration rotation_threshold{std::chrono::hours{720}};
-    // It holds the key that wraps root keys. Empty: each root key is stored with its own.
+    // The file with the key that wraps root keys. If empty, each root key is stored together with
+    // its own wrapping key.
     std::string key_file;
 };
 
 struct IdentityBlock {
     std::string oidc_issuer;
-    std::string introduction_enforcement{"warn"};  // none, warn, strict
+    std::string introduction_enforcement{"warn"};  // none, warn or strict
     Duration introduction_ttl{std::chrono::minutes{5}};
     Duration introduction_ttl_max{std::chrono::minutes{30}};
-    std::string introduction_token;  // of this agent's node
+    std::string introduction_token;  // the token that this agent's node registers with
 };
 
 struct AuditBlock {
-    // Requests that match all three lists are not logged; "*" in an entry stands for anything.
+    // A request that matches all three lists is not logged. "*" in an entry matches any text.
     struct Filter {
         std::vector<std::string> endpoints, stages, operations;
     };
     bool enabled{};
-    std::string path;                            // empty: audit/audit.log below data_dir
+    std::string path;                            // empty means audit/audit.log in data_dir
     std::string delivery_guarantee{"enforced"};  // or best-effort
     std::string mode{"0600"};
     Duration rotate_duration{std::chrono::hours{24}};
-    std::uint64_t rotate_bytes{};      // 0: at no size
-    std::uint32_t rotate_max_files{};  // 0: all are kept
+    std::uint64_t rotate_bytes{};      // 0 means no rotation by size
+    std::uint32_t rotate_max_files{};  // 0 keeps all rotated files
     std::vector<Filter> filters;
 };
 
-struct Protection {
+struct SecuritySettings {
     acl::Config acl;
     TlsBlock tls;
     LimitsBlock limits;
@@ -75,15 +76,17 @@ struct Protection {
     std::string gossip_key;  // server.encrypt
 };
 
-// The blocks acl, tls, limits, keyring and audit, and their keys in the server and client blocks.
-void read_protection(ConfigBlock& root, Protection& protection, std::vector<std::string>& idle);
-void read_server_protection(ConfigBlock& server, Protection& protection);
-void read_client_protection(ConfigBlock& client, Protection& protection);
+// These functions read the blocks acl, tls, limits, keyring and audit, and the security keys of the
+// server and client blocks.
+void read_security(ConfigBlock& root, SecuritySettings& protection,
+                   std::vector<std::string>& ignored);
+void read_server_security(ConfigBlock& server, SecuritySettings& protection);
+void read_client_security(ConfigBlock& client, SecuritySettings& protection);
 
-// The 16, 24 or 32 bytes that a base64 text stands for. An error never shows the text.
+// Decodes a base64 gossip key of 16, 24 or 32 bytes. Errors never include the key.
 [[nodiscard]] Result<std::string> parse_gossip_key(std::string_view text);
-[[nodiscard]] Result<void> check_protection(const Protection& promised);
-// What to say once at the start of an agent that others can reach; empty where they cannot.
-[[nodiscard]] std::string warn_of_open_door(const std::vector<std::string>& listening);
+[[nodiscard]] Result<void> check_security(const SecuritySettings& settings);
+// Returns the startup warning for an agent without ACLs, or "" if no other machine can reach it.
+[[nodiscard]] std::string acl_disabled_warning(const std::vector<std::string>& listening);
 
 }  // namespace drover::agent

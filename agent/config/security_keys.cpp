@@ -1,4 +1,4 @@
-// The keys of a configuration file that fill a Protection. See protection.hpp.
+// Parses the configuration keys of SecuritySettings. See security.hpp.
 #include <algorithm>
 #include <initializer_list>
 
@@ -14,9 +14,10 @@ void read_word(ConfigBlock& block, std::string_view key, std::string& target,
                std::initializer_list<std::string_view> words) {
     block.read(key, target);
     if (std::ranges::find(words, target) != words.end()) return;
-    std::string known;
-    for (const std::string_view word : words) known.append(known.empty() ? "" : ", ").append(word);
-    block.refuse(key, "is \"" + target + "\"; write one of: " + known);
+    std::string valid_words;
+    for (const std::string_view word : words)
+        valid_words.append(valid_words.empty() ? "" : ", ").append(word);
+    block.refuse(key, "is \"" + target + "\"; write one of: " + valid_words);
 }
 
 void read_time(ConfigBlock& block, std::string_view key, Duration& target) {
@@ -24,12 +25,13 @@ void read_time(ConfigBlock& block, std::string_view key, Duration& target) {
     if (target < Duration::zero()) block.refuse(key, "must not be negative");
 }
 
-void read_acl(ConfigBlock& block, acl::Config& acl, std::vector<std::string>& idle) {
+void read_acl(ConfigBlock& block, acl::Config& acl, std::vector<std::string>& ignored) {
     block.read("enabled", acl.enabled);
     read_time(block, "token_min_expiration_ttl", acl.token_lifetime.shortest);
     read_time(block, "token_max_expiration_ttl", acl.token_lifetime.longest);
-    // No agent keeps a token or a policy, and there is one region.
-    block.accept({"token_ttl", "policy_ttl", "role_ttl", "replication_token"}, idle);
+    // These keys have no effect: agents cache no tokens or policies, and ACLs are not replicated
+    // between regions.
+    block.accept({"token_ttl", "policy_ttl", "role_ttl", "replication_token"}, ignored);
     block.finish();
 }
 
@@ -56,7 +58,7 @@ void read_limits(ConfigBlock& block, LimitsBlock& limits) {
     block.finish();
 }
 
-void read_keyrings(ConfigBlock& root, KeyringBlock& keyring, std::vector<std::string>& idle) {
+void read_keyrings(ConfigBlock& root, KeyringBlock& keyring, std::vector<std::string>& ignored) {
     for (auto& [provider, block] : root.labelled("keyring")) {
         if (provider != "aead") {
             root.refuse("keyring", "names the provider \"" + provider +
@@ -64,7 +66,7 @@ void read_keyrings(ConfigBlock& root, KeyringBlock& keyring, std::vector<std::st
                                        "nothing; write keyring \"aead\" with a key_file");
         }
         block.read("key_file", keyring.key_file);
-        block.accept({"name", "active"}, idle);
+        block.accept({"name", "active"}, ignored);
         block.finish();
     }
 }
@@ -86,7 +88,7 @@ void read_sink(ConfigBlock& block, AuditBlock& audit) {
 void read_audit(ConfigBlock& block, AuditBlock& audit) {
     block.read("enabled", audit.enabled);
     auto sinks = block.labelled("sink");
-    if (sinks.size() > 1) block.refuse("sink", "is there more than once; keep one");
+    if (sinks.size() > 1) block.refuse("sink", "appears more than once; keep one");
     for (auto& [name, sink] : sinks) read_sink(sink, audit);
     for (auto& [name, one] : block.labelled("filter")) {
         std::string type = "HTTPEvent";
@@ -102,15 +104,16 @@ void read_audit(ConfigBlock& block, AuditBlock& audit) {
 
 }  // namespace
 
-void read_protection(ConfigBlock& root, Protection& protection, std::vector<std::string>& idle) {
-    if (auto block = root.block("acl")) read_acl(*block, protection.acl, idle);
+void read_security(ConfigBlock& root, SecuritySettings& protection,
+                   std::vector<std::string>& ignored) {
+    if (auto block = root.block("acl")) read_acl(*block, protection.acl, ignored);
     if (auto block = root.block("tls")) read_tls(*block, protection.tls);
     if (auto block = root.block("limits")) read_limits(*block, protection.limits);
     if (auto block = root.block("audit")) read_audit(*block, protection.audit);
-    read_keyrings(root, protection.keyring, idle);
+    read_keyrings(root, protection.keyring, ignored);
 }
 
-void read_server_protection(ConfigBlock& server, Protection& protection) {
+void read_server_security(ConfigBlock& server, SecuritySettings& protection) {
     server.read("encrypt", protection.gossip_key);
     read_time(server, "acl_token_gc_threshold", protection.acl.expired_token_age);
     read_time(server, "root_key_gc_interval", protection.keyring.gc_interval);
@@ -128,7 +131,7 @@ void read_server_protection(ConfigBlock& server, Protection& protection) {
     protection.acl.requires_introduction = identity.introduction_enforcement == "strict";
 }
 
-void read_client_protection(ConfigBlock& client, Protection& protection) {
+void read_client_security(ConfigBlock& client, SecuritySettings& protection) {
     client.read("intro_token", protection.identity.introduction_token);
 }
 

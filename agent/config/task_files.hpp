@@ -1,5 +1,5 @@
-// What the files of tasks may come from on this node: the blocks `template`, `artifact` and
-// `host_volume` of the client's configuration.
+// The client's settings for the files of tasks: the blocks `template`, `artifact` and
+// `host_volume`.
 #pragma once
 
 #include <chrono>
@@ -12,16 +12,17 @@
 
 namespace drover::agent {
 
-// When the files that a template reads change, the agent fills the template in again: once none has
-// changed for `min`, or `max` after the first change.
+// After a change of its inputs, a template is rendered again once they have been stable for `min`,
+// or at the latest `max` after the first change.
 struct TemplateWait {
     Duration min{std::chrono::seconds{5}};
     Duration max{std::chrono::minutes{4}};
 };
 
-// A read that fails is repeated after a pause that doubles from `backoff` up to `max_backoff`.
+// A failed read is retried after a delay that doubles from `backoff` up to `max_backoff`.
 struct TemplateRetry {
-    std::uint32_t attempts{12};  // then a task that waits to start fails; 0: never
+    // After this many attempts, a task that is waiting to start fails. 0 means no limit.
+    std::uint32_t attempts{12};
     Duration backoff{std::chrono::milliseconds{250}};
     Duration max_backoff{std::chrono::minutes{1}};
 };
@@ -30,9 +31,9 @@ struct TemplateRules {
     std::vector<std::string> denied{"executeTemplate", "plugin", "writeToFile"};
     bool reads_anywhere{};  // disable_file_sandbox
     TemplateWait wait;
-    // wait_bounds, for what jobs ask for: at least this, and at most that; 0: any.
+    // wait_bounds: the lowest `min` and the highest `max` that a job may set. 0 means no bound.
     Duration wait_min_least{}, wait_max_most{};
-    bool is_wait_told{};  // the configuration has a `wait` block
+    bool is_wait_told{};  // whether the configuration has a `wait` block
     Duration block_query_wait{std::chrono::minutes{5}};
     TemplateRetry nomad_retry{}, consul_retry{}, vault_retry{};
 };
@@ -44,7 +45,7 @@ struct ArtifactRules {
     std::int64_t download_bytes_max{100'000'000'000};
     std::int64_t unpacked_bytes_max{100'000'000'000};
     std::int64_t unpacked_files_max{4096};
-    std::vector<std::string> environment;  // of the agent's own, that the fetcher sees
+    std::vector<std::string> environment;  // the agent's variables that the downloader inherits
 };
 
 struct HostVolume {

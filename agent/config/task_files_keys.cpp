@@ -1,4 +1,4 @@
-// See file_rules_keys.hpp.
+// Parses and validates the settings of task_files.hpp.
 #include "agent/config/task_files_keys.hpp"
 
 #include <array>
@@ -35,13 +35,13 @@ void read_lookup_rules(ConfigBlock& block, TemplateRules& rules) {
         block.refuse("block_query_wait", "must not be negative");
     if (rules.block_query_wait == Duration{})
         rules.block_query_wait = TemplateRules{}.block_query_wait;
-    (void)block.has("max_stale");  // it applies to Consul alone, so read_clusters() reads it
+    (void)block.has("max_stale");  // applies only to Consul, so read_clusters() reads it
     read_retry(block, "nomad_retry", rules.nomad_retry);
     read_retry(block, "consul_retry", rules.consul_retry);
     read_retry(block, "vault_retry", rules.vault_retry);
 }
 
-void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::string>& idle) {
+void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::string>& ignored) {
     std::vector<std::string> denied;
     block.read("function_blacklist", denied);
     block.read("function_denylist", denied);
@@ -54,11 +54,11 @@ void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::s
     if (auto bounds = block.block("wait_bounds"))
         read_wait(*bounds, rules.wait_min_least, rules.wait_max_most);
     read_lookup_rules(block, rules);
-    block.accept({"vault_default_lease_duration"}, idle);
+    block.accept({"vault_default_lease_duration"}, ignored);
     block.finish();
 }
 
-// "100GB", "512MiB" or a plain number of bytes; 0 where it is none of them.
+// Parses "100GB", "512MiB" or a plain number of bytes. Returns 0 for any other text.
 std::int64_t bytes_in(const std::string& text) {
     constexpr std::array<std::pair<std::string_view, std::int64_t>, 10> units{{
         {"KiB", 1LL << 10U},
@@ -88,10 +88,10 @@ void read_size(ConfigBlock& block, std::string_view key, std::int64_t& target) {
     std::string text = std::to_string(target / 1'000'000'000) + "GB";
     block.read(key, text);
     target = bytes_in(text);
-    if (target <= 0) block.refuse(key, "\"" + text + "\" is no size; write it like 100GB");
+    if (target <= 0) block.refuse(key, "\"" + text + "\" is not a size; write it like 100GB");
 }
 
-void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::string>& idle) {
+void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::string>& ignored) {
     block.read("http_read_timeout", rules.http_timeout);
     block.read("git_timeout", rules.git_timeout);
     block.read("s3_timeout", rules.s3_timeout);
@@ -107,17 +107,18 @@ void read_artifacts(ConfigBlock& block, ArtifactRules& rules, std::vector<std::s
     }
     block.accept({"gcs_timeout", "hg_timeout", "disable_artifact_inspection",
                   "disable_filesystem_isolation", "filesystem_isolation_extra_paths"},
-                 idle);
+                 ignored);
     block.finish();
 }
 
 }  // namespace
 
-void read_file_rules(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle) {
+void read_task_file_settings(ConfigBlock& block, ClientBlock& client,
+                             std::vector<std::string>& ignored) {
     if (auto templates = block.block("template"))
-        read_templates(*templates, client.templates, idle);
+        read_templates(*templates, client.templates, ignored);
     if (auto artifacts = block.block("artifact"))
-        read_artifacts(*artifacts, client.artifacts, idle);
+        read_artifacts(*artifacts, client.artifacts, ignored);
     for (auto& [name, volume] : block.labelled("host_volume")) {
         HostVolume& one = client.host_volumes[name];
         volume.read("path", one.path);

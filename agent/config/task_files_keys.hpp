@@ -1,4 +1,4 @@
-// Reads what file_rules.hpp holds.
+// Parses the settings that task_files.hpp declares.
 #pragma once
 
 #include <string>
@@ -9,7 +9,8 @@
 
 namespace drover::agent {
 
-// From the `client` block.
-void read_file_rules(ConfigBlock& block, ClientBlock& client, std::vector<std::string>& idle);
+// `block` is the `client` block.
+void read_task_file_settings(ConfigBlock& block, ClientBlock& client,
+                             std::vector<std::string>& ignored);
 
 }  // namespace drover::agent

@@ -11,29 +11,29 @@ bool is_obsolete_tls(const std::string& version) {
     return version == "tls10" || version == "tls11";
 }
 
-void warn_of_idle_tls(const Config& config, std::vector<std::string>& warnings) {
+void warn_of_ignored_tls_keys(const Config& config, std::vector<std::string>& warnings) {
     const TlsBlock& tls = config.protection.tls;
-    const auto idle = [&](bool is_idle, const std::string& key, const std::string& why) {
-        if (is_idle) warnings.push_back(key + " has no effect " + why);
+    const auto warn_if = [&](bool is_ignored, const std::string& key, const std::string& why) {
+        if (is_ignored) warnings.push_back(key + " has no effect " + why);
     };
     const bool is_on = tls.http || tls.rpc;
-    idle(tls.verify_https_client && !tls.http, "tls.verify_https_client",
-         "without tls.http = true");
-    idle(tls.verify_server_hostname && !tls.rpc, "tls.verify_server_hostname",
-         "without tls.rpc = true");
-    idle(tls.rpc_upgrade_mode && !tls.rpc, "tls.rpc_upgrade_mode", "without tls.rpc = true");
-    idle(!is_on && !tls.cert_file.empty(), "tls.cert_file",
-         "without tls.http = true or tls.rpc = true");
-    idle(is_on && is_obsolete_tls(tls.min_version), "tls.tls_min_version = " + tls.min_version,
-         "here: the oldest version that the agent speaks is tls12");
-    idle(is_on && tls.min_version == "tls13" && !tls.cipher_suites.empty(), "tls.tls_cipher_suites",
-         "with tls13, whose suites are fixed");
-    idle(!config.server.enabled && !config.protection.gossip_key.empty(), "server.encrypt",
-         "on an agent without a server");
+    warn_if(tls.verify_https_client && !tls.http, "tls.verify_https_client",
+            "without tls.http = true");
+    warn_if(tls.verify_server_hostname && !tls.rpc, "tls.verify_server_hostname",
+            "without tls.rpc = true");
+    warn_if(tls.rpc_upgrade_mode && !tls.rpc, "tls.rpc_upgrade_mode", "without tls.rpc = true");
+    warn_if(!is_on && !tls.cert_file.empty(), "tls.cert_file",
+            "without tls.http = true or tls.rpc = true");
+    warn_if(is_on && is_obsolete_tls(tls.min_version), "tls.tls_min_version = " + tls.min_version,
+            "because the agent's minimum version is tls12");
+    warn_if(is_on && tls.min_version == "tls13" && !tls.cipher_suites.empty(),
+            "tls.tls_cipher_suites", "with tls13, whose suites are fixed");
+    warn_if(!config.server.enabled && !config.protection.gossip_key.empty(), "server.encrypt",
+            "on an agent without a server");
 }
 
-void warn_of_ways_in(const Config& config, const Addressing& addresses,
-                     std::vector<std::string>& warnings) {
+void warn_of_unprotected_ports(const Config& config, const Addressing& addresses,
+                               std::vector<std::string>& warnings) {
     const TlsBlock& tls = config.protection.tls;
     if (tls.rpc && tls.rpc_upgrade_mode) {
         warnings.emplace_back(
@@ -45,12 +45,12 @@ void warn_of_ways_in(const Config& config, const Addressing& addresses,
             "tls.verify_server_hostname is off: every certificate of the CA, a node's too, may act "
             "as a server and read the whole state. Set it to true");
     }
-    std::vector<std::string> open;  // to callers without a certificate
+    std::vector<std::string> open;  // the addresses that need no client certificate
     if (!tls.http || !tls.verify_https_client) open = addresses.http.listen;
     if (config.server.enabled && !tls.rpc)
         open.insert(open.end(), addresses.rpc.listen.begin(), addresses.rpc.listen.end());
     if (!config.protection.acl.enabled) {
-        std::string warning = warn_of_open_door(open);
+        std::string warning = acl_disabled_warning(open);
         if (!warning.empty()) warnings.push_back(std::move(warning));
         return;
     }
@@ -80,7 +80,8 @@ Result<void> check_tls(const TlsBlock& tls) {
     const std::string on = tls.rpc ? "tls.rpc" : "tls.http";
     if (tls.cert_file.empty()) return missing(on, "tls.cert_file", "cert");
     if (tls.key_file.empty()) return missing(on, "tls.key_file", "cert");
-    // Without it the system's CAs would count, and they sign for anybody.
+    // Without ca_file the system's public CAs would be trusted, and anyone can get a certificate
+    // from them.
     if (tls.ca_file.empty() && (tls.rpc || tls.verify_https_client))
         return missing(tls.rpc ? on : "tls.verify_https_client", "tls.ca_file", "ca");
     const std::string& version = tls.min_version;
@@ -114,10 +115,10 @@ std::string first_reachable(const std::vector<std::string>& listening) {
     return open == listening.end() ? std::string{} : *open;
 }
 
-std::vector<std::string> protection_warnings(const Config& config, const Addressing& addresses) {
+std::vector<std::string> security_warnings(const Config& config, const Addressing& addresses) {
     std::vector<std::string> warnings;
-    warn_of_idle_tls(config, warnings);
-    if (!config.dev_mode) warn_of_ways_in(config, addresses, warnings);
+    warn_of_ignored_tls_keys(config, warnings);
+    if (!config.dev_mode) warn_of_unprotected_ports(config, addresses, warnings);
     return warnings;
 }
 

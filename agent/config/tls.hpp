@@ -1,5 +1,5 @@
-// What the tls and limits blocks mean: which values are refused, which cause a warning, and what
-// the sockets are told. Nothing here reads a file.
+// Validates the `tls` and `limits` blocks, produces their warnings and converts them to socket
+// options. These functions read no files.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace drover::agent {
 
 [[nodiscard]] Result<void> check_tls(const TlsBlock& tls);
 [[nodiscard]] io::TlsRules rules_of(const TlsBlock& tls);
-// A time of the limits block, in which 0 means no limit, as a timer takes it.
+// Converts a timeout of the `limits` block, in which 0 means no limit, to a timer's duration.
 [[nodiscard]] Duration timeout_of(Duration limit);
 
-// The first address that other machines can reach; empty where there is none.
+// Returns the first address that other machines can reach, or "" if there is none.
 [[nodiscard]] std::string first_reachable(const std::vector<std::string>& listening);
-// What an agent logs at its start: settings without effect, and ways in that stay open.
-[[nodiscard]] std::vector<std::string> protection_warnings(const Config& config,
-                                                           const Addressing& addresses);
+// Returns the startup warnings about ineffective settings and unprotected ports.
+[[nodiscard]] std::vector<std::string> security_warnings(const Config& config,
+                                                         const Addressing& addresses);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See cipher.hpp.
+// Encrypts and decrypts with OpenSSL's AES-256-GCM. See cipher.hpp.
 #include "agent/crypto/cipher.hpp"
 
 #include <openssl/crypto.h>
@@ -23,7 +23,7 @@ const unsigned char* octets_of(std::string_view text) {
     return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-// It has worked through all of `input`; only the tag is left.
+// Processes all of `input`. The caller finishes the operation and handles the tag.
 GcmContext run_gcm(bool encrypts, const SecretBytes& key, std::string_view nonce,
                    std::string_view context, std::string_view input, unsigned char* output) {
     GcmContext gcm{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
@@ -59,9 +59,9 @@ SecretBytes SecretBytes::take(std::string& source) {
 }
 
 SecretBytes SecretBytes::random(std::size_t size) {
-    SecretBytes made{size};
-    ENSURE(RAND_priv_bytes(made.data(), static_cast<int>(size)) == 1);
-    return made;
+    SecretBytes result{size};
+    ENSURE(RAND_priv_bytes(result.data(), static_cast<int>(size)) == 1);
+    return result;
 }
 
 SecretBytes::~SecretBytes() {
@@ -90,7 +90,7 @@ std::string encrypt_bytes(const SecretBytes& key, std::string_view plain,
 Result<SecretBytes> decrypt_bytes(const SecretBytes& key, std::string_view encrypted,
                                   std::string_view context) {
     if (encrypted.size() < gcm_nonce_size + gcm_tag_size)
-        return fail(Errc::corrupt, "the encrypted bytes are cut short");
+        return fail(Errc::corrupt, "the ciphertext is truncated");
     const std::size_t size = encrypted.size() - gcm_nonce_size - gcm_tag_size;
     SecretBytes plain{size};
     const GcmContext gcm = run_gcm(false, key, encrypted.substr(0, gcm_nonce_size), context,
@@ -98,7 +98,7 @@ Result<SecretBytes> decrypt_bytes(const SecretBytes& key, std::string_view encry
     std::string tag{encrypted.substr(gcm_nonce_size + size)};
     ENSURE(EVP_CIPHER_CTX_ctrl(gcm.get(), EVP_CTRL_GCM_SET_TAG, static_cast<int>(gcm_tag_size),
                                tag.data()) == 1);
-    if (!finish_gcm(gcm)) return fail(Errc::corrupt, "the key does not fit the encrypted bytes");
+    if (!finish_gcm(gcm)) return fail(Errc::corrupt, "the key does not match the ciphertext");
     return plain;
 }
 

@@ -1,4 +1,4 @@
-// AES-256-GCM and the system's entropy, on OpenSSL.
+// AES-256-GCM and secure random numbers, built on OpenSSL.
 #pragma once
 
 #include <cstddef>
@@ -13,11 +13,11 @@ namespace drover::agent::secrets {
 
 constexpr std::size_t cipher_key_size = 32;
 
-// Bytes that cannot be printed or copied by accident, and that are zeroed when they go.
+// A buffer for secrets. It cannot be printed or copied by accident, and is zeroed on destruction.
 class SecretBytes {
 public:
     explicit SecretBytes(std::size_t size) : bytes_(size, 0) {}
-    // The source is zeroed.
+    // Copies `source` and then zeroes it.
     [[nodiscard]] static SecretBytes take(std::string& source);
     [[nodiscard]] static SecretBytes copy_of(std::string_view source);
     [[nodiscard]] static SecretBytes random(std::size_t size);
@@ -31,15 +31,15 @@ public:
     }
 
 private:
-    std::vector<unsigned char> bytes_;  // never grows, so no copy stays behind
+    std::vector<unsigned char> bytes_;  // never resized, so no stale copy stays in memory
 };
 
 [[nodiscard]] Uuid random_id();
 
-// A random nonce, the cipher text and the tag. `context` is authenticated and not stored.
+// Returns a random nonce, the ciphertext and the tag. `context` is authenticated but not stored.
 [[nodiscard]] std::string encrypt_bytes(const SecretBytes& key, std::string_view plain,
                                         std::string_view context);
-// Errc::corrupt for another key, another context or changed bytes.
+// Fails with Errc::corrupt if the key or the context is wrong, or if the bytes were modified.
 [[nodiscard]] Result<SecretBytes> decrypt_bytes(const SecretBytes& key, std::string_view encrypted,
                                                 std::string_view context);
 

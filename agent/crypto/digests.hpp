@@ -1,4 +1,4 @@
-// The hashes and the randomness that OIDC needs. Each gives raw bytes.
+// SHA-256, HMAC and random bytes, as OIDC needs them. All functions return raw bytes.
 #pragma once
 
 #include <openssl/evp.h>

@@ -1,4 +1,4 @@
-// Keys from PEM and from JWK, and back to JWK. See jwt.hpp.
+// Parses keys from PEM and JWK, and exports them as JWK. See jwt.hpp.
 #include <openssl/core_names.h>
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
@@ -16,7 +16,7 @@ using Number = Owned<BIGNUM, BN_free>;
 using Builder = Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free>;
 
 constexpr std::size_t most_pem_bytes = 64U << 10U;
-// RFC 7518 demands the first. The second bounds the time of one verification.
+// RFC 7518 requires the minimum. The maximum bounds the time of one verification.
 constexpr int fewest_rsa_bits = 2048, most_rsa_bits = 8192;
 constexpr std::size_t ed25519_bytes = 32;
 
@@ -24,19 +24,19 @@ tl::unexpected<Error> bad_key(std::string why) {
     return fail(Errc::invalid_argument, std::move(why));
 }
 
-Result<Key> usable(EVP_PKEY* made) {
-    if (made == nullptr) return bad_key("the numbers of the key do not make a valid key");
-    Key key{made, EVP_PKEY_free};
-    if (EVP_PKEY_is_a(made, "RSA") == 1) {
-        const int bits = EVP_PKEY_get_bits(made);
+Result<Key> usable(EVP_PKEY* raw_key) {
+    if (raw_key == nullptr) return bad_key("the key's parameters are not valid");
+    Key key{raw_key, EVP_PKEY_free};
+    if (EVP_PKEY_is_a(raw_key, "RSA") == 1) {
+        const int bits = EVP_PKEY_get_bits(raw_key);
         if (bits >= fewest_rsa_bits && bits <= most_rsa_bits) return key;
         return bad_key("the RSA key has " + std::to_string(bits) + " bits; use 2048 to 8192");
     }
-    if (EVP_PKEY_is_a(made, "ED25519") == 1 || curve_of(made) != nullptr) return key;
+    if (EVP_PKEY_is_a(raw_key, "ED25519") == 1 || curve_of(raw_key) != nullptr) return key;
     return bad_key("the key's type is not supported; use RSA, P-256, P-384, P-521 or Ed25519");
 }
 
-// Without this, OpenSSL asks for a password on the terminal.
+// Without this callback, OpenSSL would prompt for a password on the terminal.
 int no_password(char*, int, int, void*) { return -1; }
 
 std::string text_member(const JsonValue& jwk, std::string_view name) {
@@ -55,11 +55,11 @@ Result<Key> public_key_of(const char* type, const Builder& builder) {
     const Owned<OSSL_PARAM, OSSL_PARAM_free> parameters{OSSL_PARAM_BLD_to_param(builder.get())};
     const Owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free> context{
         EVP_PKEY_CTX_new_from_name(nullptr, type, nullptr)};
-    EVP_PKEY* made = nullptr;
+    EVP_PKEY* raw_key = nullptr;
     if (parameters && context && EVP_PKEY_fromdata_init(context.get()) == 1) {
-        EVP_PKEY_fromdata(context.get(), &made, EVP_PKEY_PUBLIC_KEY, parameters.get());
+        EVP_PKEY_fromdata(context.get(), &raw_key, EVP_PKEY_PUBLIC_KEY, parameters.get());
     }
-    return usable(made);
+    return usable(raw_key);
 }
 
 Result<Key> rsa_from_jwk(const JsonValue& jwk) {
@@ -71,7 +71,7 @@ Result<Key> rsa_from_jwk(const JsonValue& jwk) {
     const Number modulus{BN_bin2bn(unsigned_bytes(*n), static_cast<int>(n->size()), nullptr)};
     const Number exponent{BN_bin2bn(unsigned_bytes(*e), static_cast<int>(e->size()), nullptr)};
     const Builder builder{OSSL_PARAM_BLD_new()};
-    // With the exponent 1, anybody can sign.
+    // The exponent 1 is rejected, because it would let anyone forge a signature.
     if (!modulus || !exponent || !builder || BN_is_odd(exponent.get()) == 0 ||
         BN_is_one(exponent.get()) == 1 ||
         OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get()) != 1 ||
@@ -81,7 +81,7 @@ Result<Key> rsa_from_jwk(const JsonValue& jwk) {
     return public_key_of("RSA", builder);
 }
 
-// OpenSSL refuses a point that is not on the curve.
+// OpenSSL rejects a point that is not on the curve, so no separate check is needed.
 Result<Key> ec_from_jwk(const JsonValue& jwk) {
     const std::string name = text_member(jwk, "crv");
     const auto curve =
@@ -124,21 +124,21 @@ std::string number_of_key(const Key& key, const char* name, std::size_t width) {
 
 Result<Key> key_from_pem(std::string_view pem) {
     if (pem.size() > most_pem_bytes) return bad_key("the PEM text is larger than 64 KiB");
-    const ForgetsErrors forgets;
+    const ErrorQueueGuard forgets;
     const auto source = [&] {
         return Owned<BIO, BIO_free>{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
     };
-    EVP_PKEY* made = nullptr;
+    EVP_PKEY* raw_key = nullptr;
     if (pem.find("PRIVATE KEY-----") != std::string_view::npos) {
-        made = PEM_read_bio_PrivateKey(source().get(), nullptr, no_password, nullptr);
+        raw_key = PEM_read_bio_PrivateKey(source().get(), nullptr, no_password, nullptr);
     } else if (pem.find("PUBLIC KEY-----") != std::string_view::npos) {
-        made = PEM_read_bio_PUBKEY(source().get(), nullptr, no_password, nullptr);
+        raw_key = PEM_read_bio_PUBKEY(source().get(), nullptr, no_password, nullptr);
     } else if (!pem.empty()) {
         const Owned<X509, X509_free> certificate{
             PEM_read_bio_X509(source().get(), nullptr, no_password, nullptr)};
-        if (certificate) made = X509_get_pubkey(certificate.get());
+        if (certificate) raw_key = X509_get_pubkey(certificate.get());
     }
-    if (made != nullptr) return usable(made);
+    if (raw_key != nullptr) return usable(raw_key);
     return bad_key(
         "the text is not a public key, a certificate or a private key without a password in PEM "
         "form");
@@ -146,7 +146,7 @@ Result<Key> key_from_pem(std::string_view pem) {
 
 Result<Key> key_from_jwk(const JsonValue& jwk) {
     if (jwk.object() == nullptr) return bad_key("the JWK is not a JSON object");
-    const ForgetsErrors forgets;
+    const ErrorQueueGuard forgets;
     const std::string type = text_member(jwk, "kty");
     if (type == "RSA") return rsa_from_jwk(jwk);
     if (type == "EC") return ec_from_jwk(jwk);
@@ -156,7 +156,7 @@ Result<Key> key_from_jwk(const JsonValue& jwk) {
 
 JsonValue::Object jwk_of(const Key& key) {
     if (!key) return {};
-    const ForgetsErrors forgets;
+    const ErrorQueueGuard forgets;
     if (EVP_PKEY_is_a(key.get(), "RSA") == 1) {
         return {{"kty", "RSA"},
                 {"n", number_of_key(key, OSSL_PKEY_PARAM_RSA_N, 0)},

@@ -1,4 +1,4 @@
-// Tokens in the compact form of RFC 7515: read, verified and signed. See jwt.hpp.
+// Parses, verifies and signs tokens in the compact serialization of RFC 7515. See jwt.hpp.
 #include "agent/crypto/jwt.hpp"
 
 #include <openssl/ec.h>
@@ -16,14 +16,15 @@ namespace {
 constexpr std::size_t most_token_bytes = 64U << 10U;
 constexpr std::size_t most_token_depth = 32;
 
-// How one algorithm uses one key.
+// The OpenSSL parameters for one combination of algorithm and key.
 struct Scheme {
-    const EVP_MD* digest = nullptr;  // EdDSA has none
+    const EVP_MD* digest = nullptr;  // null for EdDSA
     bool is_pss = false;
     const Curve* curve = nullptr;
 };
 
-// The token chooses the algorithm, so the key decides whether it may.
+// Returns nullopt if the algorithm does not match the key's type. The token names its own
+// algorithm, so that choice cannot be trusted.
 std::optional<Scheme> scheme_of(std::string_view algorithm, const Key& key) {
     if (!key || algorithm.size() != 5) return std::nullopt;
     if (algorithm == "EdDSA") {
@@ -55,8 +56,8 @@ bool use_pss(EVP_PKEY_CTX* context, int salt_length) {
            EVP_PKEY_CTX_set_rsa_pss_saltlen(context, salt_length) > 0;
 }
 
-// A token holds the two numbers of ECDSA side by side, and OpenSSL has them in DER. Both functions
-// give an empty text for what is no signature.
+// These two functions convert an ECDSA signature between the JWT form (r and s concatenated) and
+// OpenSSL's DER form. They return "" for a malformed signature.
 std::string der_of_pair(std::string_view pair, const Curve& curve) {
     const Owned<ECDSA_SIG, ECDSA_SIG_free> signature{ECDSA_SIG_new()};
     if (!signature || pair.size() != 2 * curve.bytes) return {};
@@ -85,7 +86,7 @@ std::string pair_of_der(std::string_view der, const Curve& curve) {
            bytes_of(ECDSA_SIG_get0_s(signature.get()), curve.bytes);
 }
 
-// The parser's message could quote the token, which is a credential.
+// The parser's error is dropped because it could quote the token, which is a credential.
 Result<schema::JsonValue> object_of_part(std::string_view part, const std::string& name) {
     if (const auto text = from_base64url(part)) {
         auto value =
@@ -132,7 +133,7 @@ Result<Token> read(std::string_view text) {
 }
 
 bool is_signed_by(const Token& token, const Key& key) {
-    const ForgetsErrors forgets;
+    const ErrorQueueGuard forgets;
     const auto scheme = scheme_of(token.algorithm, key);
     if (!scheme) return false;
     const std::string signature =
@@ -148,11 +149,11 @@ bool is_signed_by(const Token& token, const Key& key) {
 
 Result<std::string> sign(const Key& key, std::string_view algorithm,
                          schema::JsonValue::Object header, const schema::JsonValue& claims) {
-    const ForgetsErrors forgets;
+    const ErrorQueueGuard forgets;
     const auto scheme = scheme_of(algorithm, key);
     if (!scheme) {
-        return fail(Errc::invalid_argument,
-                    "the algorithm \"" + std::string{algorithm} + "\" does not fit the key");
+        return fail(Errc::invalid_argument, "the algorithm \"" + std::string{algorithm} +
+                                                "\" does not match the key's type");
     }
     schema::JsonValue head{std::move(header)};
     head.set("alg", std::string{algorithm});
@@ -194,7 +195,7 @@ Result<std::string> from_base64url(std::string_view text) {
     std::ranges::replace(padded, '_', '/');
     padded.append((4 - padded.size() % 4) % 4, '=');
     auto bytes = schema::from_base64(padded);
-    // Only one spelling counts, so that a token cannot be altered and stay valid.
+    // Only the canonical encoding is accepted, so that an altered token cannot stay valid.
     if (!bytes || to_base64url(*bytes) != text) {
         return fail(Errc::invalid_argument, "the text is not base64url without padding");
     }

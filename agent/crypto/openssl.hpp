@@ -1,4 +1,4 @@
-// What keys.cpp and jwt.cpp share: ownership of OpenSSL's objects, and the curves of JOSE.
+// Helpers for jwk.cpp and jwt.cpp: smart pointers for OpenSSL's objects, and the curves of JOSE.
 #pragma once
 
 #include <openssl/bn.h>
@@ -22,10 +22,10 @@ struct Releases {
 template <class T, auto release>
 using Owned = std::unique_ptr<T, Releases<release>>;
 
-// OpenSSL keeps errors for each thread, and a TLS stream on this thread would take ours for its
-// own.
-struct ForgetsErrors {
-    ~ForgetsErrors() { ERR_clear_error(); }
+// Clears OpenSSL's per-thread error queue on scope exit. Otherwise a TLS stream on this thread
+// would mistake the errors for its own.
+struct ErrorQueueGuard {
+    ~ErrorQueueGuard() { ERR_clear_error(); }
 };
 
 inline const unsigned char* unsigned_bytes(std::string_view bytes) {
@@ -35,7 +35,7 @@ inline unsigned char* writable_bytes(std::string& bytes) {
     return reinterpret_cast<unsigned char*>(bytes.data());
 }
 
-// Big-endian, with zeros in front.
+// Encodes a number in big-endian order, padded with leading zeros.
 inline std::string bytes_of(const BIGNUM* number, std::size_t width) {
     std::string bytes(width, '\0');
     BN_bn2binpad(number, writable_bytes(bytes), static_cast<int>(width));
@@ -46,13 +46,13 @@ struct Curve {
     const char* name;
     const char* group;  // OpenSSL's name
     const char* algorithm;
-    std::size_t bytes;  // of one coordinate
+    std::size_t bytes;  // the size of one coordinate
 };
 inline constexpr std::array<Curve, 3> curves{{{"P-256", "prime256v1", "ES256", 32},
                                               {"P-384", "secp384r1", "ES384", 48},
                                               {"P-521", "secp521r1", "ES512", 66}}};
 
-// Null for any other key.
+// Returns null unless the key is an EC key on a supported curve.
 inline const Curve* curve_of(const EVP_PKEY* key) {
     std::array<char, 64> group{};
     if (EVP_PKEY_is_a(key, "EC") != 1 ||

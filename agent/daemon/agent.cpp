@@ -76,7 +76,7 @@ std::shared_ptr<const schema::Node> Agent::node() const {
 void Agent::leave(Duration patience) {
     if (const auto& drain = config().client.drain_on_shutdown; drain && impl_->client) {
         if (const auto drained = drain_own_node(*impl_, impl_->client->node_id(), *drain); !drained)
-            log(LogLevel::warn, "client", drained.error().message + "; tasks may go on running");
+            log(LogLevel::warn, "client", drained.error().message + "; tasks may keep running");
     }
     if (impl_->server) impl_->server->leave(patience);
 }
@@ -94,7 +94,7 @@ Agent::Impl::~Impl() {
     measuring.stop();
     serf_work.stop();
     api.reset();
-    if (node_lines) node_lines->stop();
+    if (reverse_connections) reverse_connections->stop();
     client.reset();
     // A dev agent is the only server of its cluster: no other one could take over leadership.
     if (server && !config_.dev_mode) server->step_aside(hand_over_patience);
@@ -102,9 +102,9 @@ Agent::Impl::~Impl() {
     join.reset();
     // The transport's handlers use the server; the server's thread uses the transport.
     if (server) server->stop();
-    if (node_proofs) node_proofs->stop();
+    if (node_authenticator) node_authenticator->stop();
     destroy_then_clear(transport);
-    node_proofs.reset();
+    node_authenticator.reset();
     logs.reset();
     link.reset();
     server.reset();
@@ -172,7 +172,7 @@ Result<void> Agent::Impl::choose_addresses() {
     if (!found) return tl::unexpected{found.error()};
     addressing_ = std::move(*found);
     for (const auto& warning : addressing_.warnings) log(LogLevel::warn, "agent", warning);
-    for (const auto& warning : protection_warnings(config_, addressing_))
+    for (const auto& warning : security_warnings(config_, addressing_))
         log(LogLevel::warn, "agent", warning);
     return {};
 }
@@ -189,12 +189,12 @@ void Agent::Impl::watch_interfaces() {
 }
 
 Addressing Agent::Impl::addressing() const {
-    const std::lock_guard lock{place_mutex};
+    const std::lock_guard lock{address_mutex};
     return addressing_;
 }
 
 server::ServerInfoPtr Agent::Impl::self() const {
-    const std::lock_guard lock{place_mutex};
+    const std::lock_guard lock{address_mutex};
     return self_;
 }
 
@@ -210,14 +210,14 @@ void Agent::Impl::interfaces_changed(const io::Interfaces& now) {
     if (!found) return log(LogLevel::warn, "agent", found.error().message);
     if (found->rpc.listen != before.rpc.listen && server) {
         log(LogLevel::warn, "agent",
-            "this agent goes on listening at " + before.rpc.listen.front() +
+            "this agent is still listening at " + before.rpc.listen.front() +
                 ": restart it to listen at " + found->rpc.listen.front());
     }
     found->http.listen = before.http.listen;
     found->rpc.listen = before.rpc.listen;
     found->serf.listen = before.serf.listen;
     {
-        const std::lock_guard lock{place_mutex};
+        const std::lock_guard lock{address_mutex};
         addressing_ = *found;
         if (self_) {
             auto info = std::make_shared<schema::ServerInfo>(*self_);

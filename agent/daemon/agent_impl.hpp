@@ -1,5 +1,5 @@
-// The parts of a running agent and how they know each other: agent.cpp starts and ends them,
-// agent_server.cpp is the way into a cluster, agent_backend.cpp is what the HTTP API asks.
+// The components of a running agent. agent.cpp starts and stops them, cluster.cpp connects the
+// agent to a cluster, and backend.cpp serves the HTTP API.
 #pragma once
 
 #include <map>
@@ -40,9 +40,9 @@
 namespace drover::agent {
 
 constexpr std::uint32_t protocol_version = 1;
-constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // that wait for their turn
+constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // the size of a worker queue
 
-struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable {
+struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspectable {
     Impl(Config told, OnHalt halt) : config_{std::move(told)}, on_halt{std::move(halt)} {}
     ~Impl() override;
 
@@ -53,11 +53,11 @@ struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable
     [[nodiscard]] Result<void> describe_server();
     [[nodiscard]] NodeService::Local local_services();
     [[nodiscard]] Result<io::TransportOptions> node_options();
-    [[nodiscard]] Result<void> start_node_lines();
+    [[nodiscard]] Result<void> start_reverse_connections();
     [[nodiscard]] Result<void> start_transport();
     [[nodiscard]] Result<void> start_server();
     [[nodiscard]] Result<void> start_join();
-    [[nodiscard]] Result<void> join_somebody(const Addressing& where);
+    [[nodiscard]] Result<void> run_start_join(const Addressing& where);
     [[nodiscard]] Result<void> start_client();
     [[nodiscard]] Result<void> start_inspector();
     [[nodiscard]] Result<void> start_http();
@@ -65,13 +65,15 @@ struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable
     [[nodiscard]] Result<void> limit_joining();
     void watch_interfaces();
 
-    [[nodiscard]] std::string outsiders(const std::vector<Contact::Meeting>& meetings) const;
+    [[nodiscard]] std::string non_member_warning(
+        const std::vector<Contact::Meeting>& meetings) const;
     void add_remote_servers(std::vector<Member>& members) const;
     void answer_regions_calls();
-    [[nodiscard]] io::Handshake stranger();
-    // TLS, the gossip key and the limits of a transport that listens on such a port or dials one.
+    [[nodiscard]] io::Handshake probe_handshake();
+    // Returns the TLS, gossip key and limit options for a transport that listens on or dials this
+    // port.
     [[nodiscard]] io::TransportOptions options_for(AgentPort port) const;
-    // Logs a refusal.
+    // Checks whether the peer may perform the action, and logs a rejection.
     [[nodiscard]] bool allows(const io::Peer& peer, PeerAct act);
 
     void found(const std::vector<membership::Card>& founders);
@@ -81,7 +83,8 @@ struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable
     void interfaces_changed(const io::Interfaces& now);
     void halt(const std::string& reason) const;
 
-    // As others are told now; both change with the addresses of the machine.
+    // These functions return the currently advertised values, which change with the machine's
+    // addresses.
     [[nodiscard]] Addressing addressing() const;
     [[nodiscard]] server::ServerInfoPtr self() const;
     [[nodiscard]] membership::Card card() const;
@@ -95,52 +98,54 @@ struct Agent::Impl : Backend, AgentOrders, TaskKeeper, GossipKeeper, Inspectable
     [[nodiscard]] AgentFacts facts() const override;
     [[nodiscard]] Uuid mint() override;
     [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& told) override;
-    [[nodiscard]] Result<KeyringReport> order_keyring(const KeyringOrder& order) override;
+    [[nodiscard]] Result<KeyringReport> order_keyring(const KeyringOrder& key_request) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
     [[nodiscard]] bool offer_parsing(std::function<void()> work) override;
     [[nodiscard]] bool offer_serf_work(std::function<void()> work) override;
     std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
                                         FileReceiver receiver) override;
-    std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish wish,
+    std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish task_request,
                                     FileReceiver receiver) override;
     [[nodiscard]] LocalFiles find_files(const FileRequest& request) const;
-    void fulfil_here(const TaskWish& wish, FileReceiver receiver);
-    std::unique_ptr<RunningCommand> run(const Uuid& node, CommandWish wish,
+    void execute_locally(const TaskWish& task_request, FileReceiver receiver);
+    std::unique_ptr<RunningCommand> run(const Uuid& node, CommandWish task_request,
                                         CommandReceiver receiver) override;
-    [[nodiscard]] io::Target way_to(const Uuid& node) const;
+    [[nodiscard]] io::Target route_to(const Uuid& node) const;
 
-    Config config_;  // as at the start
+    Config config_;  // the configuration at startup
     LoadConfig load_config;
     std::mutex reload_mutex;
-    // One for each reload after which the files differed: a request may still read an earlier one.
+    // One entry for each reload that changed the files. Old entries are kept because a request may
+    // still be reading them.
     std::vector<std::unique_ptr<const Config>> reloaded_configs;
     std::atomic<const Config*> current_config{&config_};
     OnHalt on_halt;
-    std::string dev_directory;  // ours alone; removed at the end
+    std::string dev_directory;  // a private temporary directory, removed at shutdown
     Uuid node_id;
     std::mutex prng_mutex;
     Prng prng{0};
-    io::Interfaces interfaces;       // of the watch's thread, once that runs
-    mutable std::mutex place_mutex;  // guards the two below
+    io::Interfaces interfaces;         // owned by the interface watch's thread once it runs
+    mutable std::mutex address_mutex;  // guards the next two members
     Addressing addressing_;
     server::ServerInfoPtr self_;
-    // Members of other clusters, by their Raft id, and since when they greet; none: that was said.
-    // Of the thread on which servers greet.
-    std::map<std::uint64_t, std::optional<Instant>> foreigners;
+    // Maps the Raft id of a server in another cluster to the time of its first handshake, or to
+    // nullopt once the warning is logged. Only the handshake thread uses this map.
+    std::map<std::uint64_t, std::optional<Instant>> foreign_servers;
 
-    // In the order of their building; taken down the other way round.
-    Rounds rounds;  // readers of logs use it, and outlive it
+    // The components are listed in construction order, and are destroyed in reverse order.
+    Rounds rounds;  // log readers use the poller, and may outlive it
     const PeerRights rights{config_.region, config_.protection.tls.verify_server_hostname};
-    SeldomLog refusals{"rpc"};
+    SeldomLog rejection_log{"rpc"};
     std::unique_ptr<OwnCertificate> certificate;    // null without TLS
     std::shared_ptr<GossipKeyring> gossip_keyring;  // null without a gossip key
     std::unique_ptr<ServerHost> server;
     std::unique_ptr<NodeService> logs;
-    std::unique_ptr<NodeLines> node_lines;  // of an agent that is server and node
+    std::unique_ptr<NodeLines>
+        reverse_connections;  // only on an agent that is both server and client
     std::unique_ptr<io::Transport> transport;
-    std::unique_ptr<NodeProofs> node_proofs;  // of a server with TLS and access control
+    std::unique_ptr<NodeProofs> node_authenticator;  // only on a server with TLS and ACLs
     std::unique_ptr<ServerLink> link;
-    std::shared_ptr<OtherRegions> other_regions;  // null without `join`
+    std::shared_ptr<OtherRegions> other_regions;  // null if `join` is null
     std::unique_ptr<Join> join;
     std::unique_ptr<ClientHost> client;
     struct Inspecting;

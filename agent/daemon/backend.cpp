@@ -1,4 +1,4 @@
-// The client of this agent, the HTTP API, and what both ask.
+// Starts the agent's client, and implements the Backend interface that the HTTP API uses.
 #include <utility>
 
 #include "agent/api/http/audit_log.hpp"
@@ -22,8 +22,7 @@ namespace {
 constexpr std::size_t measurement_bytes = 1024;
 constexpr const char* follows_servers_text =
     "the servers have access control, so this agent checks tokens too. Set acl.enabled = true "
-    "here: "
-    "without it the agent checks none after a start until a server has answered";
+    "here; otherwise the agent checks no tokens after a restart until a server has responded";
 constexpr Duration ask_timeout = std::chrono::minutes{11};
 
 server::ResponsePtr failed_response(Errc code, std::string message) {
@@ -39,13 +38,14 @@ Result<std::shared_ptr<AuditLog>> audit_log_for(const Config& config) {
                           [](const std::string& text) { log(LogLevel::warn, "audit", text); });
 }
 
-// The addresses of the servers are public, and the rest of the Raft configuration is not.
-void answer_peers_calls(Reception& reception) {
-    reception.on_call(peers_call, [&reception](const server::RequestPtr& call, auto reply) {
-        schema::Request question;
-        question.set_request_id(call->request_id());
-        question.mutable_query()->mutable_raft_configuration();
-        reception.ask_as_server(std::move(question), [reply](const server::ResponsePtr& response) {
+// Serves the list of server addresses, which is public although the rest of the Raft configuration
+// is not.
+void answer_peers_calls(Reception& front_end) {
+    front_end.on_call(peers_call, [&front_end](const server::RequestPtr& call, auto reply) {
+        schema::Request query;
+        query.set_request_id(call->request_id());
+        query.mutable_query()->mutable_raft_configuration();
+        front_end.ask_as_server(std::move(query), [reply](const server::ResponsePtr& response) {
             const schema::Failure& failure = response->failure();
             if (response->has_failure())
                 return reply(fail(static_cast<Errc>(failure.code()), failure.message()));
@@ -59,12 +59,12 @@ void answer_peers_calls(Reception& reception) {
 
 }  // namespace
 
-// This step also prepares what the API needs of its backend, on an agent without a client too.
+// This step also prepares the HTTP API's backend, so it runs on an agent without a client too.
 Result<void> Agent::Impl::start_client() {
     auto audit = audit_log_for(config_);
     if (!audit) return tl::unexpected{audit.error()};
     audit_log_ = std::move(*audit);
-    if (server) answer_peers_calls(server->reception());
+    if (server) answer_peers_calls(server->front_end());
     if (!config_.client.enabled) return {};
     if (config_.client.drain_on_shutdown && !config_.leave_on_terminate &&
         !config_.leave_on_interrupt) {
@@ -79,7 +79,8 @@ Result<void> Agent::Impl::start_client() {
             return [this, asked] { abandon(asked); };
         };
     } else {
-        // Only servers with access control name the caller in their answers.
+        // Detects whether the servers have ACLs enabled: only then do their responses name the
+        // caller.
         const auto follow_servers = [this](const schema::Response& response) {
             const bool is_named = !response.caller().empty();
             if (config_.protection.acl.enabled || (!is_named && response.has_failure())) return;
@@ -100,7 +101,7 @@ Result<void> Agent::Impl::start_client() {
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
         return transport->open_stream(
-            way_to(node), opening_for_data(node, allocation, node_credential(config_, node_id)),
+            route_to(node), opening_for_data(node, allocation, node_credential(config_, node_id)),
             std::move(handlers));
     };
     auto started = ClientHost::start(config_, addressing().http.advertised, std::move(ask_server),
@@ -141,7 +142,8 @@ bool Agent::Impl::offer(std::function<void()> work) {
     return measuring.offer(std::move(work), measurement_bytes);
 }
 
-// The thread for joins and gossip keys is nearly always idle, and its two queues take turns.
+// Parsing shares the nearly idle thread for joins and gossip keys, which alternates between its two
+// queues.
 bool Agent::Impl::offer_parsing(std::function<void()> work) {
     constexpr unsigned parsing_lane = 1;
     return serf_work.offer_in_lane(parsing_lane, std::move(work), 0);
@@ -170,7 +172,7 @@ AgentFacts Agent::Impl::facts() const {
     facts.server_problem = server->health_problem().value_or("");
     facts.log_syncs = server->log_syncs();
     schema::MemberList list = server->members();
-    if (list.members().empty()) {  // it waits for its cluster
+    if (list.members().empty()) {  // the server is not in a cluster yet
         auto& own = *list.add_members();
         *own.mutable_server() = *self();
         own.set_status("alive");
@@ -184,7 +186,7 @@ std::unique_ptr<Reading> Agent::Impl::read_files(const Uuid& node, FileRequest r
                                                  FileReceiver receiver) {
     const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
         if (!client || node != node_id) {
-            return ask_remotely(rounds, *transport, way_to(node), opening_for(node, request),
+            return ask_remotely(rounds, *transport, route_to(node), opening_for(node, request),
                                 std::move(watched));
         }
         LocalFiles files = find_files(request);
@@ -206,39 +208,40 @@ LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
     return files;
 }
 
-std::unique_ptr<Reading> Agent::Impl::fulfil(const Uuid& node, TaskWish wish,
+std::unique_ptr<Reading> Agent::Impl::fulfil(const Uuid& node, TaskWish task_request,
                                              FileReceiver receiver) {
     if (client && node == node_id) {
-        fulfil_here(wish, std::move(receiver));
+        execute_locally(task_request, std::move(receiver));
         return nullptr;
     }
-    return ask_remotely(rounds, *transport, way_to(node), opening_for(node, wish),
+    return ask_remotely(rounds, *transport, route_to(node), opening_for(node, task_request),
                         std::move(receiver));
 }
 
-void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
+void Agent::Impl::execute_locally(const TaskWish& task_request, FileReceiver receiver) {
     if (!client)
         return receiver.on_end(Error{Errc::not_found, "this agent runs no tasks yet; try again"});
-    if (wish.kind == TaskWish::Kind::tell_hours) {
-        return client->tell_hours(wish, [receiver](const Result<std::string>& told) {
-            if (!told) return receiver.on_end(told.error());
+    if (task_request.kind == TaskWish::Kind::tell_hours) {
+        return client->tell_hours(task_request, [receiver](const Result<std::string>& result) {
+            if (!result) return receiver.on_end(result.error());
             FileChunk chunk;
-            chunk.bytes = schema::print_json(schema::JsonValue::Object{{"ScheduleState", *told}});
+            chunk.bytes = schema::print_json(schema::JsonValue::Object{{"ScheduleState", *result}});
             (void)receiver.on_chunk(chunk);
             receiver.on_end({});
         });
     }
-    if (wish.kind == TaskWish::Kind::tell_checks) {
-        return client->tell_checks(wish.allocation, [receiver](const auto& checks) {
-            // An allocation that has not arrived yet, or whose files have gone, has no results.
+    if (task_request.kind == TaskWish::Kind::tell_checks) {
+        return client->tell_checks(task_request.allocation, [receiver](const auto& checks) {
+            // There are no results for an allocation that has not arrived yet or whose files were
+            // removed.
             FileChunk chunk;
             chunk.bytes = checks ? schema::print_json(checks_json(*checks)) : "{}";
             (void)receiver.on_chunk(chunk);
             receiver.on_end({});
         });
     }
-    const bool renews = wish.kind == TaskWish::Kind::renew_identity;
-    if (renews || wish.kind == TaskWish::Kind::tell_identity) {
+    const bool renews = task_request.kind == TaskWish::Kind::renew_identity;
+    if (renews || task_request.kind == TaskWish::Kind::tell_identity) {
         return client->identity().ask(renews, [receiver, renews](const Result<HeldIdentity>& held) {
             if (!held) return receiver.on_end(held.error());
             schema::JsonValue json{schema::JsonValue::Object{}};
@@ -249,17 +252,17 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
             receiver.on_end({});
         });
     }
-    const bool of_node = wish.kind == TaskWish::Kind::measure_node;
-    if (!of_node && wish.kind != TaskWish::Kind::measure_allocation)
-        return client->fulfil(wish, std::move(receiver.on_end));
+    const bool of_node = task_request.kind == TaskWish::Kind::measure_node;
+    if (!of_node && task_request.kind != TaskWish::Kind::measure_allocation)
+        return client->fulfil(task_request, std::move(receiver.on_end));
     const auto on_end = receiver.on_end;
-    const bool taken = offer([this, wish, of_node, receiver = std::move(receiver)] {
-        FileChunk told;
-        told.bytes = schema::print_json(
-            of_node ? use_of_host(config().alloc_dir())
-                    : use_of_allocation(wish.allocation, wish.task,
-                                        client->main_processes(wish.allocation)));
-        (void)receiver.on_chunk(told);
+    const bool taken = offer([this, task_request, of_node, receiver = std::move(receiver)] {
+        FileChunk result;
+        result.bytes = schema::print_json(
+            of_node ? host_stats_json(config().alloc_dir())
+                    : allocation_stats_json(task_request.allocation, task_request.task,
+                                            client->main_processes(task_request.allocation)));
+        (void)receiver.on_chunk(result);
         receiver.on_end({});
     });
     if (taken) return;
@@ -267,16 +270,18 @@ void Agent::Impl::fulfil_here(const TaskWish& wish, FileReceiver receiver) {
                  "too many requests for statistics are waiting on this agent; try again later"});
 }
 
-std::unique_ptr<RunningCommand> Agent::Impl::run(const Uuid& node, CommandWish wish,
+std::unique_ptr<RunningCommand> Agent::Impl::run(const Uuid& node, CommandWish task_request,
                                                  CommandReceiver receiver) {
     const auto begin = [&](CommandReceiver watched) {
-        if (client && node == node_id) return client->run(wish, std::move(watched));
-        return run_remotely(*transport, way_to(node), opening_for(node, wish), std::move(watched));
+        if (client && node == node_id) return client->run(task_request, std::move(watched));
+        return run_remotely(*transport, route_to(node), opening_for(node, task_request),
+                            std::move(watched));
     };
-    return logs->access().run(grant_for(wish, {wish.token}), std::move(receiver), begin);
+    return logs->access().run(grant_for(task_request, {task_request.token}), std::move(receiver),
+                              begin);
 }
 
-io::Target Agent::Impl::way_to(const Uuid& node) const {
+io::Target Agent::Impl::route_to(const Uuid& node) const {
     return server ? io::Target{io::Node{node.text()}} : io::Target{io::Address{link->current()}};
 }
 

@@ -1,4 +1,5 @@
-// The way into a cluster: the server's own description, the transport, the join handshake.
+// Connects the agent to a cluster: builds the server's metadata, opens the transport and starts the
+// join handshake.
 #include <algorithm>
 #include <utility>
 
@@ -36,19 +37,19 @@ Result<void> Agent::Impl::describe_server() {
     auto opened = ServerHost::open(config_, self_, on_halt);
     if (!opened) return tl::unexpected{opened.error()};
     server = std::move(*opened);
-    answer_data_proof_checks(server->reception());
+    serve_migration_token_checks(server->front_end());
     return {};
 }
 
 NodeService::Local Agent::Impl::local_services() {
     NodeService::Local here;
     here.find_files = [this](const FileRequest& request) { return find_files(request); };
-    here.fulfil = [this](const TaskWish& wish, FileReceiver receiver) {
-        fulfil_here(wish, std::move(receiver));
+    here.fulfil = [this](const TaskWish& task_request, FileReceiver receiver) {
+        execute_locally(task_request, std::move(receiver));
     };
-    here.run = [this](CommandWish wish,
+    here.run = [this](CommandWish task_request,
                       CommandReceiver receiver) -> std::unique_ptr<RunningCommand> {
-        if (client) return client->run(std::move(wish), std::move(receiver));
+        if (client) return client->run(std::move(task_request), std::move(receiver));
         CommandOutput last;
         last.failure = Error{Errc::not_found, "this agent runs no tasks yet; try again"};
         receiver.on_output(std::move(last));
@@ -63,10 +64,10 @@ NodeService::Local Agent::Impl::local_services() {
     return here;
 }
 
-// The node shows its secret only over TLS.
+// Returns the transport options of a client node. The node sends its secret only over TLS.
 Result<io::TransportOptions> Agent::Impl::node_options() {
     io::TransportOptions options = options_for(AgentPort::rpc);
-    options.self = stranger();
+    options.self = probe_handshake();
     options.self.node = node_id.text();
     if (!options.tls) return options;
     const auto secret = load_identity(config_.client_dir() + "/secret-id",
@@ -76,7 +77,7 @@ Result<io::TransportOptions> Agent::Impl::node_options() {
     return options;
 }
 
-Result<void> Agent::Impl::start_node_lines() {
+Result<void> Agent::Impl::start_reverse_connections() {
     if (!server || !config_.client.enabled || config_.dev_mode) return {};
     auto options = node_options();
     if (!options) return tl::unexpected{options.error()};
@@ -87,27 +88,28 @@ Result<void> Agent::Impl::start_node_lines() {
                 logs->serve(*transport, opening, std::move(stream));
         });
     if (!started) return tl::unexpected{started.error()};
-    node_lines = std::move(*started);
+    reverse_connections = std::move(*started);
     return {};
 }
 
 Result<void> Agent::Impl::start_transport() {
     const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
     logs = std::make_unique<NodeService>(rounds, local_node, local_services(), server != nullptr);
-    if (auto started = start_node_lines(); !started) return started;
+    if (auto started = start_reverse_connections(); !started) return started;
     auto chosen =
         server ? Result<io::TransportOptions>{options_for(AgentPort::rpc)} : node_options();
     if (!chosen) return tl::unexpected{chosen.error()};
     io::TransportOptions options = std::move(*chosen);
     if (server) {
-        options.self = stranger();
+        options.self = probe_handshake();
         options.self.node = Uuid::from_raw(self_->id())->text();
         options.self.address = self_->address();
         options.listen = addressing().rpc.listen.front();
     }
-    // Without access control the engine checks no node's secret, and a stream carries no token.
-    const bool doubts_nodes = server && options.tls && config_.protection.acl.enabled;
-    options.doubts_identities = doubts_nodes;
+    // Nodes are authenticated only if ACLs are enabled. Without ACLs the engine checks no node
+    // secret, and a stream carries no token.
+    const bool authenticates_nodes = server && options.tls && config_.protection.acl.enabled;
+    options.doubts_identities = authenticates_nodes;
     io::TransportHandlers handlers;
     handlers.on_message = [this](const io::Peer& from, io::Lane, std::string bytes) {
         if (!allows(from, PeerAct::send_peer_message)) return;
@@ -133,10 +135,10 @@ Result<void> Agent::Impl::start_transport() {
     handlers.on_peer = [this](const io::PeerEvent& event) { peer_event(event); };
     auto opened = io::Transport::open(std::move(options), std::move(handlers));
     if (!opened) return tl::unexpected{opened.error()};
-    // The handlers use it, so it must be in its place before they run.
+    // The handlers use `transport`, so it must be set before they run.
     transport = std::move(*opened);
-    if (doubts_nodes) {
-        node_proofs = std::make_unique<NodeProofs>(
+    if (authenticates_nodes) {
+        node_authenticator = std::make_unique<NodeProofs>(
             rounds, *transport, [this](server::RequestPtr request, OnResponse on_response) {
                 server->ask(std::move(request), std::move(on_response));
             });
@@ -157,10 +159,10 @@ Result<void> Agent::Impl::start_transport() {
 void Agent::Impl::peer_event(const io::PeerEvent& event) {
     if (server) server->peer_event(event);
     if (link) link->peer_event(event);
-    if (node_proofs) node_proofs->peer_event(event);
-    if (node_lines) node_lines->peer_event(event);
+    if (node_authenticator) node_authenticator->peer_event(event);
+    if (reverse_connections) reverse_connections->peer_event(event);
     if (const auto* rejected = std::get_if<io::ConnectionRejected>(&event))
-        refusals.rejected(rejected->remote, rejected->reason);
+        rejection_log.rejected(rejected->remote, rejected->reason);
 }
 
 Result<void> Agent::Impl::start_server() {
@@ -175,13 +177,14 @@ Result<void> Agent::Impl::start_server() {
         if (auto started = server->start({self()}, *transport); !started) return started;
         const auto joinable = start_join();
         if (joinable || !config_.dev_mode) return joinable;
-        // Several dev agents may share a machine, and only one of them has the port.
+        // This is not an error: several dev agents may share a machine, and only one gets the serf
+        // port.
         log(LogLevel::info, "server.join",
             "this dev agent cannot join other regions: " + joinable.error().message);
         return {};
     }
     if (auto started = start_join(); !started) return started;
-    return join_somebody(where);
+    return run_start_join(where);
 }
 
 membership::Card Agent::Impl::card() const {
@@ -239,8 +242,9 @@ Result<void> Agent::Impl::start_join() {
     return {};
 }
 
-// The handshake of a connection by which this agent only finds out whether a server answers.
-io::Handshake Agent::Impl::stranger() {
+// Returns a handshake with a random node id, for a connection that only probes whether a server
+// responds.
+io::Handshake Agent::Impl::probe_handshake() {
     return {io::Lane::general,
             "",
             config_.region,
@@ -251,27 +255,28 @@ io::Handshake Agent::Impl::stranger() {
             protocol_version};
 }
 
-// start_join: who is the first of a cluster needs retry_join.
-Result<void> Agent::Impl::join_somebody(const Addressing& where) {
+// Implements start_join, which fails if no listed server responds. The first server of a cluster
+// must use retry_join instead.
+Result<void> Agent::Impl::run_start_join(const Addressing& where) {
     if (where.start_join.empty()) return {};
-    auto contact = Contact::start(where.start_join, stranger(), config_.server.join.retry_interval,
-                                  options_for(AgentPort::serf));
+    auto contact = Contact::start(where.start_join, probe_handshake(),
+                                  config_.server.join.retry_interval, options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
     const auto met = (*contact)->wait(1);
     if (met) return {};
-    return fail(Errc::not_found,
-                "start_join: this server could join no other (" + met.error().message +
-                    "); start one of these servers first, or write retry_join (-retry-join), which "
-                    "goes on trying");
+    return fail(Errc::not_found, "start_join: this server could not join any other server (" +
+                                     met.error().message +
+                                     "); start one of these servers first, or write retry_join "
+                                     "(-retry-join), which keeps retrying");
 }
 
-// retry_max: an agent that belongs to no cluster yet gives up after this many rounds.
+// Implements retry_max: an agent that is not in a cluster yet gives up after that many rounds.
 Result<void> Agent::Impl::limit_joining() {
     const JoinBlock& block = server ? config_.server.join : config_.client.join;
     const Addressing where = addressing();
     const auto& addresses = server ? where.retry_join : where.servers;
     if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
-    auto contact = Contact::start(addresses, stranger(), block.retry_interval,
+    auto contact = Contact::start(addresses, probe_handshake(), block.retry_interval,
                                   options_for(server ? AgentPort::serf : AgentPort::rpc));
     if (!contact) return tl::unexpected{contact.error()};
     join_limit = std::make_unique<JoinLimit>(
@@ -306,8 +311,8 @@ void Agent::Impl::admit(const membership::Card& newcomer) {
     const auto is_newcomer = [&](const server::ServerInfoPtr& one) {
         return one->raft_id() == newcomer.raft_id;
     };
-    // An operator has removed the newcomer for good meanwhile; the next member that it asks tells
-    // it.
+    // An operator has permanently removed the joining server in the meantime. The next member that
+    // it contacts will notify it.
     if (newcomer.outside && std::none_of(known.begin(), known.end(), is_newcomer)) return;
     auto request = std::make_shared<schema::Request>();
     request->set_request_id(mint().raw());
@@ -323,7 +328,7 @@ void Agent::Impl::admit(const membership::Card& newcomer) {
     info.set_release(newcomer.release);
     info.set_level_min(newcomer.level_min);
     info.set_level_max(newcomer.level_max);
-    server->reception().ask_as_server(
+    server->front_end().ask_as_server(
         std::move(*request), [name = newcomer.name](const server::ResponsePtr& response) {
             if (response->has_failure()) {
                 log(LogLevel::warn, "server.join",

@@ -1,4 +1,4 @@
-// See data_dir.hpp.
+// Creates the data directory and restricts its permissions. See data_dir.hpp.
 #include "agent/daemon/data_dir.hpp"
 
 #include <sys/stat.h>
@@ -19,8 +19,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A folder that holds other things as well, somebody's home perhaps, is not the agent's to close.
-bool is_ours_alone(const fs::path& data_dir) {
+// Whether the directory holds only the agent's files. The agent must not change the permissions of
+// a shared directory, such as a user's home.
+bool holds_only_agent_files(const fs::path& data_dir) {
     constexpr std::array<std::string_view, 6> ours{"alloc",        "artifacts", "client",
                                                    "host_volumes", "plugins",   "server"};
     std::error_code error;
@@ -30,7 +31,7 @@ bool is_ours_alone(const fs::path& data_dir) {
     });
 }
 
-void close_folder(const fs::path& folder, bool passage) {
+void restrict_directory(const fs::path& folder, bool passage) {
     struct stat info{};
     if (::stat(folder.c_str(), &info) != 0) return;
     const mode_t mode = info.st_mode & (passage ? 0711U : 0700U);
@@ -57,15 +58,15 @@ Result<void> prepare_data_dir(const Config& config) {
         folders.insert(folders.end(), {config.client_dir(), config.alloc_dir()});
     }
     for (const fs::path& folder : folders) {
-        if (auto made = io::make_directories(folder); !made) return made;
+        if (auto created = io::make_directories(folder); !created) return created;
     }
     if (const std::string warning = warn_of_nomad_state(config.server_dir());
         config.server.enabled && !warning.empty()) {
         log(LogLevel::warn, "agent", warning);
     }
     const bool passage = drivers::close_allocations(config.alloc_dir());
-    close_folder(config.alloc_dir(), passage);
-    if (is_ours_alone(data_dir)) close_folder(data_dir, passage);
+    restrict_directory(config.alloc_dir(), passage);
+    if (holds_only_agent_files(data_dir)) restrict_directory(data_dir, passage);
     std::error_code error;
     for (const fs::path& part : {fs::path{config.server_dir()}, fs::path{config.client_dir()}}) {
         if (!fs::is_directory(part, error)) continue;

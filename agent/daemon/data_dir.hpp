@@ -1,5 +1,5 @@
-// The agent's data directory as it must be before anything is opened in it: there, and closed to
-// other users, however an earlier release left it.
+// Prepares the agent's data directory before any file in it is opened. The directory is created and
+// made private, even if an earlier release left it readable by other users.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@ namespace drover::agent {
 
 [[nodiscard]] Result<void> prepare_data_dir(const Config& config);
 
-// A warning for the operator who starts a first server in a data directory of Nomad's and may
-// expect to find the jobs there; empty elsewhere.
+// Returns a warning if a new server starts in a Nomad data directory, where the operator may expect
+// to find the old jobs. Returns "" otherwise.
 [[nodiscard]] std::string warn_of_nomad_state(const std::string& server_dir);
 
 }  // namespace drover::agent

@@ -1,4 +1,5 @@
-// The agent as its inspector sees it: statistics, metrics, and the way to other agents.
+// Implements the Inspector interface: statistics, metrics, and debug requests for this agent or
+// another one.
 #include <sys/utsname.h>
 
 #include <algorithm>
@@ -51,8 +52,9 @@ JsonValue runtime_stats() {
 JsonValue raft_stats(ServerHost& server, const Config& config) {
     const metrics::RaftFigures& raft = server.meter().raft();
     const raft::Role role = raft.role;
-    const Instant heard = raft.last_contact;
-    const std::string contact = heard == Instant{} ? "never" : duration_text(io::now() - heard);
+    const Instant contact_time = raft.last_contact;
+    const std::string contact =
+        contact_time == Instant{} ? "never" : duration_text(io::now() - contact_time);
     const std::uint64_t applied = raft.applied;
     const std::uint64_t commit = std::max(raft.commit.load(), applied);
     return JsonValue::Object{
@@ -71,7 +73,7 @@ JsonValue raft_stats(ServerHost& server, const Config& config) {
         {"log_syncs", std::to_string(server.log_syncs())}};
 }
 
-// The hosts of its addresses, with spaces between them.
+// Returns the hosts of the endpoint's listen addresses, separated by spaces.
 std::string hosts_of(const Endpoint& endpoint) {
     std::string hosts;
     for (const std::string& address : endpoint.listen) {
@@ -82,7 +84,7 @@ std::string hosts_of(const Endpoint& endpoint) {
     return hosts;
 }
 
-// Empty where the system chooses the port.
+// Returns an empty function if the kernel chooses the port.
 std::function<std::size_t()> counter_of_connections(const std::vector<std::string>& addresses) {
     if (addresses.empty() || addresses.front().ends_with(":0")) return {};
     return [addresses] { return own_connections_at(addresses); };
@@ -118,7 +120,7 @@ struct Agent::Impl::Inspecting : Inspector {
         return told;
     }
 
-    // ---- inspections
+    // ---- debug requests
 
     std::unique_ptr<Reading> inspect(Inspection inspection, FileReceiver receiver) override {
         const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
@@ -134,7 +136,8 @@ struct Agent::Impl::Inspecting : Inspector {
                 return nullptr;
             }
             return read_produced(
-                agent.rounds, [seat = seats, produce = std::move(*producer)] { return produce(); },
+                agent.rounds,
+                [slot = stream_slots, produce = std::move(*producer)] { return produce(); },
                 std::move(watched));
         };
         return agent.logs->access().read(grant_for(inspection), std::move(receiver), begin);
@@ -144,7 +147,7 @@ struct Agent::Impl::Inspecting : Inspector {
         using Way = std::optional<io::Target>;
         if (inspection.node) {
             if (agent.config_.client.enabled && *inspection.node == agent.node_id) return Way{};
-            return Way{agent.way_to(*inspection.node)};
+            return Way{agent.route_to(*inspection.node)};
         }
         if (inspection.server.empty()) return Way{};
         if (!agent.server) return Way{io::Address{agent.link->current()}};
@@ -166,43 +169,49 @@ struct Agent::Impl::Inspecting : Inspector {
         return fail(Errc::not_found, unknown_server_text + named);
     }
 
-    Result<Producer> producer_for(const Inspection& asked) {
+    Result<Producer> producer_for(const Inspection& debug_request) {
         using Kind = Inspection::Kind;
         const Config& config = agent.config();
-        if (seats.use_count() > inspections_max) {
-            return fail(Errc::overloaded,
-                        "this agent serves 128 monitors and profiles already; end some of them");
+        if (stream_slots.use_count() > inspections_max) {
+            return fail(
+                Errc::overloaded,
+                "this agent is already serving 128 monitors and profiles; stop some of them");
         }
-        if (asked.kind == Kind::monitor) return log_monitor(asked.subject, asked.other_form);
-        if (asked.kind == Kind::log_file) return log_file_content(config);
-        if (asked.kind == Kind::read_meta || asked.kind == Kind::change_meta)
-            return in_background([this, asked] { return meta_after(asked); });
+        if (debug_request.kind == Kind::monitor)
+            return log_monitor(debug_request.subject, debug_request.other_form);
+        if (debug_request.kind == Kind::log_file) return log_file_content(config);
+        if (debug_request.kind == Kind::read_meta || debug_request.kind == Kind::change_meta)
+            return in_background([this, debug_request] { return meta_after(debug_request); });
         if (!agent.checks_access() && !config.enable_debug && !config.dev_mode)
             return fail(Errc::permission_denied, needs_debug);
-        if (asked.kind == Kind::profile)
-            return profile_called(asked.subject, asked.seconds, asked.other_form);
+        if (debug_request.kind == Kind::profile)
+            return profile_called(debug_request.subject, debug_request.seconds,
+                                  debug_request.other_form);
         const std::string id =
-            agent.server && !asked.node ? agent.self()->name() : agent.node_id.text();
+            agent.server && !debug_request.node ? agent.self()->name() : agent.node_id.text();
         return in_background([id] { return Result<JsonValue>{host_data(id)}; });
     }
 
-    Result<JsonValue> meta_after(const Inspection& asked) {
+    Result<JsonValue> meta_after(const Inspection& debug_request) {
         if (!agent.client) return fail(Errc::not_found, "No local Node and node_id not provided");
-        if (asked.kind == Inspection::Kind::change_meta) {
-            const auto changed = agent.client->change_meta(asked.subject);
+        if (debug_request.kind == Inspection::Kind::change_meta) {
+            const auto changed = agent.client->change_meta(debug_request.subject);
             if (!changed) return tl::unexpected{changed.error()};
         }
         return agent.client->meta().json();
     }
 
-    // For work that waits for a disk. The agent ends its pool before its node.
+    // Runs work that may block on a disk in the worker pool. The agent stops that pool before its
+    // client.
     Result<Producer> in_background(std::function<Result<JsonValue>()> work) {
         const auto task =
             std::make_shared<std::packaged_task<Result<JsonValue>()>>(std::move(work));
         const std::shared_future<Result<JsonValue>> result = task->get_future();
         if (!agent.offer([task] { (*task)(); }))
-            return fail(Errc::overloaded, "too many requests wait on this agent; try again later");
-        // The producer holds the task too: one that is dropped at the end would break its promise.
+            return fail(Errc::overloaded,
+                        "too many requests are queued on this agent; try again later");
+        // The producer also owns the task, because a task that is dropped at shutdown would break
+        // its promise.
         return Producer{[task, result]() -> Result<Produced> {
             if (result.wait_for(Duration{}) != std::future_status::ready)
                 return Produced{{}, result_poll};
@@ -211,10 +220,10 @@ struct Agent::Impl::Inspecting : Inspector {
         }};
     }
 
-    // ---- the agent itself
+    // ---- the agent's metrics and statistics
 
     bool tell_metrics(MetricsForm form, std::function<void(std::string)> then) override {
-        return exporter.tell(form, std::move(then));
+        return exporter.scrape(form, std::move(then));
     }
 
     void add_server_stats(JsonValue& stats) const {
@@ -266,7 +275,7 @@ struct Agent::Impl::Inspecting : Inspector {
                 Addresses{where.http.advertised, where.rpc.advertised, where.serf.advertised}};
     }
 
-    // ---- the servers of its node
+    // ---- the client's server list
 
     std::vector<std::string> servers() const override {
         std::set<std::string> addresses;
@@ -281,7 +290,8 @@ struct Agent::Impl::Inspecting : Inspector {
         return {addresses.begin(), addresses.end()};
     }
 
-    // A node that shares its agent with a server reaches that server's cluster, and no other.
+    // A client that shares its agent with a server may use only the servers of that server's
+    // cluster.
     [[nodiscard]] bool may_turn_to(const std::string& id) const {
         if (!agent.server || id == server_id_of(*agent.self())) return true;
         return std::ranges::any_of(agent.server->servers(),
@@ -294,7 +304,7 @@ struct Agent::Impl::Inspecting : Inspector {
             if (!whole) return tl::unexpected{whole.error()};
             address = std::move(*whole);
         }
-        auto contact = Contact::start(addresses, agent.stranger(), std::chrono::seconds{1},
+        auto contact = Contact::start(addresses, agent.probe_handshake(), std::chrono::seconds{1},
                                       agent.options_for(AgentPort::rpc));
         if (!contact) return tl::unexpected{contact.error()};
         std::vector<std::string> reached;
@@ -314,10 +324,10 @@ struct Agent::Impl::Inspecting : Inspector {
     void set_servers(std::vector<std::string> addresses,
                      std::function<void(Result<void>)> then) override {
         if (agent.offer_serf_work([this, addresses, then] { then(turn_to(addresses)); })) return;
-        then(fail(Errc::overloaded, "this agent is dialling servers already; try again later"));
+        then(fail(Errc::overloaded, "this agent is already dialling servers; try again later"));
     }
 
-    // ---- the schedulers of its server
+    // ---- the server's scheduler workers
 
     SchedulerPool schedulers() override {
         const std::lock_guard lock{mutex};
@@ -337,7 +347,7 @@ struct Agent::Impl::Inspecting : Inspector {
         const std::lock_guard lock{mutex};
         types = std::move(told);
         name_workers(count);
-        const std::lock_guard place{agent.place_mutex};
+        const std::lock_guard address_lock{agent.address_mutex};
         auto self = std::make_shared<schema::ServerInfo>(*agent.self_);
         self->set_schedulers(count);
         agent.self_ = self;
@@ -352,16 +362,17 @@ struct Agent::Impl::Inspecting : Inspector {
 
     Impl& agent;
     metrics::Exporter exporter;
-    const std::shared_ptr<int> seats = std::make_shared<int>();  // each inspection holds a copy
-    std::mutex mutex;                                            // guards the two below
+    const std::shared_ptr<int> stream_slots =
+        std::make_shared<int>();  // use_count() counts debug streams
+    std::mutex mutex;             // guards the next two members
     std::vector<std::string> types = all_scheduler_types();
     std::vector<SchedulerPool::Worker> workers;
 };
 
 Result<void> Agent::Impl::start_inspector() {
-    auto made = std::make_unique<Inspecting>(*this);
-    if (server) made->name_workers(std::max(config_.server.num_schedulers, 1U));
-    own_inspector = std::move(made);
+    auto created = std::make_unique<Inspecting>(*this);
+    if (server) created->name_workers(std::max(config_.server.num_schedulers, 1U));
+    own_inspector = std::move(created);
     inspector = own_inspector.get();
     return {};
 }

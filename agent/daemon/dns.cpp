@@ -1,4 +1,5 @@
-// The DNS server of this agent, and with which right it reads the catalogue.
+// Starts the agent's DNS server, and chooses the credentials with which it reads the service
+// catalogue.
 #include <sstream>
 
 #include "agent/daemon/agent_impl.hpp"
@@ -11,17 +12,18 @@
 namespace drover::agent {
 namespace {
 
-Result<std::vector<io::Ip>> dns_addresses(const std::string& told, const io::Interfaces& known) {
+Result<std::vector<io::Ip>> dns_addresses(const std::string& configured,
+                                          const io::Interfaces& host_interfaces) {
     const auto refuse = [&](const std::string& reason) {
-        return fail(Errc::invalid_argument, "dns.address \"" + told + "\": " + reason);
+        return fail(Errc::invalid_argument, "dns.address \"" + configured + "\": " + reason);
     };
-    const auto text = io::expand_template(told, known);
+    const auto text = io::expand_template(configured, host_interfaces);
     if (!text) return refuse(text.error().message);
     std::vector<io::Ip> addresses;
     std::istringstream words{*text};
     for (std::string word; words >> word;) {
         const auto ip = io::Ip::parse(word);
-        if (!ip) return refuse("write IP addresses without ports, with blanks between them");
+        if (!ip) return refuse("write IP addresses without ports, separated by spaces");
         addresses.push_back(*ip);
     }
     if (addresses.empty()) return refuse("it names no address of this machine; write 127.0.0.1");
@@ -39,7 +41,7 @@ Result<void> Agent::Impl::start_dns() {
         request.set_request_id(mint().raw());
         request.set_region(config_.region);
         if (server)
-            return server->reception().ask_as_server(std::move(request), std::move(on_response));
+            return server->front_end().ask_as_server(std::move(request), std::move(on_response));
         request.mutable_authentication()->set_node_id(own.node_id);
         request.mutable_authentication()->set_node_secret(own.node_secret);
         return ask(std::make_shared<const schema::Request>(std::move(request)),

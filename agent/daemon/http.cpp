@@ -1,4 +1,4 @@
-// The listeners of the HTTP API.
+// Starts the listeners of the HTTP API.
 #include <algorithm>
 #include <utility>
 
@@ -10,7 +10,8 @@
 namespace drover::agent {
 namespace {
 
-// Without the query and the ids below /v1/acl, where a caller may have put a token.
+// Logs a request without its query string and without the ids below /v1/acl, which may contain a
+// token.
 void log_request(const io::HttpRequest& request) {
     constexpr std::size_t path_size_max = 200;
     const auto& parts = request.segments;
@@ -26,7 +27,7 @@ void log_request(const io::HttpRequest& request) {
 
 Result<void> Agent::Impl::start_http() {
     api = std::make_unique<Api>(*this);
-    const Protection& protection = config_.protection;
+    const SecuritySettings& protection = config_.protection;
     for (const auto& where : addressing().http.listen) {
         io::HttpServerOptions options;
         options.listen = where;

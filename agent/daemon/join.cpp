@@ -1,5 +1,5 @@
-// Servers of other clusters and regions: an operator has this server join them, or its
-// configuration names them.
+// Joins servers of other clusters and regions, either on an operator's request or because the
+// configuration lists them.
 #include <algorithm>
 #include <set>
 #include <thread>
@@ -16,9 +16,9 @@
 namespace drover::agent {
 namespace {
 
-constexpr Duration admission_patience = std::chrono::seconds{3};
-constexpr Duration look_interval = std::chrono::milliseconds{100};
-constexpr std::size_t foreigners_max = 256;
+constexpr Duration admission_timeout = std::chrono::seconds{3};
+constexpr Duration admission_poll_interval = std::chrono::milliseconds{100};
+constexpr std::size_t foreign_servers_max = 256;
 
 void add(std::string& list, const std::string& one) { list += (list.empty() ? "" : "; ") + one; }
 
@@ -38,7 +38,7 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
         addresses.push_back(std::move(*complete));
     }
     const bool was_member = server->leader() != 0;
-    auto contact = Contact::start(addresses, stranger(), config_.server.join.retry_interval,
+    auto contact = Contact::start(addresses, probe_handshake(), config_.server.join.retry_interval,
                                   options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
     const auto meetings = (*contact)->meet_each();
@@ -53,15 +53,15 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
     }
     joined.count = static_cast<std::uint32_t>(answering.size());
     join->greet(std::move(answering));
-    if (was_member) joined.warning = outsiders(meetings);
+    if (was_member) joined.warning = non_member_warning(meetings);
     return joined;
 }
 
-// The servers that answered and did not become members of this server's cluster: they may belong to
-// another one.
-std::string Agent::Impl::outsiders(const std::vector<Contact::Meeting>& meetings) const {
+// Returns a warning about the servers that responded but did not become members of this cluster.
+// They may belong to another cluster.
+std::string Agent::Impl::non_member_warning(const std::vector<Contact::Meeting>& meetings) const {
     std::string named;
-    for (Duration waited{}; waited <= admission_patience; waited += look_interval) {
+    for (Duration waited{}; waited <= admission_timeout; waited += admission_poll_interval) {
         const auto members = server->servers();
         named.clear();
         for (const auto& meeting : meetings) {
@@ -74,11 +74,12 @@ std::string Agent::Impl::outsiders(const std::vector<Contact::Meeting>& meetings
                 add(named, meeting.address);
         }
         if (named.empty()) return {};
-        std::this_thread::sleep_for(look_interval);
+        std::this_thread::sleep_for(admission_poll_interval);
     }
     return "a server answers at " + named +
-           " and is not a member of this cluster yet. One that belongs to another cluster cannot "
-           "change: stop it, delete the folder server in its data_dir (or the files in its "
+           " and is not a member of this cluster yet. A server that belongs to another cluster "
+           "cannot switch clusters: stop it, delete the folder server in its data_dir (or the "
+           "files in its "
            "server.data_dir) and start it again";
 }
 
@@ -101,9 +102,9 @@ void Agent::Impl::add_remote_servers(std::vector<Member>& members) const {
 }
 
 void Agent::Impl::answer_regions_calls() {
-    server->reception().on_call(
-        regions_call, [regions = other_regions](const server::RequestPtr& asked, auto reply) {
-            const bool wants_all = asked->host_call().payload() == all_regions;
+    server->front_end().on_call(
+        regions_call, [regions = other_regions](const server::RequestPtr& call, auto reply) {
+            const bool wants_all = call->host_call().payload() == all_regions;
             std::set<std::string> names;
             for (const auto& [card, is_alive] : regions->servers()) {
                 if (is_alive || wants_all) names.insert(card.region);
@@ -121,17 +122,19 @@ bool Agent::Impl::forget_remote_server(const std::string& name) {
     return true;
 }
 
-// Two clusters that know of each other stay two, and their operator may have meant one: a server
-// that first ran alone has a cluster of its own.
+// Warns about a server of this region that belongs to another cluster. Two clusters never merge,
+// and the operator may not know that a server which first ran alone formed its own cluster.
 void Agent::Impl::greeted(const membership::Card& from) {
     if (!from.is_member() || from.region != config_.region || server->leader() == 0) return;
     const auto members = server->servers();
     if (std::ranges::any_of(members,
                             [&](const auto& one) { return one->raft_id() == from.raft_id; }))
         return;
-    if (foreigners.size() >= foreigners_max && !foreigners.contains(from.raft_id)) return;
-    std::optional<Instant>& since = foreigners.try_emplace(from.raft_id, io::now()).first->second;
-    if (!since || io::now() - *since < admission_patience) return;
+    if (foreign_servers.size() >= foreign_servers_max && !foreign_servers.contains(from.raft_id))
+        return;
+    std::optional<Instant>& since =
+        foreign_servers.try_emplace(from.raft_id, io::now()).first->second;
+    if (!since || io::now() - *since < admission_timeout) return;
     since.reset();
     log(LogLevel::warn, "server.join",
         from.name + " (" + from.join_address +

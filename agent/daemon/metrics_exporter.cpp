@@ -1,4 +1,4 @@
-// See exporter.hpp.
+// Collects metrics for scrapes and pushes them to statsd sinks. See metrics_exporter.hpp.
 #include "agent/daemon/metrics_exporter.hpp"
 
 #include <netdb.h>
@@ -26,7 +26,7 @@ namespace {
 constexpr std::size_t waiting_scrapes_max = 64;
 constexpr std::size_t scrape_bytes = 1024;
 constexpr Duration resolve_again_after = std::chrono::minutes{1};
-constexpr Duration sink_patience = std::chrono::milliseconds{200};
+constexpr Duration sink_send_timeout = std::chrono::milliseconds{200};
 
 class DatagramSink {
 public:
@@ -36,18 +36,20 @@ public:
     void send(const Report& report) {
         if (!socket_.valid() || io::now() - resolved_at_ > resolve_again_after) connect();
         if (!socket_.valid()) return;
-        const Instant give_up_at = io::now() + sink_patience;
+        const Instant give_up_at = io::now() + sink_send_timeout;
         for (const std::string& datagram : lines_.datagrams(report)) {
-            // A Unix socket queues only some ten datagrams, and one push has more.
-            pollfd room{socket_.get(), POLLOUT, 0};
+            // Wait for buffer space, because a Unix socket queues only about ten datagrams and one
+            // push sends more.
+            pollfd writable{socket_.get(), POLLOUT, 0};
             const auto left = std::chrono::ceil<std::chrono::milliseconds>(give_up_at - io::now());
-            if (is_unix() && left.count() > 0) ::poll(&room, 1, static_cast<int>(left.count()));
+            if (is_unix() && left.count() > 0) ::poll(&writable, 1, static_cast<int>(left.count()));
             if (::send(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) >= 0)
                 continue;
             const int error = errno;
-            // A Unix socket whose server has started anew must be connected anew.
+            // Reconnect on the next push, because a Unix socket stays broken after its server
+            // restarts.
             if (is_unix() && error != EAGAIN) socket_.reset();
-            return complain(drivers::errno_text(error));
+            return log_send_error(drivers::errno_text(error));
         }
     }
 
@@ -57,14 +59,14 @@ private:
     void connect_to(const sockaddr* address, socklen_t size) {
         socket_.reset(::socket(address->sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
         if (::connect(socket_.get(), address, size) == 0) return;
-        complain(drivers::errno_text(errno));
+        log_send_error(drivers::errno_text(errno));
         socket_.reset();
     }
 
     void connect_to_path(const std::string& path) {
         sockaddr_un address{};
         address.sun_family = AF_UNIX;
-        if (path.size() >= sizeof address.sun_path) return complain("the path is too long");
+        if (path.size() >= sizeof address.sun_path) return log_send_error("the path is too long");
         path.copy(address.sun_path, path.size());
         connect_to(reinterpret_cast<const sockaddr*>(&address), sizeof address);
     }
@@ -73,27 +75,28 @@ private:
         resolved_at_ = io::now();
         if (is_unix()) return connect_to_path(address_.substr(unix_sink_scheme.size()));
         const auto where = io::split_address(address_);
-        if (!where) return complain(where.error().message);
-        addrinfo wanted{};
-        wanted.ai_socktype = SOCK_DGRAM;
+        if (!where) return log_send_error(where.error().message);
+        addrinfo hints{};
+        hints.ai_socktype = SOCK_DGRAM;
         addrinfo* found = nullptr;
-        const int error = ::getaddrinfo(where->host.c_str(), where->port.c_str(), &wanted, &found);
-        if (error != 0) return complain(::gai_strerror(error));
-        // Most statsd servers listen for IPv4 only, and "localhost" names ::1 first.
+        const int error = ::getaddrinfo(where->host.c_str(), where->port.c_str(), &hints, &found);
+        if (error != 0) return log_send_error(::gai_strerror(error));
+        // Prefer IPv4: most statsd servers listen only on IPv4, and "localhost" resolves to ::1
+        // first.
         const addrinfo* chosen = found;
         while (chosen->ai_family != AF_INET && chosen->ai_next != nullptr) chosen = chosen->ai_next;
         connect_to(chosen->ai_addr, chosen->ai_addrlen);
         ::freeaddrinfo(found);
     }
 
-    void complain(const std::string& reason) {
-        if (std::exchange(complaint_, reason) == reason) return;
+    void log_send_error(const std::string& reason) {
+        if (std::exchange(last_error_, reason) == reason) return;
         log(LogLevel::warn, "telemetry",
             "metrics did not reach " + key_ + " " + address_ + ": " + reason +
-                "; check the address and its server");
+                "; check the address and that its server is running");
     }
 
-    std::string key_, address_, complaint_;
+    std::string key_, address_, last_error_;
     StatsdLines lines_;
     drivers::UniqueFd socket_;
     Instant resolved_at_;
@@ -106,7 +109,8 @@ std::string host_label(const Config& config, const Telemetry& telemetry) {
     return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : config.name;
 }
 
-// Negative once a certificate has expired. Of several authorities the first one counts.
+// Reports the seconds until the certificates expire, which is negative after expiry. Only the first
+// CA certificate is reported.
 void gather_expiry(const io::Credentials& credentials, Report& to) {
     const std::vector<io::Certificate> certificates = credentials.certificates();
     const auto add = [&](const char* name, std::size_t position) {
@@ -118,7 +122,8 @@ void gather_expiry(const io::Credentials& credentials, Report& to) {
     add("agent.tls.ca.expiration_seconds", 1);
 }
 
-// Filters them, and adds the label `host`. Neighbours go on sharing their labels.
+// Applies the prefix filter and adds the label `host`. Adjacent metrics that shared their labels
+// still do.
 template <class Metric>
 void prepare_for_export(std::vector<Metric>& metrics, const Telemetry& telemetry,
                         const std::string& host) {
@@ -140,10 +145,10 @@ void prepare_for_export(std::vector<Metric>& metrics, const Telemetry& telemetry
 }  // namespace
 
 struct Exporter::Impl {
-    Impl(const Config& config, Sources told)
+    Impl(const Config& config, Sources configured)
         : telemetry{telemetry_of(config)},
           host{host_label(config, telemetry)},
-          sources{std::move(told)} {}
+          sources{std::move(configured)} {}
 
     std::shared_ptr<const Report> gather() {
         auto report = std::make_shared<Report>();
@@ -164,8 +169,8 @@ struct Exporter::Impl {
         return report;
     }
 
-    std::string text(MetricsForm form, Instant asked) {
-        if (!shared || shared_at < asked) {
+    std::string text(MetricsForm form, Instant requested_at) {
+        if (!shared || shared_at < requested_at) {
             shared_at = io::now();
             shared = gather();
         }
@@ -190,7 +195,7 @@ struct Exporter::Impl {
     const Sources sources;
     std::atomic<std::size_t> waiting{0};
     std::atomic<bool> is_pushing{false};
-    // The worker's thread alone uses these four.
+    // Only the worker thread uses these four members.
     std::optional<NodeGauges> node;
     std::vector<DatagramSink> sinks;
     std::shared_ptr<const Report> shared;
@@ -201,14 +206,15 @@ struct Exporter::Impl {
 
 Exporter::Exporter(const Config& config, Rounds& rounds, Sources sources)
     : impl_{std::make_unique<Impl>(config, std::move(sources))} {
-    const Telemetry& told = impl_->telemetry;
+    const Telemetry& configured = impl_->telemetry;
     if (impl_->sources.client != nullptr)
-        impl_->node.emplace(*impl_->sources.client, told, impl_->sources.eligibility);
-    if (!told.statsd_address.empty())
-        impl_->sinks.emplace_back("statsd_address", told.statsd_address, StatsdLines{false, {}});
-    if (!told.datadog_address.empty()) {
-        impl_->sinks.emplace_back("datadog_address", told.datadog_address,
-                                  StatsdLines{true, told.datadog_tags});
+        impl_->node.emplace(*impl_->sources.client, configured, impl_->sources.eligibility);
+    if (!configured.statsd_address.empty())
+        impl_->sinks.emplace_back("statsd_address", configured.statsd_address,
+                                  StatsdLines{false, {}});
+    if (!configured.datadog_address.empty()) {
+        impl_->sinks.emplace_back("datadog_address", configured.datadog_address,
+                                  StatsdLines{true, configured.datadog_tags});
     }
     if (impl_->sinks.empty()) return;
     impl_->pushing = rounds.begin([impl = impl_.get()] {
@@ -224,11 +230,11 @@ void Exporter::stop() {
     impl_->worker.stop();
 }
 
-bool Exporter::tell(MetricsForm form, std::function<void(std::string)> then) {
+bool Exporter::scrape(MetricsForm form, std::function<void(std::string)> then) {
     ++impl_->waiting;
     const bool is_taken =
-        impl_->worker.offer([impl = impl_.get(), form, asked = io::now(),
-                             then = std::move(then)] { then(impl->text(form, asked)); },
+        impl_->worker.offer([impl = impl_.get(), form, requested_at = io::now(),
+                             then = std::move(then)] { then(impl->text(form, requested_at)); },
                             scrape_bytes);
     if (!is_taken) --impl_->waiting;
     return is_taken;

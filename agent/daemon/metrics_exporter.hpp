@@ -1,5 +1,5 @@
-// Gathers an agent's metrics on a thread of its own: when a request asks for them, and at each
-// collection_interval only where they are pushed to statsd or DogStatsD.
+// Collects an agent's metrics on a dedicated thread. Metrics are collected on request, and also
+// every collection_interval if a statsd or DogStatsD sink is configured.
 #pragma once
 
 #include <functional>
@@ -21,9 +21,9 @@ namespace drover::agent::metrics {
 
 class Exporter {
 public:
-    // They live until stop() has returned.
+    // The sources must stay alive until stop() has returned.
     struct Sources {
-        ServerHost* server{};  // null where the agent has none, as the next one
+        ServerHost* server{};  // `server` or `client` is null if the agent has none
         ClientHost* client{};
         std::function<std::size_t()> http_connections;
         std::shared_ptr<const io::Credentials> credentials;     // null without TLS
@@ -35,8 +35,9 @@ public:
     Exporter(const Exporter&) = delete;
     Exporter& operator=(const Exporter&) = delete;
 
-    // False where too many wait already. Requests that wait together share one gathering.
-    [[nodiscard]] bool tell(MetricsForm form, std::function<void(std::string)> then);
+    // Returns false if too many requests are queued. Requests that are queued together share one
+    // collection.
+    [[nodiscard]] bool scrape(MetricsForm form, std::function<void(std::string)> then);
     void stop();
 
 private:

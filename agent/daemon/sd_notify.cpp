@@ -30,20 +30,20 @@ std::string monotonic_microseconds() {
 }  // namespace
 
 ServiceManager::ServiceManager() {
-    if (const char* told = ::getenv(variable)) socket_ = told;
+    if (const char* value = ::getenv(variable)) socket_ = value;
     ::unsetenv(variable);
 }
 
-void ServiceManager::ready(const std::string& status) const { tell("READY=1\nSTATUS=" + status); }
+void ServiceManager::ready(const std::string& status) const { notify("READY=1\nSTATUS=" + status); }
 void ServiceManager::reloading() const {
-    tell("RELOADING=1\nMONOTONIC_USEC=" + monotonic_microseconds());
+    notify("RELOADING=1\nMONOTONIC_USEC=" + monotonic_microseconds());
 }
-void ServiceManager::stopping() const { tell("STOPPING=1"); }
+void ServiceManager::stopping() const { notify("STOPPING=1"); }
 
-void ServiceManager::tell(std::string_view state) const {
+void ServiceManager::notify(std::string_view state) const {
     if (socket_.empty()) return;
     if (auto sent = send(state); !sent)
-        log(LogLevel::warn, "agent", "the service manager cannot be told: " + sent.error().message);
+        log(LogLevel::warn, "agent", "cannot notify the service manager: " + sent.error().message);
 }
 
 Result<void> ServiceManager::send(std::string_view state) const {

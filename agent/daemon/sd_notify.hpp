@@ -1,6 +1,6 @@
-// What an agent tells the program that started it as a service, in systemd's protocol:
-// sd_notify(3). Its own few lines, because each executor runs the same program and need not load a
-// library for it.
+// Reports the agent's state to its service manager with systemd's sd_notify(3) protocol. It does
+// not use libsystemd, because an executor may run the same binary and should not have to load that
+// library.
 #pragma once
 
 #include <string>
@@ -12,17 +12,17 @@ namespace drover::agent {
 
 class ServiceManager {
 public:
-    // Takes NOTIFY_SOCKET out of the environment, which tasks inherit. To be called before there is
-    // a second thread.
+    // Removes NOTIFY_SOCKET from the environment, which tasks inherit. It must be constructed
+    // before a second thread starts.
     ServiceManager();
 
     void ready(const std::string& status) const;
-    void reloading() const;  // until it is ready again
+    void reloading() const;  // the state lasts until the next ready()
     void stopping() const;
 
 private:
-    // Assignments, one a line. Without a service manager nothing happens.
-    void tell(std::string_view state) const;
+    // Sends newline-separated KEY=VALUE pairs. Does nothing without a service manager.
+    void notify(std::string_view state) const;
     [[nodiscard]] Result<void> send(std::string_view state) const;
 
     std::string socket_;

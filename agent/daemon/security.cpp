@@ -1,4 +1,4 @@
-// How an agent guards its ports: its certificate, the gossip keys, and the limits.
+// Secures the agent's ports with its certificate, the gossip keys and the connection limits.
 #include <utility>
 
 #include "agent/config/tls.hpp"
@@ -12,7 +12,7 @@ namespace {
 
 io::TransportKey transport_key_of(const std::shared_ptr<GossipKeyring>& keyring) {
     static constexpr std::string_view purpose = "handshake";
-    // Both sides log the error, so it does not say which of them lacks the key.
+    // Both sides log this error, so its text does not say which side lacks the key.
     const auto check = [keyring](const std::string& proof) -> Result<void> {
         if (keyring->unseal(proof, purpose)) return {};
         return fail(Errc::permission_denied,
@@ -27,7 +27,7 @@ io::TransportKey transport_key_of(const std::shared_ptr<GossipKeyring>& keyring)
 }  // namespace
 
 Result<void> Agent::Impl::load_secrets() {
-    const Protection& protection = config_.protection;
+    const SecuritySettings& protection = config_.protection;
     if (protection.tls.http || protection.tls.rpc) {
         auto loaded = OwnCertificate::load(config_, rights, rounds);
         if (!loaded) return tl::unexpected{loaded.error()};
@@ -41,23 +41,26 @@ Result<void> Agent::Impl::load_secrets() {
     if (!gossip_keyring) return {};
     if (protection.gossip_key.empty()) {
         log(LogLevel::info, "server.join",
-            "the serf port is encrypted with the keys in " + file + "; delete it to end that");
+            "the serf port is encrypted with the keys in " + file +
+                "; delete that file to turn encryption off");
     } else if (gossip_keyring->contents().keys.front() != protection.gossip_key) {
         log(LogLevel::warn, "server.join",
             "server.encrypt has no effect: the keys in " + file +
-                " count. Change them with `drover operator gossip keyring`, or delete the file");
+                " take precedence. Change them with `drover operator gossip keyring`, or delete "
+                "the file");
     }
     return {};
 }
 
 io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
-    const Protection& protection = config_.protection;
+    const SecuritySettings& protection = config_.protection;
     io::TransportOptions options;
     options.handshake_timeout = timeout_of(protection.limits.rpc_handshake_timeout);
-    // A node's templates park up to HubLimits::lookups_max queries, and its heartbeats must pass.
+    // A node's templates may hold HubLimits::lookups_max blocking queries open, and its heartbeats
+    // must still get through.
     if (port == AgentPort::rpc) options.incoming_requests_max = 12288;
     options.connections_per_address_max = protection.limits.rpc_max_conns_per_client;
-    // On the serf port as well: whoever is heard there can have a server added to the cluster.
+    // The serf port also needs TLS, because any peer on it can add a server to the cluster.
     if (protection.tls.rpc) {
         options.tls = io::TransportTls{certificate->credentials(), protection.tls.rpc_upgrade_mode,
                                        [this, port](const io::Peer& peer, bool dialled) {
@@ -70,11 +73,11 @@ io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
 
 bool Agent::Impl::allows(const io::Peer& peer, PeerAct act) {
     const auto allowed = rights.check(peer, act);
-    if (!allowed) refusals.warn(allowed.error().message);
+    if (!allowed) rejection_log.warn(allowed.error().message);
     return allowed.has_value();
 }
 
-Result<KeyringReport> Agent::Impl::order_keyring(const KeyringOrder& order) {
+Result<KeyringReport> Agent::Impl::order_keyring(const KeyringOrder& key_request) {
     if (!gossip_keyring) {
         return fail(Errc::unsupported,
                     "this server has no gossip keyring, because its serf port is not encrypted; "
@@ -93,7 +96,7 @@ Result<KeyringReport> Agent::Impl::order_keyring(const KeyringOrder& order) {
         holders.push_back({other.name(), other.serf_address()});
     }
     return order_keyrings(
-        *gossip_keyring, order, holders,
+        *gossip_keyring, key_request, holders,
         [this](const std::string& address, std::string bytes, io::RequestCallback callback) {
             join->ask(address, std::move(bytes), std::move(callback));
         });

@@ -1,5 +1,5 @@
-// server.data_dir: the folder `server` in data_dir becomes a symbolic link to it, so that the
-// commands that work on a data_dir find the server's files too.
+// Implements server.data_dir. The directory `server` in data_dir becomes a symbolic link to it, so
+// that offline commands which take a data_dir also find the server's files.
 #pragma once
 
 #include "agent/config/config.hpp"
@@ -7,7 +7,8 @@
 
 namespace drover::agent {
 
-// Does nothing without the key. It refuses to let a server begin anew beside its earlier state.
+// Does nothing if server.data_dir is not set. Fails if the server would start empty although it has
+// earlier state elsewhere.
 [[nodiscard]] Result<void> link_server_folder(const Config& config);
 
 }  // namespace drover::agent

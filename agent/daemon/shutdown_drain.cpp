@@ -1,4 +1,4 @@
-// See shutdown_drain.hpp.
+// Requests the drain and polls until it is complete. See shutdown_drain.hpp.
 #include "agent/daemon/shutdown_drain.hpp"
 
 #include <algorithm>
@@ -17,7 +17,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr Duration poll_interval = std::chrono::seconds{1};
 constexpr Duration answer_timeout = std::chrono::seconds{5};
-constexpr Duration start_timeout = std::chrono::seconds{10};  // outlasts an election
+constexpr Duration start_timeout = std::chrono::seconds{10};  // longer than an election
 constexpr Duration deadline_grace = std::chrono::seconds{5};
 
 Result<server::ResponsePtr> ask_servers(Backend& backend, const Uuid& node,
@@ -30,11 +30,11 @@ Result<server::ResponsePtr> ask_servers(Backend& backend, const Uuid& node,
     request.set_namespace_("*");
     const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
     auto future = promise->get_future();
-    const auto asked = backend.ask(
+    const auto ticket = backend.ask(
         std::make_shared<const schema::Request>(std::move(request)),
         [promise](server::ResponsePtr response) { promise->set_value(std::move(response)); });
     if (future.wait_for(answer_timeout) != std::future_status::ready) {
-        backend.abandon(asked);
+        backend.abandon(ticket);
         return fail(Errc::timed_out, "no server answers");
     }
     server::ResponsePtr response = future.get();
@@ -68,7 +68,8 @@ bool is_stopping(const schema::Allocation& allocation) {
            (allocation.desired_status() != "run" || allocation.desired_transition().migrate());
 }
 
-// A drain that reaches its deadline is complete before its tasks have stopped.
+// Also checks the allocations, because a drain that reaches its deadline completes before its tasks
+// have stopped.
 bool is_drained(Backend& backend, const Uuid& node) {
     schema::Request request;
     request.mutable_query()->set_node(node.raw());

@@ -1,5 +1,5 @@
-// Drains this agent's own node before the agent leaves (`client.drain_on_shutdown`). The servers
-// decide what moves and when; this only asks for the drain and waits.
+// Drains this agent's own node before the agent leaves (`client.drain_on_shutdown`). The agent only
+// requests the drain and waits; the servers decide what moves and when.
 #pragma once
 
 #include "agent/api/http/backend.hpp"

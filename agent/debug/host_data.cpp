@@ -1,4 +1,4 @@
-// See host_data.hpp.
+// Collects the host's data and redacts secrets in the environment. See host_data.hpp.
 #include "agent/debug/host_data.hpp"
 
 #include <sys/utsname.h>
@@ -50,7 +50,8 @@ JsonValue shown_environment() {
 
 }  // namespace
 
-// Nomad's agent answers with the data alone, and its Go client expects them under HostData.
+// The data appears twice: Nomad's agent returns it at the top level, but Nomad's Go client expects
+// it under HostData.
 JsonValue host_data(const std::string& agent_id) {
     constexpr std::size_t file_bytes_max = std::size_t{256} << 10;
     JsonValue::Object disks;

@@ -1,4 +1,4 @@
-// The machine of an agent as /v1/agent/host shows it: system, addresses, disks and environment.
+// The response of /v1/agent/host: the machine's system, addresses, disks and environment.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace drover::agent {
 
-// It may wait for a file system.
+// This call may block on a file system.
 [[nodiscard]] schema::JsonValue host_data(const std::string& agent_id);
 
 }  // namespace drover::agent

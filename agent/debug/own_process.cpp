@@ -1,4 +1,4 @@
-// See own_process.hpp.
+// Reads the agent's own process data from /proc. See own_process.hpp.
 #include "agent/debug/own_process.hpp"
 
 #include <netinet/in.h>
@@ -17,13 +17,14 @@
 namespace drover::agent {
 namespace {
 
-// Empty where the thread has ended meanwhile.
+// Returns the first line of a thread's /proc file, or "" if the thread has exited.
 std::string thread_line(const std::filesystem::path& thread, const char* file) {
     const std::string text = drivers::read_file((thread / file).string(), 4096).value_or("");
     return text.substr(0, text.find('\n'));
 }
 
-// ":port" or "unix://path"; empty for a listener, and for what is no socket.
+// Returns a connection's local address as ":port" or "unix://path". Returns "" for a listening
+// socket or a non-socket.
 std::string local_end_of(int descriptor) {
     sockaddr_storage address{};
     auto* const plain = reinterpret_cast<sockaddr*>(&address);
@@ -83,7 +84,8 @@ std::map<std::string, std::int64_t> own_mappings() {
         std::string word;
         words >> word;
         if (!word.ends_with(':')) {
-            words >> word >> word >> word >> word >> std::ws;  // rights, offset, device, inode
+            // skip permissions, offset, device, inode
+            words >> word >> word >> word >> word >> std::ws;
             if (!std::getline(words, name)) name = "[anonymous]";
         } else if (std::int64_t kib = 0; word == "Rss:" && words >> kib && kib > 0) {
             mappings[name] += kib * 1024;

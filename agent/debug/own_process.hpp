@@ -1,4 +1,4 @@
-// What the kernel tells of the agent's own process.
+// The kernel's data about the agent's own process: memory, threads, connections and arguments.
 #pragma once
 
 #include <cstdint>
@@ -10,29 +10,30 @@
 namespace drover::agent {
 
 struct OwnMemory {
-    std::uint64_t resident{}, anonymous{};  // bytes; the second is the part that is no file
+    std::uint64_t resident{}, anonymous{};  // bytes; `anonymous` is the part not backed by a file
     std::uint64_t threads{};
 };
 [[nodiscard]] OwnMemory own_memory();
 
 struct OwnThread {
-    std::string name;  // with its id
+    std::string name;  // includes the thread id
     char state{};
-    std::string waits_in;  // a function of the kernel; may be empty
+    std::string waits_in;  // the kernel function (wchan); may be empty
     std::int64_t cpu_nanoseconds{};
 };
 [[nodiscard]] std::map<int, OwnThread> own_threads();
 
-// Resident bytes by what is mapped: a file, "[stack]" or "[anonymous]".
+// Returns the resident bytes per mapping: a file, "[stack]" or "[anonymous]".
 [[nodiscard]] std::map<std::string, std::int64_t> own_mappings();
 
-// The open connections that were accepted at these addresses: "host:port" or "unix://path".
+// Counts the open connections that were accepted on these addresses ("host:port" or "unix://path").
 [[nodiscard]] std::size_t own_connections_at(const std::vector<std::string>& addresses);
 
-// Arguments with a zero byte between them. The values of flags that hold secrets are taken out.
+// Returns the arguments, separated by zero bytes. The values of flags that hold secrets are
+// redacted.
 [[nodiscard]] std::string own_command_line();
 
-// Judged by the name of a flag or of an environment variable.
+// Whether the name of a flag or environment variable suggests that its value is a secret.
 [[nodiscard]] bool names_secret(std::string_view name);
 constexpr const char* redacted_text = "<redacted>";
 

@@ -1,4 +1,4 @@
-// See producer.hpp.
+// Streams a Producer's output, and implements the log producers. See paced_answer.hpp.
 #include "agent/debug/paced_answer.hpp"
 
 #include <filesystem>
@@ -20,10 +20,10 @@ public:
     ProducedReading(Rounds& rounds, Producer producer, FileReceiver receiver)
         : producer_{std::move(producer)},
           receiver_{std::move(receiver)},
-          turn_{rounds.begin([this] { return look(); })} {}
+          turn_{rounds.begin([this] { return poll_once(); })} {}
 
 private:
-    std::optional<Duration> look() {
+    std::optional<Duration> poll_once() {
         if (!step_.bytes) {
             auto next = producer_();
             if (!next) {
@@ -46,7 +46,7 @@ private:
         return step_.pause;
     }
 
-    // Readers of a log decode each frame by itself, so a chunk ends with a line where it can.
+    // A chunk ends at a line break if possible, because log readers decode each frame separately.
     [[nodiscard]] std::string next_chunk() const {
         std::string bytes = step_.bytes->substr(sent_, produced_chunk_bytes);
         const std::size_t line_end = bytes.rfind('\n');
@@ -69,10 +69,10 @@ std::unique_ptr<Reading> read_produced(Rounds& rounds, Producer producer, FileRe
 }
 
 Result<Producer> log_monitor(const std::string& level, bool as_json) {
-    const auto wanted = parse_log_level(level);
-    if (!wanted) return fail(Errc::invalid_argument, "Unknown log level: " + level);
-    const auto watch = std::make_shared<LogWatch>(*wanted, as_json);
-    log(LogLevel::debug, "monitor", "a monitor has begun to follow this log");
+    const auto parsed_level = parse_log_level(level);
+    if (!parsed_level) return fail(Errc::invalid_argument, "Unknown log level: " + level);
+    const auto watch = std::make_shared<LogWatch>(*parsed_level, as_json);
+    log(LogLevel::debug, "monitor", "a monitor has subscribed to this log");
     return Producer{[watch, heartbeat_at = Instant{}]() mutable -> Result<Produced> {
         std::string lines = watch->take();
         const Instant now = io::now();
@@ -87,7 +87,7 @@ Result<Producer> log_file_content(const Config& config) {
     if (path.empty()) return fail(Errc::invalid_argument, "No nomad log file defined");
     std::error_code error;
     if (std::filesystem::is_directory(path, error)) path += "/nomad.log";
-    // It stays open, so a rotation in the meantime changes nothing.
+    // The file stays open, so a log rotation during the download has no effect on it.
     const auto file = std::make_shared<std::ifstream>(path, std::ios::binary);
     const std::uintmax_t size = std::filesystem::file_size(path, error);
     if (error || !*file) return fail(Errc::internal, "log_file " + path + " cannot be read");

@@ -1,5 +1,5 @@
-// An answer that is made step by step on the threads of Rounds. The next step is taken when the
-// receiver has all bytes of the last one, so nothing piles up for a slow reader.
+// A response that is produced step by step on the poller's threads. The next step runs only after
+// the receiver has accepted all bytes of the previous one, so nothing piles up for a slow reader.
 #pragma once
 
 #include <functional>
@@ -14,19 +14,19 @@
 namespace drover::agent {
 
 struct Produced {
-    std::optional<std::string> bytes{};  // none: nothing is sent; empty: a sign of life
-    std::optional<Duration> pause{};     // until the next step; none: this was the last
+    std::optional<std::string> bytes{};  // nullopt sends nothing; "" sends a heartbeat
+    std::optional<Duration> pause{};     // the delay until the next step; nullopt after the last
 };
-// It must not block.
+// Produces the next step of a response, and must not block.
 using Producer = std::function<Result<Produced>()>;
 
 [[nodiscard]] std::unique_ptr<Reading> read_produced(Rounds& rounds, Producer producer,
                                                      FileReceiver receiver);
 
-// ---- what an agent produces
+// ---- the agent's producers
 
 [[nodiscard]] Result<Producer> log_monitor(const std::string& level, bool as_json);
-// The file as it is now; what is added later is left out.
+// Streams the log file up to its current size. Lines that are appended later are not sent.
 [[nodiscard]] Result<Producer> log_file_content(const Config& config);
 [[nodiscard]] Result<Producer> profile_called(const std::string& name, std::uint32_t seconds,
                                               bool as_text);

@@ -1,5 +1,6 @@
-// Profiles of the agent under the names of Go's. The process records no call stacks, so a sample is
-// a thread or a mapping, with what the kernel has measured of it. See producer.hpp.
+// Profiles of the agent, under the names that Go's pprof uses. The process records no call stacks,
+// so each sample is a thread or a memory mapping with the kernel's figures for it. See
+// paced_answer.hpp.
 #include <google/protobuf/io/gzip_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/unknown_field_set.h>
@@ -25,7 +26,7 @@ struct Profile {
     Duration duration{};
 };
 
-// Field numbers are those of pprof's profile.proto.
+// The field numbers below come from pprof's profile.proto.
 void add_numbers(ProfileFields& to, int field, std::initializer_list<std::uint64_t> numbers) {
     ProfileFields message;
     int inner = 0;
@@ -46,12 +47,12 @@ std::string pprof_bytes(const Profile& profile) {
     std::uint64_t id = 0;
     for (const auto& [name, value] : profile.samples) {
         ++id;
-        add_numbers(fields, 5, {id, add_text(name)});  // a function
+        add_numbers(fields, 5, {id, add_text(name)});  // Profile.function
         ProfileFields location;
         location.AddVarint(1, id);
-        add_numbers(location, 4, {id});  // its line, which names the function
+        add_numbers(location, 4, {id});  // Location.line, which refers to the function
         location.SerializeToString(fields.AddLengthDelimited(4));
-        add_numbers(fields, 2, {id, static_cast<std::uint64_t>(value)});  // the sample
+        add_numbers(fields, 2, {id, static_cast<std::uint64_t>(value)});  // Profile.sample
     }
     fields.AddVarint(9,
                      static_cast<std::uint64_t>(io::wall_now().value() - profile.duration.count()));
@@ -95,7 +96,7 @@ std::optional<Profile> momentary_profile(const std::string& name) {
     return profile;
 }
 
-// What each thread has spent since the last call.
+// Measures the CPU time that each thread has used since the previous call of take().
 class ThreadClocks {
 public:
     Profile take() {
@@ -123,7 +124,7 @@ Producer cpu_profile(std::uint32_t seconds, bool as_text) {
     };
 }
 
-// A counter of the Trace Event Format, which Perfetto shows.
+// Returns a counter event in the Trace Event Format, which Perfetto can display.
 std::string trace_event(const Profile& step) {
     using schema::JsonValue;
     JsonValue::Object percent;

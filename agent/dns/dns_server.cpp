@@ -1,4 +1,4 @@
-// See dns_server.hpp.
+// Connects the listeners, the zone and the service cache. See dns_server.hpp.
 #include "agent/dns/dns_server.hpp"
 
 #include <list>
@@ -10,16 +10,16 @@ namespace drover::agent::dns {
 namespace {
 
 constexpr std::size_t waiting_questions_max = 4096;
-// Resolvers give up after five seconds.
-constexpr Duration question_patience = std::chrono::seconds{2};
+// This timeout is shorter than the five seconds after which resolvers give up.
+constexpr Duration dns_query_timeout = std::chrono::seconds{2};
 
 }  // namespace
 
 struct DnsServer::Parts {
-    // For the first answer of the servers about its service.
+    // A DNS query that waits for the servers' first response about its service.
     struct Waiting {
         Question question;
-        Carrier carrier;
+        Carrier protocol;
         Listeners::Respond respond;
         SocketLoop::Timer timer{};
     };
@@ -30,20 +30,20 @@ struct DnsServer::Parts {
     Parts(const Parts&) = delete;
     Parts& operator=(const Parts&) = delete;
 
-    void send(const Waiting& asked, const Reply& reply) const {
-        asked.respond(write_reply(asked.question, reply, ttl, asked.carrier));
+    void send(const Waiting& pending, const Reply& reply) const {
+        pending.respond(write_reply(pending.question, reply, ttl, pending.protocol));
     }
 
-    void on_query(std::string_view bytes, Carrier carrier, Listeners::Respond respond) {
+    void on_query(std::string_view bytes, Carrier protocol, Listeners::Respond respond) {
         auto question = read_question(bytes);
         if (!question) return respond({});
-        Waiting asked{std::move(*question), carrier, std::move(respond)};
-        if (const auto reply = zone->answer(asked.question)) return send(asked, *reply);
-        if (waiting.size() >= waiting_questions_max) return send(asked, {Code::server_failure});
-        const auto place = waiting.insert(waiting.end(), std::move(asked));
-        place->timer = loop->after(question_patience, [this, place] {
-            send(*place, {Code::server_failure});
-            waiting.erase(place);
+        Waiting pending{std::move(*question), protocol, std::move(respond)};
+        if (const auto reply = zone->answer(pending.question)) return send(pending, *reply);
+        if (waiting.size() >= waiting_questions_max) return send(pending, {Code::server_failure});
+        const auto entry = waiting.insert(waiting.end(), std::move(pending));
+        entry->timer = loop->after(dns_query_timeout, [this, entry] {
+            send(*entry, {Code::server_failure});
+            waiting.erase(entry);
         });
     }
 
@@ -62,10 +62,10 @@ struct DnsServer::Parts {
 
     const std::uint32_t ttl;
     const std::shared_ptr<SocketLoop> loop = std::make_shared<SocketLoop>();
-    Listeners listeners{*loop, [this](std::string_view bytes, Carrier carrier, auto respond) {
-                            on_query(bytes, carrier, std::move(respond));
+    Listeners listeners{*loop, [this](std::string_view bytes, Carrier protocol, auto respond) {
+                            on_query(bytes, protocol, std::move(respond));
                         }};
-    std::optional<ServiceCache> cache;  // both are made on the loop's thread
+    std::optional<ServiceCache> cache;  // cache and zone are created on the loop's thread
     std::optional<Zone> zone;
     std::list<Waiting> waiting;
 };
@@ -74,7 +74,7 @@ Result<std::unique_ptr<DnsServer>> DnsServer::start(const DnsBlock& settings,
                                                     const std::vector<io::Ip>& addresses,
                                                     Servers servers) {
     const auto domain = io::parse_host_name(settings.domain);
-    if (!domain) return fail(Errc::invalid_argument, "dns.domain is no domain name");
+    if (!domain) return fail(Errc::invalid_argument, "dns.domain is not a domain name");
     auto parts = std::make_unique<Parts>(settings);
     for (const io::Ip& address : addresses) {
         if (auto bound = parts->listeners.bind(address, settings.port); !bound)

@@ -12,12 +12,13 @@
 
 namespace drover::agent::dns {
 
-// The way to the catalogue. Neither function blocks.
+// Access to the servers' service catalogue. Neither function blocks.
 struct Servers {
     using OnResponse = std::function<void(server::ResponsePtr)>;
-    // It adds the request's id, region and credential. The response comes once, from any thread.
+    // Sends a request, after adding its id, region and credential. The callback runs once, on any
+    // thread.
     std::function<std::uint64_t(schema::Request, OnResponse)> ask;
-    std::function<void(std::uint64_t asked)> abandon;
+    std::function<void(std::uint64_t ticket)> abandon;
 };
 
 class DnsServer {

@@ -1,4 +1,4 @@
-// See followed_query.hpp.
+// Repeats a blocking query, with backoff after failures. See followed_query.hpp.
 #include "agent/dns/followed_query.hpp"
 
 #include <algorithm>
@@ -12,7 +12,8 @@ constexpr Duration blocking_time = std::chrono::minutes{5};
 constexpr int doublings_max = 5;
 constexpr Duration first_retry_pause = milliseconds{100};
 
-// What changes all the time is not fetched all the time, and the less often the larger it is.
+// Returns the minimum time between two queries. It limits the load from data that changes
+// constantly, and grows with the size of the response.
 Duration pause_between_answers(const schema::Response& response) {
     constexpr std::size_t bytes_per_millisecond = 200;
     return milliseconds{
@@ -21,52 +22,55 @@ Duration pause_between_answers(const schema::Response& response) {
 
 }  // namespace
 
-FollowedQuery::FollowedQuery(std::shared_ptr<SocketLoop> loop, const Servers& servers,
-                             schema::Request request, bool expects_trouble,
-                             std::function<void()> on_answer)
+WatchedQuery::WatchedQuery(std::shared_ptr<SocketLoop> loop, const Servers& servers,
+                           schema::Request request, bool expects_failure,
+                           std::function<void()> on_answer)
     : loop_{std::move(loop)},
       servers_{servers},
       request_{std::move(request)},
       on_answer_{std::move(on_answer)},
-      failures_{expects_trouble ? 1 : 0} {
+      failures_{expects_failure ? 1 : 0} {
     ask(0);
 }
 
-FollowedQuery::~FollowedQuery() {
+WatchedQuery::~WatchedQuery() {
     loop_->cancel(timer_);
-    if (asked_) servers_.abandon(*asked_);
+    if (ticket_) servers_.abandon(*ticket_);
 }
 
-void FollowedQuery::ask(std::uint64_t after_index) {
+void WatchedQuery::ask(std::uint64_t after_index) {
     schema::Request request = request_;
     request.mutable_query()->set_min_index(after_index);
     if (after_index != 0) request.mutable_query()->set_wait_ns(blocking_time.count());
-    // A server without a leader knows more than nothing, but perhaps less than the cache.
-    if (!latest_ && has_trouble()) request.set_consistency(schema::STALE);
-    asked_at_ = SocketLoop::Clock::now();
-    asked_ = servers_.ask(std::move(request), [loop = loop_, weak = std::weak_ptr{self_}](
-                                                  const server::ResponsePtr& response) {
+    // A stale read is better than no data, but may be older than a cached response. So it is used
+    // only while nothing is cached.
+    if (!latest_ && is_failing()) request.set_consistency(schema::STALE);
+    sent_at_ = SocketLoop::Clock::now();
+    ticket_ = servers_.ask(std::move(request), [loop = loop_, weak = std::weak_ptr{self_}](
+                                                   const server::ResponsePtr& response) {
         loop->post([weak, response] {
             if (const auto self = weak.lock()) (*self)->take(response);
         });
     });
 }
 
-void FollowedQuery::take(server::ResponsePtr response) {
-    asked_.reset();
-    // A server that has applied nothing yet would deny every name.
+void WatchedQuery::take(server::ResponsePtr response) {
+    ticket_.reset();
+    // Ignore an empty response from a server that has applied nothing yet, which would deny every
+    // name.
     const bool is_blank =
-        !latest_ && has_trouble() && !response->known_leader() && response->index() <= 1;
+        !latest_ && is_failing() && !response->known_leader() && response->index() <= 1;
     if (response->has_failure() || is_blank) {
         const Duration pause = first_retry_pause * (1 << std::min(failures_, doublings_max));
         failures_ = std::min(failures_, doublings_max) + 1;
-        // The cluster may come back with lower indexes, from a snapshot.
+        // Restart from index 0, because a cluster that is restored from a snapshot may have lower
+        // indexes.
         timer_ = loop_->after(pause, [this] { ask(0); });
         return;
     }
     failures_ = 0;
     latest_ = std::move(response);
-    timer_ = loop_->after(asked_at_ + pause_between_answers(*latest_) - SocketLoop::Clock::now(),
+    timer_ = loop_->after(sent_at_ + pause_between_answers(*latest_) - SocketLoop::Clock::now(),
                           [this] { ask(std::max<std::uint64_t>(latest_->index(), 1)); });
     on_answer_();
 }

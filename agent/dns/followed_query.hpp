@@ -1,5 +1,5 @@
-// The latest answer to one query, which a blocking query keeps fresh. It lives on the loop's
-// thread.
+// Caches the latest response to one query, and keeps it current with a blocking query. It is used
+// only on the loop's thread.
 #pragma once
 
 #include <functional>
@@ -11,32 +11,32 @@
 
 namespace drover::agent::dns {
 
-class FollowedQuery {
+class WatchedQuery {
 public:
-    // `on_answer` must not destroy this query. With `expects_trouble` the first answer may be
+    // `on_answer` must not destroy this query. If `expects_failure` is set, the first read may be
     // stale.
-    FollowedQuery(std::shared_ptr<SocketLoop> loop, const Servers& servers, schema::Request request,
-                  bool expects_trouble, std::function<void()> on_answer);
-    ~FollowedQuery();
-    FollowedQuery(const FollowedQuery&) = delete;
-    FollowedQuery& operator=(const FollowedQuery&) = delete;
+    WatchedQuery(std::shared_ptr<SocketLoop> loop, const Servers& servers, schema::Request request,
+                 bool expects_failure, std::function<void()> on_answer);
+    ~WatchedQuery();
+    WatchedQuery(const WatchedQuery&) = delete;
+    WatchedQuery& operator=(const WatchedQuery&) = delete;
 
-    // Null before the first answer. A failure leaves it as it is.
+    // Returns null before the first response. A failed query keeps the previous response.
     [[nodiscard]] const schema::Response* latest() const { return latest_.get(); }
-    [[nodiscard]] bool has_trouble() const { return failures_ > 0; }
+    [[nodiscard]] bool is_failing() const { return failures_ > 0; }
 
 private:
     void ask(std::uint64_t after_index);
     void take(server::ResponsePtr response);
 
-    const std::shared_ptr<SocketLoop> loop_;  // a late answer still posts to it
+    const std::shared_ptr<SocketLoop> loop_;  // shared, because a late response still posts to it
     const Servers& servers_;
     const schema::Request request_;
     const std::function<void()> on_answer_;
-    const std::shared_ptr<FollowedQuery*> self_ = std::make_shared<FollowedQuery*>(this);
+    const std::shared_ptr<WatchedQuery*> self_ = std::make_shared<WatchedQuery*>(this);
     server::ResponsePtr latest_;
-    std::optional<std::uint64_t> asked_;
-    SocketLoop::Clock::time_point asked_at_;
+    std::optional<std::uint64_t> ticket_;
+    SocketLoop::Clock::time_point sent_at_;
     SocketLoop::Timer timer_{};
     int failures_{};
 };

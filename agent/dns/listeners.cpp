@@ -1,4 +1,4 @@
-// See listeners.hpp.
+// Receives DNS queries and sends the responses, over UDP and TCP. See listeners.hpp.
 #include "agent/dns/listeners.hpp"
 
 #include <netinet/tcp.h>
@@ -33,7 +33,8 @@ Result<drivers::UniqueFd> bound_socket(const io::Ip& ip, std::uint16_t port, int
         set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
         set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
     } else if (ip.is_unspecified()) {
-        // The answer must come from the address to which the query went.
+        // Record each query's destination address, because the response must come from that
+        // address.
         set_option(fd, ip.v6 ? IPPROTO_IPV6 : IPPROTO_IP, ip.v6 ? IPV6_RECVPKTINFO : IP_PKTINFO, 1);
     }
     if (socket.valid() && ::bind(fd, address.raw(), address.size) == 0 &&
@@ -45,25 +46,25 @@ Result<drivers::UniqueFd> bound_socket(const io::Ip& ip, std::uint16_t port, int
                     "; set dns.address to an address of this machine and dns.port to a free port");
 }
 
-// Where a datagram came from, and where it arrived.
+// The source address of a datagram, and the local address on which it arrived.
 struct Sender {
     SocketAddress address;
     alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(in6_pktinfo))> arrival{};
     std::size_t arrival_size = arrival.size();
 
     [[nodiscard]] msghdr header(iovec& bytes) {
-        msghdr made{};
-        made.msg_name = address.raw();
-        made.msg_namelen = address.size;
-        made.msg_iov = &bytes;
-        made.msg_iovlen = 1;
-        made.msg_control = arrival.data();
-        made.msg_controllen = arrival_size;
-        return made;
+        msghdr result{};
+        result.msg_name = address.raw();
+        result.msg_namelen = address.size;
+        result.msg_iov = &bytes;
+        result.msg_iovlen = 1;
+        result.msg_control = arrival.data();
+        result.msg_controllen = arrival_size;
+        return result;
     }
 };
 
-// The routing table chooses the way back, which need not be the interface of the arrival.
+// Clears the interface index, so that the routing table chooses the interface for the response.
 void forget_interface(msghdr& header) {
     cmsghdr* const control = CMSG_FIRSTHDR(&header);
     if (control == nullptr) return;
@@ -94,8 +95,8 @@ void Listeners::receive(int socket) {
     std::array<char, query_bytes_max> buffer{};
     for (int i = 0; i < datagrams_per_turn; ++i) {
         Sender sender;
-        iovec room{buffer.data(), buffer.size()};
-        msghdr header = sender.header(room);
+        iovec destination{buffer.data(), buffer.size()};
+        msghdr header = sender.header(destination);
         const ssize_t count = ::recvmsg(socket, &header, 0);
         if (count < 0) return;
         forget_interface(header);
@@ -122,7 +123,8 @@ void Listeners::accept(int socket) {
         loop_.after(pause_without_descriptors, [this, socket] { listen(socket); });
         return;
     }
-    // The one that has been idle longest makes room, so idle clients lock no others out.
+    // At the limit, close the connection that has been idle longest, so that idle clients cannot
+    // lock out others.
     if (connections_.size() >= connections_max) {
         close(std::ranges::min_element(connections_, {}, [](const auto& one) {
                   return one.second.idle;
@@ -145,7 +147,7 @@ void Listeners::close(std::uint64_t number) {
     loop_.forget(gone.mapped().socket.get());
 }
 
-// A connection is read only when all that came before is answered and sent.
+// A connection is read only after all responses to its earlier queries have been sent.
 void Listeners::on_ready(std::uint64_t number) {
     Connection& connection = connections_.at(number);
     if (connection.out.empty()) {

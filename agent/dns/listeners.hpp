@@ -1,5 +1,4 @@
-// The UDP and TCP sockets of the DNS server. They carry messages, and know nothing of their
-// content.
+// The UDP and TCP sockets of the DNS server. They transport messages without parsing them.
 #pragma once
 
 #include <functional>
@@ -15,18 +14,18 @@
 
 namespace drover::agent::dns {
 
-// It is destroyed after its loop has stopped.
+// The loop must be stopped before this object is destroyed.
 class Listeners {
 public:
-    // It is called once, at once or later. Empty bytes: the query gets no answer.
+    // Must be called exactly once, immediately or later. Empty `bytes` send no response.
     using Respond = std::function<void(const std::string& bytes)>;
     using OnQuery = std::function<void(std::string_view bytes, Carrier, Respond)>;
 
     Listeners(SocketLoop& loop, OnQuery on_query) : loop_{loop}, on_query_{std::move(on_query)} {}
 
-    // Before serve(), from any thread. The error names the remedy.
+    // Call this before serve(), on any thread. The error names the remedy.
     [[nodiscard]] Result<void> bind(const io::Ip& address, std::uint16_t port);
-    // On the loop's thread.
+    // Call this on the loop's thread.
     void serve();
 
 private:

@@ -1,4 +1,4 @@
-// See message.hpp.
+// Converts DNS messages to and from the wire format with libldns. See message.hpp.
 #include "agent/dns/message.hpp"
 
 #include <ldns/ldns.h>
@@ -35,21 +35,21 @@ ldns_rdf* name_field(const Name& labels) {
 }
 
 ldns_rr* record_head(const Name& owner, Type type) {
-    ldns_rr* const made = ::ldns_rr_new();
-    ::ldns_rr_set_owner(made, name_field(owner));
-    ::ldns_rr_set_type(made, static_cast<ldns_rr_type>(type));
-    return made;
+    ldns_rr* const result = ::ldns_rr_new();
+    ::ldns_rr_set_owner(result, name_field(owner));
+    ::ldns_rr_set_type(result, static_cast<ldns_rr_type>(type));
+    return result;
 }
 
-ldns_rr* wire_record(const Record& record, const Name& asked, std::uint32_t ttl) {
-    ldns_rr* const made = record_head(record.owner.empty() ? asked : record.owner, record.type);
-    ::ldns_rr_set_ttl(made, ttl);
-    const auto add = [made](ldns_rdf* field) { ::ldns_rr_push_rdf(made, field); };
+ldns_rr* wire_record(const Record& record, const Name& queried, std::uint32_t ttl) {
+    ldns_rr* const result = record_head(record.owner.empty() ? queried : record.owner, record.type);
+    ::ldns_rr_set_ttl(result, ttl);
+    const auto add = [result](ldns_rdf* field) { ::ldns_rr_push_rdf(result, field); };
     if (record.type == Type::a || record.type == Type::aaaa) {
         const io::Ip& ip = record.address;
         add(::ldns_rdf_new_frm_data(ip.v6 ? LDNS_RDF_TYPE_AAAA : LDNS_RDF_TYPE_A, ip.size(),
                                     ip.bytes.data()));
-        return made;
+        return result;
     }
     if (record.type == Type::srv) {
         for (const std::uint16_t number : {std::uint16_t{1}, record.weight, record.port})
@@ -60,11 +60,12 @@ ldns_rr* wire_record(const Record& record, const Name& asked, std::uint32_t ttl)
         Name mailbox = record.target;
         mailbox.insert(mailbox.begin(), "hostmaster");
         add(name_field(mailbox));
-        // Serial, refresh, retry and expiry are for secondaries; the last is the TTL of a denial.
+        // Serial, refresh, retry and expiry matter only to secondary servers. The last field is the
+        // TTL of negative responses.
         for (const std::uint32_t number : {1U, 3600U, 600U, 86'400U, ttl})
             add(::ldns_native2rdf_int32(LDNS_RDF_TYPE_INT32, number));
     }
-    return made;
+    return result;
 }
 
 Packet reply_head(const Question& question, Code code) {
@@ -81,14 +82,14 @@ Packet reply_head(const Question& question, Code code) {
         ::ldns_pkt_set_edns_extended_rcode(packet.get(), number >> 4);
     }
     if (!question.name) return packet;
-    ldns_rr* const asked = record_head(*question.name, question.type);
-    ::ldns_rr_set_class(asked, static_cast<ldns_rr_class>(question.record_class));
-    ::ldns_rr_set_question(asked, true);
-    ::ldns_pkt_push_rr(packet.get(), LDNS_SECTION_QUESTION, asked);
+    ldns_rr* const queried = record_head(*question.name, question.type);
+    ::ldns_rr_set_class(queried, static_cast<ldns_rr_class>(question.record_class));
+    ::ldns_rr_set_question(queried, true);
+    ::ldns_pkt_push_rr(packet.get(), LDNS_SECTION_QUESTION, queried);
     return packet;
 }
 
-// With the first `count` records of the reply, in the order of their sections.
+// Encodes the reply with only its first `count` records, counted in section order.
 std::string reply_bytes(const Question& question, const Reply& reply, std::uint32_t ttl,
                         std::size_t count) {
     const Packet packet = reply_head(question, reply.code);
@@ -117,38 +118,39 @@ std::optional<Question> read_question(std::string_view bytes) {
     Question question{LDNS_ID_WIRE(wire), static_cast<std::uint8_t>(LDNS_OPCODE_WIRE(wire)),
                       LDNS_RD_WIRE(wire) != 0};
     const bool is_query = question.opcode == LDNS_PACKET_QUERY;
-    question.refusal = is_query ? Code::format_error : Code::not_implemented;
-    // A query has few records. Each one costs time, whatever it holds.
+    question.error_code = is_query ? Code::format_error : Code::not_implemented;
+    // Reject a query with many records before parsing it, because each record costs CPU time.
     if (LDNS_QDCOUNT(wire) != 1 || LDNS_ANCOUNT(wire) + LDNS_NSCOUNT(wire) > 1 ||
         LDNS_ARCOUNT(wire) > 2 || bytes.size() > query_bytes_max)
         return question;
     ldns_pkt* read = nullptr;
     if (::ldns_wire2pkt(&read, wire, bytes.size()) != LDNS_STATUS_OK) return question;
     const Packet packet{read, ::ldns_pkt_free};
-    const ldns_rr* const asked = ::ldns_rr_list_rr(::ldns_pkt_question(read), 0);
-    question.name = labels_of(::ldns_rr_owner(asked));
-    question.type = static_cast<Type>(::ldns_rr_get_type(asked));
-    question.record_class = static_cast<std::uint16_t>(::ldns_rr_get_class(asked));
+    const ldns_rr* const queried = ::ldns_rr_list_rr(::ldns_pkt_question(read), 0);
+    question.name = labels_of(::ldns_rr_owner(queried));
+    question.type = static_cast<Type>(::ldns_rr_get_type(queried));
+    question.record_class = static_cast<std::uint16_t>(::ldns_rr_get_class(queried));
     if (::ldns_pkt_edns(read)) question.edns_bytes = ::ldns_pkt_edns_udp_size(read);
     if (is_query)
-        question.refusal = ::ldns_pkt_edns_version(read) == 0 ? Code::no_error : Code::bad_version;
+        question.error_code =
+            ::ldns_pkt_edns_version(read) == 0 ? Code::no_error : Code::bad_version;
     return question;
 }
 
 std::string write_reply(const Question& question, const Reply& reply, std::uint32_t ttl_seconds,
-                        Carrier carrier) {
-    const std::size_t room = carrier == Carrier::tcp
-                                 ? tcp_bytes
-                                 : std::clamp<std::size_t>(question.edns_bytes.value_or(0),
-                                                           plain_udp_bytes, query_bytes_max);
+                        Carrier protocol) {
+    const std::size_t size_limit = protocol == Carrier::tcp
+                                       ? tcp_bytes
+                                       : std::clamp<std::size_t>(question.edns_bytes.value_or(0),
+                                                                 plain_udp_bytes, query_bytes_max);
     const std::size_t all = reply.answers.size() + reply.authority.size() + reply.additional.size();
-    std::size_t too_many = std::min(all, room / smallest_record_bytes);
+    std::size_t too_many = std::min(all, size_limit / smallest_record_bytes);
     std::string bytes = reply_bytes(question, reply, ttl_seconds, too_many);
-    if (bytes.size() <= room) return bytes;
+    if (bytes.size() <= size_limit) return bytes;
     std::size_t fitting = 0;
     while (too_many - fitting > 1) {
         const std::size_t middle = (fitting + too_many) / 2;
-        const bool fits = reply_bytes(question, reply, ttl_seconds, middle).size() <= room;
+        const bool fits = reply_bytes(question, reply, ttl_seconds, middle).size() <= size_limit;
         (fits ? fitting : too_many) = middle;
     }
     return reply_bytes(question, reply, ttl_seconds, fitting);

@@ -1,4 +1,4 @@
-// DNS messages as values, and their wire format. Pure.
+// DNS messages as values, and pure functions for their wire format.
 #pragma once
 
 #include <cstddef>
@@ -42,18 +42,18 @@ struct Question {
     std::uint16_t id{};
     std::uint8_t opcode{};
     bool wants_recursion{};
-    std::optional<Name> name{};  // as it was spelled; none where it could not be read
+    std::optional<Name> name{};  // in its original case; nullopt if it could not be parsed
     Type type{};
     std::uint16_t record_class{};
-    std::optional<std::uint16_t> edns_bytes{};  // what the asker takes over UDP
-    Code refusal{};                             // not no_error: that is the whole answer
+    std::optional<std::uint16_t> edns_bytes{};  // the largest UDP response that the client accepts
+    Code error_code{};  // unless no_error, the reply consists of this code alone
 };
 
 struct Record {
-    Name owner;  // empty: the name of the question
+    Name owner;  // empty means the name in the question
     Type type;
-    io::Ip address{};  // of A and AAAA
-    Name target{};     // of CNAME and SRV; the zone of SOA
+    io::Ip address{};  // for A and AAAA
+    Name target{};     // for CNAME and SRV; for SOA, the zone
     std::uint16_t weight{}, port{};
 };
 
@@ -62,12 +62,14 @@ struct Reply {
     std::vector<Record> answers{}, authority{}, additional{};
 };
 
-// None where the bytes get no answer at all: they are too few, or an answer themselves.
+// Returns nullopt for a message that must not be answered: it is too short, or is itself a
+// response.
 [[nodiscard]] std::optional<Question> read_question(std::string_view bytes);
 
 enum class Carrier : std::uint8_t { udp, tcp };
-// Where it does not fit, additional records go first; then answers go, and the reply says so.
+// If the reply is too large, additional records are dropped first. If answers must be dropped too,
+// the reply has the truncation flag.
 [[nodiscard]] std::string write_reply(const Question& question, const Reply& reply,
-                                      std::uint32_t ttl_seconds, Carrier carrier);
+                                      std::uint32_t ttl_seconds, Carrier protocol);
 
 }  // namespace drover::agent::dns

@@ -1,4 +1,4 @@
-// See service_cache.hpp.
+// Watches the service list and the services that clients query. See service_cache.hpp.
 #include "agent/dns/service_cache.hpp"
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 namespace drover::agent::dns {
 namespace {
 
-constexpr std::size_t followed_services_max = 1024;
+constexpr std::size_t watched_services_max = 1024;
 constexpr Duration unused_time_max = std::chrono::hours{24};
 
 schema::Request request_for_names() {
@@ -20,17 +20,17 @@ schema::Request request_for_names() {
 }  // namespace
 
 ServiceCache::ServiceCache(std::shared_ptr<SocketLoop> loop, Servers servers,
-                           std::function<void()> on_news)
+                           std::function<void()> on_update)
     : loop_{std::move(loop)},
       servers_{std::move(servers)},
-      on_news_{std::move(on_news)},
+      on_update_{std::move(on_update)},
       names_{loop_, servers_, request_for_names(), false, [this] { take_names(); }} {}
 
-ServiceCache::~ServiceCache() { loop_->cancel(news_timer_); }
+ServiceCache::~ServiceCache() { loop_->cancel(update_timer_); }
 
-void ServiceCache::tell_soon() {
-    loop_->cancel(news_timer_);
-    news_timer_ = loop_->after({}, on_news_);
+void ServiceCache::schedule_update() {
+    loop_->cancel(update_timer_);
+    update_timer_ = loop_->after({}, on_update_);
 }
 
 void ServiceCache::take_names() {
@@ -47,11 +47,11 @@ void ServiceCache::take_names() {
     std::erase_if(entries_, [&](const auto& one) {
         return !existing.contains(one.first) || now - one.second.used_at > unused_time_max;
     });
-    tell_soon();
+    schedule_update();
 }
 
-const FollowedQuery& ServiceCache::follow(const Key& key) {
-    if (!entries_.contains(key) && entries_.size() >= followed_services_max) {
+const WatchedQuery& ServiceCache::follow(const Key& key) {
+    if (!entries_.contains(key) && entries_.size() >= watched_services_max) {
         entries_.erase(std::ranges::min_element(
             entries_, {}, [](const auto& one) { return one.second.used_at; }));
     }
@@ -61,8 +61,9 @@ const FollowedQuery& ServiceCache::follow(const Key& key) {
         schema::Request request;
         request.set_namespace_(key.first);
         request.mutable_query()->set_service(key.second);
-        entry.query = std::make_unique<FollowedQuery>(
-            loop_, servers_, std::move(request), names_.has_trouble(), [this] { tell_soon(); });
+        entry.query =
+            std::make_unique<WatchedQuery>(loop_, servers_, std::move(request), names_.is_failing(),
+                                           [this] { schedule_update(); });
     }
     return *entry.query;
 }
@@ -74,7 +75,8 @@ std::optional<Directory::Instances> ServiceCache::instances(const std::string& s
     bool is_known = true;
     const auto [first, last] = spellings_.equal_range({space, service});
     for (auto one = first; one != last; ++one) {
-        // Following a further spelling may drop an earlier one; the answer is then unknown anyway.
+        // Watching another spelling may evict an earlier one. The new watch has no response yet, so
+        // the dangling pointers are never returned.
         const schema::Response* const response = follow(one->second).latest();
         is_known = is_known && response != nullptr;
         if (!is_known) continue;

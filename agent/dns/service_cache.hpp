@@ -1,5 +1,5 @@
-// The names of all services, and the instances of those that were asked for lately. It lives on the
-// loop's thread.
+// Caches the names of all services, and the instances of recently queried services. It is used only
+// on the loop's thread.
 #pragma once
 
 #include <map>
@@ -12,8 +12,9 @@ namespace drover::agent::dns {
 
 class ServiceCache : public Directory {
 public:
-    // `on_news` is called in a turn of its own, after something has been learnt.
-    ServiceCache(std::shared_ptr<SocketLoop> loop, Servers servers, std::function<void()> on_news);
+    // After the cache has changed, `on_update` is called in a separate iteration of the loop.
+    ServiceCache(std::shared_ptr<SocketLoop> loop, Servers servers,
+                 std::function<void()> on_update);
     ~ServiceCache() override;
 
     [[nodiscard]] std::optional<Instances> instances(const std::string& space,
@@ -23,21 +24,21 @@ public:
 private:
     using Key = std::pair<std::string, std::string>;  // namespace and service
     struct Entry {
-        std::unique_ptr<FollowedQuery> query;
+        std::unique_ptr<WatchedQuery> query;
         SocketLoop::Clock::time_point used_at;
     };
 
     void take_names();
-    void tell_soon();
-    [[nodiscard]] const FollowedQuery& follow(const Key& key);
+    void schedule_update();
+    [[nodiscard]] const WatchedQuery& follow(const Key& key);
 
     const std::shared_ptr<SocketLoop> loop_;
     const Servers servers_;
-    const std::function<void()> on_news_;
-    SocketLoop::Timer news_timer_{};
-    std::multimap<Key, Key> spellings_;  // by their lower case
+    const std::function<void()> on_update_;
+    SocketLoop::Timer update_timer_{};
+    std::multimap<Key, Key> spellings_;  // maps the lower-case name to each registered spelling
     std::map<Key, Entry> entries_;
-    FollowedQuery names_;
+    WatchedQuery names_;
 };
 
 }  // namespace drover::agent::dns

@@ -1,4 +1,4 @@
-// See zone.hpp.
+// Resolves names below the agent's domain to records. See zone.hpp.
 #include "agent/dns/zone.hpp"
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint16_t internet_class = 1, any_class = 255;
 
-// As Consul writes it: 10.0.0.1 is "0a000001".
+// Encodes an address as a label, as Consul does: 10.0.0.1 becomes "0a000001".
 std::string address_label(const io::Ip& ip) {
     constexpr std::string_view digits = "0123456789abcdef";
     std::string label;
@@ -44,7 +44,8 @@ Reply answer_address(const std::string& label, Type type) {
     return {Code::no_error, {address_record({}, ip)}};
 }
 
-// A CNAME may stand beside nothing else, so a host name counts only where no instance has an IP.
+// A CNAME cannot be combined with other records, so a host name is returned only if no instance has
+// an IP address.
 Reply addresses_of(const Directory::Instances& instances, Type type) {
     Reply reply;
     std::set<io::Ip> seen;
@@ -72,7 +73,7 @@ std::optional<Reply> exists_if(std::optional<bool> is_there) {
 }  // namespace
 
 std::optional<Reply> Zone::answer(const Question& question) {
-    if (question.refusal != Code::no_error) return Reply{question.refusal};
+    if (question.error_code != Code::no_error) return Reply{question.error_code};
     Name name = *question.name;
     for (std::string& label : name) label = io::fold_case(std::move(label));
     const bool is_inside = name.size() >= domain_.size() &&
@@ -88,7 +89,8 @@ std::optional<Reply> Zone::answer(const Question& question) {
     return reply;
 }
 
-// A name with others below it exists: resolvers ask label by label, and stop at one that does not.
+// A name that has names below it must exist, because some resolvers query label by label and stop
+// at the first NXDOMAIN.
 std::optional<Reply> Zone::answer_inside(Name name, Type type) {
     if (name.empty()) {
         if (type != Type::soa && type != Type::any) return Reply{};
@@ -109,7 +111,7 @@ std::optional<Reply> Zone::answer_inside(Name name, Type type) {
     return Reply{Code::no_such_name};
 }
 
-// SERVICE, TAG.SERVICE (a tag may hold dots), _SERVICE._tcp or _SERVICE._TAG.
+// `name` is SERVICE, TAG.SERVICE (a tag may contain dots), _SERVICE._tcp or _SERVICE._TAG.
 std::optional<Reply> Zone::answer_service(const std::string& space, Name name, Type type) {
     if (name.empty() || (name.size() == 1 && name[0].starts_with('_'))) return Reply{};
     std::string service = name.back();
@@ -129,7 +131,7 @@ std::optional<Reply> Zone::answer_service(const std::string& space, Name name, T
     });
     if (instances->empty()) return Reply{Code::no_such_name};
     std::erase_if(*instances, [](const auto* one) { return !schema::takes_traffic(*one); });
-    std::ranges::shuffle(*instances, chance_);
+    std::ranges::shuffle(*instances, random_);
     return type == Type::srv ? locations_of(*instances) : addresses_of(*instances, type);
 }
 

@@ -1,4 +1,4 @@
-// What the names below the agent's domain mean, and the records that answer them. Pure.
+// Maps the names below the agent's domain to DNS records. It does no I/O.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,8 @@ class ServiceRegistration;
 
 namespace drover::agent::dns {
 
-// Names are in lower case. None: it is not known yet.
+// The zone's source of services. Names are in lower case, and nullopt means that the data is not
+// cached yet.
 class Directory {
 public:
     using Instances = std::vector<const schema::ServiceRegistration*>;
@@ -24,7 +25,8 @@ public:
     Directory& operator=(const Directory&) = delete;
     virtual ~Directory() = default;
 
-    // Those that fail too. They last until the directory next changes.
+    // Returns all instances, including unhealthy ones. The pointers are valid until the directory
+    // changes.
     [[nodiscard]] virtual std::optional<Instances> instances(const std::string& space,
                                                              const std::string& service) = 0;
     [[nodiscard]] virtual std::optional<bool> has_services(const std::string& space) = 0;
@@ -33,9 +35,9 @@ public:
 class Zone {
 public:
     Zone(Name domain, Directory& directory, std::uint32_t seed)
-        : domain_{std::move(domain)}, directory_{directory}, chance_{seed} {}
+        : domain_{std::move(domain)}, directory_{directory}, random_{seed} {}
 
-    // None where the directory does not know yet.
+    // Returns nullopt if the directory has not cached the required data yet.
     [[nodiscard]] std::optional<Reply> answer(const Question& question);
 
 private:
@@ -46,7 +48,7 @@ private:
 
     const Name domain_;
     Directory& directory_;
-    std::minstd_rand chance_;
+    std::minstd_rand random_;
 };
 
 }  // namespace drover::agent::dns

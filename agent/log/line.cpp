@@ -1,4 +1,4 @@
-// See log_line.hpp.
+// Formats a log line as text or JSON. See line.hpp.
 #include "agent/log/line.hpp"
 
 #include <algorithm>
@@ -10,9 +10,10 @@
 namespace drover::agent {
 namespace {
 
-constexpr std::size_t level_width = 7;  // of "[ERROR]"
+constexpr std::size_t level_width = 7;  // the length of "[ERROR]"
 
-// Local time. Text has milliseconds and "+0100", JSON has microseconds and "+01:00"; UTC is "Z".
+// Formats local time. Text uses milliseconds and "+0100"; JSON uses microseconds and "+01:00". UTC
+// is written as "Z".
 std::string time_text(std::chrono::system_clock::time_point time, bool for_json) {
     const auto whole = std::chrono::floor<std::chrono::seconds>(time);
     const std::time_t seconds = std::chrono::system_clock::to_time_t(whole);

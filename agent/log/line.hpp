@@ -1,4 +1,4 @@
-// One event of the agent's log, and its two forms: the text and the JSON of Nomad's logger.
+// One entry of the agent's log, and its text and JSON formats, which match Nomad's.
 #pragma once
 
 #include <chrono>
@@ -13,12 +13,12 @@ struct LogLine {
     std::chrono::system_clock::time_point time;
     LogLevel level{};
     std::string_view part, text;
-    std::string location{};  // "agent/daemon/agent.cpp:12"; empty where it is not wanted
+    std::string location{};  // such as "agent/daemon/agent.cpp:12"; empty if not logged
 };
 
 [[nodiscard]] std::string_view name_of(LogLevel level);
 
-// None of these ends with a newline.
+// These functions do not append a newline.
 [[nodiscard]] std::string text_without_time(const LogLine& line);
 [[nodiscard]] std::string text_of(const LogLine& line);
 [[nodiscard]] std::string json_of(const LogLine& line);

@@ -27,7 +27,7 @@ std::atomic<LogLevel> own_level{LogLevel::info};
 
 // Beside the standard output. A reload replaces them as a whole.
 struct Outputs {
-    std::unique_ptr<AuditFile> file;  // both logs are rotated in the same way
+    std::unique_ptr<RotatingFile> file;  // both logs are rotated in the same way
     bool file_fails{};
     std::optional<int> facility;
 };
@@ -78,7 +78,7 @@ int priority_of(LogLevel level) {
 }
 
 // Null for a device or a pipe, such as /dev/stdout.
-Result<std::unique_ptr<AuditFile>> open_log_file(const LogOutputs& wanted) {
+Result<std::unique_ptr<RotatingFile>> open_log_file(const LogOutputs& wanted) {
     std::error_code error;
     std::filesystem::path path = std::filesystem::absolute(wanted.file, error);
     if (!path.has_filename() || std::filesystem::is_directory(path, error)) path /= "nomad.log";
@@ -86,10 +86,10 @@ Result<std::unique_ptr<AuditFile>> open_log_file(const LogOutputs& wanted) {
     if (std::filesystem::is_other(found)) return nullptr;
     // An operator may have closed the file further.
     const mode_t mode = error ? log_file_mode : static_cast<mode_t>(found.permissions()) & 0777U;
-    const AuditFile::Limits rotation{wanted.rotate_duration,
+    const RotatingFile::Limits rotation{wanted.rotate_duration,
                                      static_cast<std::uint64_t>(wanted.rotate_bytes),
                                      static_cast<std::uint32_t>(wanted.rotate_max_files)};
-    auto file = std::make_unique<AuditFile>(path, mode, rotation);
+    auto file = std::make_unique<RotatingFile>(path, mode, rotation);
     if (const auto opened = file->open(); !opened)
         return fail(Errc::invalid_argument, "log_file: " + opened.error().message);
     return file;
@@ -106,7 +106,7 @@ void write_to_outputs(const LogLine& line) {
     const auto written = outputs.file->append(text);
     if (std::exchange(outputs.file_fails, !written) || written) return;
     const std::string trouble =
-        "log_file: " + written.error().message + "; lines are missing there until it is mended";
+        "log_file: " + written.error().message + "; log lines are lost there until this is fixed";
     print({line.time, LogLevel::error, "agent", trouble});
 }
 
@@ -197,7 +197,7 @@ void log(LogLevel level, std::string_view part, const std::string& text,
     if (!is_logged(level)) return;
     const LogLine line{std::chrono::system_clock::now(), level, part, text,
                        with_location ? place_text(where) : std::string{}};
-    if (LogWatch::any_wants(level)) LogWatch::tell_all(line);
+    if (LogWatch::any_wants(level)) LogWatch::publish_to_all(line);
     if (level < own_level.load()) return;
     print(line);
     write_to_outputs(line);

@@ -1,5 +1,6 @@
-// Warnings that strangers can cause as often as they like. Each is logged once a minute at most,
-// and only so many different ones, so that nobody fills the disk with them.
+// A rate limit for warnings that unauthenticated peers can trigger at will. Each warning is logged
+// at most once a minute, and the number of distinct warnings is capped, so a peer cannot fill the
+// disk.
 #pragma once
 
 #include <mutex>
@@ -12,36 +13,37 @@
 
 namespace drover::agent {
 
-// Any thread.
+// Thread-safe.
 class SeldomLog {
 public:
     explicit SeldomLog(std::string_view part) : part_{part} {}
 
     void warn(const std::string& text) { say(text, text); }
-    // `remote` is "host:port"; the port differs with each attempt.
+    // `remote` is "host:port". The rate limit ignores the port, which changes with each attempt.
     void rejected(const std::string& remote, const std::string& reason) {
         say(remote.substr(0, remote.rfind(':')) + reason,
             "connection from " + remote + " was rejected: " + reason);
     }
 
 private:
-    static constexpr std::size_t lines_max = 100;  // a minute
+    static constexpr std::size_t lines_max = 100;  // per minute
 
     void say(const std::string& key, const std::string& text) {
         const std::lock_guard lock{mutex_};
         if (const Instant now = io::now(); now >= until_) {
             until_ = now + std::chrono::minutes{1};
-            said_.clear();
+            logged_.clear();
         }
-        if (said_.size() >= lines_max || !said_.insert(key).second) return;
+        if (logged_.size() >= lines_max || !logged_.insert(key).second) return;
         log(LogLevel::warn, part_,
-            said_.size() < lines_max ? text : text + "; more of these are left out for a minute");
+            logged_.size() < lines_max ? text
+                                       : text + "; further warnings are suppressed for a minute");
     }
 
     const std::string part_;
     std::mutex mutex_;
     Instant until_;
-    std::set<std::string> said_;
+    std::set<std::string> logged_;
 };
 
 }  // namespace drover::agent

@@ -1,4 +1,5 @@
-// See audit_file.hpp. "audit.log" is put aside as "audit-UNIX_NANOSECONDS.log".
+// Appends to a log file and rotates it: "audit.log" is renamed to "audit-UNIX_NANOSECONDS.log". See
+// rotating_file.hpp.
 #include "agent/log/rotating_file.hpp"
 
 #include <fcntl.h>
@@ -20,14 +21,15 @@ namespace {
 
 constexpr std::size_t stamp_digits = 19;
 
-tl::unexpected<Error> file_trouble(const std::filesystem::path& path, const char* action,
-                                   int number) {
+tl::unexpected<Error> log_file_error(const std::filesystem::path& path, const char* action,
+                                     int number) {
     return fail(Errc::internal, path.string() + " cannot be " + action + ": " +
                                     std::generic_category().message(number));
 }
 
-// An agent that is restarted every day must rotate too. Some file systems keep no such time.
-WallTime birth_of(int descriptor) {
+// Returns the file's creation time, so that rotation by age also works for an agent that restarts
+// daily. Returns the current time if the file system does not record creation times.
+WallTime creation_time_of(int descriptor) {
     struct statx facts{};
     if (::statx(descriptor, "", AT_EMPTY_PATH, STATX_BTIME, &facts) != 0 ||
         (facts.stx_mask & STATX_BTIME) == 0 || facts.stx_btime.tv_sec == 0)
@@ -37,16 +39,16 @@ WallTime birth_of(int descriptor) {
 
 }  // namespace
 
-AuditFile::AuditFile(std::filesystem::path path, mode_t mode, const Limits& limits)
+RotatingFile::RotatingFile(std::filesystem::path path, mode_t mode, const Limits& limits)
     : path_{std::move(path)},
       mode_{mode},
       age_max_{limits.age},
       bytes_max_{limits.bytes},
       files_max_{limits.files} {}
 
-AuditFile::~AuditFile() { close(); }
+RotatingFile::~RotatingFile() { close(); }
 
-Result<void> AuditFile::open() {
+Result<void> RotatingFile::open() {
     struct stat named{};
     struct stat held{};
     if (descriptor_ >= 0 && ::stat(path_.c_str(), &named) == 0 &&
@@ -56,11 +58,11 @@ Result<void> AuditFile::open() {
         return {};
     }
     close();
-    if (auto made = io::make_directories(path_.parent_path()); !made) return made;
-    // Without O_NONBLOCK a named pipe would hold this thread until somebody reads it.
+    if (auto created = io::make_directories(path_.parent_path()); !created) return created;
+    // Without O_NONBLOCK, opening a named pipe would block this thread until the pipe has a reader.
     descriptor_ =
         ::open(path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK, mode_);
-    if (descriptor_ < 0) return file_trouble(path_, "opened", errno);
+    if (descriptor_ < 0) return log_file_error(path_, "opened", errno);
     if (::fstat(descriptor_, &held) != 0 || !S_ISREG(held.st_mode)) {
         close();
         return fail(Errc::invalid_argument, path_.string() + " is not a regular file");
@@ -68,14 +70,14 @@ Result<void> AuditFile::open() {
     if ((held.st_mode & 0777U) != mode_ && ::fchmod(descriptor_, mode_) != 0) {
         const int number = errno;
         close();
-        return file_trouble(path_, "given its mode", number);
+        return log_file_error(path_, "given its mode", number);
     }
     bytes_ = static_cast<std::uint64_t>(held.st_size);
-    created_ = birth_of(descriptor_);
+    created_ = creation_time_of(descriptor_);
     return {};
 }
 
-Result<void> AuditFile::append(std::string& lines) {
+Result<void> RotatingFile::append(std::string& lines) {
     if (auto opened = open(); !opened) return opened;
     if (bytes_ > 0 && age_max_ > Duration::zero() && io::wall_now() - created_ >= age_max_) {
         if (auto rotated = rotate(); !rotated) return rotated;
@@ -89,8 +91,9 @@ Result<void> AuditFile::append(std::string& lines) {
     return {};
 }
 
-// An empty file takes one line, however long that is.
-std::size_t AuditFile::fitting_bytes(const std::string& lines) const {
+// Returns how many bytes of whole lines fit into the current file. An empty file accepts one line
+// of any length.
+std::size_t RotatingFile::fitting_bytes(const std::string& lines) const {
     if (bytes_max_ == 0 || bytes_ + lines.size() <= bytes_max_) return lines.size();
     if (bytes_ >= bytes_max_) return 0;
     const std::size_t end = lines.rfind('\n', bytes_max_ - bytes_ - 1);
@@ -98,8 +101,9 @@ std::size_t AuditFile::fitting_bytes(const std::string& lines) const {
     return bytes_ == 0 ? lines.find('\n') + 1 : 0;
 }
 
-// A full disk must not leave half a line, since the next try writes all of them again.
-Result<void> AuditFile::write(std::string_view lines) {
+// Truncates a partial write, for example on a full disk, because the retry writes all of the lines
+// again.
+Result<void> RotatingFile::write(std::string_view lines) {
     for (std::size_t done = 0; done < lines.size();) {
         const ssize_t count = ::write(descriptor_, lines.data() + done, lines.size() - done);
         if (count > 0) {
@@ -107,30 +111,30 @@ Result<void> AuditFile::write(std::string_view lines) {
         } else if (count == 0 || errno != EINTR) {
             const int number = count == 0 ? EIO : errno;
             if (::ftruncate(descriptor_, static_cast<off_t>(bytes_)) != 0) close();
-            return file_trouble(path_, "written", number);
+            return log_file_error(path_, "written", number);
         }
     }
     bytes_ += lines.size();
     return {};
 }
 
-Result<void> AuditFile::sync() const {
+Result<void> RotatingFile::sync() const {
     if (descriptor_ < 0 || ::fdatasync(descriptor_) == 0) return {};
-    return file_trouble(path_, "synced", errno);
+    return log_file_error(path_, "synced", errno);
 }
 
-Result<void> AuditFile::rotate() {
+Result<void> RotatingFile::rotate() {
     if (auto synced = sync(); !synced) return synced;
     std::filesystem::path aside = path_;
     aside.replace_filename(path_.stem().string() + "-" + std::to_string(io::wall_now().value()) +
                            path_.extension().string());
     if (std::rename(path_.c_str(), aside.c_str()) != 0)
-        return file_trouble(path_, "renamed", errno);
+        return log_file_error(path_, "renamed", errno);
     remove_oldest();
     return open();
 }
 
-void AuditFile::remove_oldest() const {
+void RotatingFile::remove_oldest() const {
     if (files_max_ == 0) return;
     const std::string start = path_.stem().string() + "-";
     const std::string end = path_.extension().string();
@@ -149,7 +153,7 @@ void AuditFile::remove_oldest() const {
         std::filesystem::remove(rotated[i], error);
 }
 
-void AuditFile::close() {
+void RotatingFile::close() {
     if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
 }
 

@@ -1,4 +1,4 @@
-// The files of the audit log: lines are appended to one, which is put aside when it is old or full.
+// An append-only log file that is rotated by age or size. The agent's log and the audit log use it.
 #pragma once
 
 #include <sys/types.h>
@@ -12,8 +12,8 @@
 
 namespace drover::agent {
 
-// For one thread at a time.
-class AuditFile {
+// Not thread-safe.
+class RotatingFile {
 public:
     struct Limits {
         Duration age{};
@@ -21,14 +21,15 @@ public:
         std::uint32_t files{};  // 0 keeps all rotated files
     };
 
-    AuditFile(std::filesystem::path path, mode_t mode, const Limits& limits);
-    ~AuditFile();
-    AuditFile(const AuditFile&) = delete;
-    AuditFile& operator=(const AuditFile&) = delete;
+    RotatingFile(std::filesystem::path path, mode_t mode, const Limits& limits);
+    ~RotatingFile();
+    RotatingFile(const RotatingFile&) = delete;
+    RotatingFile& operator=(const RotatingFile&) = delete;
 
-    // Does nothing while the path leads to the open file. Another program may have moved it.
+    // Opens the file, or reopens it if another program has moved it. Does nothing if the path still
+    // names the open file.
     [[nodiscard]] Result<void> open();
-    // Takes whole lines. After a failure `lines` holds those that were not written.
+    // Appends whole lines. After a failure, `lines` holds the lines that were not written.
     [[nodiscard]] Result<void> append(std::string& lines);
     [[nodiscard]] Result<void> sync() const;
 

@@ -1,4 +1,4 @@
-// See log_watch.hpp.
+// Distributes log lines to subscribers. See subscription.hpp.
 #include "agent/log/subscription.hpp"
 
 #include <algorithm>
@@ -50,7 +50,7 @@ std::string LogWatch::take() {
 
 bool LogWatch::any_wants(LogLevel level) { return level >= lowest_watched.load(); }
 
-void LogWatch::tell_all(const LogLine& line) {
+void LogWatch::publish_to_all(const LogLine& line) {
     std::string text;
     std::string json;
     const std::lock_guard lock{watches_mutex};

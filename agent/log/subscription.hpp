@@ -1,5 +1,5 @@
-// A subscription to the agent's log, with a level and a form of its own. The logger never waits for
-// a subscriber: lines that find no room are dropped and counted.
+// A subscription to the agent's log, with its own level and format. The logger never waits for a
+// subscriber: lines that do not fit into the buffer are dropped and counted.
 #pragma once
 
 #include <cstddef>
@@ -14,24 +14,24 @@ struct LogLine;
 
 class LogWatch {
 public:
-    static constexpr std::size_t bytes_max = std::size_t{256} << 10;  // that wait for take()
+    static constexpr std::size_t bytes_max = std::size_t{256} << 10;  // the size of the buffer
 
-    // `level` may lie below the agent's own. `on_lines` may be empty. It is called when the first
-    // line waits after a take(), on the thread that logs and with a lock held: it only wakes the
-    // reader, and it neither blocks nor logs nor uses a watch.
+    // `level` may be more verbose than the agent's own. The optional `on_lines` is called when the
+    // first line arrives after a take(), on the logging thread and with a lock held. It may only
+    // wake the reader: it must not block, log or use a subscription.
     LogWatch(LogLevel level, bool json, std::function<void()> on_lines = {});
-    // `on_lines` is not running, and is not called again, once this returns.
+    // Once the destructor returns, `on_lines` is not running and will not be called again.
     ~LogWatch();
     LogWatch(const LogWatch&) = delete;
     LogWatch& operator=(const LogWatch&) = delete;
 
-    // The lines since the last call, each with its newline; from any thread. A warning at their
-    // end says how many were dropped.
+    // Returns the lines since the last call, each with its newline. If lines were dropped, a final
+    // warning gives their number. Thread-safe.
     [[nodiscard]] std::string take();
 
-    // The logger's side.
+    // The logger calls these two functions.
     [[nodiscard]] static bool any_wants(LogLevel level);
-    static void tell_all(const LogLine& line);
+    static void publish_to_all(const LogLine& line);
 
 private:
     static void note_lowest_level();
@@ -39,7 +39,8 @@ private:
     const LogLevel level_;
     const bool json_;
     const std::function<void()> on_lines_;
-    std::string lines_;  // guarded by the lock of all watches, as the next one
+    // lines_ and dropped_ are guarded by the mutex that all subscriptions share.
+    std::string lines_;
     std::size_t dropped_{};
 };
 

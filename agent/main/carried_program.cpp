@@ -1,4 +1,4 @@
-// The program that drivers/shared/executor/embedded_binary.hpp speaks of, as bytes.
+// Embeds the executor's binary in the agent. See drivers/shared/executor/embedded_binary.hpp.
 __asm__(
     ".section .rodata\n"
     ".global drover_carried_program\n"

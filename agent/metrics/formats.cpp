@@ -1,4 +1,4 @@
-// See formats.hpp.
+// Serializes metrics for each output format. See formats.hpp.
 #include "agent/metrics/formats.hpp"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ const Labels& labels_in(const LabelsPtr& labels) {
     return labels ? *labels : none;
 }
 
-// Without an exponent, which some statsd servers do not read.
+// Formats a number without an exponent, which some statsd servers cannot parse.
 std::string decimal_text(double value) {
     std::array<char, 400> text{};
     const auto written =
@@ -37,7 +37,7 @@ std::vector<const Metric*> sorted_by_name(const std::vector<Metric>& metrics) {
 
 // ---- JSON
 
-// Each element is printed by itself, because a tree of all job summaries would be large.
+// Each element is serialized separately, because a JSON tree of all job summaries would be large.
 void append_element(std::string& list, JsonValue::Object members, const std::string& name,
                     const LabelsPtr& labels) {
     JsonValue::Object named;
@@ -48,7 +48,7 @@ void append_element(std::string& list, JsonValue::Object members, const std::str
     list += schema::print_json(std::move(members));
 }
 
-// As Go prints a time: "2026-01-31 12:00:00 +0000 UTC".
+// Formats a time as Go does: "2026-01-31 12:00:00 +0000 UTC".
 std::string timestamp_text(WallTime time) {
     std::string text = schema::rfc3339_text(time.value()).substr(0, 19);
     text[10] = ' ';
@@ -67,9 +67,9 @@ void append_line(std::string& text, const std::string& name, const Labels& label
                  const std::string& value) {
     text += name;
     char before = '{';
-    for (const auto& [key, told] : labels) {
+    for (const auto& [key, label_value] : labels) {
         text.append(1, std::exchange(before, ',')).append(key).append("=\"");
-        for (const char c : schema::as_utf8(told)) {
+        for (const char c : schema::as_utf8(label_value)) {
             if (c == '\\' || c == '"' || c == '\n') text += '\\';
             text += c == '\n' ? 'n' : c;
         }
@@ -94,7 +94,8 @@ void append_summary(std::string& text, const std::string& name, const Recorded& 
 
 // ---- statsd
 
-// Names of jobs are users' text, and these characters would end a name, a tag or a line.
+// Replaces the characters that would end a name, a tag or a line. Users can put them into job
+// names.
 std::string statsd_word(std::string text) {
     std::ranges::replace_if(
         text,
@@ -156,7 +157,7 @@ std::string prometheus_text(const Report& report) {
     return text;
 }
 
-// What stands before the value of a line, and what stands behind its type.
+// Returns the text before a line's value and the text after its type.
 std::pair<std::string, std::string> StatsdLines::ends_of(const std::string& name,
                                                          const LabelsPtr& labels) const {
     std::string head = statsd_word("nomad." + name);
@@ -181,7 +182,7 @@ std::vector<std::string> StatsdLines::datagrams(const Report& report) {
     };
     for (const Gauge& one : report.gauges) {
         const auto ends = ends_of(one.name, one.labels);
-        // Plain statsd takes a value with a sign for a change of the gauge.
+        // Plain statsd treats a signed value as a delta, so the gauge is first reset to 0.
         if (one.value < 0 && !has_tags_) add(ends, 0, "|g");
         add(ends, one.value, "|g");
     }

@@ -1,4 +1,5 @@
-// A report as Nomad's JSON, as Prometheus's text, and as the datagrams of statsd and DogStatsD.
+// Formats a metrics report as Nomad's JSON, as Prometheus text, or as statsd and DogStatsD
+// datagrams.
 #pragma once
 
 #include <map>
@@ -9,17 +10,18 @@
 
 namespace drover::agent::metrics {
 
-// `start` and `length` are those of the interval that counters and samples are shown for.
+// `start` and `length` describe the interval for which counters and samples are reported.
 [[nodiscard]] std::string json_text(const Report& report, WallTime start, Duration length,
                                     bool pretty);
 [[nodiscard]] std::string prometheus_text(const Report& report);
 
-// It remembers what it has sent, because counters and timers go out as differences.
+// Builds statsd datagrams. It remembers the totals that it has sent, because counters and timers
+// are sent as deltas.
 class StatsdLines {
 public:
     static constexpr std::size_t datagram_bytes = 1400;
 
-    // Plain statsd has no tags: the values of labels become part of the name there.
+    // Plain statsd has no tags, so without `has_tags` the label values become part of the name.
     StatsdLines(bool has_tags, std::vector<std::string> tags)
         : has_tags_{has_tags}, tags_{std::move(tags)} {}
 

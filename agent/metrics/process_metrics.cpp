@@ -1,4 +1,4 @@
-// See process_metrics.hpp.
+// Reads the process_* metrics from /proc. See process_metrics.hpp.
 #include "agent/metrics/process_metrics.hpp"
 
 #include <sys/resource.h>
@@ -37,7 +37,7 @@ std::optional<double> boot_time_seconds() {
 void add_times_and_memory(std::string& text) {
     std::ifstream file{"/proc/self/stat"};
     const std::string line{std::istreambuf_iterator<char>{file}, {}};
-    // proc(5) counts the fields from 1. The second one is the name, which may hold blanks.
+    // proc(5) numbers the fields from 1. Field 2 is the process name, which may contain spaces.
     const std::vector<std::string> words = words_in_line(line.substr(line.rfind(')') + 1));
     if (words.size() < 22) return;
     const auto field = [&words](std::size_t number) { return std::stoull(words[number - 3]); };
@@ -66,7 +66,7 @@ void add_files_and_limits(std::string& text) {
         add_process_metric(text, "virtual_memory_max_bytes", std::to_string(limit.rlim_cur));
 }
 
-// The kernel counts these for the whole network namespace.
+// The kernel counts these bytes for the whole network namespace, not for the process.
 void add_network_bytes(std::string& text) {
     std::ifstream file{"/proc/self/net/netstat"};
     for (std::string head, row; std::getline(file, head) && std::getline(file, row);) {

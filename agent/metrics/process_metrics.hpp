@@ -5,7 +5,8 @@
 
 namespace drover::agent::metrics {
 
-// In Prometheus's text format. A number that the kernel does not give is left out.
+// Returns the metrics in Prometheus's text format, and omits those that the kernel does not
+// provide.
 [[nodiscard]] std::string process_metrics_text();
 
 }  // namespace drover::agent::metrics

@@ -1,4 +1,4 @@
-// See series.hpp.
+// Aggregates recorded values by interval. See series.hpp.
 #include "agent/metrics/series.hpp"
 
 #include <algorithm>
@@ -73,13 +73,13 @@ void Series::report(Instant now, Duration age, Report& to) const {
     const std::lock_guard lock{mutex_};
     if (total_.count == 0) return;
     const auto& [held, figures] = latest_[static_cast<std::size_t>(shown % 2)];
-    Recorded told{name_, labels_, kind_ == Kind::timer, total_, held == shown ? figures : Figures{},
-                  {}};
+    Recorded recorded_series{
+        name_, labels_, kind_ == Kind::timer, total_, held == shown ? figures : Figures{}, {}};
     for (std::uint64_t i = total_.count - recent_.size(); i < total_.count; ++i) {
         const auto& [at, value] = recent_[i % recent_max];
-        if (now - at <= age) told.recent.push_back(value);
+        if (now - at <= age) recorded_series.recent.push_back(value);
     }
-    to.recorded.push_back(std::move(told));
+    to.recorded.push_back(std::move(recorded_series));
 }
 
 }  // namespace drover::agent::metrics

@@ -1,5 +1,5 @@
-// Counters and timers as they are recorded, and all metrics as they are reported. A series has no
-// timer of its own: the time of each value says to which interval it belongs.
+// The types in which counters and timers are recorded and all metrics are reported. A series needs
+// no periodic timer, because each value's timestamp determines its interval.
 #pragma once
 
 #include <array>
@@ -15,14 +15,14 @@
 namespace drover::agent::metrics {
 
 using Labels = std::vector<std::pair<std::string, std::string>>;
-using LabelsPtr = std::shared_ptr<const Labels>;  // null: none
+using LabelsPtr = std::shared_ptr<const Labels>;  // null means no labels
 
-// Intervals of equal length. The first one begins when the process first asks for one.
+// Consecutive intervals of equal length. The first interval begins at the first use in the process.
 struct Intervals {
     Duration length{};
 
     [[nodiscard]] std::int64_t number_at(Instant now) const;
-    // The last one that is over, or the first one while it lasts.
+    // Returns the last complete interval, or the first interval while it is still running.
     [[nodiscard]] std::int64_t shown_at(Instant now) const;
     [[nodiscard]] Instant start_of(std::int64_t number) const;
 };
@@ -40,7 +40,7 @@ struct Figures {
     [[nodiscard]] double deviation() const;
 };
 
-// Names lack the first "nomad.", which every report puts before them.
+// Metric names omit the leading "nomad.", which every output format adds.
 struct Gauge {
     std::string name;
     double value{};
@@ -51,14 +51,14 @@ struct Recorded {
     LabelsPtr labels;
     bool is_timer{};
     Figures total, interval;
-    std::vector<double> recent;  // of a timer, the oldest first
+    std::vector<double> recent;  // a timer's latest samples, oldest first
 };
 struct Report {
     std::vector<Gauge> gauges;
     std::vector<Recorded> recorded;
 };
 
-// Any thread may use it.
+// One counter or timer. Thread-safe.
 class Series {
 public:
     enum class Kind : std::uint8_t { counter, timer };
@@ -67,10 +67,11 @@ public:
     Series(std::string name, Kind kind, Intervals intervals, LabelsPtr labels = {});
 
     void add(Instant now, double value = 1, std::uint64_t times = 1);
-    // In milliseconds.
+    // Records the elapsed time in milliseconds.
     void add_since(Instant began, Instant now);
     [[nodiscard]] double sum() const;
-    // A series without a value adds nothing. Older values than `age` are not among the recent ones.
+    // Adds the series to the report, unless it is empty. Values older than `age` are omitted from
+    // `recent`.
     void report(Instant now, Duration age, Report& to) const;
 
 private:
@@ -78,10 +79,10 @@ private:
     const Kind kind_;
     const Intervals intervals_;
     const LabelsPtr labels_;
-    mutable std::mutex mutex_;  // guards what follows
+    mutable std::mutex mutex_;  // guards the members below
     Figures total_;
-    std::array<std::pair<std::int64_t, Figures>, 2> latest_{};  // by the parity of their number
-    std::vector<std::pair<Instant, double>> recent_;            // a ring
+    std::array<std::pair<std::int64_t, Figures>, 2> latest_{};  // indexed by interval number % 2
+    std::vector<std::pair<Instant, double>> recent_;            // a ring buffer
 };
 
 }  // namespace drover::agent::metrics

@@ -1,4 +1,4 @@
-// See series_by_labels.hpp.
+// Creates and expires the series of each label set. See series_by_labels.hpp.
 #include "agent/metrics/series_by_labels.hpp"
 
 #include <algorithm>
@@ -34,13 +34,14 @@ SeriesByLabels::Row& SeriesByLabels::row_of(Instant now, const Labels& labels) {
 }
 
 void SeriesByLabels::forget_old_rows(Instant now) {
-    // JSON shows a value until the interval after its own is over.
+    // Keep a row for at least two intervals, because JSON reports a value during the interval after
+    // its own.
     const Duration age_max = std::max<Duration>(forgotten_after, 2 * intervals_.length);
     std::erase_if(rows_, [&](const auto& row) { return now - row.second.last_value > age_max; });
     next_sweep_ = now + std::chrono::seconds{1};
 }
 
-// The copying is done without the lock, for which the engine's thread would wait.
+// The series are copied outside the lock, so that the engine's thread does not wait for a report.
 void SeriesByLabels::report(Instant now, Duration age, Report& to) {
     std::vector<std::shared_ptr<Series>> all;
     {

@@ -1,4 +1,4 @@
-// See task_labels.hpp.
+// Builds metric labels from a job. See task_labels.hpp.
 #include "agent/metrics/task_labels.hpp"
 
 #include <algorithm>
@@ -11,7 +11,8 @@
 namespace drover::agent::metrics {
 namespace {
 
-// Every metric of a task repeats them, and a line of statsd must fit into a datagram.
+// Meta labels are limited because every metric of a task repeats them, and a statsd line must fit
+// into one datagram.
 constexpr std::size_t meta_labels_max = 32;
 constexpr std::size_t meta_label_bytes_max = 256;
 

@@ -1,4 +1,4 @@
-// The labels of jobs and tasks, among them those that come from `meta`.
+// The metric labels of jobs and tasks, including those that come from `meta`.
 #pragma once
 
 #include <string>
@@ -14,11 +14,11 @@ struct Telemetry;
 
 namespace drover::agent::metrics {
 
-// Adds `parent_id`, and `dispatch_id` or `periodic_id`, where the job is a child.
+// Adds `parent_id`, and `dispatch_id` or `periodic_id`, if the job is a child job.
 void add_parent_labels(const schema::Job& job, Labels& labels);
 
-// Adds the allowed keys of the job's, the group's and the task's `meta`; the innermost wins. Keys
-// are users' text: they become valid names of labels, and never take the place of another label.
+// Adds the allowed `meta` keys of the job, the group and the task; the innermost value wins. Keys
+// are converted to valid label names, and never replace another label.
 void add_meta_labels(const schema::Job& job, const std::string& group, const std::string& task,
                      const Telemetry& telemetry, Labels& labels);
 

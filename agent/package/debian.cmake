@@ -1,4 +1,4 @@
-# What a Debian package holds besides the installed files, and in the form that Debian wants.
+# Adds the files that Debian requires in a package, and converts installed files to Debian's conventions.
 set(share ${CPACK_TEMPORARY_DIRECTORY}/usr/share)
 set(documents ${share}/doc/${CPACK_PACKAGE_NAME})
 file(COPY ${CMAKE_CURRENT_LIST_DIR}/copyright DESTINATION ${documents}

@@ -1,5 +1,5 @@
-# Installs the service and its configuration. Both depend on the prefix, which is certain only now:
-# what belongs to /usr has its configuration in /etc.
+# Installs the systemd unit and the configuration. Their paths depend on the prefix, which is final only at
+# install time. With the prefix /usr, the configuration goes to /etc.
 get_filename_component(prefix "${CMAKE_INSTALL_PREFIX}" ABSOLUTE)
 set(program ${prefix}/bin/drover)
 set(root ${prefix})

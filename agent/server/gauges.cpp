@@ -1,4 +1,4 @@
-// See server_gauges.hpp.
+// Collects a server's gauges from its engine and from the replicated state. See gauges.hpp.
 #include "agent/server/gauges.hpp"
 
 #include <future>
@@ -11,22 +11,23 @@
 namespace drover::agent::metrics {
 namespace {
 
-constexpr Duration engine_patience = std::chrono::seconds{2};
+constexpr Duration gauge_query_timeout = std::chrono::seconds{2};
 
-// `ask` gets a callback, which may be called late or never.
+// Waits for the engine's response, with a timeout. `ask` receives a callback, which the engine may
+// call late or never.
 template <class Answer, class Ask>
 std::optional<Answer> await_engine(const Ask& ask) {
     const auto promise = std::make_shared<std::promise<Answer>>();
     auto future = promise->get_future();
     ask([promise](Answer answer) { promise->set_value(std::move(answer)); });
-    if (future.wait_for(engine_patience) != std::future_status::ready) return std::nullopt;
+    if (future.wait_for(gauge_query_timeout) != std::future_status::ready) return std::nullopt;
     return future.get();
 }
 
 server::ResponsePtr response_of(ServerHost& server, schema::Request request) {
-    request.set_timeout_ns(engine_patience.count());
+    request.set_timeout_ns(gauge_query_timeout.count());
     const auto response = await_engine<server::ResponsePtr>(
-        [&](auto then) { server.reception().ask_as_server(std::move(request), std::move(then)); });
+        [&](auto then) { server.front_end().ask_as_server(std::move(request), std::move(then)); });
     return response ? *response : std::make_shared<const schema::Response>();
 }
 
@@ -69,18 +70,18 @@ void gather_summary(const schema::Job& job, const schema::JobSummary& summary, R
     }
 }
 
-// What placements asked for in vain, in MHz and MB.
-struct Lacking {
+// The resources that failed placements requested, in MHz and MB.
+struct MissingResources {
     double cpu{}, memory{};
 };
 struct Shortage {
-    std::map<Labels, Lacking> by_job, by_place;
+    std::map<Labels, MissingResources> by_job, by_node_group;
 };
 
 void add_shortage(const schema::Evaluation& evaluation, Shortage& shortage) {
     for (const auto& group : evaluation.failed_tg_allocs()) {
         const schema::AllocMetric& failed = group.value();
-        const auto add_to = [&failed](Lacking& sum) {
+        const auto add_to = [&failed](MissingResources& sum) {
             for (const auto& task : failed.resources_exhausted()) {
                 sum.cpu += task.value().cpu();
                 sum.memory += task.value().memory_mb();
@@ -93,15 +94,16 @@ void add_shortage(const schema::Evaluation& evaluation, Shortage& shortage) {
         if (classes.empty()) classes.emplace_back();
         for (const auto& datacenter : failed.nodes_available()) {
             for (const std::string& node_class : classes) {
-                add_to(shortage.by_place[Labels{{"datacenter", datacenter.key()},
-                                                {"node_class", node_class},
-                                                {"node_pool", failed.node_pool()}}]);
+                add_to(shortage.by_node_group[Labels{{"datacenter", datacenter.key()},
+                                                     {"node_class", node_class},
+                                                     {"node_pool", failed.node_pool()}}]);
             }
         }
     }
 }
 
-void gather_shortage(const std::string& prefix, const std::map<Labels, Lacking>& sums, Report& to) {
+void gather_shortage(const std::string& prefix, const std::map<Labels, MissingResources>& sums,
+                     Report& to) {
     for (const auto& [labels, sum] : sums) {
         const auto shared = std::make_shared<const Labels>(labels);
         to.gauges.push_back({prefix + "cpu", sum.cpu, shared});
@@ -122,8 +124,9 @@ void gather_wait(const schema::Evaluation& evaluation, WallTime now, Report& to)
 void gather_evaluations(const state::StateView& view, Report& to) {
     const WallTime now = io::wall_now();
     double escaped = 0;
-    // A new blocked evaluation has not run yet: the one that made it knows what is lacking. That
-    // of a system job makes one for each node, and counts once.
+    // A new blocked evaluation has not run yet, so its missing resources are read from the
+    // evaluation that created it. A system job's evaluation creates one blocked evaluation per
+    // node, but is counted only once.
     std::set<std::string> counted;
     Shortage shortage;
     for (const state::EvaluationPtr& evaluation : view.evaluations()) {
@@ -135,10 +138,10 @@ void gather_evaluations(const state::StateView& view, Report& to) {
             failed = view.evaluation(state::to_uuid(evaluation->previous_eval()));
         if (failed && counted.insert(failed->id()).second) add_shortage(*failed, shortage);
     }
-    gather_shortage("nomad.blocked_evals.", shortage.by_place, to);
+    gather_shortage("nomad.blocked_evals.", shortage.by_node_group, to);
     gather_shortage("nomad.blocked_evals.job.", shortage.by_job, to);
     to.gauges.push_back({"nomad.blocked_evals.total_escaped", escaped});
-    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // there are no quotas
+    to.gauges.push_back({"nomad.blocked_evals.total_quota_limit", 0});  // Drover has no quotas
 }
 
 void gather_state(const state::StateView& view, const Telemetry& telemetry, Report& to) {

@@ -1,4 +1,4 @@
-// The gauges of a server. Those of the cluster come from its leader only, so that a sum over all
+// The gauges of a server. Only the leader reports cluster-wide gauges, so that a sum over all
 // servers counts each job once.
 #pragma once
 
@@ -11,7 +11,7 @@ class ServerHost;
 
 namespace drover::agent::metrics {
 
-// It waits for the engine, and leaves out what that does not tell within two seconds.
+// Blocks on the engine, and omits the gauges that the engine does not return within two seconds.
 void gather_server(ServerHost& server, const Telemetry& telemetry, Report& to);
 
 }  // namespace drover::agent::metrics

@@ -1,6 +1,6 @@
-// ServerHost and the node agents that are connected to it. They turn to any server, so they are
-// told where all of them are, at once when that changes: servers may move one after the other
-// faster than a node would ask.
+// The part of ServerHost that deals with connected client nodes. A node may use any server, so the
+// host pushes the list of server addresses as soon as it changes. Polling would be too slow when
+// the servers change their addresses one after another.
 #include <utility>
 
 #include "agent/server/server_host.hpp"
@@ -11,61 +11,62 @@
 namespace drover::agent {
 namespace {
 
-constexpr Duration telling_patience = std::chrono::seconds{5};
+constexpr Duration node_notify_timeout = std::chrono::seconds{5};
 
 }  // namespace
 
 void ServerHost::node_connected(const std::string& node) {
     const std::lock_guard lock{mutex_};
-    if (++nodes_[node] == 1) tell_node(node);
+    if (++nodes_[node] == 1) notify_node(node);
 }
 
 void ServerHost::node_disconnected(const std::string& node) {
     const std::lock_guard lock{mutex_};
-    const auto known = nodes_.find(node);
-    if (known != nodes_.end() && --known->second == 0) nodes_.erase(known);
+    const auto found = nodes_.find(node);
+    if (found != nodes_.end() && --found->second == 0) nodes_.erase(found);
 }
 
-// Nothing while nobody leads: a server that is alone knows least.
-schema::NodeWritten ServerHost::places_for_nodes() const {
-    schema::NodeWritten told;
-    if (leader_ == 0) return told;
+// Returns an empty list while there is no leader, because an isolated server's list may be stale.
+schema::NodeWritten ServerHost::server_list_for_nodes() const {
+    schema::NodeWritten update;
+    if (leader_ == 0) return update;
     const schema::MemberList members = book_.members(io::now(), leader_);
     for (const auto& member : members.members()) {
         const schema::ServerInfo& server = member.server();
         if (server.departure() != schema::STAYS || server.address().empty()) continue;
-        auto& place = *told.add_servers();
-        place.set_raft_id(server.raft_id());
-        place.set_name(server.name());
-        place.set_address(server.address());
+        auto& entry = *update.add_servers();
+        entry.set_raft_id(server.raft_id());
+        entry.set_name(server.name());
+        entry.set_address(server.address());
     }
-    return told;
+    return update;
 }
 
-void ServerHost::tell_nodes() {
-    const schema::NodeWritten now = places_for_nodes();
-    std::vector<std::string> places;
-    for (const auto& server : now.servers()) places.push_back(server.address());
-    if (places.empty() || places == told_nodes_) return;
-    told_nodes_ = std::move(places);
-    for (const auto& [node, connections] : nodes_) tell_node(node);
+void ServerHost::notify_nodes() {
+    const schema::NodeWritten now = server_list_for_nodes();
+    std::vector<std::string> addresses;
+    for (const auto& server : now.servers()) addresses.push_back(server.address());
+    if (addresses.empty() || addresses == notified_addresses_) return;
+    notified_addresses_ = std::move(addresses);
+    for (const auto& [node, connections] : nodes_) notify_node(node);
 }
 
-void ServerHost::tell_node(const std::string& node) const {
-    schema::Response told;
-    *told.mutable_node_written() = places_for_nodes();
-    if (transport_ == nullptr || told.node_written().servers().empty()) return;
-    transport_->request(io::Node{node}, told.SerializeAsString(), telling_patience,
+void ServerHost::notify_node(const std::string& node) const {
+    schema::Response update;
+    *update.mutable_node_written() = server_list_for_nodes();
+    if (transport_ == nullptr || update.node_written().servers().empty()) return;
+    transport_->request(io::Node{node}, update.SerializeAsString(), node_notify_timeout,
                         [](const io::RequestOutcome&) {});
 }
 
-// The replicated table may name an address that a server has just given up.
-std::string ServerHost::encode_for_asker(const schema::Response& response) const {
+// Replaces the server list in a response to a node with the current one, because the replicated
+// list may hold an address that a server has just given up.
+std::string ServerHost::encode_for_caller(const schema::Response& response) const {
     if (response.node_written().servers().empty()) return response.SerializeAsString();
     schema::Response current = response;
     const std::lock_guard lock{mutex_};
-    if (auto places = places_for_nodes(); !places.servers().empty())
-        current.mutable_node_written()->mutable_servers()->Swap(places.mutable_servers());
+    if (auto addresses = server_list_for_nodes(); !addresses.servers().empty())
+        current.mutable_node_written()->mutable_servers()->Swap(addresses.mutable_servers());
     return current.SerializeAsString();
 }
 

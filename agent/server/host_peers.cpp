@@ -1,5 +1,5 @@
-// ServerHost and the other servers: where to send, which connections to keep, who is in reach. The
-// address book decides; here are its senses and its hands.
+// The part of ServerHost that deals with the other servers. It feeds connection events to the
+// address book, and applies the book's decisions about where to send and which connections to keep.
 #include <algorithm>
 #include <future>
 #include <utility>
@@ -16,12 +16,12 @@
 namespace drover::agent {
 namespace {
 
-constexpr Duration ask_others_pause = std::chrono::seconds{1};
-constexpr Duration ask_others_patience = std::chrono::seconds{2};
+constexpr Duration address_query_interval = std::chrono::seconds{1};
+constexpr Duration peer_request_timeout = std::chrono::seconds{2};
 
 io::Address address_of(const membership::Place& place) { return {place.address, place.node}; }
 
-// Null for who is no server: a node agent listens nowhere.
+// Returns the peer's Raft id, or nullopt if the peer is a client node, which has no listen address.
 std::optional<std::uint64_t> server_of(const io::Handshake& peer, const std::string& dialled) {
     const auto id = Uuid::from_text(peer.node);
     if (!id || (peer.address.empty() && dialled.empty())) return std::nullopt;
@@ -40,34 +40,34 @@ server::ServerInfoPtr ServerHost::self() const {
     return self_;
 }
 
-// ---- what is told of them
+// ---- events about other servers
 
 void ServerHost::learn(const std::function<void(membership::AddressBook&, Instant)>& change) {
-    std::vector<membership::AddressBook::News> news;
+    std::vector<membership::AddressBook::News> events;
     {
         const std::lock_guard lock{mutex_};
         const Instant now = io::now();
         change(book_, now);
-        follow_book();
-        tell_nodes();
-        news = book_.news(now);
+        sync_connections();
+        notify_nodes();
+        events = book_.news(now);
     }
-    for (const auto& one : news) {
+    for (const auto& one : events) {
         log(one.good ? LogLevel::info : LogLevel::warn, "server.members", one.text);
     }
 }
 
-void ServerHost::follow_book() {
+void ServerHost::sync_connections() {
     if (transport_ == nullptr) return;
-    std::set<membership::Place> wanted;
-    for (membership::Place& place : book_.places()) wanted.insert(std::move(place));
+    std::set<membership::Place> desired;
+    for (membership::Place& place : book_.places()) desired.insert(std::move(place));
     for (const membership::Place& place : kept_) {
-        if (!wanted.contains(place)) transport_->drop(address_of(place));
+        if (!desired.contains(place)) transport_->drop(address_of(place));
     }
-    for (const membership::Place& place : wanted) {
+    for (const membership::Place& place : desired) {
         if (!kept_.contains(place)) transport_->keep(address_of(place));
     }
-    kept_ = std::move(wanted);
+    kept_ = std::move(desired);
 }
 
 void ServerHost::peer_event(const io::PeerEvent& event) {
@@ -90,7 +90,7 @@ void ServerHost::peer_event(const io::PeerEvent& event) {
                          learn([&](membership::AddressBook& book, Instant now) {
                              book.dial_failed(now, {one.address.text, one.address.node},
                                               one.reason);
-                             ask_others_where(now);
+                             query_peer_addresses(now);
                          });
                      },
                      [](const io::ConnectionRejected&) {}, [](const io::MessageTooLarge&) {}},
@@ -108,16 +108,17 @@ void ServerHost::update_peers(const server::UpdatePeers& effect) {
         [&](membership::AddressBook& book, Instant now) { book.registered(now, effect.servers); });
 }
 
-// Of two servers that moved at the same time neither can dial the other; a third one hears both.
-void ServerHost::ask_others_where(Instant now) {
+// Asks the reachable servers for the addresses of the missing ones. Two servers that changed their
+// addresses at the same time cannot dial each other, but a third server knows both.
+void ServerHost::query_peer_addresses(Instant now) {
     if (transport_ == nullptr || !book_.misses_somebody()) return;
-    if (now - asked_others_ < ask_others_pause) return;
-    asked_others_ = now;
+    if (now - last_address_query_ < address_query_interval) return;
+    last_address_query_ = now;
     schema::Request request;
     request.mutable_query()->mutable_members();
     const std::string bytes = request.SerializeAsString();
     for (const membership::Place& place : book_.reached()) {
-        transport_->request(address_of(place), bytes, ask_others_patience,
+        transport_->request(address_of(place), bytes, peer_request_timeout,
                             [this](const io::RequestOutcome& outcome) {
                                 schema::Response response;
                                 if (!outcome || !schema::parse_repairing(*outcome, response))
@@ -130,7 +131,7 @@ void ServerHost::ask_others_where(Instant now) {
     }
 }
 
-// ---- what they are told
+// ---- sending to other servers
 
 std::optional<io::Address> ServerHost::destination(std::uint64_t raft_id) const {
     const std::lock_guard lock{mutex_};
@@ -141,7 +142,7 @@ std::optional<io::Address> ServerHost::destination(std::uint64_t raft_id) const 
 void ServerHost::send(const server::SendMessage& effect) {
     const auto to = destination(effect.to.value());
     if (!to) return;
-    // Consensus does not wait behind a snapshot.
+    // Snapshot chunks use the general lane, so that they do not delay other Raft messages.
     const bool bulk = std::holds_alternative<server::SnapshotPart>(effect.message);
     transport_->send(*to, bulk ? io::Lane::general : io::Lane::raft,
                      server::encode_peer_message(effect.message));
@@ -150,7 +151,7 @@ void ServerHost::send(const server::SendMessage& effect) {
 void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
                             OnResponse on_response) {
     if (raft_id == raft_id_) {
-        reception_.ask(std::move(request), std::move(on_response));
+        front_end_.ask(std::move(request), std::move(on_response));
         return;
     }
     auto answer = [on_response = std::move(on_response)](const io::RequestOutcome& outcome) {
@@ -164,7 +165,7 @@ void ServerHost::ask_server(std::uint64_t raft_id, server::RequestPtr request,
     };
     const auto to = destination(raft_id);
     if (!to) return answer(tl::unexpected{io::RequestFailure{}});
-    transport_->request(*to, request->SerializeAsString(), ask_others_patience, std::move(answer));
+    transport_->request(*to, request->SerializeAsString(), peer_request_timeout, std::move(answer));
 }
 
 void ServerHost::moved(server::ServerInfoPtr self) {
@@ -183,15 +184,15 @@ void ServerHost::leave(Duration patience) {
     removal.set_id(Uuid::from_raw(self()->id())->text());
     removal.set_departure(schema::LEFT);
     request->set_timeout_ns(patience.count());
-    // Outlives this call where no answer comes in time.
+    // The promise is shared because the response may arrive after this function has timed out.
     auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
     auto answer = answered->get_future();
-    reception_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
+    front_end_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
         answered->set_value(std::move(response));
     });
     if (answer.wait_for(patience) != std::future_status::ready) {
         log(LogLevel::warn, "server.members",
-            "stopping as a member: nobody confirmed in time that this server may leave");
+            "stopping as a member: the cluster did not confirm in time that this server may leave");
         return;
     }
     const server::ResponsePtr response = answer.get();
@@ -203,7 +204,7 @@ void ServerHost::leave(Duration patience) {
     }
 }
 
-// ---- who they are
+// ---- the member list
 
 std::vector<server::ServerInfoPtr> ServerHost::servers() const {
     const std::lock_guard lock{mutex_};
@@ -215,9 +216,10 @@ schema::MemberList ServerHost::members() const {
     return book_.members(io::now(), leader_);
 }
 
-// Which connections a server has, its engine does not know.
-bool ServerHost::answer_by_itself(const schema::Request& request,
-                                  const OnResponse& on_response) const {
+// The host answers member queries itself, because the engine does not know which connections are
+// open.
+bool ServerHost::answer_members_query(const schema::Request& request,
+                                      const OnResponse& on_response) const {
     if (!request.has_query() || !request.query().has_members()) return false;
     if (!request.region().empty() && request.region() != config_.region) return false;
     auto response = std::make_shared<schema::Response>();

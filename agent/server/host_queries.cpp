@@ -1,6 +1,6 @@
-// How a server's host runs queries on its query threads. A query that turns out to be slow starts
-// again in a lane, which never takes more than one thread: the other one stays free for short reads
-// and for the pulls of nodes.
+// Runs a server's queries on its query threads. A query that turns out to be slow restarts in the
+// slow lane, which uses at most one thread. The other thread stays free for short reads and for
+// nodes that fetch their allocations.
 #include <utility>
 
 #include "agent/server/server_host.hpp"
@@ -25,7 +25,7 @@ void reject_as_busy(const RunningQuery& query) {
     schema::Response busy;
     busy.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::overloaded));
     busy.mutable_failure()->set_message(
-        "too many queries wait to be answered by this server; try again later");
+        "too many queries are queued on this server; try again later");
     query.respond(std::make_shared<const schema::Response>(std::move(busy)));
 }
 
@@ -43,7 +43,8 @@ void try_quickly(io::WorkerPool& pool, const RunningQueryPtr& query) {
     state::QueryBudget budget{quick_steps, {}};
     const server::ResponsePtr response = server::answer(query->effect, &budget);
     if (budget.is_over() && budget.exceeds_total()) return run_slowly(pool, query);
-    // The API prints a response on the thread that brings it, which takes longer than the query.
+    // The HTTP API serializes a response on the thread that delivers it. That takes longer than the
+    // query, so large responses are delivered in the slow lane.
     const std::size_t bytes =
         query->effect.request->query().has_node_work() ? 0 : response->ByteSizeLong();
     const auto respond = [query, response] { query->respond(response); };
@@ -72,7 +73,7 @@ void ServerHost::answer(server::AnswerQuery effect) {
 }
 
 std::optional<std::string> ServerHost::health_problem() const {
-    // A server that has not started yet has no leader, which says enough.
+    // A server that has not started yet is already reported as unhealthy for having no leader.
     if (!running_) {
         if (leader_ == 0) return std::nullopt;
         return "the server has stopped; its log says why";

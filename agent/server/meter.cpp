@@ -1,4 +1,4 @@
-// See server_meter.hpp.
+// Maps requests and Raft events to Nomad's metric names. See meter.hpp.
 #include "agent/server/meter.hpp"
 
 #include <span>
@@ -10,7 +10,7 @@
 namespace drover::agent::metrics {
 namespace {
 
-// Nomad's names for a kind of request: "nomad.rpc." + rate and "nomad." + timer.
+// Nomad's metric names for one request type: "nomad.rpc." + rate and "nomad." + timer.
 struct RequestNames {
     int field;
     std::string_view rate, timer;
@@ -102,7 +102,8 @@ constexpr RequestNames names_of_queries[]{
     {schema::Query::kAutopilotConfiguration, "operator.read", ""},
 };
 
-// Nomad tells three layers apart, which are one piece of work here.
+// Nomad times three layers of a snapshot. Drover has one step, and reports it under all three
+// names.
 constexpr const char* snapshot_timers[]{"nomad.fsm.persist", "raft.snapshot.persist",
                                         "raft.snapshot.takeSnapshot"};
 constexpr std::uint32_t timed_workers_max = 1024;
@@ -142,7 +143,7 @@ Series& ServerMeter::timer(const std::string& name) {
 }
 
 Series* ServerMeter::received(const schema::Request& request, Instant now) {
-    if (request.authentication().vouched().server()) return nullptr;  // the host's own work
+    if (request.authentication().vouched().server()) return nullptr;  // an internal request
     requests_.add(now);
     const bool is_query = request.has_query();
     if (is_query) all_queries_.add(now);

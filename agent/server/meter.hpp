@@ -1,5 +1,5 @@
-// What a server's host counts and times: requests, the Raft log, plans and snapshots. Every series
-// exists from the start, so recording looks nothing up by name.
+// The counters and timers of a server's host: requests, the Raft log, plans and snapshots. All
+// series are created at startup, so recording a sample needs no lookup by name.
 #pragma once
 
 #include <atomic>
@@ -28,24 +28,25 @@ class ServerMeter {
 public:
     explicit ServerMeter(Intervals intervals);
 
-    // Counts it, and returns the timer for its answer; null where it has none.
+    // Counts the request. Returns the timer for its response, or null if its type is not timed.
     [[nodiscard]] Series* received(const schema::Request& request, Instant now);
 
-    // A write to the log, from appended() to written().
+    // One write to the Raft log, from appended() to written().
     struct Write {
         bool of_leader{};
         Instant step_began, began;
     };
-    // These two are called by the thread that steps the engine.
+    // Only the engine's thread calls appended() and stepped().
     [[nodiscard]] Write appended(const raft::WriteLog& write, Instant now);
     void stepped(const server::Server& engine);
     void written(const Write& write, Instant now);
     void saved_snapshot(Instant began, Instant now);
 
     using EvaluationPtr = std::shared_ptr<const schema::Evaluation>;
-    // The leader wants this planned here, once this server has applied enough.
+    // Records that the leader has assigned an evaluation to this server's worker. Planning starts
+    // once this server has applied the required log index.
     void plan_requested(std::uint32_t worker, EvaluationPtr evaluation);
-    // A plan of another server's worker has come.
+    // Records the arrival of a plan from another server's worker.
     void plan_arrived(Instant now) { steps_.plan_arrived(now); }
     void began_plan(std::uint32_t worker, const EvaluationPtr& evaluation, Instant now);
     void ended_plan(std::uint32_t worker, const std::string& type, Instant began);
@@ -64,13 +65,13 @@ private:
     Series& timer(const std::string& name);
 
     const Intervals intervals_;
-    std::map<std::string, Series> series_;     // complete once the constructor has run
-    std::vector<OfRequest> writes_, queries_;  // by field number
-    std::map<std::string, Series*> plans_;     // by the type of job
+    std::map<std::string, Series> series_;     // filled by the constructor
+    std::vector<OfRequest> writes_, queries_;  // indexed by protobuf field number
+    std::map<std::string, Series*> plans_;     // by job type
     RaftFigures raft_;
     StepMeter steps_{intervals_};
     Instant step_began_;
-    std::atomic<std::uint64_t> last_dispatched_{}, last_committed_{};  // entries at once
+    std::atomic<std::uint64_t> last_dispatched_{}, last_committed_{};  // batch sizes, in entries
     std::deque<std::pair<raft::Index, Instant>> uncommitted_;
     mutable std::mutex planning_mutex_;
     std::set<std::uint32_t> planning_;

@@ -5,6 +5,6 @@
 
 namespace drover::agent {
 
-void answer_data_proof_checks(Reception& reception);
+void serve_migration_token_checks(Reception& front_end);
 
 }  // namespace drover::agent

@@ -1,4 +1,5 @@
-// Keeps one file for each worker, and one for the list of interruptions. See plan_markers.hpp.
+// Keeps one marker file per worker, and one file that lists the interrupted evaluations. See
+// plan_markers.hpp.
 #include "agent/server/plan_markers.hpp"
 
 #include <utility>
@@ -21,7 +22,7 @@ std::string idle_marker() { return std::string(marker_bytes, '\0'); }
 std::vector<std::string> PlanMarkers::open(std::filesystem::path directory) {
     const std::lock_guard lock{mutex_};
     directory_ = std::move(directory);
-    if (auto made = io::make_directories(directory_); !made) warn_once(made.error());
+    if (auto created = io::make_directories(directory_); !created) warn_once(created.error());
     const std::string listed =
         io::read_file(directory_ / interruptions_file, 0, interruptions_max * marker_bytes)
             .value_or("");
@@ -37,7 +38,7 @@ std::vector<std::string> PlanMarkers::open(std::filesystem::path directory) {
     bool grew = false;
     for (const auto& file : files) {
         const std::string id = io::read_file(file, 0, marker_bytes).value_or("");
-        // A marker that stays would count again at each start.
+        // A marker that cannot be removed is ignored, because it would count again at every start.
         const bool removed = std::filesystem::remove(file, error);
         if (!removed || id.size() != marker_bytes || id == idle_marker()) continue;
         if (interrupted_.size() == interruptions_max) interrupted_.erase(interrupted_.begin());

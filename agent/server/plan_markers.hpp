@@ -1,6 +1,6 @@
 // Records on disk which evaluation each scheduling worker is planning, so that the next start knows
-// which plans the death of the process interrupted. The engine decides what follows from that
-// (engine/server/plan_crashes.hpp). A marker is one write without a sync.
+// which plans a crash interrupted. The engine decides what to do about them
+// (engine/server/plan_crashes.hpp). Writing a marker costs one write and no fsync.
 #pragma once
 
 #include <cstdint>
@@ -14,24 +14,25 @@
 
 namespace drover::agent {
 
-// Any thread may use it. A file that cannot be written costs a warning, and stops no plan.
+// Thread-safe. A failed write logs a warning and does not stop planning.
 class PlanMarkers {
 public:
-    // Moves the markers that the last process left in `directory` to the list of interruptions.
-    // Returns that list: the raw ids of evaluations, once for each death.
+    // Moves the markers that the previous process left in `directory` to the list of interruptions.
+    // Returns that list, which holds an evaluation's raw id once for each crash.
     [[nodiscard]] std::vector<std::string> open(std::filesystem::path directory);
 
     void begin(std::uint32_t worker, const std::string& evaluation_id);
-    // A plan that has `finished` takes its evaluation off the list. One that was cancelled does
-    // not.
+    // Clears the worker's marker. A `finished` plan also removes its evaluation from the list of
+    // interruptions; a cancelled plan does not.
     void end(std::uint32_t worker, const std::string& evaluation_id, bool finished);
 
 private:
-    void mark(std::uint32_t worker, const std::string& bytes);  // with the mutex held, as below
+    // The caller of these three functions holds the mutex.
+    void mark(std::uint32_t worker, const std::string& bytes);
     void save_interrupted();
     void warn_once(const Error& error);
 
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::filesystem::path directory_;
     std::map<std::uint32_t, io::MarkFile> markers_;
     std::vector<std::string> interrupted_;

@@ -58,18 +58,18 @@ server::VersionFile read_version(const std::filesystem::path& path) {
 
 void report_recovery(const offline::PeersRecovery& done) {
     log(LogLevel::warn, "server.raft",
-        "peers.json was found and carried out: the group begins anew after entry " +
+        "peers.json was found and applied: the Raft group restarts after entry " +
             std::to_string(done.last_index) + " with " + std::to_string(done.members.size()) +
-            " members; what was there before is in " + done.backup.string());
+            " members; the previous state is in " + done.backup.string());
 }
 
 }  // namespace
 
 Result<ServerIdentity> load_server_identity(const std::string& server_dir) {
     if (auto made = io::make_directories(server_dir); !made) return tl::unexpected{made.error()};
-    const auto id = load_identity(std::filesystem::path{server_dir} / "node-id",
-                                  "restore it from a backup: a server that changes its identity "
-                                  "is another server");
+    const auto id = load_identity(
+        std::filesystem::path{server_dir} / "node-id",
+        "restore it from a backup: a server with a new identity counts as a different server");
     if (!id) return tl::unexpected{id.error()};
     return ServerIdentity{*id, membership::raft_id_of(*id)};
 }
@@ -130,7 +130,7 @@ ServerHost::ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt 
 
 void ServerHost::stop() {
     logins_.reset();
-    reception_.stop();
+    front_end_.stop();
     running_ = false;
     if (engine_) engine_->stop();
     queries_.stop();
@@ -243,22 +243,22 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
     engine_->start();
     engine_->deliver(server::TimePassed{});
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
-    logins_ = Logins::start(reception_, config_);
-    reception_.start();
+    logins_ = Logins::start(front_end_, config_);
+    front_end_.start();
     return {};
 }
 
 // ---- requests
 
 std::uint64_t ServerHost::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
-    return reception_.ask(std::move(request), std::move(on_response), wake);
+    return front_end_.ask(std::move(request), std::move(on_response), wake);
 }
 
-void ServerHost::abandon(std::uint64_t asked) { reception_.abandon(asked); }
+void ServerHost::abandon(std::uint64_t asked) { front_end_.abandon(asked); }
 
 std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_response,
                                      io::Wake wake) {
-    if (answer_by_itself(*request, on_response)) return 0;
+    if (answer_members_query(*request, on_response)) return 0;
     if (!running_) {
         on_response(failure(*request, Errc::no_leader, "No cluster leader"));
         return 0;
@@ -287,7 +287,7 @@ void ServerHost::step_aside(Duration patience) {
     // Outlives this call where no answer comes in time.
     auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
     auto answer = answered->get_future();
-    reception_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
+    front_end_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
         answered->set_value(std::move(response));
     });
     if (answer.wait_for(patience) != std::future_status::ready) {
@@ -348,7 +348,7 @@ void ServerHost::request(const io::Peer& from, std::string bytes, const io::Resp
         return;
     }
     OnResponse answer = [this, responder](const server::ResponsePtr& response) {
-        responder.respond(encode_for_asker(*response));
+        responder.respond(encode_for_caller(*response));
     };
     // The engine never sees a question about members, so it is asked for the caller's right first.
     // Only a server tells an address when it connects (peer_rights.cpp), and it needs no token.
@@ -358,7 +358,8 @@ void ServerHost::request(const io::Peer& from, std::string bytes, const io::Resp
         check->clear_query();
         check->mutable_query()->mutable_check_access()->set_need("node:read");
         answer = [this, request, respond = std::move(answer)](const server::ResponsePtr& verdict) {
-            if (verdict->has_failure() || !answer_by_itself(*request, respond)) respond(verdict);
+            if (verdict->has_failure() || !answer_members_query(*request, respond))
+                respond(verdict);
         };
         request = std::move(check);
     }
@@ -440,7 +441,7 @@ void ServerHost::halted(const std::string& reason) {
     schema::Response stopped;
     stopped.mutable_failure()->set_code(static_cast<std::uint32_t>(Errc::unknown_outcome));
     stopped.mutable_failure()->set_message(
-        "this server had to stop before it knew what became of the request; ask another one");
+        "this server had to stop before it knew the outcome of the request; ask another one");
     const auto response = std::make_shared<const schema::Response>(std::move(stopped));
     std::map<std::uint64_t, Asked> asked;
     {
@@ -485,7 +486,7 @@ void ServerHost::note_durable(const std::optional<raft::EntryId>& last) {
     const auto noted = mark_.write(storage::encode_mark(*last));
     if (noted || std::exchange(mark_complained_, true)) return;
     log(LogLevel::warn, "server.raft",
-        noted.error().message + "; the log is not harmed, but an end of it that goes missing " +
+        noted.error().message + "; the log is not harmed, but a loss of its last entries " +
             "would not be noticed");
 }
 

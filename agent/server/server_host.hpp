@@ -84,7 +84,7 @@ public:
                       io::Wake wake = io::Wake::now);
     void abandon(std::uint64_t asked);
     // Every ask() passes it. This agent's own work asks it as a server.
-    [[nodiscard]] Reception& reception() { return reception_; }
+    [[nodiscard]] Reception& front_end() { return front_end_; }
 
     // ---- from the transport, on its thread
 
@@ -144,19 +144,19 @@ private:
     void compute(server::ComputePlan effect);
     void save_snapshot(server::SaveSnapshot effect);
     void update_peers(const server::UpdatePeers& effect);
-    [[nodiscard]] bool answer_by_itself(const schema::Request& request,
+    [[nodiscard]] bool answer_members_query(const schema::Request& request,
                                         const OnResponse& on_response) const;
     // Changes the address book, and then the connections that follow from it.
     void learn(const std::function<void(membership::AddressBook&, Instant)>& change);
-    void follow_book();  // with the mutex held
-    void ask_others_where(Instant now);
+    void sync_connections();  // with the mutex held
+    void query_peer_addresses(Instant now);
     void node_connected(const std::string& node);
     void node_disconnected(const std::string& node);
-    void tell_nodes();  // with the mutex held, as the next two
-    void tell_node(const std::string& node) const;
-    [[nodiscard]] schema::NodeWritten places_for_nodes() const;
+    void notify_nodes();  // with the mutex held, as the next two
+    void notify_node(const std::string& node) const;
+    [[nodiscard]] schema::NodeWritten server_list_for_nodes() const;
     // What a node agent is answered, with where the servers are now.
-    [[nodiscard]] std::string encode_for_asker(const schema::Response& response) const;
+    [[nodiscard]] std::string encode_for_caller(const schema::Response& response) const;
     [[nodiscard]] server::ServerInfoPtr self() const;
     void respond(server::Ticket ticket, server::ResponsePtr response);
 
@@ -176,9 +176,9 @@ private:
     io::Transport* transport_{};  // from start() on
     membership::AddressBook book_;
     std::set<membership::Place> kept_;  // where connections are kept or tried, as the book says
-    Instant asked_others_;
+    Instant last_address_query_;
     std::map<std::string, int> nodes_;  // agents without a server, and how often each is connected
-    std::vector<std::string> told_nodes_;
+    std::vector<std::string> notified_addresses_;
     struct Asked {
         OnResponse on_response;
         metrics::Series* timer{};
@@ -201,7 +201,7 @@ private:
     std::vector<std::unique_ptr<SchedulingWorker>> schedulers_;
     io::WorkerPool snapshotting_{{.threads = 1}};
     std::unique_ptr<Engine> engine_;
-    Reception reception_{
+    Reception front_end_{
         config_,
         {[this](server::RequestPtr request, OnResponse on_response, io::Wake wake) {
              return ask_engine(std::move(request), std::move(on_response), wake);

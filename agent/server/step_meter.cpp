@@ -1,4 +1,4 @@
-// See step_meter.hpp.
+// Derives timings from the engine's state after each step. See step_meter.hpp.
 #include "agent/server/step_meter.hpp"
 
 #include <algorithm>
@@ -15,10 +15,10 @@ namespace {
 
 struct EntryName {
     std::size_t type;
-    const char* name;  // Nomad's, behind "nomad.fsm."
+    const char* name;  // Nomad's metric name, after "nomad.fsm."
 };
 
-// The other types count in raft.fsm.apply only.
+// Entry types that are not listed here are counted only in raft.fsm.apply.
 constexpr EntryName names_of_entries[]{
     {schema::Entry::kRegisterJob, "register_job"},
     {schema::Entry::kDeregisterJob, "deregister_job"},
@@ -42,9 +42,10 @@ constexpr EntryName names_of_entries[]{
     {schema::Entry::kChangeAutopilot, "autopilot"},
 };
 
-constexpr std::size_t entry_types = 128;  // those that take one byte
+constexpr std::size_t entry_types = 128;  // the types that fit a one-byte varint
 
-// Without parsing the entry: `type` is field 1, so it is written first. 0 where there is none.
+// Returns the entry's type, or 0 if it has none. No parsing is needed: `type` is field 1, so
+// protobuf writes it first.
 std::size_t type_of_entry(const raft::Entry& entry) {
     constexpr char tag_of_type = 0x08;
     const std::string_view bytes = entry.payload();
@@ -54,7 +55,8 @@ std::size_t type_of_entry(const raft::Entry& entry) {
     return type < entry_types ? type : 0;
 }
 
-// Each child of a periodic or parameterized job would otherwise make series of its own.
+// Returns the parent's id for a child of a periodic or parameterized job, so that each child does
+// not create series of its own.
 std::string job_or_parent(const std::string& id) {
     return id.substr(0, std::min(id.find("/dispatch-"), id.find("/periodic-")));
 }
@@ -65,20 +67,20 @@ struct StepMeter::Impl {
     struct Span {
         Instant began, ended;
     };
-    // A plan whose entry is on its way.
+    // A plan whose log entry is proposed but not yet applied.
     struct Committing {
         std::uint64_t index{};
         bool is_empty{};
         Instant arrived, proposed;
     };
-    // One entry at a time is followed to each follower.
+    // Replication latency is sampled by tracking one entry at a time per follower.
     struct Probe {
         Labels labels;
         std::optional<raft::Index> index;
         Instant sent;
     };
 
-    explicit Impl(Intervals told) : intervals{told} {
+    explicit Impl(Intervals configured) : intervals{configured} {
         for (const EntryName& one : names_of_entries)
             of_type.at(one.type) = &timer(std::string{"nomad.fsm."} + one.name);
     }
@@ -87,10 +89,10 @@ struct StepMeter::Impl {
         return timers.emplace_back(std::move(name), Series::Kind::timer, intervals);
     }
 
-    // The entries of one step share its time equally.
+    // Divides the duration of a step equally among the entries that the step applied.
     void note_applied(const raft::Raft& raft, Span step) {
         const std::uint64_t last = raft.applied_index().value();
-        // Those before the log's beginning came with a snapshot.
+        // Entries before the log's first index came with a snapshot, and are not counted.
         const std::uint64_t first =
             std::max(std::exchange(applied, last) + 1, raft.first_index().value());
         if (last < first) return;
@@ -123,7 +125,7 @@ struct StepMeter::Impl {
         elected_at.reset();
     }
 
-    // When the first of the plans that this step has taken in was queued.
+    // Returns the time at which the first plan that this step processed was queued.
     Instant take_arrival(Span step) {
         const Instant arrived = first_arrival.load(std::memory_order_relaxed);
         if (arrived == Instant{} || arrived > step.began) return step.began;
@@ -197,7 +199,7 @@ struct StepMeter::Impl {
     }
 
     const Intervals intervals;
-    std::deque<Series> timers;  // complete once the constructor has run
+    std::deque<Series> timers;  // filled by the constructor
     std::array<Series*, entry_types> of_type{};
     Series& all_entries = timer("raft.fsm.apply");
     Series& plan_evaluate = timer("nomad.plan.evaluate");
@@ -216,9 +218,9 @@ struct StepMeter::Impl {
     SeriesByLabels rejections{{"nomad.plan.node_rejected"}, Series::Kind::counter, intervals, 1};
     SeriesByLabels replication{
         {"raft.replication.appendEntries.rpc"}, Series::Kind::timer, intervals, 1};
-    std::atomic<Instant> first_arrival{Instant{}};  // Instant{}: no plan waits
+    std::atomic<Instant> first_arrival{Instant{}};  // Instant{} means that no plan is queued
 
-    // Only the thread that steps uses what follows.
+    // Only the engine's thread uses the members below.
     std::uint64_t applied{};
     raft::Index appended{};
     bool was_elected{}, led{};
@@ -231,7 +233,7 @@ StepMeter::StepMeter(Intervals intervals) : impl_{std::make_unique<Impl>(interva
 StepMeter::~StepMeter() = default;
 
 void StepMeter::stepped(const server::Server& engine, Instant now) {
-    // The engine was told the time just before the step.
+    // The engine's clock was set just before the step, so it marks the start of the step.
     const Impl::Span step{engine.raft().now(), now};
     impl_->note_applied(engine.raft(), step);
     impl_->note_role(engine, step);

@@ -1,6 +1,6 @@
-// Times what happens inside the steps of a server's engine: applying entries, checking plans,
-// serving evaluations, replicating, and taking up leadership. The engine reads no clock, so a thing
-// takes as long as the step that did it, or lasts from one step to a later one.
+// Times the work inside the steps of a server's engine: applying entries, checking plans, serving
+// evaluations, replicating and establishing leadership. The engine reads no clock, so each timing
+// is either the duration of one step or the time between two steps.
 #pragma once
 
 #include <memory>
@@ -20,9 +20,10 @@ public:
     StepMeter(const StepMeter&) = delete;
     StepMeter& operator=(const StepMeter&) = delete;
 
-    // After each step, by the thread that made it. `now` is the end of the step.
+    // The engine's thread calls this after each step. `now` is the end of the step.
     void stepped(const server::Server& engine, Instant now);
-    // A scheduler's output is about to be queued for the engine. Any thread may call these two.
+    // Records that a scheduler's plan is about to be queued for the engine. This function and
+    // report() are thread-safe.
     void plan_arrived(Instant now);
     void report(Instant now, Duration age, Report& to) const;
 

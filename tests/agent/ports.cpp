@@ -32,11 +32,12 @@ bool are_free(std::uint16_t first, std::uint16_t count) {
     return true;
 }
 
-// A name that one process at a time can have, gone with the process that has it.
+// Takes a system-wide lock by binding an abstract socket, which is released when the process exits.
 int take_name(const std::string& name) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
-    name.copy(address.sun_path + 1, sizeof address.sun_path - 1);  // abstract: begins with a NUL
+    // abstract names begin with a NUL
+    name.copy(address.sun_path + 1, sizeof address.sun_path - 1);
     const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
     const int socket = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (::bind(socket, reinterpret_cast<const sockaddr*>(&address), size) == 0) return socket;

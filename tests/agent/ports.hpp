@@ -5,9 +5,8 @@
 
 namespace drover::agent::cluster {
 
-// A range of ports that nothing listens on and that no other test of this kind takes while this one
-// lives. They lie below the range that the kernel gives to outgoing connections, so that a killed
-// agent finds its own ones free when it comes back.
+// Reserves a range of unused ports against other tests for the lifetime of this object. The ports
+// are below the kernel's ephemeral range, so a killed agent finds them free when it restarts.
 class Ports {
 public:
     explicit Ports(std::uint16_t count);

@@ -1,4 +1,4 @@
-// What the HTTP API needs for orders to the agent itself.
+// The interface through which the HTTP API operates on the agent itself.
 #pragma once
 
 #include <string>
@@ -7,21 +7,23 @@
 
 namespace drover::agent {
 
-class AgentOrders {
+class AgentOperations {
 public:
-    AgentOrders() = default;
-    AgentOrders(const AgentOrders&) = delete;
-    AgentOrders& operator=(const AgentOrders&) = delete;
-    virtual ~AgentOrders() = default;
+    AgentOperations() = default;
+    AgentOperations(const AgentOperations&) = delete;
+    AgentOperations& operator=(const AgentOperations&) = delete;
+    virtual ~AgentOperations() = default;
 
-    // As Agent::reload(). It reads files.
+    // Reloads the configuration, like Agent::reload(). It blocks on file reads.
     [[nodiscard]] virtual Result<void> reload() = 0;
-    // False where no server of another region has this name.
+    // Returns false if no server of another region has this name.
     virtual bool forget_remote_server(const std::string& name) = 0;
 };
 
-// A public HostCall. It is answered by the regions that have a live server, one a line.
+// A HostCall that needs no token. Its response lists the regions that have a live server, one per
+// line.
 constexpr const char* regions_call = "status.regions";
-constexpr const char* all_regions = "all";  // as its payload: also those without a live server
+// With this payload, regions_call also lists the regions without a live server.
+constexpr const char* all_regions = "all";
 
 }  // namespace drover::agent

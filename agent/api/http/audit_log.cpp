@@ -1,4 +1,4 @@
-// See audit_log.hpp.
+// The audit log's buffer, filters and writer thread. See audit_log.hpp.
 #include "agent/api/http/audit_log.hpp"
 
 #include <algorithm>
@@ -20,9 +20,10 @@ namespace drover::agent {
 namespace {
 
 constexpr Duration gathering_time = std::chrono::milliseconds{100};
-// A sync for each batch would compete with those of the replicated log.
+// The log is not synced after each batch, because that would compete with the Raft log's syncs.
 constexpr Duration audit_sync_interval = std::chrono::seconds{1};
-// An enforced log admits no request beyond the first. The rest is for those that it has admitted.
+// An enforced log rejects new requests above the first limit. The space up to the second limit is
+// reserved for requests that were already admitted.
 constexpr std::size_t admitting_bytes_max = std::size_t{8} << 20;
 constexpr std::size_t waiting_bytes_max = std::size_t{16} << 20;
 
@@ -53,7 +54,7 @@ Result<mode_t> audit_mode(const std::string& text) {
                     "\"; write an octal mode that lets the owner write, such as \"0600\"");
 }
 
-void warn_if_idle(const AuditBlock::Filter& filter, const AuditLog::Warn& warn) {
+void warn_if_ineffective(const AuditBlock::Filter& filter, const AuditLog::Warn& warn) {
     if (filter.endpoints.empty() || filter.stages.empty() || filter.operations.empty()) {
         warn(
             "an audit.filter has no effect, because endpoints, stages or operations is empty; "
@@ -81,20 +82,20 @@ std::string_view stage_name(AuditStage stage) {
 }
 
 struct AuditLog::Impl {
-    Impl(std::filesystem::path path, mode_t mode, const AuditBlock& settings, Warn on_trouble)
+    Impl(std::filesystem::path path, mode_t mode, const AuditBlock& settings, Warn on_warning)
         : file{std::move(path),
                mode,
                {settings.rotate_duration, settings.rotate_bytes, settings.rotate_max_files}},
           is_enforced{settings.delivery_guarantee == "enforced"},
-          warn{std::move(on_trouble)} {}
+          warn{std::move(on_warning)} {}
 
     void run() {
-        std::string lines;  // taken from `waiting`, and not yet written
+        std::string lines;  // taken from `waiting`, but not yet written
         std::unique_lock lock{mutex};
         for (bool is_last = false; !is_last;) {
             const bool has_work = is_failing || is_unsynced;
-            news.wait(lock, [&] { return stops || has_work || dropped > 0 || !waiting.empty(); });
-            is_last = news.wait_for(lock, gathering_time, [&] { return stops; });
+            wakeup.wait(lock, [&] { return stops || has_work || dropped > 0 || !waiting.empty(); });
+            is_last = wakeup.wait_for(lock, gathering_time, [&] { return stops; });
             lines += waiting;
             waiting.clear();
             if (dropped > 0 && !is_failing) lines += line_for_dropped(std::exchange(dropped, 0));
@@ -120,12 +121,12 @@ struct AuditLog::Impl {
         const bool fails = !outcome;
         if (is_failing.exchange(fails) == fails) return;
         if (!fails) return warn("the audit log can be written again");
-        warn("the audit log fails: " + outcome.error().message +
+        warn("the audit log cannot be written: " + outcome.error().message +
              (is_enforced ? "; requests are refused until it works"
                           : "; its lines are dropped once the buffer is full"));
     }
 
-    AuditFile file;  // of the thread, as the next two
+    RotatingFile file;  // only the writer thread uses these three members
     Instant synced_at{};
     bool is_unsynced{};
     const bool is_enforced;
@@ -133,8 +134,8 @@ struct AuditLog::Impl {
     std::vector<LineFilter> filters;
     std::atomic<bool> is_failing{false};
     std::atomic<std::size_t> unwritten_bytes{0};
-    std::mutex mutex;  // guards what follows
-    std::condition_variable news;
+    std::mutex mutex;  // guards the members below
+    std::condition_variable wakeup;
     std::string waiting;
     std::uint64_t dropped{};
     bool stops{};
@@ -145,12 +146,12 @@ Result<std::shared_ptr<AuditLog>> AuditLog::open(const AuditBlock& settings,
                                                  const std::string& data_dir, Warn warn) {
     const auto mode = audit_mode(settings.mode);
     if (!mode) return tl::unexpected{mode.error()};
-    std::error_code ignored;  // the path is then empty, and cannot be opened
+    std::error_code ignored;  // on error the path is empty, so opening it fails
     auto path = std::filesystem::absolute(
         settings.path.empty() ? data_dir + "/audit/audit.log" : settings.path, ignored);
     auto impl = std::make_unique<Impl>(std::move(path), *mode, settings, std::move(warn));
     for (const AuditBlock::Filter& filter : settings.filters) {
-        warn_if_idle(filter, impl->warn);
+        warn_if_ineffective(filter, impl->warn);
         impl->filters.push_back(
             {Patterns{filter.endpoints}, Patterns{filter.stages}, Patterns{filter.operations}});
     }
@@ -171,7 +172,7 @@ AuditLog::~AuditLog() {
         const std::lock_guard lock{impl_->mutex};
         impl_->stops = true;
     }
-    impl_->news.notify_one();
+    impl_->wakeup.notify_one();
     impl_->thread.join();
 }
 
@@ -194,7 +195,7 @@ void AuditLog::add(std::string_view line) {
         ++impl_->dropped;
         return;
     }
-    if (impl_->waiting.empty()) impl_->news.notify_one();
+    if (impl_->waiting.empty()) impl_->wakeup.notify_one();
     impl_->waiting += line;
     impl_->unwritten_bytes += line.size();
 }

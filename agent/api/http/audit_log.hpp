@@ -1,5 +1,5 @@
-// The audit log. Requests add their lines to a bounded buffer, and a thread of its own writes them,
-// so that no request waits for the disk.
+// The audit log. Requests add their lines to a bounded buffer and a dedicated thread writes them,
+// so no request waits for the disk.
 #pragma once
 
 #include <cstdint>
@@ -17,27 +17,28 @@ enum class AuditStage : std::uint8_t { received, complete };
 
 [[nodiscard]] std::string_view stage_name(AuditStage stage);
 
-// Any thread may use it.
+// Thread-safe.
 class AuditLog {
 public:
-    // Gets what the operator should know. It is called on any thread.
+    // Receives warnings for the operator, on any thread.
     using Warn = std::function<void(const std::string&)>;
 
-    // Fails where a setting is wrong, or where an enforced log cannot be opened.
+    // Fails if a setting is invalid, or if an enforced log cannot be opened.
     [[nodiscard]] static Result<std::shared_ptr<AuditLog>> open(const AuditBlock& settings,
                                                                 const std::string& data_dir,
                                                                 Warn warn);
-    // Writes what is left.
+    // Flushes the buffered lines.
     ~AuditLog();
     AuditLog(const AuditLog&) = delete;
     AuditLog& operator=(const AuditLog&) = delete;
 
-    // False where a filter leaves such a line out.
+    // Returns false if a filter excludes such a line.
     [[nodiscard]] bool wants(AuditStage stage, std::string_view operation,
                              std::string_view endpoint) const;
-    // False while an enforced log cannot be written.
+    // Returns false while an enforced log cannot be written or is too far behind.
     [[nodiscard]] bool admits_requests() const;
-    // `line` ends with a newline. Lines for which there is no room are counted in a later line.
+    // `line` must end with a newline. If the buffer is full the line is dropped, and a later line
+    // reports the number of drops.
     void add(std::string_view line);
 
 private:

@@ -1,5 +1,5 @@
-// See audit_record.hpp. The lines are put together as text, because a JSON value for each would
-// cost several times as much.
+// Formats audit log lines. See audit_record.hpp. The lines are built as text, because a JSON tree
+// for each line would be several times slower.
 #include "agent/api/http/audit_record.hpp"
 
 #include <algorithm>
@@ -15,16 +15,17 @@ namespace drover::agent {
 namespace {
 
 constexpr std::size_t audited_text_max = 512;
-constexpr std::size_t usual_line_bytes = 640;
+constexpr std::size_t typical_audit_line_bytes = 640;
 constexpr std::size_t uuid_text_size = 36;
 constexpr std::size_t short_id_size = 8;
 
-// These say what a request acts on. Others, such as `command` and `filter`, may hold secrets.
+// Only the parameters that identify a request's target are logged. Others, such as `command` and
+// `filter`, may hold secrets.
 constexpr std::array<std::string_view, 11> audited_parameters{
     "action", "address", "allocID", "id",   "node", "node_id",
     "path",   "prune",   "purge",   "task", "type"};
 
-// Appends "name":"text", with a comma where a member precedes it.
+// Appends "name":"text", with a leading comma if needed.
 void add_member(std::string& json, std::string_view name, std::string_view text) {
     if (!json.empty() && json.back() != '{') json += ',';
     json.append("\"").append(name).append("\":");
@@ -45,7 +46,8 @@ std::string without_token(std::string text, const std::string& token) {
     return text;
 }
 
-// People mistake a token's secret for its accessor, and both look alike.
+// Returns the path to log. The id in /v1/acl/token/ID is shortened, because users sometimes put the
+// secret there instead of the accessor.
 std::string shown_endpoint(const io::HttpRequest& request, const std::string& token) {
     constexpr std::string_view of_token = "/v1/acl/token/";
     if (request.path.starts_with(of_token) &&
@@ -57,7 +59,7 @@ std::string shown_endpoint(const io::HttpRequest& request, const std::string& to
 std::string members_of_request(const Uuid& id, const io::HttpRequest& request,
                                const std::string& token) {
     std::string json;
-    json.reserve(usual_line_bytes / 2);
+    json.reserve(typical_audit_line_bytes / 2);
     add_member(json, "id", id.text());
     add_member(json, "operation", request.method);
     add_member(json, "endpoint", shown_endpoint(request, token));
@@ -134,10 +136,10 @@ void AuditRecord::complete(unsigned status, std::string_view error) {
     log_->add(line);
 }
 
-// The object "payload" is left open.
+// Returns the start of a line. The caller must close the "payload" object and the line.
 std::string AuditRecord::line_start(AuditStage stage) const {
     std::string line;
-    line.reserve(usual_line_bytes);
+    line.reserve(typical_audit_line_bytes);
     line += '{';
     add_member(line, "created_at", schema::rfc3339_text(io::wall_now().value()));
     line += R"(,"event_type":"audit","payload":{"version":1)";

@@ -1,5 +1,5 @@
-// What the audit log says of one request: a line when it arrives and a line when it is answered.
-// Only fields that are named here get into them, so no body and no header with a token does.
+// The audit log entries of one request: one line when it arrives and one when it completes. Only an
+// allowlist of fields is logged, so bodies and token headers never appear.
 #pragma once
 
 #include <memory>
@@ -13,30 +13,32 @@
 
 namespace drover::agent {
 
-// Any thread may use it.
+// Thread-safe.
 class AuditRecord {
 public:
-    // Null where filters leave out both lines. `token` is kept out of the lines.
+    // Returns null if filters exclude both lines. `token` is redacted from the lines.
     [[nodiscard]] static std::unique_ptr<AuditRecord> of(std::shared_ptr<AuditLog> log,
                                                          const Uuid& id,
                                                          const io::HttpRequest& request,
                                                          const std::string& token);
-    // Completes the record of a request that nobody has answered.
+    // Completes the record if the request never got a response.
     ~AuditRecord();
     AuditRecord(const AuditRecord&) = delete;
     AuditRecord& operator=(const AuditRecord&) = delete;
 
-    // False where the request must be refused; it then leaves no line.
+    // Returns false if the request must be rejected. No line is logged for it then.
     [[nodiscard]] bool begin();
-    // Writes the first line, once. It waits for the body, which may name the namespace.
+    // Writes the first line, once. The call is delayed until the body is parsed, because the body
+    // may name the namespace.
     void note_arrival();
-    // As Response.caller names it.
+    // `caller` is the value of Response.caller.
     void note_caller(const std::string& caller);
-    // An empty name changes nothing.
+    // An empty name is ignored.
     void note_namespace(const std::string& name, const std::string& token);
-    // For a job whose id is in the body.
+    // Records a job id that is in the body and not in the path.
     void note_job(const std::string& id);
-    // The first call counts. Status 0 stands for no answer.
+    // Writes the last line. Only the first call has an effect. Status 0 means that no response was
+    // sent.
     void complete(unsigned status, std::string_view error = {});
 
 private:

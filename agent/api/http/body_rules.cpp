@@ -1,4 +1,4 @@
-// See body_rules.hpp.
+// The size limits and permissions for request bodies, by route. See body_rules.hpp.
 #include "agent/api/http/body_rules.hpp"
 
 #include <algorithm>
@@ -12,9 +12,9 @@
 namespace drover::agent {
 namespace {
 
-constexpr std::size_t usual_body_bytes_max = std::size_t{1} << 20;
+constexpr std::size_t default_body_bytes_max = std::size_t{1} << 20;
 constexpr std::size_t large_body_bytes_max = std::size_t{32} << 20;
-// Compact JSON takes many times its size, so a small body may take this much in any case.
+// Parsed JSON takes many times the size of its text, so even a small body may use this much memory.
 constexpr std::size_t body_memory_floor = std::size_t{32} << 20;
 
 static_assert(open_body_bytes_max == login::call_bytes_max);
@@ -27,7 +27,7 @@ constexpr std::array<std::string_view, 5> open_routes{"acl/bootstrap", "acl/logi
                                                       "acl/token/onetime/exchange",
                                                       "operator/upgrade/finalize"};
 
-// The first one that matches counts. An empty need is met by any valid token.
+// The first matching row applies. An empty `need` accepts any valid token.
 constexpr std::array needs_of_routes{RouteNeed{"jobs/statuses", ""},
                                      RouteNeed{"jobs/parse", "parse-job"},
                                      RouteNeed{"jobs", "register-job"},
@@ -46,7 +46,8 @@ constexpr std::array needs_of_routes{RouteNeed{"jobs/statuses", ""},
                                      RouteNeed{"operator/autopilot", "operator:write"},
                                      RouteNeed{"operator/scheduler", "operator:write"}};
 
-// By the last segment below /v1/job. That may also end the id of a job that is registered.
+// These rows match the last path segment below /v1/job. That segment may also be the end of a job's
+// id, so register-job is always accepted too.
 constexpr std::array needs_of_job_routes{
     RouteNeed{"plan", "plan-job"},           RouteNeed{"dispatch", "dispatch-job"},
     RouteNeed{"payload", "dispatch-job"},    RouteNeed{"scale", "scale-job"},
@@ -54,7 +55,7 @@ constexpr std::array needs_of_job_routes{
     RouteNeed{"tag", "tag-job-version"},     RouteNeed{"evaluate", "evaluate-job"},
     RouteNeed{"force", "force-periodic-job"}};
 
-// Whether the segments behind "v1" begin with those of the route.
+// Whether the path segments after "v1" begin with the route's segments.
 bool is_below_route(const std::vector<std::string>& segments, std::string_view route) {
     for (std::size_t i = 1; i < segments.size(); ++i) {
         const std::size_t slash = route.find('/');
@@ -84,11 +85,11 @@ BodyRule body_rule_for(const io::HttpRequest& request) {
         return rule;
     }
     const auto found = std::ranges::find_if(needs_of_routes, is_below, &RouteNeed::route);
-    if (found == needs_of_routes.end() || found->need.empty()) return {usual_body_bytes_max};
+    if (found == needs_of_routes.end() || found->need.empty()) return {default_body_bytes_max};
     return {large_body_bytes_max, false, {found->need}};
 }
 
-// With the body itself, the two make ten times its size.
+// These two budgets and the body itself add up to ten times the body's size.
 std::size_t json_memory_max(std::size_t body_bytes) {
     return std::max(body_memory_floor, 6 * body_bytes);
 }

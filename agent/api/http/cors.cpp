@@ -1,4 +1,4 @@
-// See cross_origin.hpp.
+// Computes CORS headers and checks the origin of web sockets. See cors.hpp.
 #include "agent/api/http/cors.hpp"
 
 #include <strings.h>

@@ -1,18 +1,19 @@
-// CORS, on the paths where Nomad allows it: a web interface that one agent serves asks the agents
-// of nodes directly. Every origin is allowed; a token is never sent by a browser on its own.
+// CORS, on the paths where Nomad allows it, so that a web UI served by one agent can call client
+// agents directly. Every origin is allowed, which is safe because a browser never attaches a token
+// by itself.
 #pragma once
 
 #include "io/http/http.hpp"
 
 namespace drover::agent {
 
-// Whether a browser only asks what it may send. The answer is 204 with the headers below.
+// Whether the request is a CORS preflight. The response is 204 with cross_origin_headers().
 [[nodiscard]] bool is_preflight(const io::HttpRequest& request);
-// None for most requests.
+// Returns the CORS response headers. Most requests get none.
 [[nodiscard]] io::HttpFields cross_origin_headers(const io::HttpRequest& request);
 
-// Browsers apply no CORS to web sockets, so the agent itself refuses those that a page of another
-// host opens.
+// Whether a page of another host is opening a web socket. Browsers do not apply CORS to web
+// sockets, so the agent must reject these requests itself.
 [[nodiscard]] bool is_foreign_web_socket(const io::HttpRequest& request);
 
 }  // namespace drover::agent

@@ -86,11 +86,11 @@ std::unique_ptr<AuditRecord> record_for(Backend& backend, const io::HttpRequest&
 
 }  // namespace
 
-Exchange::Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers,
+Exchange::Exchange(Backend& backend, std::shared_ptr<ListCache> list_cache,
                    std::shared_ptr<OpenStreams> open_streams, io::HttpRequest request,
                    io::HttpResponder responder)
     : backend_{backend},
-      known_answers_{std::move(known_answers)},
+      known_answers_{std::move(list_cache)},
       open_streams_{std::move(open_streams)},
       request_{std::move(request)},
       token_{token_of(request_)},
@@ -241,16 +241,16 @@ void Exchange::answer(const schema::JsonValue& json, const schema::Response* res
          json_headers(response, response == nullptr ? "" : response->next_token()));
 }
 
-void Exchange::answer(const KnownAnswer& known, const schema::Response& response) const {
+void Exchange::answer(const CachedList& known, const schema::Response& response) const {
     io::HttpFields headers = json_headers(&response, known.next_token);
     if (known.is_gzip) headers.emplace_back("Content-Encoding", "gzip");
     send(200, known.body, std::move(headers));
 }
 
 // Kept so, a list is compressed once for all its watchers, and takes a tenth of the room.
-KnownAnswer Exchange::prepared(const schema::JsonValue& json,
+CachedList Exchange::prepared(const schema::JsonValue& json,
                                const schema::Response& response) const {
-    KnownAnswer known{response.index(), response.next_token(),
+    CachedList known{response.index(), response.next_token(),
                       schema::print_json(json, wants_pretty())};
     known.is_gzip = io::is_worth_gzip(known.body.size()) && may_be_compressed(request_.path) &&
                     io::accepts_gzip(request_.headers);
@@ -328,7 +328,7 @@ bool Exchange::fill_query(schema::Request& request) {
     query.set_prefix(text("prefix"));
     const auto token = page_token_for_servers(text("next_token"));
     if (!token) {
-        fail(400, "next_token is not of this list: give its X-Nomad-NextToken");
+        fail(400, "next_token is not valid for this list: pass the list's X-Nomad-NextToken");
         return false;
     }
     query.set_next_token(*token);

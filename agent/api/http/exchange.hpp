@@ -29,14 +29,14 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 public:
     using Then = std::function<void(Exchange&, const schema::Response&)>;
 
-    Exchange(Backend& backend, std::shared_ptr<KnownAnswers> known_answers,
+    Exchange(Backend& backend, std::shared_ptr<ListCache> list_cache,
              std::shared_ptr<OpenStreams> open_streams, io::HttpRequest request,
              io::HttpResponder responder);
 
     [[nodiscard]] const io::HttpRequest& request() const { return request_; }
     [[nodiscard]] const Gate& responder() const { return gate_; }
     [[nodiscard]] Backend& backend() const { return backend_; }
-    [[nodiscard]] KnownAnswers& known_answers() const { return *known_answers_; }
+    [[nodiscard]] ListCache& list_cache() const { return *known_answers_; }
     [[nodiscard]] OpenStreams& open_streams() const { return *open_streams_; }
 
     // False where the audit log cannot take the request, which is then answered.
@@ -90,9 +90,9 @@ public:
     // Headers that tell the state of the answer come from `response`, where there is one.
     void answer(const schema::JsonValue& json, const schema::Response* response = nullptr) const;
     // The body as this request wants it: printed, and compressed where that is allowed.
-    [[nodiscard]] KnownAnswer prepared(const schema::JsonValue& json,
+    [[nodiscard]] CachedList prepared(const schema::JsonValue& json,
                                        const schema::Response& response) const;
-    void answer(const KnownAnswer& known, const schema::Response& response) const;
+    void answer(const CachedList& known, const schema::Response& response) const;
     // Begins an answer whose body follows in pieces.
     [[nodiscard]] io::HttpBody begin_answer(const schema::Response& response) const;
     // Bytes that are no JSON.
@@ -124,26 +124,26 @@ public:
     using Work = std::function<void(const std::shared_ptr<Exchange>&)>;
     enum class Effort : std::uint8_t { by_size, parsing };  // parsing: see Backend::offer_parsing
     // Runs `work` on a worker thread, unless the caller has left by then.
-    void work_aside(Effort effort, Work work);
+    void run_in_background(Effort effort, Work work);
     // The same once the servers allow `check`, which is made by access_check().
     void work_if_allowed(std::shared_ptr<schema::Request> check, Effort effort, Work work);
-    // Whether the connection has closed since work_aside() was called.
+    // Whether the connection has closed since run_in_background() was called.
     [[nodiscard]] bool has_caller_left() const { return has_caller_left_; }
 
     [[nodiscard]] std::shared_ptr<schema::Request> access_check(
         const std::string& need, const std::string& allocation_id = {}) const;
     // It is answered by the allocation and its job, if the caller has `need` in their namespace.
-    [[nodiscard]] std::shared_ptr<schema::Request> allocation_question(
+    [[nodiscard]] std::shared_ptr<schema::Request> allocation_request(
         const Uuid& id, const std::string& need) const;
 
 private:
     // As consult(), but no response opens the gate.
-    void send_question(std::shared_ptr<schema::Request> request, Then then);
-    void audit_question(const schema::Request& request) const;
+    void send_request(std::shared_ptr<schema::Request> request, Then then);
+    void audit_request(const schema::Request& request) const;
     void audit_response(const schema::Response& response) const;
     // For an audited write that names its object by id alone: the read that shows the object's
     // namespace. Null for every other request.
-    [[nodiscard]] std::shared_ptr<schema::Request> namespace_question(
+    [[nodiscard]] std::shared_ptr<schema::Request> namespace_request(
         const schema::Request& write) const;
     [[nodiscard]] std::string index_text(const schema::Response& response) const;
     [[nodiscard]] bool fill_query(schema::Request& request);
@@ -154,7 +154,7 @@ private:
     void warn_of_idle_parameters(io::HttpFields& headers) const;
 
     Backend& backend_;
-    std::shared_ptr<KnownAnswers> known_answers_;  // an exchange may outlive the API
+    std::shared_ptr<ListCache> known_answers_;  // an exchange may outlive the API
     std::shared_ptr<OpenStreams> open_streams_;
     io::HttpRequest request_;
     std::string token_;

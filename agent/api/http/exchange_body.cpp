@@ -1,4 +1,4 @@
-// How an exchange gets its body: only once the caller may send it. See exchange.hpp.
+// Reads a request's body, but only after the caller is authorised to send it. See exchange.hpp.
 #include <utility>
 
 #include "agent/api/http/body_rules.hpp"
@@ -26,7 +26,8 @@ void Exchange::receive_body(std::function<void(const ExchangePtr&)> then) {
                 then(self);
             });
     };
-    // A small body that comes with a token is on its way already, and costs less than a question.
+    // A small body with a token is already in transit, and reading it is cheaper than an access
+    // check.
     const bool is_small = unread->bytes && *unread->bytes <= open_body_bytes_max;
     if (!checks_access() || rule.is_open ||
         (is_small && !unread->awaits_continue && !token_.empty()))
@@ -40,16 +41,18 @@ void Exchange::receive_body(std::function<void(const ExchangePtr&)> then) {
             request->mutable_query()->mutable_check_access()->add_one_of(std::string{need});
         return request;
     };
-    // Where the servers cannot judge, the route says why: some have a way without a leader.
+    // If the check fails for another reason than permissions, a small body is still read. The route
+    // then handles the error, and some routes work without a leader.
     const Then decide = [read, is_small](Exchange& one, const schema::Response& response) {
         if (!response.has_failure() || (is_small && !is_denied(response))) return read(one);
         one.fail(response);
     };
-    // A stale read needs no leader. It may miss a new token, so a refusal is confirmed.
-    send_question(check(schema::STALE), [decide, again = check(schema::DEFAULT)](
-                                            Exchange& one, const schema::Response& response) {
+    // A stale read needs no leader but may miss a new token, so a denial is confirmed by a
+    // consistent read.
+    send_request(check(schema::STALE), [decide, again = check(schema::DEFAULT)](
+                                           Exchange& one, const schema::Response& response) {
         if (!is_denied(response)) return decide(one, response);
-        one.send_question(again, decide);
+        one.send_request(again, decide);
     });
 }
 

@@ -1,4 +1,4 @@
-// How an exchange asks the servers, and with whose token. See exchange.hpp.
+// Sends an exchange's requests to the servers, with the caller's token. See exchange.hpp.
 #include <strings.h>
 
 #include <mutex>
@@ -9,7 +9,7 @@
 namespace drover::agent {
 namespace {
 
-// No valid token comes near it, so one that is cut stays invalid.
+// Valid tokens are much shorter, so a truncated token stays invalid.
 constexpr std::size_t token_bytes_max = 8192;
 constexpr const char* without_cluster =
     "No cluster leader: this server is in no cluster, so it cannot check a token. Ask a member of "
@@ -27,7 +27,7 @@ bool failed_with(const schema::Response& response, Errc code) {
     return response.failure().code() == static_cast<std::uint32_t>(code);
 }
 
-// The servers say the last two only to a caller whom they have let in.
+// The servers return not_found and conflict only to an authorised caller.
 bool was_allowed(const schema::Response& response) {
     return !response.has_failure() || failed_with(response, Errc::not_found) ||
            failed_with(response, Errc::conflict);
@@ -40,7 +40,7 @@ Exchange::Then unless_failed(Exchange::Then then) {
     };
 }
 
-// What is kept for an answer, until it comes or nobody waits for it any more.
+// Holds an exchange and its callback until the response arrives or the caller disconnects.
 class Waiting {
 public:
     using Kept = std::pair<ExchangePtr, Exchange::Then>;
@@ -58,7 +58,8 @@ private:
 
 }  // namespace
 
-// Other schemes, such as Basic, are meant for a proxy in front of the agent.
+// Reads X-Nomad-Token or a Bearer token. Other schemes, such as Basic, are ignored because they are
+// meant for a proxy in front of the agent.
 std::string token_of(const io::HttpRequest& request) {
     if (const auto* header = io::find_header(request.headers, "X-Nomad-Token")) {
         if (std::string token = plain_token(*header); !token.empty()) return token;
@@ -95,9 +96,9 @@ std::shared_ptr<schema::Request> Exchange::access_check(const std::string& need,
     return request;
 }
 
-// Servers of release 0.2.0 know no access check.
-std::shared_ptr<schema::Request> Exchange::allocation_question(const Uuid& id,
-                                                               const std::string& need) const {
+// Without ACLs this is a plain read, because servers of release 0.2.0 do not support access checks.
+std::shared_ptr<schema::Request> Exchange::allocation_request(const Uuid& id,
+                                                              const std::string& need) const {
     if (checks_access()) return access_check(need, id.raw());
     auto request = envelope();
     request->mutable_query()->set_allocation(id.raw());
@@ -109,36 +110,37 @@ void Exchange::consult(std::shared_ptr<schema::Request> request, Then then) {
         if (was_allowed(response)) one.gate_.is_open_ = true;
         then(one, response);
     };
-    audit_question(*request);
-    auto look_up = namespace_question(*request);
-    if (!look_up) return send_question(std::move(request), std::move(judged));
-    send_question(std::move(look_up), [request = std::move(request), judged = std::move(judged)](
-                                          Exchange& one, const schema::Response&) {
-        one.send_question(request, judged);
+    audit_request(*request);
+    auto lookup = namespace_request(*request);
+    if (!lookup) return send_request(std::move(request), std::move(judged));
+    send_request(std::move(lookup), [request = std::move(request), judged = std::move(judged)](
+                                        Exchange& one, const schema::Response&) {
+        one.send_request(request, judged);
     });
 }
 
-void Exchange::send_question(std::shared_ptr<schema::Request> request, Then then) {
-    const auto self = shared_from_this();  // the answer may come, and be given, before this returns
-    // A write may take effect after its caller has gone, and only its response says who that was.
+void Exchange::send_request(std::shared_ptr<schema::Request> request, Then then) {
+    const auto self = shared_from_this();  // the response may end the exchange before this returns
+    // An audited write is not cancelled on disconnect: it may still take effect, and only its
+    // response identifies the caller.
     const bool awaits_outcome = gate_.record_ && !request->has_query() && !request->has_plan_job();
     const auto waiting = std::make_shared<Waiting>(Waiting::Kept{self, std::move(then)});
-    const Asked asked =
+    const Asked ticket =
         backend_.ask(std::move(request), [waiting](const server::ResponsePtr& response) {
-            const auto [exchange, go_on] = waiting->take();
+            const auto [exchange, callback] = waiting->take();
             if (!exchange) return;
             exchange->audit_response(*response);
-            go_on(*exchange, *response);
+            callback(*exchange, *response);
         });
     if (awaits_outcome) return;
-    gate_.on_disconnect([&backend = backend_, asked, waiting] {
+    gate_.on_disconnect([&backend = backend_, ticket, waiting] {
         (void)waiting->take();
-        backend.abandon(asked);
+        backend.abandon(ticket);
     });
 }
 
-// The body may be large and the answer a long time in coming: what was wanted of it is in the
-// question.
+// The HTTP body is freed first, because it may be large and the response may take long. Its content
+// is already in `request`.
 void Exchange::ask(std::shared_ptr<schema::Request> request, Then then) {
     std::string{}.swap(request_.body);
     consult(std::move(request), unless_failed(std::move(then)));
@@ -159,21 +161,21 @@ void Exchange::require(const std::string& need, std::function<void(Exchange&)> t
 void Exchange::require_even_without_leader(const std::string& need,
                                            std::function<void(Exchange&)> then) {
     if (!checks_access()) return then(*this);
-    Then go_on = unless_failed(
+    Then callback = unless_failed(
         [then = std::move(then)](Exchange& one, const schema::Response&) { then(one); });
-    consult(access_check(need), [need, go_on = std::move(go_on)](Exchange& one,
-                                                                 const schema::Response& response) {
-        if (!failed_with(response, Errc::no_leader)) return go_on(one, response);
+    consult(access_check(need), [need, callback = std::move(callback)](
+                                    Exchange& one, const schema::Response& response) {
+        if (!failed_with(response, Errc::no_leader)) return callback(one, response);
         auto again = one.access_check(need);
         again->set_consistency(schema::STALE);
-        one.consult(std::move(again), [go_on](Exchange& same, const schema::Response& last) {
-            if (!failed_with(last, Errc::no_leader)) return go_on(same, last);
+        one.consult(std::move(again), [callback](Exchange& same, const schema::Response& last) {
+            if (!failed_with(last, Errc::no_leader)) return callback(same, last);
             same.fail(500, without_cluster);
         });
     });
 }
 
-void Exchange::work_aside(Effort effort, Work work) {
+void Exchange::run_in_background(Effort effort, Work work) {
     gate_.on_disconnect([weak = weak_from_this()] {
         if (const auto self = weak.lock()) self->has_caller_left_ = true;
     });
@@ -182,17 +184,18 @@ void Exchange::work_aside(Effort effort, Work work) {
     };
     const bool is_taken = effort == Effort::parsing ? backend_.offer_parsing(std::move(run))
                                                     : backend_.offer(std::move(run));
-    if (!is_taken) fail(429, "too many such requests wait on this agent; try again later");
+    if (!is_taken)
+        fail(429, "too many requests of this kind are queued on this agent; try again later");
 }
 
 void Exchange::work_if_allowed(std::shared_ptr<schema::Request> check, Effort effort, Work work) {
     if (!checks_access()) {
-        audit_question(*check);
-        return work_aside(effort, std::move(work));
+        audit_request(*check);
+        return run_in_background(effort, std::move(work));
     }
     consult(std::move(check),
             unless_failed([effort, work = std::move(work)](Exchange& one, const schema::Response&) {
-                one.work_aside(effort, work);
+                one.run_in_background(effort, work);
             }));
 }
 

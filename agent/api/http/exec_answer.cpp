@@ -13,13 +13,13 @@ namespace {
 
 using schema::JsonValue;
 
-// Of RFC 6455.
+// Web socket close codes (RFC 6455).
 constexpr std::uint16_t normal_end = 1000;
 constexpr std::uint16_t refused = 1008;
 constexpr std::uint16_t failed = 1011;
-constexpr unsigned switched = 101;  // the status of a web socket that has opened
+constexpr unsigned switched = 101;  // the HTTP status of a web socket upgrade
 constexpr int terminal_side_max = 65535;
-// A message holds a few values, of which one may be a long string.
+// A message holds only a few values, one of which may be a long string.
 constexpr schema::JsonLimits message_limits{.memory_bytes = 2 * io::web_socket_message_max};
 
 struct Status {
@@ -51,14 +51,14 @@ std::string json_of(const CommandOutput& output) {
 }
 
 int side(const JsonValue& size, const char* name) {
-    const JsonValue* const told = size.find(name);
-    const std::int64_t* const value = told == nullptr ? nullptr : told->integer();
+    const JsonValue* const member = size.find(name);
+    const std::int64_t* const value = member == nullptr ? nullptr : member->integer();
     return value == nullptr
                ? 0
                : static_cast<int>(std::clamp<std::int64_t>(*value, 0, terminal_side_max));
 }
 
-// An empty object is a sign of life.
+// Parses an input message. An empty object is a heartbeat.
 Result<CommandInput> input_of(const std::string& message) {
     const auto json = schema::parse_json(message, message_limits);
     if (!json) return tl::unexpected{json.error()};
@@ -96,16 +96,16 @@ public:
         const auto waits = exchange_->truth("ws_handshake");
         if (!waits) return;
         if (!*waits) return find();
-        // A browser can send its token only in the first message.
+        // A browser cannot set headers on a web socket, so it sends its token in the first message.
         expects_token_ = true;
         open();
     }
 
 private:
-    void ask(std::shared_ptr<schema::Request> question,
+    void ask(std::shared_ptr<schema::Request> request,
              std::function<void(CommandAnswer&, const schema::Response&)> then) {
-        exchange_->consult(std::move(question), [self = shared_from_this(), then = std::move(then)](
-                                                    Exchange&, const schema::Response& response) {
+        exchange_->consult(std::move(request), [self = shared_from_this(), then = std::move(then)](
+                                                   Exchange&, const schema::Response& response) {
             if (!response.has_failure()) return then(*self, response);
             const auto code = static_cast<Errc>(response.failure().code());
             if (code == Errc::not_found) return self->refuse_unknown_allocation();
@@ -113,7 +113,7 @@ private:
         });
     }
 
-    // Nomad's clients expect these words as the reason for which an open web socket is closed.
+    // Nomad's clients expect this exact text as the close reason of an open web socket.
     void refuse_unknown_allocation() {
         const Error error{Errc::not_found, "Unknown allocation \"" + allocation_.text() + "\""};
         exchange_->responder().conclude(status_of(error.code).http);
@@ -122,34 +122,35 @@ private:
     }
 
     void find() {
-        ask(exchange_->allocation_question(allocation_, need_for_commands), &CommandAnswer::found);
+        ask(exchange_->allocation_request(allocation_, need_for_commands), &CommandAnswer::found);
     }
 
     void found(const schema::Response& response) {
-        auto place = find_(response);
-        if (!place) return refuse(place.error());
-        CommandWish& wish = place->wish;
-        wish.token = exchange_->token();
-        const bool runs_here = place->node.text() == exchange_->backend().facts().node_id;
-        wish.sees_node =
-            exchange_->checks_access() && sees_node(response.allocation(), wish.task, runs_here);
-        if (!wish.sees_node) return run(std::move(*place));
+        auto exec_target = find_(response);
+        if (!exec_target) return refuse(exec_target.error());
+        CommandWish& exec_request = exec_target->exec_request;
+        exec_request.token = exchange_->token();
+        const bool runs_here = exec_target->node.text() == exchange_->backend().facts().node_id;
+        exec_request.sees_node = exchange_->checks_access() &&
+                                 sees_node(response.allocation(), exec_request.task, runs_here);
+        if (!exec_request.sees_node) return run(std::move(*exec_target));
         ask(exchange_->access_check(need_for_node_commands, allocation_.raw()),
-            [allowed = std::move(*place)](CommandAnswer& self, const schema::Response&) {
+            [allowed = std::move(*exec_target)](CommandAnswer& self, const schema::Response&) {
                 self.run(allowed);
             });
     }
 
-    void run(CommandPlace place) {
-        auto* const keeper = dynamic_cast<TaskKeeper*>(&exchange_->backend());
-        if (keeper == nullptr)
-            return refuse({Errc::unsupported, "this agent does not reach any task"});
+    void run(ExecTarget exec_target) {
+        auto* const operations = dynamic_cast<TaskKeeper*>(&exchange_->backend());
+        if (operations == nullptr)
+            return refuse({Errc::unsupported, "this agent cannot reach any task"});
         CommandReceiver receiver;
         receiver.on_output = [self = shared_from_this()](CommandOutput output) {
             self->output_.add(std::move(output));
         };
         receiver.on_writable = [self = shared_from_this()] { self->input_.go_on(); };
-        auto command = keeper->run(place.node, std::move(place.wish), std::move(receiver));
+        auto command = operations->run(exec_target.node, std::move(exec_target.exec_request),
+                                       std::move(receiver));
         {
             const std::lock_guard lock{mutex_};
             if (!has_left_) command_ = std::move(command);
@@ -160,17 +161,17 @@ private:
     }
 
     void open() {
-        const auto self = shared_from_this();  // until the web socket ends
-        io::WebSocketHandlers handlers{[self](const std::string& message) { self->heard(message); },
-                                       [self] { self->output_.go_on(); },
-                                       [self](const io::WebSocketEnd&) { self->leave(); }};
+        const auto self = shared_from_this();  // stays alive until the web socket closes
+        io::WebSocketHandlers handlers{
+            [self](const std::string& message) { self->on_message(message); },
+            [self] { self->output_.go_on(); }, [self](const io::WebSocketEnd&) { self->leave(); }};
         const Gate& gate = exchange_->responder();
         web_socket_.emplace(expects_token_ ? gate.upgrade_for_token(std::move(handlers))
                                            : gate.upgrade(std::move(handlers)));
         web_socket_->next();
     }
 
-    void heard(const std::string& message) {
+    void on_message(const std::string& message) {
         if (std::exchange(expects_token_, false)) return take_token(message);
         auto input = input_of(message);
         if (!input)
@@ -246,7 +247,7 @@ private:
     std::optional<io::WebSocket> web_socket_;
     QueueOf<CommandInput> input_{[this](const CommandInput& one) { return give_input(one); }};
     QueueOf<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::unique_ptr<RunningCommand> command_;
     bool has_begun_ = false;
     bool has_left_ = false;

@@ -1,5 +1,5 @@
-// A command in a task as the answer to a request for a web socket: its input and output travel as
-// JSON in text messages, in the form of Nomad's streaming exec.
+// Serves `alloc exec` over a web socket. The command's input and output travel as JSON text
+// messages, in the format of Nomad's streaming exec.
 #pragma once
 
 #include <functional>
@@ -10,17 +10,17 @@
 
 namespace drover::agent {
 
-struct CommandPlace {
-    Uuid node;  // on which the task is
-    CommandWish wish;
+struct ExecTarget {
+    Uuid node;  // the node that runs the task
+    CommandWish exec_request;
 };
 
-// Which command is meant where, told by the allocation that a server found; the error is the
-// asker's.
-using FindCommand = std::function<Result<CommandPlace>(const schema::Response& response)>;
+// Derives the node and the command from the allocation in a server's response. An error is returned
+// to the HTTP caller.
+using FindCommand = std::function<Result<ExecTarget>(const schema::Response& response)>;
 
-// Asks the servers for the allocation and the caller's rights, and runs what `find` makes of the
-// response. What goes wrong before the command runs is an ordinary answer, unless the asker wants
+// Fetches the allocation, checks the caller's permissions and runs the command that `find` returns.
+// An error before the command starts is an ordinary HTTP response, unless the caller asked to open
 // the web socket first.
 void answer_with_command(const ExchangePtr& exchange, const Uuid& allocation, FindCommand find);
 

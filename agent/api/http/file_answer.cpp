@@ -31,7 +31,7 @@ unsigned status_of(Errc code) {
 
 std::string frame(const FileChunk& chunk) {
     JsonValue json = JsonValue::Object{};
-    // A client that polls asks for this offset next, so it is the one after the data.
+    // "Offset" is the position after the data, because a polling client requests that offset next.
     const std::int64_t end = chunk.offset + std::ssize(chunk.bytes);
     if (end != 0) json.set("Offset", end);
     if (!chunk.bytes.empty()) json.set("Data", schema::base64(chunk.bytes));
@@ -40,8 +40,8 @@ std::string frame(const FileChunk& chunk) {
     return schema::print_json(json);
 }
 
-// The answer begins with the first piece, or with the end: a reading that fails at once is an error
-// with a status, not an empty success.
+// The headers are sent only with the first chunk or at the end, so a read that fails immediately
+// returns an error status and not an empty 200.
 class FileAnswer : public std::enable_shared_from_this<FileAnswer> {
 public:
     FileAnswer(ExchangePtr exchange, FileForm form) : exchange_{std::move(exchange)}, form_{form} {}
@@ -59,7 +59,7 @@ public:
         exchange_->responder().on_disconnect([weak = weak_from_this()] {
             if (const auto self = weak.lock()) self->disconnected();
         });
-        // A client that follows a file gets the headers at once, before there is any content.
+        // A client that follows a log gets the headers immediately, before there is any content.
         if (waits_for_content) open();
         auto reading = begin(std::move(receiver));
         const std::lock_guard lock{mutex_};
@@ -87,7 +87,7 @@ private:
         if (error && !body_) {
             exchange_->fail(status_for(*error), error->message);
         } else if (error) {
-            body_.reset();  // cut off: what came so far must not look whole
+            body_.reset();  // abort, so that the partial body does not look complete
         } else if (form_ == FileForm::result) {
             answer_result();
         } else if (form_ == FileForm::empty) {
@@ -102,7 +102,7 @@ private:
         reap();
     }
 
-    // Nomad answers 400 where fs/stream does not find its file. A missing allocation stays 404.
+    // Nomad returns 400 if fs/stream does not find its file. A missing allocation is still 404.
     [[nodiscard]] unsigned status_for(const Error& error) const {
         const bool lacks_file =
             error.code == Errc::not_found && error.message.starts_with("cannot find ");
@@ -114,7 +114,7 @@ private:
     void answer_result() const {
         const auto json = schema::parse_json(result_);
         if (json) return exchange_->answer(*json);
-        exchange_->fail(500, "the answer of the node is no JSON: " + json.error().message);
+        exchange_->fail(500, "the node's response is not JSON: " + json.error().message);
     }
 
     void open() {
@@ -128,7 +128,8 @@ private:
         reap();
     }
 
-    // A reading must not be destroyed by its own thread, and this thread must not wait for it.
+    // Destroys the stream on a detached thread: a stream must not be destroyed by its own thread,
+    // and this thread must not wait for it.
     void reap() {
         if (reading_)
             std::thread{[reading = std::shared_ptr<Reading>{std::move(reading_)}] {}}.detach();
@@ -140,7 +141,7 @@ private:
     }
 
     [[nodiscard]] io::HttpFields headers() const {
-        // Tasks write these files: no browser may take one for a page of the agent's.
+        // Tasks control these files, so a browser must never render one as a page of the agent.
         return {{"Content-Type", content_type()},
                 {"X-Content-Type-Options", "nosniff"},
                 {"Content-Security-Policy", "default-src 'none'; sandbox"}};
@@ -160,7 +161,8 @@ private:
 void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
                        FileForm form) {
     request.token = exchange->token();
-    // Before its first line a task has no file that could be missing.
+    // Following a task's log waits for output, so a missing file is not an error and the headers
+    // can go first.
     const bool waits = request.follow && request.wanted == Wanted::output;
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
@@ -173,28 +175,30 @@ void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileReques
 
 namespace {
 
-void answer_wish(const ExchangePtr& exchange, const Uuid& node, TaskWish wish, FileForm form) {
-    auto* const keeper = dynamic_cast<TaskKeeper*>(&exchange->backend());
-    if (keeper == nullptr) return exchange->fail(500, "this agent does not reach any task");
-    wish.token = exchange->token();
+void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request,
+                          FileForm form) {
+    auto* const operations = dynamic_cast<TaskKeeper*>(&exchange->backend());
+    if (operations == nullptr) return exchange->fail(500, "this agent cannot reach any task");
+    task_request.token = exchange->token();
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
             [&](FileReceiver receiver) {
-                return keeper->fulfil(node, std::move(wish), std::move(receiver));
+                return operations->fulfil(node, std::move(task_request), std::move(receiver));
             },
             false);
 }
 
 }  // namespace
 
-void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish wish) {
-    const bool is_silent = wish.kind == TaskWish::Kind::collect_node ||
-                           wish.kind == TaskWish::Kind::collect_allocation;
-    answer_wish(exchange, node, std::move(wish), is_silent ? FileForm::empty : FileForm::done);
+void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request) {
+    const bool is_silent = task_request.kind == TaskWish::Kind::collect_node ||
+                           task_request.kind == TaskWish::Kind::collect_allocation;
+    forward_task_request(exchange, node, std::move(task_request),
+                         is_silent ? FileForm::empty : FileForm::done);
 }
 
-void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish wish) {
-    answer_wish(exchange, node, std::move(wish), FileForm::result);
+void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request) {
+    forward_task_request(exchange, node, std::move(task_request), FileForm::result);
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,5 @@
-// Files of an allocation as the answer to a request, piece by piece as they are read.
+// Streams a node's response to the HTTP caller: an allocation's files chunk by chunk, or the result
+// of a task request.
 #pragma once
 
 #include "agent/api/http/exchange.hpp"
@@ -7,20 +8,20 @@
 namespace drover::agent {
 
 enum class FileForm : std::uint8_t {
-    frames,  // of Nomad's stream: JSON objects, one after the other
+    frames,  // Nomad's stream frames: a sequence of JSON objects
     text,
     archive,
-    json,    // as it was read
-    result,  // a whole JSON value
-    done,    // there is nothing to read, only to wait for
-    empty,   // likewise, and nothing is told of it
+    json,    // JSON, passed through unchanged
+    result,  // one JSON value, buffered until it is complete
+    done,    // no content; completion is reported with a small JSON object
+    empty,   // no content; completion is reported with an empty body
 };
 
-// Has the node do it, and tells when it is done.
-void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish wish);
+// Sends the request to the node, and responds when the node has completed it.
+void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request);
 
-// The same for a wish whose fulfilment is a JSON value.
-void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish wish);
+// Sends the request to the node, and responds with the JSON value that the node returns.
+void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request);
 
 void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
                        FileForm form);

@@ -1,4 +1,4 @@
-// See gate.hpp.
+// Blocks unauthorised successes, adds common headers and completes the audit record. See gate.hpp.
 #include "agent/api/http/gate.hpp"
 
 #include <algorithm>
@@ -19,12 +19,12 @@ bool Gate::lets_pass(unsigned status) const {
     if (status >= 300 || is_open_) return true;
     respond({403,
              {{"Content-Type", "text/plain; charset=utf-8"},
-              {denied_header, "this route did not ask the servers who may use it"}},
+              {denied_header, "this route did not check the caller's permissions"}},
              std::string{permission_denied}});
     return false;
 }
 
-// A route's own header of the same name wins, but the values of Vary add up.
+// A header that the route has set takes precedence, except that the values of Vary are combined.
 void Gate::add_common_headers(io::HttpFields& headers) const {
     for (const auto& header : common_headers_) {
         const auto vary = std::ranges::find(headers, "Vary", &io::HttpFields::value_type::first);
@@ -49,7 +49,7 @@ void Gate::respond(io::HttpResponse response) const {
     responder_.respond(std::move(response));
 }
 
-// After a refusal the responder's body and web socket lead nowhere.
+// If the gate has already sent a 403, the body and web socket returned below discard all writes.
 io::HttpBody Gate::stream(unsigned status, io::HttpFields headers) const {
     if (lets_pass(status)) conclude(status);
     add_common_headers(headers);
@@ -69,12 +69,12 @@ void Gate::on_disconnect(std::function<void()> callback) const {
     responder_.on_disconnect(std::move(callback));
 }
 
-// Only refusals of access are logged in words. Other errors may quote the body of the request.
+// Only the text of a permission error is logged. Other errors may quote the request's body.
 void Gate::conclude(unsigned status, std::string_view error) const {
     if (!record_) return;
-    const bool is_refusal =
+    const bool is_denial =
         status == 403 && (error.starts_with(permission_denied) || error.starts_with("ACL token "));
-    record_->complete(status, is_refusal ? error : std::string_view{});
+    record_->complete(status, is_denial ? error : std::string_view{});
 }
 
 }  // namespace drover::agent

@@ -1,6 +1,6 @@
-// See list_answer.hpp. A long list does not show one moment: a change during its making may be in
-// it or not. It carries the index of its first part, so a client that waits for the next change
-// misses none.
+// Fetches a list in chunks and streams it. See list_answer.hpp. A long list is not a consistent
+// snapshot: it may or may not include a concurrent change. It carries the index of its first chunk,
+// so a following blocking query misses no change.
 #include "agent/api/http/list_answer.hpp"
 
 #include <mutex>
@@ -14,7 +14,8 @@
 namespace drover::agent {
 namespace {
 
-// Rows that a server looks at before it answers the next question: about a millisecond of work.
+// The number of rows that a server scans before it serves other requests, about a millisecond of
+// work.
 constexpr int turn_size = 200;
 
 class LongList : public std::enable_shared_from_this<LongList> {
@@ -23,15 +24,15 @@ public:
         : exchange_{std::move(exchange)},
           request_{std::move(request)},
           items_{std::move(items)},
-          name_{KnownAnswers::name_of(exchange_->request())},
-          known_{exchange_->known_answers().find(name_)},
+          name_{ListCache::name_of(exchange_->request())},
+          cached_{exchange_->list_cache().find(name_)},
           pretty_{exchange_->wants_pretty()} {}
 
     void start() {
         schema::Query& query = *request_->mutable_query();
         const std::string page = exchange_->text("per_page");
         if (page.empty() || page == "0") query.set_turn_size(turn_size);
-        if (known_ && state::is_list(query)) query.set_known_index(known_->index);
+        if (cached_ && state::is_list(query)) query.set_known_index(cached_->index);
         exchange_->query(request_,
                          [self = shared_from_this()](Exchange&, const schema::Response& response) {
                              self->begin(response);
@@ -40,8 +41,8 @@ public:
 
 private:
     void begin(const schema::Response& response) {
-        if (response.unchanged() && known_ && !response.filtered())
-            return exchange_->answer(*known_, response);
+        if (response.unchanged() && cached_ && !response.filtered())
+            return exchange_->answer(*cached_, response);
         const bool goes_on = request_->query().turn_size() != 0 && !response.next_token().empty();
         if (!goes_on) return answer_whole(response);
         {
@@ -54,32 +55,35 @@ private:
         exchange_->responder().on_disconnect([weak = weak_from_this()] {
             if (const auto self = weak.lock()) self->end();
         });
-        go_on(response);
+        send_chunk(response);
     }
 
     void answer_whole(const schema::Response& response) {
         const bool by_index = state::is_list(request_->query());
-        // What a caller may see changes without the list's index.
+        // An ACL-filtered list is not cached, because the caller's permissions can change while the
+        // list's index does not.
         const bool is_kept = (by_index || response.has_allocations()) && !response.filtered();
-        // A job's allocations keep their index when an old one is collected or the job is replaced.
+        // A job's allocation list needs a digest, because its index does not change when an old
+        // allocation is collected or the job is replaced.
         const std::string digest =
             is_kept && !by_index ? login::sha256_of(response.allocations().SerializeAsString())
                                  : "";
-        // One change wakes all watchers of a list, and the first of them prints it for the others.
-        KnownAnswerPtr answer = is_kept ? exchange_->known_answers().find(name_) : nullptr;
+        // One change wakes all watchers of a list. The first one serializes it, and the others
+        // reuse the cached result.
+        CachedListPtr answer = is_kept ? exchange_->list_cache().find(name_) : nullptr;
         const bool is_current = answer && answer->index == response.index() &&
-                                (by_index ? answer != known_ : answer->digest == digest);
+                                (by_index ? answer != cached_ : answer->digest == digest);
         if (!is_current) {
-            KnownAnswer printed = exchange_->prepared(items_(response), response);
+            CachedList printed = exchange_->prepared(items_(response), response);
             printed.digest = digest;
-            answer = std::make_shared<const KnownAnswer>(std::move(printed));
-            if (is_kept) exchange_->known_answers().keep(name_, answer);
+            answer = std::make_shared<const CachedList>(std::move(printed));
+            if (is_kept) exchange_->list_cache().keep(name_, answer);
         }
         exchange_->answer(*answer, response);
     }
 
-    void go_on(const schema::Response& response) {
-        // The brackets are taken off each part, and stand once around all of them.
+    void send_chunk(const schema::Response& response) {
+        // Each chunk's brackets are stripped, and one pair encloses the whole list.
         const std::string_view opening = pretty_ ? "[\n" : "[";
         const std::string_view closing = pretty_ ? "\n]\n" : "]";
         schema::JsonValue::Array items = items_(response);
@@ -97,13 +101,13 @@ private:
         write();
     }
 
-    // Called again when a slow reader has taken what it was sent.
+    // This function is called again when a slow reader has caught up.
     void write() {
         const auto self = shared_from_this();
         {
             const std::lock_guard lock{mutex_};
             if (!body_) return;
-            kept_alive_ = self;  // while it waits for the reader nobody else knows of it
+            kept_alive_ = self;  // nothing else owns this object while it waits for the reader
             const auto written = body_->write(waiting_);
             if (!written && written.error().code == Errc::overloaded) return;
             kept_alive_.reset();
@@ -129,18 +133,18 @@ private:
         query.set_next_token(next_token_);
         exchange_->ask(std::move(request),
                        [self = shared_from_this()](Exchange&, const schema::Response& response) {
-                           self->go_on(response);
+                           self->send_chunk(response);
                        });
     }
 
     const ExchangePtr exchange_;
-    const std::shared_ptr<schema::Request> request_;  // nobody changes it once it is asked
+    const std::shared_ptr<schema::Request> request_;  // not modified after it is sent
     const ListItems items_;
     const std::string name_;
-    const KnownAnswerPtr known_;
+    const CachedListPtr cached_;
     const bool pretty_;
     std::mutex mutex_;
-    std::optional<io::HttpBody> body_;  // gone without finish(), it cuts the connection
+    std::optional<io::HttpBody> body_;  // destroying it without finish() aborts the connection
     std::shared_ptr<LongList> kept_alive_;
     std::string waiting_, next_token_;
     bool any_{false};

@@ -1,5 +1,5 @@
-// Answers with a list of any length. The servers make it in parts and answer other questions in
-// between. A short list is sent whole, a long one part by part, as fast as its reader takes them.
+// Responds with a list of any length. The servers build it in chunks and serve other requests in
+// between. A short list is sent whole; a long list is streamed as fast as the client reads it.
 #pragma once
 
 #include <functional>
@@ -9,7 +9,7 @@
 
 namespace drover::agent {
 
-// The items that one response adds to the list.
+// Returns the items that one server response adds to the list.
 using ListItems = std::function<schema::JsonValue::Array(const schema::Response& response)>;
 
 void answer_list(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,

@@ -7,7 +7,7 @@
 
 namespace drover::agent {
 
-std::string KnownAnswers::name_of(const io::HttpRequest& request) {
+std::string ListCache::name_of(const io::HttpRequest& request) {
     std::string name = request.path;
     const auto add = [&name](const std::string& text) { name.append(1, '\0').append(text); };
     for (const auto& [parameter, value] : request.query) {
@@ -27,7 +27,7 @@ std::string KnownAnswers::name_of(const io::HttpRequest& request) {
     return name;
 }
 
-KnownAnswerPtr KnownAnswers::find(const std::string& name) {
+CachedListPtr ListCache::find(const std::string& name) {
     const std::lock_guard lock{mutex_};
     const auto found = by_name_.find(name);
     if (found == by_name_.end()) return nullptr;
@@ -35,7 +35,7 @@ KnownAnswerPtr KnownAnswers::find(const std::string& name) {
     return found->second->answer;
 }
 
-void KnownAnswers::keep(const std::string& name, KnownAnswerPtr answer) {
+void ListCache::keep(const std::string& name, CachedListPtr answer) {
     Kept kept{name, std::move(answer)};
     const std::lock_guard lock{mutex_};
     if (const auto old = by_name_.find(name); old != by_name_.end()) drop(old->second);
@@ -46,7 +46,7 @@ void KnownAnswers::keep(const std::string& name, KnownAnswerPtr answer) {
     by_name_[name] = kept_.begin();
 }
 
-void KnownAnswers::drop(std::list<Kept>::iterator kept) {
+void ListCache::drop(std::list<Kept>::iterator kept) {
     bytes_ -= kept->bytes();
     by_name_.erase(kept->name);
     kept_.erase(kept);

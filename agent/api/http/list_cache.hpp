@@ -1,6 +1,7 @@
-// Keeps the lists that this agent has answered last. It tells the servers the index of the one that
-// it holds (Query.known_index); where that list has not changed, they only say so. Servers always
-// send the allocations of a job, evaluation or deployment, and the agent compares their digest.
+// An LRU cache of the list responses that this agent has sent. The agent passes a cached list's
+// index to the servers (Query.known_index), and they reply "unchanged" if it is current. Servers
+// always send the allocations of a job, evaluation or deployment, and the agent compares their
+// digest instead.
 #pragma once
 
 #include <cstddef>
@@ -15,38 +16,38 @@
 
 namespace drover::agent {
 
-struct KnownAnswer {
+struct CachedList {
     std::uint64_t index{};
     std::string next_token;
     std::string body;
     bool is_gzip{};
-    std::string digest{};  // of the rows, where the index alone does not show every change
+    std::string digest{};  // a hash of the rows, if the index does not reflect every change
 };
-using KnownAnswerPtr = std::shared_ptr<const KnownAnswer>;
+using CachedListPtr = std::shared_ptr<const CachedList>;
 
-class KnownAnswers {
+class ListCache {
 public:
-    explicit KnownAnswers(std::size_t bytes_max = std::size_t{32} << 20) : bytes_max_{bytes_max} {}
+    explicit ListCache(std::size_t bytes_max = std::size_t{32} << 20) : bytes_max_{bytes_max} {}
 
-    // The name under which the answer to a request is kept. It holds everything that the answer
-    // depends on beside the state, and so neither `index` and `wait` nor the consistency asked for.
+    // Returns a request's cache key. The key covers everything but the cluster state that the
+    // response depends on, so it omits `index`, `wait` and the consistency mode.
     [[nodiscard]] static std::string name_of(const io::HttpRequest& request);
 
-    [[nodiscard]] KnownAnswerPtr find(const std::string& name);
-    // The answers that clients asked for least recently are dropped to make room for it.
-    void keep(const std::string& name, KnownAnswerPtr answer);
+    [[nodiscard]] CachedListPtr find(const std::string& name);
+    // Stores a response, and evicts the least recently used ones if needed.
+    void keep(const std::string& name, CachedListPtr answer);
 
 private:
     struct Kept {
         std::string name;
-        KnownAnswerPtr answer;
+        CachedListPtr answer;
         [[nodiscard]] std::size_t bytes() const { return name.size() + answer->body.size(); }
     };
     void drop(std::list<Kept>::iterator kept);
 
     const std::size_t bytes_max_;
     std::mutex mutex_;
-    std::list<Kept> kept_;  // asked for last first
+    std::list<Kept> kept_;  // most recently used first
     std::map<std::string, std::list<Kept>::iterator> by_name_;
     std::size_t bytes_{0};
 };

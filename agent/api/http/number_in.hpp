@@ -1,4 +1,4 @@
-// The number in a parameter.
+// Parses a numeric request parameter.
 #pragma once
 
 #include <charconv>
@@ -7,7 +7,7 @@
 
 namespace drover::agent {
 
-// None unless the whole text is a decimal number that fits.
+// Returns nullopt unless the whole text is a decimal number that fits the type.
 template <class Number>
 [[nodiscard]] std::optional<Number> number_in(const std::string& text) {
     Number value{};

@@ -1,4 +1,4 @@
-// See open_streams.hpp.
+// Registers endless streams and finishes them at shutdown. See open_streams.hpp.
 #include "agent/api/http/open_streams.hpp"
 
 #include <utility>

@@ -1,5 +1,5 @@
-// The streams that have no end of their own. An agent that stops finishes them, so that their
-// readers see a complete body.
+// A registry of endless response streams, such as event streams. The agent finishes them at
+// shutdown, so that their readers see a complete body.
 #pragma once
 
 #include <cstdint>
@@ -9,12 +9,12 @@
 
 namespace drover::agent {
 
-// Any thread may use it. No callback runs under its lock.
+// Thread-safe. Callbacks run outside the lock.
 class OpenStreams {
 public:
     using Id = std::uint64_t;
 
-    // After finish_all(), `finish` is called at once.
+    // If finish_all() has already run, `finish` is called immediately.
     [[nodiscard]] Id add(std::function<void()> finish);
     void remove(Id id);
     void finish_all();

@@ -1,4 +1,5 @@
-// For the few answers whose status or headers Exchange has no method for.
+// Sends a response with an arbitrary status and headers, for the few cases that Exchange has no
+// method for.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// See request_text.hpp.
+// Finds invalid UTF-8 in a request. See request_text.hpp.
 #include "agent/api/http/request_text.hpp"
 
 #include <array>
@@ -11,8 +11,8 @@ namespace {
 
 constexpr std::size_t shown_bytes_max = 64;
 
-// The headers that the API reads. A token is not among them: one that is not UTF-8 is a wrong
-// token, and no error may say anything about its bytes.
+// The headers that the API reads, except those with a token. A token that is not UTF-8 is simply
+// invalid, and no error may reveal its bytes.
 constexpr std::array<std::string_view, 8> used_headers{"Accept-Encoding",
                                                        "Access-Control-Request-Headers",
                                                        "Access-Control-Request-Method",
@@ -32,7 +32,7 @@ std::string not_utf8(const std::string& part, std::string_view text) {
            io::percent_encode(text.substr(at, 1)) + "; encode the text as UTF-8";
 }
 
-// A file's name may hold any bytes. It goes to its node as bytes, and is never stored.
+// A file path may contain any bytes. It is passed to the node as bytes, and is never stored.
 bool names_a_file(const io::HttpRequest& request, std::string_view parameter) {
     const auto& parts = request.segments;
     return parameter == "path" && parts.size() > 2 && parts[1] == "client" && parts[2] == "fs";

@@ -1,4 +1,4 @@
-// The check of a request's path, query and headers, which every request passes before its route.
+// Checks that a request's path, query and headers are valid UTF-8, before the request is routed.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace drover::agent {
 
-// Names the first part that is not UTF-8; none where all are.
+// Returns an error that names the first part which is not UTF-8, or nullopt if all parts are valid.
 [[nodiscard]] std::optional<std::string> invalid_text_in(const io::HttpRequest& request);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See restoration.hpp.
+// Sends a snapshot file to the servers, in one log entry or in chunks. See snapshot_restore.hpp.
 #include "agent/api/http/snapshot_restore.hpp"
 
 #include <chrono>
@@ -13,38 +13,39 @@ namespace {
 
 using schema::JsonValue;
 
-// Below it a file comes back in one entry, as servers of every level can apply it.
+// A file up to this size is restored in one log entry, which servers of every feature level can
+// apply.
 constexpr std::size_t whole_bytes_max = std::size_t{30} << 20;
-// For the last step: every server reads the whole state then.
-constexpr Duration patience = std::chrono::minutes{30};
+// The timeout of the last step, in which every server loads the whole state.
+constexpr Duration restore_timeout = std::chrono::minutes{30};
 
 void answer_restored(Exchange& exchange, const schema::Response& response) {
     exchange.answer(JsonValue::Object{{"Index", response.snapshot_restored().index()}}, &response);
 }
 
-// One piece after the other: each is in the log before the next is asked for.
-class Restoration : public std::enable_shared_from_this<Restoration> {
+// Uploads the chunks sequentially: each is committed to the log before the next is sent.
+class SnapshotUpload : public std::enable_shared_from_this<SnapshotUpload> {
 public:
-    Restoration(ExchangePtr exchange, std::string file, storage::SnapshotReader reader)
+    SnapshotUpload(ExchangePtr exchange, std::string file, storage::SnapshotReader reader)
         : exchange_{std::move(exchange)},
           file_{std::move(file)},
           reader_{std::move(reader)},
           id_{exchange_->envelope()->request_id()},
-          pieces_{reader_, id_} {}
+          chunks_{reader_, id_} {}
 
-    void go_on() {
+    void send_next() {
         auto request = exchange_->envelope();
         const auto next = [self = shared_from_this()](Exchange&, const schema::Response&) {
-            self->go_on();
+            self->send_next();
         };
-        if (auto piece = pieces_.next()) {
-            *request->mutable_stage_restoration() = std::move(*piece);
+        if (auto chunk = chunks_.next()) {
+            *request->mutable_stage_restoration() = std::move(*chunk);
             return exchange_->ask(std::move(request), next);
         }
-        request->set_timeout_ns(patience.count());
+        request->set_timeout_ns(restore_timeout.count());
         auto& end = *request->mutable_restore_snapshot();
         end.set_restoration_id(id_);
-        end.set_pieces(pieces_.count());
+        end.set_pieces(chunks_.count());
         end.set_feature_level(reader_.header().feature_level);
         exchange_->ask(std::move(request), answer_restored);
     }
@@ -52,9 +53,9 @@ public:
 private:
     ExchangePtr exchange_;
     std::string file_;
-    storage::SnapshotReader reader_;  // views into the file
+    storage::SnapshotReader reader_;  // points into file_
     std::string id_;
-    server::RestorationCutter pieces_;
+    server::RestorationCutter chunks_;
 };
 
 }  // namespace
@@ -71,7 +72,7 @@ void restore_snapshot(const ExchangePtr& exchange) {
     if (!reader) {
         return exchange->fail(400, "the snapshot cannot be restored: " + reader.error().message);
     }
-    std::make_shared<Restoration>(exchange, std::move(file), std::move(*reader))->go_on();
+    std::make_shared<SnapshotUpload>(exchange, std::move(file), std::move(*reader))->send_next();
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// See web_interface.hpp.
+// Detects requests from Nomad's web UI and adapts evaluations for it. See web_interface.hpp.
 #include "agent/api/http/web_interface.hpp"
 
 #include <string>

@@ -1,5 +1,5 @@
-// Nomad's web interface needs evaluations in another shape than programs do. Any client can set the
-// Referer, so it must never decide what a caller may see or do.
+// Nomad's web UI needs evaluations in a different shape than other clients do, and is detected by
+// its Referer. Any client can set that header, so it must never affect permissions.
 #pragma once
 
 #include "engine/schema/json_value.hpp"
@@ -8,14 +8,14 @@
 
 namespace drover::agent {
 
-// True where the request's Referer is a page below /ui/.
+// Whether the request's Referer is a page below /ui/.
 [[nodiscard]] bool comes_from_web_interface(const io::HttpRequest& request);
 
-// True for the routes that answer through evaluation_for(). A cache must be told so with Vary.
+// Whether the route uses evaluation_for(). Its responses then need the header "Vary: Referer".
 [[nodiscard]] bool depends_on_referer(const io::HttpRequest& request);
 
-// Programs get every member, as they did from release 0.2.0. The web interface gets no empty
-// NodeID: it would take that for the id of a node, and its list of nodes would then fail.
+// Serializes an evaluation. Other clients get every member, as in release 0.2.0. The web UI gets no
+// empty NodeID, because it would treat that as a node's id and its node list would fail.
 [[nodiscard]] schema::JsonValue evaluation_for(const io::HttpRequest& request,
                                                const schema::Evaluation& evaluation);
 

@@ -1,4 +1,4 @@
-// See acl_json.hpp. The members are in Nomad's order.
+// Converts ACL objects to and from JSON, with the members in Nomad's order. See acl.hpp.
 #include "agent/api/json/acl.hpp"
 
 #include <utility>
@@ -16,7 +16,7 @@ using schema::JsonValue;
 
 namespace {
 
-// The object with the hash in front of the member `next`.
+// Inserts the member "Hash" before the member `next`.
 JsonValue with_hash_before(JsonValue json, std::string_view next, std::string hash) {
     JsonValue::Object members;
     for (auto& member : *json.object()) {
@@ -26,7 +26,7 @@ JsonValue with_hash_before(JsonValue json, std::string_view next, std::string ha
     return members;
 }
 
-// The secret is no part of the hash, since lists show the hash.
+// The hash excludes the token's secret, because lists show the hash.
 JsonValue hashed_token(const schema::AclToken& token, bool shows_secret) {
     std::vector<std::string> parts{token.name(), token.type(), token.global() ? "global" : "local"};
     parts.insert(parts.end(), token.policies().begin(), token.policies().end());
@@ -61,7 +61,7 @@ JsonValue token_stub_json(const schema::AclToken& token) {
     return json;
 }
 
-// Lists do not hold the rules, so the index of the last change stands for them in the hash.
+// List responses omit the rules, so the hash uses the modify index in their place.
 JsonValue policy_stub_json(const schema::AclPolicy& policy) {
     JsonValue json = schema::to_json_value(policy);
     json.remove("Rules");
@@ -88,11 +88,11 @@ JsonValue role_json(const schema::AclRole& role) {
 Result<schema::AclToken> token_from_json(JsonValue json) {
     const JsonValue* const lifetime = member_of(json, "ExpirationTTL");
     if (lifetime != nullptr && lifetime->text() != nullptr) {
-        const std::string told = *lifetime->text();
-        const auto parsed = parse_duration(told.empty() ? "0" : told);
+        const std::string ttl_text = *lifetime->text();
+        const auto parsed = parse_duration(ttl_text.empty() ? "0" : ttl_text);
         if (!parsed) {
-            return fail(Errc::invalid_argument, "ExpirationTTL: " + drover::quoted(told) +
-                                                    " is no duration; write one such as \"8h\"");
+            return fail(Errc::invalid_argument, "ExpirationTTL: " + drover::quoted(ttl_text) +
+                                                    " is not a duration; write one such as \"8h\"");
         }
         for (auto& member : *json.object()) {
             if (&member.second == lifetime) member.second = std::int64_t{parsed->count()};

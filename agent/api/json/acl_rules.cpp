@@ -1,4 +1,4 @@
-// The rules of a policy as JSON, for clients that show what a token may do. See acl_json.hpp.
+// Converts a policy's rules to JSON, for clients that display a token's permissions. See acl.hpp.
 #include <array>
 #include <utility>
 
@@ -25,7 +25,7 @@ JsonValue capability_words(acl::Capabilities<Capability> capabilities) {
     return null_if_no_rule(std::move(words));
 }
 
-// It is empty where no word such as "read" stands for exactly these capabilities.
+// Returns the shorthand, such as "read", for exactly these capabilities, or "" if there is none.
 template <class Capability>
 std::string coarse_word(acl::Capabilities<Capability> capabilities) {
     for (const auto& word : acl::vocabulary<Capability>().policies) {

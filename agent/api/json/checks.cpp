@@ -1,4 +1,4 @@
-// See check_json.hpp.
+// Converts health check results to JSON. See checks.hpp.
 #include "agent/api/json/checks.hpp"
 
 namespace drover::agent {
@@ -6,7 +6,7 @@ namespace {
 
 using schema::JsonValue;
 
-// Nomad has no word for a warning.
+// Nomad has no warning status, so a warning is reported as "failure".
 const char* check_status_word(client::CheckStatus status) {
     using enum client::CheckStatus;
     if (status == passing) return "success";

@@ -1,4 +1,5 @@
-// The results of an allocation's checks in Nomad's form: an object with a member for each check.
+// The results of an allocation's health checks in Nomad's JSON format: an object with one member
+// per check.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// See event_json.hpp.
+// Converts events to Nomad's JSON. See events.hpp.
 #include "agent/api/json/events.hpp"
 
 #include <utility>

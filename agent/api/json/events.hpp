@@ -1,4 +1,4 @@
-// Events as the lines of /v1/event/stream.
+// Serializes events as the lines of /v1/event/stream.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace drover::agent {
 
-// One line for each index; empty where there are no events.
+// Returns one line per Raft index, or "" if there are no events.
 [[nodiscard]] std::string event_lines(const schema::EventList& list);
 
 }  // namespace drover::agent

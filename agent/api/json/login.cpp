@@ -1,4 +1,4 @@
-// See login_json.hpp.
+// Converts auth methods and binding rules to and from JSON. See login.hpp.
 #include "agent/api/json/login.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -23,7 +23,7 @@ namespace {
 
 constexpr int validation_keys_max = 32;
 
-// The index stands for the content, so that the hash says nothing about a secret.
+// The hash uses the modify index and not the content, so that it reveals nothing about a secret.
 template <class Row>
 JsonValue hashed_login_row(const Row& row, const std::string& key) {
     JsonValue json = schema::to_json_value(row, {.redact = false});
@@ -52,9 +52,9 @@ tl::unexpected<Error> unknown_config_key(const std::string& name, const schema::
                                             (near ? "; did you mean " + *near + "?" : ""));
 }
 
-// Turns durations into nanoseconds for the codec, and refuses unknown keys below the top.
+// Converts durations to nanoseconds for the codec, and rejects unknown keys in nested objects.
 Result<void> prepare_method_json(JsonValue& json, const google::protobuf::Descriptor& type) {
-    if (json.object() == nullptr) return {};  // the codec says what it expected
+    if (json.object() == nullptr) return {};  // the codec reports the type error
     const schema::MessagePlan& plan = schema::plan_of(type);
     for (auto& [name, value] : *json.object()) {
         const schema::FieldPlan* known = plan.find(name);
@@ -83,12 +83,13 @@ Result<void> check_method_keys(const schema::AclAuthMethodConfig& config) {
         return fail(Errc::invalid_argument, "JWTValidationPubKeys may hold at most 32 keys");
     for (int at = 0; at < config.jwt_validation_pub_keys_size(); ++at) {
         const std::string& pem = config.jwt_validation_pub_keys(at);
-        const std::string place = "JWTValidationPubKeys[" + std::to_string(at) + "]: ";
-        // This field is shown to whoever reads the method.
+        const std::string prefix = "JWTValidationPubKeys[" + std::to_string(at) + "]: ";
+        // A private key is rejected because anyone who can read the auth method sees this field.
         if (pem.find("PRIVATE KEY-----") != std::string::npos)
-            return fail(Errc::invalid_argument, place + "it is a private key; give the public one");
+            return fail(Errc::invalid_argument,
+                        prefix + "it is a private key; give the public one");
         if (const auto key = jwt::key_from_pem(pem); !key)
-            return fail(Errc::invalid_argument, place + key.error().message);
+            return fail(Errc::invalid_argument, prefix + key.error().message);
     }
     const std::string& pem = config.oidc_client_assertion().private_key().pem_key();
     if (pem.empty() || pem == state::redacted_text) return {};

@@ -1,5 +1,5 @@
-// Auth methods and binding rules in the JSON of Nomad's API, where it differs from the schema's
-// codec.
+// The JSON of auth methods and binding rules, for the cases in which Nomad's API differs from the
+// schema's codec.
 #pragma once
 
 #include "engine/base/result.hpp"
@@ -13,8 +13,9 @@ namespace drover::agent {
 [[nodiscard]] schema::JsonValue binding_rule_json(const schema::AclBindingRule& rule);
 [[nodiscard]] schema::JsonValue binding_rule_stub_json(const schema::AclBindingRule& rule);
 
-// Durations may be texts such as "1h", or nanoseconds. An unknown key in Config is refused, since a
-// misspelt BoundAudiences would let more people in. So is a key that cannot be read.
+// Durations may be strings such as "1h", or nanoseconds. An unknown key in Config is rejected,
+// because a misspelt BoundAudiences would let more users log in. A PEM key that cannot be parsed is
+// rejected too.
 [[nodiscard]] Result<schema::AclAuthMethod> auth_method_from_json(schema::JsonValue json);
 
 }  // namespace drover::agent

@@ -1,4 +1,4 @@
-// A server as a member of the cluster.
+// The API's description of a server in the cluster's member list.
 #pragma once
 
 #include <cstdint>
@@ -6,14 +6,14 @@
 
 namespace drover::agent {
 
-// A server as `server members` shows it.
+// One row of `drover server members`.
 struct Member {
     std::string name;     // host.region
     std::string address;  // without port
     std::uint16_t serf_port{};
     std::uint16_t rpc_port{};
     std::string status;   // alive, failed, leaving, left
-    std::string trouble;  // what an operator should look at, with its remedy; empty: nothing
+    std::string trouble;  // a problem for the operator, with its remedy; may be empty
     std::string region;
     std::string datacenter;
     std::string release;

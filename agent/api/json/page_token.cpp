@@ -1,5 +1,6 @@
-// See page_token.hpp. An encoded token is "~" and base64 with the alphabet for URLs. No plain token
-// begins so, because the name of a namespace or an id of the servers comes first.
+// Encodes and decodes pagination tokens. See page_token.hpp. An encoded token is "~" followed by
+// base64url. A plain token never begins with "~", because it begins with a namespace name or a
+// server-generated id.
 #include "agent/api/json/page_token.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// The tokens of pages as clients see them. The servers' token holds the id of the next row, and an
-// id may hold characters that a header or a URL cannot carry.
+// Converts pagination tokens between the servers' form and the clients' form. A server's token
+// holds the id of the next row, which may contain characters that a header or URL cannot carry.
 #pragma once
 
 #include <optional>
@@ -8,9 +8,9 @@
 
 namespace drover::agent {
 
-// A token of plain characters stays as it is; any other one is encoded.
+// Returns the token unchanged if it has only URL-safe characters, and encodes it otherwise.
 [[nodiscard]] std::string public_page_token(std::string_view of_servers);
-// None where it begins as an encoded token does and is not one.
+// Returns nullopt if the token has the prefix of an encoded token but cannot be decoded.
 [[nodiscard]] std::optional<std::string> page_token_for_servers(std::string_view of_client);
 
 }  // namespace drover::agent

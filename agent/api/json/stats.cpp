@@ -11,8 +11,8 @@ namespace {
 
 using schema::JsonValue;
 
-// The time over which the agent measures rates, while a user waits for the answer.
-constexpr Duration moment = std::chrono::milliseconds{100};
+// The interval over which the agent measures rates. The caller waits for that long.
+constexpr Duration sampling_interval = std::chrono::milliseconds{100};
 
 std::int64_t now_ns() {
     return std::chrono::duration_cast<std::chrono::nanoseconds>(
@@ -53,7 +53,7 @@ JsonValue host_json(const drivers::HostUse& use, const drivers::DiskUse& of_allo
                              {"CPUTicksConsumed", use.mhz}};
 }
 
-// What only control groups tell is 0, and not among what was measured, where there is none.
+// Without a cgroup, the cgroup-only figures are 0 and are not listed under "Measured".
 JsonValue usage_json(const drivers::ProcessUse& use,
                      const std::optional<drivers::GroupUse>& grouped = {}) {
     const drivers::GroupUse group = grouped.value_or(drivers::GroupUse{});
@@ -114,14 +114,14 @@ JsonValue allocation_json(const std::map<std::string, drivers::TaskUse>& uses) {
 
 }  // namespace
 
-JsonValue use_of_host(const std::string& alloc_dir) {
-    return host_json(drivers::measure_host(moment),
+JsonValue host_stats_json(const std::string& alloc_dir) {
+    return host_json(drivers::measure_host(sampling_interval),
                      drivers::measure_disk(alloc_dir).value_or(drivers::DiskUse{}));
 }
 
-JsonValue use_of_allocation(const Uuid& allocation, const std::string& task,
-                            const drivers::MainProcesses& main) {
-    auto uses = drivers::measure_allocation(allocation.text(), moment, main);
+JsonValue allocation_stats_json(const Uuid& allocation, const std::string& task,
+                                const drivers::MainProcesses& main) {
+    auto uses = drivers::measure_allocation(allocation.text(), sampling_interval, main);
     if (!task.empty()) std::erase_if(uses, [&](const auto& one) { return one.first != task; });
     return allocation_json(uses);
 }

@@ -1,5 +1,5 @@
-// What the machine and its allocations use, in the form of Nomad's statistics. Measuring takes a
-// moment, in which the caller waits.
+// The resource usage of the host and its allocations, in the format of Nomad's stats. These
+// functions block for a short sampling interval.
 #pragma once
 
 #include <string>
@@ -10,9 +10,10 @@
 
 namespace drover::agent {
 
-[[nodiscard]] schema::JsonValue use_of_host(const std::string& alloc_dir);
-// Of all its tasks, or of one.
-[[nodiscard]] schema::JsonValue use_of_allocation(const Uuid& allocation, const std::string& task,
-                                                  const drivers::MainProcesses& main);
+[[nodiscard]] schema::JsonValue host_stats_json(const std::string& alloc_dir);
+// Measures one task, or all of the allocation's tasks if `task` is empty.
+[[nodiscard]] schema::JsonValue allocation_stats_json(const Uuid& allocation,
+                                                      const std::string& task,
+                                                      const drivers::MainProcesses& main);
 
 }  // namespace drover::agent

@@ -1,5 +1,5 @@
-// What Nomad has a route for and Drover has nothing behind: the web interface, the features of
-// Nomad Enterprise, and the check for Vault tokens of the kind that identities have replaced.
+// Stubs for Nomad routes that Drover does not implement: the web UI, the features of Nomad
+// Enterprise, and the upgrade check for legacy Vault tokens.
 #include <algorithm>
 #include <array>
 
@@ -57,13 +57,13 @@ bool route_absent(const ExchangePtr& exchange) {
     return true;
 }
 
-// Tasks log in to Vault with their identities only, so nothing is ever left to migrate.
+// Tasks log in to Vault only with workload identities, so there is never anything to migrate.
 void route_upgrade_check(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() != 1 || rest[0] != "vault-workload-identity")
         return exchange->fail(404, "Path " + exchange->request().path + " not found");
     if (!exchange->is_get()) return exchange->invalid_method();
     auto request = exchange->envelope();
-    request->mutable_query()->mutable_scheduler_configuration();  // it needs the same right
+    request->mutable_query()->mutable_scheduler_configuration();  // needs the same permission
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         schema::JsonValue json = schema::JsonValue::Object{};
         for (const char* list : {"JobsWithoutVaultIdentity", "OutdatedNodes", "VaultTokens"})

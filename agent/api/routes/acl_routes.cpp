@@ -1,4 +1,4 @@
-// /v1/acl: which part a request is for, and the routes of policies and roles.
+// Dispatches /v1/acl, and implements the routes of policies and roles.
 #include "agent/api/routes/acl_routes.hpp"
 
 #include <utility>
@@ -66,7 +66,7 @@ void route_acl_policy(const ExchangePtr& exchange, const Rest& rest) {
 
 // ---- roles
 
-// The answer to a write is empty where another entry removed the role right after it.
+// The response to a write has no role if another log entry deleted the role right afterwards.
 void answer_acl_role(Exchange& one, const schema::Response& response) {
     if (response.acl().roles().empty()) return one.fail(404, "ACL role not found");
     one.answer(role_json(response.acl().roles(0)), &response);
@@ -81,7 +81,7 @@ void list_acl_roles(const ExchangePtr& exchange) {
     });
 }
 
-// `id` is that of the path, where it has one.
+// `id` comes from the path, and is null if the path has none.
 void write_acl_role(const ExchangePtr& exchange, const std::string* id) {
     const auto body = exchange->body();
     if (!body) return;
@@ -103,8 +103,8 @@ void show_acl_role_by_name(const ExchangePtr& exchange, const Rest& rest) {
     exchange->query(std::move(request), answer_acl_role);
 }
 
-// A text that is no UUID is sent as an id that no role has, so that the servers still judge the
-// caller first.
+// An id that is not a UUID is sent as one that matches no role, so that the servers still check the
+// caller's permission first.
 void route_acl_role(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.empty())
         return exchange->is_write() ? write_acl_role(exchange, nullptr)
@@ -135,7 +135,8 @@ void route_acl(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.empty()) return exchange->fail(404, "");
     const std::string& part = rest[0];
     Rest below{rest.begin() + 1, rest.end()};
-    // A script with an empty variable in the place of an id must not create a new object.
+    // A trailing slash counts as an empty id, so that a script with an unset variable does not
+    // create a new object.
     if (exchange->request().path.ends_with('/')) below.emplace_back();
     if (part == "policy") return route_acl_policy(exchange, below);
     if (part == "role") return route_acl_role(exchange, below);

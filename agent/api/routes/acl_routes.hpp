@@ -1,4 +1,4 @@
-// The parts of /v1/acl. The servers' engine decides who may use them.
+// The routes below /v1/acl. The servers' engine authorises them.
 #pragma once
 
 #include <string>
@@ -11,10 +11,10 @@ void route_acl_bootstrap(const ExchangePtr& exchange);                // …/boo
 void route_acl_tokens(const ExchangePtr& exchange);                   // …/tokens
 void route_acl_token(const ExchangePtr& exchange, const Rest& rest);  // …/token…
 
-// For a write whose answer has no body.
+// Sends an ACL write whose HTTP response has no body.
 void change_acl_quietly(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request);
 
-// The stubs of one response's policies, roles or tokens.
+// Converts the policies, roles or tokens of one response to list stubs.
 template <class Rows, class Shape>
 [[nodiscard]] schema::JsonValue::Array acl_stubs(const Rows& rows, Shape shape) {
     schema::JsonValue::Array stubs;

@@ -15,13 +15,14 @@ using schema::JsonValue;
 
 namespace {
 
-// The answer to a write is empty where another entry removed the token right after it.
+// The response to a write has no token if another log entry deleted the token right afterwards.
 void answer_acl_token(Exchange& one, const schema::Response& response) {
     if (response.acl().tokens().empty()) return one.fail(404, "ACL token not found");
     one.answer(token_json(response.acl().tokens(0)), &response);
 }
 
-// The text of this member of the body, or an empty one. None: the request is answered.
+// Returns a string member of the body, or "" if it is absent. Returns nullopt after sending an
+// error response.
 std::optional<std::string> secret_in_body(const ExchangePtr& exchange, const std::string& name) {
     const auto body = exchange->body();
     if (!body) return std::nullopt;
@@ -32,9 +33,9 @@ std::optional<std::string> secret_in_body(const ExchangePtr& exchange, const std
     return std::nullopt;
 }
 
-// Since 1.10.1 clients tell by this token that a cluster has no access control. Older web
-// interfaces take it for a real token, and hide every button unless it may do everything.
-JsonValue token_of_an_open_cluster() {
+// Clients of Nomad 1.10.1 and later recognise a cluster without ACLs by this token. Older web UIs
+// treat it as a real token, and hide every button unless it is a management token.
+JsonValue acls_disabled_token() {
     schema::AclToken token;
     token.set_name("ACLs disabled token");
     token.set_type("management");
@@ -50,16 +51,16 @@ void show_own_acl_token(const ExchangePtr& exchange) {
     request->mutable_query()->mutable_own_acl_token();
     if (exchange->backend().config().protection.acl.enabled)
         return exchange->query(std::move(request), answer_acl_token);
-    // The servers are asked all the same: they may have access control where this agent has none.
-    (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& told) {
-        if (!told->has_failure()) return answer_acl_token(*exchange, *told);
-        if (told->failure().message() != "ACL support disabled") return exchange->fail(*told);
-        exchange->answer(token_of_an_open_cluster(), told.get());
+    // Ask the servers anyway, because they may have ACLs enabled although this agent does not.
+    (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& reply) {
+        if (!reply->has_failure()) return answer_acl_token(*exchange, *reply);
+        if (reply->failure().message() != "ACL support disabled") return exchange->fail(*reply);
+        exchange->answer(acls_disabled_token(), reply.get());
     });
 }
 
-// Why a new token cannot be made as it is described; empty where it can.
-std::string flaw_of_new_token(const schema::AclToken& token) {
+// Returns why the new token is invalid, or "" if it is valid.
+std::string new_token_error(const schema::AclToken& token) {
     if (!token.secret_id().empty())
         return "token 0 invalid: the servers choose the secret of a new token; leave SecretID out";
     if (token.expiration_time() != 0 && token.expiration_ttl() != 0)
@@ -67,7 +68,7 @@ std::string flaw_of_new_token(const schema::AclToken& token) {
     return {};
 }
 
-// `accessor` is that of the path, where it has one.
+// `accessor` comes from the path, and is null if the path has none.
 void write_acl_token(const ExchangePtr& exchange, const std::string* accessor) {
     auto body = exchange->body();
     if (!body) return;
@@ -76,7 +77,7 @@ void write_acl_token(const ExchangePtr& exchange, const std::string* accessor) {
     if (accessor != nullptr && raw_id(*accessor) != token->accessor_id())
         return exchange->fail(400, "ACL token accessor does not match request path");
     if (token->accessor_id().empty()) {
-        if (const std::string flaw = flaw_of_new_token(*token); !flaw.empty())
+        if (const std::string flaw = new_token_error(*token); !flaw.empty())
             return exchange->fail(400, flaw);
     }
     auto request = exchange->envelope();
@@ -101,12 +102,12 @@ void make_one_time_token(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_change_acl()->mutable_put_one_time_token();
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const auto& made = response.acl().one_time_tokens();
-        if (made.empty()) return one.fail(409, "a later one-time token has replaced this one");
-        one.answer(
-            JsonValue::Object{{"OneTimeToken", schema::to_json_value(made[0], {.redact = false})},
-                              {"Index", response.index()}},
-            &response);
+        const auto& created = response.acl().one_time_tokens();
+        if (created.empty()) return one.fail(409, "a later one-time token has replaced this one");
+        one.answer(JsonValue::Object{{"OneTimeToken",
+                                      schema::to_json_value(created[0], {.redact = false})},
+                                     {"Index", response.index()}},
+                   &response);
     });
 }
 

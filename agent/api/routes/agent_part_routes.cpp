@@ -1,4 +1,5 @@
-// What operators change in a running agent: the servers of its node, the schedulers of its server.
+// /v1/agent/servers and /v1/agent/schedulers: read and change a running agent's server list and
+// scheduler workers.
 #include <algorithm>
 #include <thread>
 
@@ -10,7 +11,7 @@ namespace {
 
 using schema::JsonValue;
 
-constexpr std::size_t told_servers_max = 64;
+constexpr std::size_t server_addresses_max = 64;
 
 JsonValue list_of_words(const std::vector<std::string>& words) {
     return JsonValue::Array(words.begin(), words.end());
@@ -23,8 +24,8 @@ void set_servers(const ExchangePtr& exchange) {
     for (const auto& [name, value] : exchange->request().query) {
         if (name == "address") addresses.push_back(value);
     }
-    if (addresses.size() > told_servers_max)
-        return exchange->fail(400, "address: at most 64 are taken, and one of them is enough");
+    if (addresses.size() > server_addresses_max)
+        return exchange->fail(400, "address: at most 64 addresses are allowed, and one is enough");
     inspector_of(*exchange).set_servers(addresses, [exchange](const Result<void>& done) {
         if (done) return exchange->answer_empty();
         exchange->fail(done.error().code == Errc::overloaded ? 429 : 400, done.error().message);
@@ -57,7 +58,7 @@ void answer_worker_config(Exchange& exchange) {
                                       {"enabled_schedulers", list_of_words(pool.types)}});
 }
 
-// None unless all of them are known and "_core" is among them.
+// Returns nullopt unless every scheduler type is known and "_core" is among them.
 std::optional<std::vector<std::string>> scheduler_types_in(const JsonValue* list) {
     if (list == nullptr || list->array() == nullptr) return std::nullopt;
     std::vector<std::string> types;
@@ -80,7 +81,7 @@ void set_worker_config(Exchange& exchange) {
     const std::int64_t most = std::max(std::thread::hardware_concurrency(),
                                        exchange.backend().config().server.num_schedulers);
     auto types = scheduler_types_in(body->find("enabled_schedulers"));
-    // Nomad's clients compare the whole text.
+    // Nomad's clients compare the whole error text, so it cannot give details.
     if (count < 0 || count > most || !types) return exchange.fail(400, "Invalid request");
     if (count > 0 && types->size() < all_scheduler_types().size()) {
         return exchange.fail(400,

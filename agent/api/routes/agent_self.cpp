@@ -1,5 +1,5 @@
-// /v1/agent/self: the configuration under Nomad's names. Each field is named here, so that no
-// secret of the configuration is shown by accident.
+// /v1/agent/self: the configuration under Nomad's field names. Every field is listed explicitly, so
+// that no secret is exposed by accident.
 #include <algorithm>
 
 #include "agent/api/json/members.hpp"
@@ -28,11 +28,11 @@ JsonValue pairs_json(const std::map<std::string, std::string>& pairs) {
     return JsonValue::Object(pairs.begin(), pairs.end());
 }
 
-JsonValue addresses_json(const Addresses& told) {
-    return JsonValue::Object{{"HTTP", told.http}, {"RPC", told.rpc}, {"Serf", told.serf}};
+JsonValue addresses_json(const Addresses& block) {
+    return JsonValue::Object{{"HTTP", block.http}, {"RPC", block.rpc}, {"Serf", block.serf}};
 }
 
-// No agent keeps a token or a policy, so the times for which Nomad's do are zero.
+// Agents cache no tokens or policies, so Nomad's cache TTLs are reported as zero.
 JsonValue acl_json(const acl::Config& settings) {
     return JsonValue::Object{{"Enabled", settings.enabled},
                              {"TokenTTL", 0},
@@ -64,40 +64,40 @@ JsonValue join_json(const JoinBlock& join) {
                              {"RetryMaxAttempts", whole_json(join.retry_max)}};
 }
 
-JsonValue server_block_json(const ServerBlock& told, const IdentityBlock& identity) {
-    const SearchBlock& search = told.search;
+JsonValue server_block_json(const ServerBlock& block, const IdentityBlock& identity) {
+    const SearchBlock& search = block.search;
     return JsonValue::Object{
-        {"Enabled", told.enabled},
-        {"BootstrapExpect", whole_json(told.bootstrap_expect)},
-        {"RaftProtocol", whole_json(told.raft_protocol)},
-        {"RaftMultiplier", whole_json(told.raft_multiplier)},
-        {"RaftSnapshotThreshold", told.raft_snapshot_threshold},
-        {"RaftTrailingLogs", told.raft_trailing_logs},
-        {"NumSchedulers", whole_json(told.num_schedulers)},
+        {"Enabled", block.enabled},
+        {"BootstrapExpect", whole_json(block.bootstrap_expect)},
+        {"RaftProtocol", whole_json(block.raft_protocol)},
+        {"RaftMultiplier", whole_json(block.raft_multiplier)},
+        {"RaftSnapshotThreshold", block.raft_snapshot_threshold},
+        {"RaftTrailingLogs", block.raft_trailing_logs},
+        {"NumSchedulers", whole_json(block.num_schedulers)},
         {"EnabledSchedulers", JsonValue{}},
-        {"HeartbeatGrace", told.heartbeat_grace.count()},
-        {"MinHeartbeatTTL", told.min_heartbeat_ttl.count()},
-        {"FailoverHeartbeatTTL", told.failover_heartbeat_ttl.count()},
-        {"MaxHeartbeatsPerSecond", told.max_heartbeats_per_second},
-        {"JobGCInterval", duration_text(told.job_gc_interval)},
-        {"JobGCThreshold", duration_text(told.job_gc_threshold)},
-        {"EvalGCThreshold", duration_text(told.eval_gc_threshold)},
-        {"BatchEvalGCThreshold", duration_text(told.batch_eval_gc_threshold)},
-        {"DeploymentGCThreshold", duration_text(told.deployment_gc_threshold)},
-        {"NodeGCThreshold", duration_text(told.node_gc_threshold)},
-        {"JobDefaultPriority", told.job_default_priority},
-        {"JobMaxPriority", told.job_max_priority},
-        {"JobMaxCount", told.job_max_count},
-        {"JobMaxSourceSize", std::to_string(told.job_max_source_size)},
-        {"JobTrackedVersions", whole_json(told.job_tracked_versions)},
-        {"EnableEventBroker", told.enable_event_broker},
-        {"EventBufferSize", whole_json(told.event_buffer_size)},
+        {"HeartbeatGrace", block.heartbeat_grace.count()},
+        {"MinHeartbeatTTL", block.min_heartbeat_ttl.count()},
+        {"FailoverHeartbeatTTL", block.failover_heartbeat_ttl.count()},
+        {"MaxHeartbeatsPerSecond", block.max_heartbeats_per_second},
+        {"JobGCInterval", duration_text(block.job_gc_interval)},
+        {"JobGCThreshold", duration_text(block.job_gc_threshold)},
+        {"EvalGCThreshold", duration_text(block.eval_gc_threshold)},
+        {"BatchEvalGCThreshold", duration_text(block.batch_eval_gc_threshold)},
+        {"DeploymentGCThreshold", duration_text(block.deployment_gc_threshold)},
+        {"NodeGCThreshold", duration_text(block.node_gc_threshold)},
+        {"JobDefaultPriority", block.job_default_priority},
+        {"JobMaxPriority", block.job_max_priority},
+        {"JobMaxCount", block.job_max_count},
+        {"JobMaxSourceSize", std::to_string(block.job_max_source_size)},
+        {"JobTrackedVersions", whole_json(block.job_tracked_versions)},
+        {"EnableEventBroker", block.enable_event_broker},
+        {"EventBufferSize", whole_json(block.event_buffer_size)},
         {"OIDCIssuer", identity.oidc_issuer},
-        {"ServerJoin", join_json(told.join)},
+        {"ServerJoin", join_json(block.join)},
         {"PlanRejectionTracker",
-         JsonValue::Object{{"Enabled", told.tracks_plan_rejections},
-                           {"NodeThreshold", whole_json(told.plan_rejection_threshold)},
-                           {"NodeWindow", told.plan_rejection_window.count()}}},
+         JsonValue::Object{{"Enabled", block.tracks_plan_rejections},
+                           {"NodeThreshold", whole_json(block.plan_rejection_threshold)},
+                           {"NodeWindow", block.plan_rejection_window.count()}}},
         {"Search", JsonValue::Object{{"FuzzyEnabled", search.fuzzy_enabled},
                                      {"LimitQuery", search.limit_query},
                                      {"LimitResults", search.limit_results},
@@ -105,91 +105,93 @@ JsonValue server_block_json(const ServerBlock& told, const IdentityBlock& identi
 }
 
 JsonValue client_block_json(const Config& config) {
-    const ClientBlock& told = config.client;
-    return JsonValue::Object{{"Enabled", told.enabled},
+    const ClientBlock& block = config.client;
+    return JsonValue::Object{{"Enabled", block.enabled},
                              {"StateDir", config.client_dir()},
                              {"AllocDir", config.alloc_dir()},
-                             {"Servers", words_or_null(told.servers)},
-                             {"ServerJoin", join_json(told.join)},
-                             {"NodeClass", told.node_class},
-                             {"NodePool", told.node_pool},
-                             {"Meta", pairs_json(told.meta)},
-                             {"Options", pairs_json(told.options)},
-                             {"NetworkInterface", told.network_interface},
-                             {"PreferredAddressFamily", told.preferred_address_family},
-                             {"CgroupParent", told.cgroup_parent},
-                             {"CpuCompute", told.cpu_total_compute},
-                             {"MemoryMB", told.memory_total_mb},
-                             {"DiskTotalMB", told.disk_total_mb},
-                             {"DiskFreeMB", told.disk_free_mb},
-                             {"MaxKillTimeout", duration_text(told.max_kill_timeout)},
-                             {"MinDynamicPort", int{told.min_dynamic_port}},
-                             {"MaxDynamicPort", int{told.max_dynamic_port}},
-                             {"GCInterval", told.gc_interval.count()},
-                             {"GCDiskUsageThreshold", whole_json(told.gc_disk_usage_threshold)},
-                             {"GCInodeUsageThreshold", whole_json(told.gc_inode_usage_threshold)},
-                             {"GCMaxAllocs", whole_json(told.gc_max_allocs)},
-                             {"GCParallelDestroys", whole_json(told.gc_parallel_destroys)},
-                             {"DisableRemoteExec", told.disable_remote_exec},
-                             {"NodeMaxAllocs", told.node_max_allocs},
-                             {"ReservableCores", told.reservable_cores},
-                             {"Reserved", JsonValue::Object{{"CPU", told.reserved_cpu},
-                                                            {"MemoryMB", told.reserved_memory},
-                                                            {"DiskMB", told.reserved_disk},
-                                                            {"ReservedPorts", told.reserved_ports},
-                                                            {"Cores", told.reserved_cores}}}};
+                             {"Servers", words_or_null(block.servers)},
+                             {"ServerJoin", join_json(block.join)},
+                             {"NodeClass", block.node_class},
+                             {"NodePool", block.node_pool},
+                             {"Meta", pairs_json(block.meta)},
+                             {"Options", pairs_json(block.options)},
+                             {"NetworkInterface", block.network_interface},
+                             {"PreferredAddressFamily", block.preferred_address_family},
+                             {"CgroupParent", block.cgroup_parent},
+                             {"CpuCompute", block.cpu_total_compute},
+                             {"MemoryMB", block.memory_total_mb},
+                             {"DiskTotalMB", block.disk_total_mb},
+                             {"DiskFreeMB", block.disk_free_mb},
+                             {"MaxKillTimeout", duration_text(block.max_kill_timeout)},
+                             {"MinDynamicPort", int{block.min_dynamic_port}},
+                             {"MaxDynamicPort", int{block.max_dynamic_port}},
+                             {"GCInterval", block.gc_interval.count()},
+                             {"GCDiskUsageThreshold", whole_json(block.gc_disk_usage_threshold)},
+                             {"GCInodeUsageThreshold", whole_json(block.gc_inode_usage_threshold)},
+                             {"GCMaxAllocs", whole_json(block.gc_max_allocs)},
+                             {"GCParallelDestroys", whole_json(block.gc_parallel_destroys)},
+                             {"DisableRemoteExec", block.disable_remote_exec},
+                             {"NodeMaxAllocs", block.node_max_allocs},
+                             {"ReservableCores", block.reservable_cores},
+                             {"Reserved", JsonValue::Object{{"CPU", block.reserved_cpu},
+                                                            {"MemoryMB", block.reserved_memory},
+                                                            {"DiskMB", block.reserved_disk},
+                                                            {"ReservedPorts", block.reserved_ports},
+                                                            {"Cores", block.reserved_cores}}}};
 }
 
-JsonValue telemetry_json(const Telemetry& told) {
+JsonValue telemetry_json(const Telemetry& block) {
     return JsonValue::Object{
-        {"PrometheusMetrics", *told.prometheus_metrics},
-        {"PublishNodeMetrics", *told.publish_node_metrics},
-        {"PublishAllocationMetrics", *told.publish_allocation_metrics},
-        {"DisableHostname", told.disable_hostname},
-        {"UseNodeName", told.use_node_name},
-        {"DisableDispatchedJobSummaryMetrics", told.disable_dispatched_job_summary_metrics},
-        {"IncludeAllocMetadataInMetrics", told.include_alloc_metadata_in_metrics},
-        {"AllowedMetadataKeysInMetrics", words_or_null(told.allowed_metadata_keys_in_metrics)},
-        {"PrefixFilter", words_or_null(told.prefix_filter)},
-        {"FilterDefault", told.filter_default},
-        {"CollectionInterval", duration_text(told.collection_interval)},
-        {"InMemoryCollectionInterval", duration_text(told.in_memory_collection_interval)},
-        {"InMemoryRetentionPeriod", duration_text(told.in_memory_retention_period)},
-        {"StatsdAddr", told.statsd_address},
-        {"DataDogAddr", told.datadog_address},
-        {"DataDogTags", words_or_null(told.datadog_tags)},
+        {"PrometheusMetrics", *block.prometheus_metrics},
+        {"PublishNodeMetrics", *block.publish_node_metrics},
+        {"PublishAllocationMetrics", *block.publish_allocation_metrics},
+        {"DisableHostname", block.disable_hostname},
+        {"UseNodeName", block.use_node_name},
+        {"DisableDispatchedJobSummaryMetrics", block.disable_dispatched_job_summary_metrics},
+        {"IncludeAllocMetadataInMetrics", block.include_alloc_metadata_in_metrics},
+        {"AllowedMetadataKeysInMetrics", words_or_null(block.allowed_metadata_keys_in_metrics)},
+        {"PrefixFilter", words_or_null(block.prefix_filter)},
+        {"FilterDefault", block.filter_default},
+        {"CollectionInterval", duration_text(block.collection_interval)},
+        {"InMemoryCollectionInterval", duration_text(block.in_memory_collection_interval)},
+        {"InMemoryRetentionPeriod", duration_text(block.in_memory_retention_period)},
+        {"StatsdAddr", block.statsd_address},
+        {"DataDogAddr", block.datadog_address},
+        {"DataDogTags", words_or_null(block.datadog_tags)},
         {"StatsiteAddr", ""},
         {"CirconusAPIToken", ""}};
 }
 
-JsonValue autopilot_block_json(const control::AutopilotConfig& told) {
-    return JsonValue::Object{{"CleanupDeadServers", told.cleanup_dead_servers},
-                             {"LastContactThreshold", told.last_contact_threshold.count()},
-                             {"MaxTrailingLogs", whole_json(told.max_trailing_logs)},
-                             {"MinQuorum", whole_json(told.min_quorum)},
-                             {"ServerStabilizationTime", told.server_stabilization_time.count()}};
+JsonValue autopilot_block_json(const control::AutopilotConfig& block) {
+    return JsonValue::Object{{"CleanupDeadServers", block.cleanup_dead_servers},
+                             {"LastContactThreshold", block.last_contact_threshold.count()},
+                             {"MaxTrailingLogs", whole_json(block.max_trailing_logs)},
+                             {"MinQuorum", whole_json(block.min_quorum)},
+                             {"ServerStabilizationTime", block.server_stabilization_time.count()}};
 }
 
-JsonValue limits_json(const LimitsBlock& told) {
-    return JsonValue::Object{{"HTTPSHandshakeTimeout", duration_text(told.https_handshake_timeout)},
-                             {"HTTPMaxConnsPerClient", whole_json(told.http_max_conns_per_client)},
-                             {"RPCHandshakeTimeout", duration_text(told.rpc_handshake_timeout)},
-                             {"RPCMaxConnsPerClient", whole_json(told.rpc_max_conns_per_client)}};
+JsonValue limits_json(const LimitsBlock& block) {
+    return JsonValue::Object{
+        {"HTTPSHandshakeTimeout", duration_text(block.https_handshake_timeout)},
+        {"HTTPMaxConnsPerClient", whole_json(block.http_max_conns_per_client)},
+        {"RPCHandshakeTimeout", duration_text(block.rpc_handshake_timeout)},
+        {"RPCMaxConnsPerClient", whole_json(block.rpc_max_conns_per_client)}};
 }
 
-// An address may hold a password.
+// Redacts an address that contains credentials.
 std::string address_without_login(const external::Endpoint& endpoint) {
     return endpoint.address.find('@') == std::string::npos ? endpoint.address : "<redacted>";
 }
 
-// Consul and Vault are the members that Nomad had before 1.7, for the clusters named "default".
+// "Consul" and "Vault" are the members of Nomad before 1.7, and describe the clusters named
+// "default".
 void add_clusters(const Config& config, JsonValue& json) {
-    ExternalClusters told = config.external ? *config.external : ExternalClusters{};
-    told.consul.try_emplace("default");
-    told.vault.try_emplace("default");
+    ExternalClusters block = config.external ? *config.external : ExternalClusters{};
+    block.consul.try_emplace("default");
+    block.vault.try_emplace("default");
     JsonValue::Array consuls;
     JsonValue::Array vaults;
-    for (const auto& [name, one] : told.consul) {
+    for (const auto& [name, one] : block.consul) {
         consuls.push_back(JsonValue::Object{{"Name", name},
                                             {"Addr", address_without_login(one.endpoint)},
                                             {"Namespace", one.space},
@@ -199,7 +201,7 @@ void add_clusters(const Config& config, JsonValue& json) {
                                             {"Token", ""}});
         if (name == "default") json.set("Consul", consuls.back());
     }
-    for (const auto& [name, one] : told.vault) {
+    for (const auto& [name, one] : block.vault) {
         vaults.push_back(JsonValue::Object{{"Name", name},
                                            {"Enabled", one.enabled},
                                            {"Addr", address_without_login(one.endpoint)},
@@ -213,7 +215,7 @@ void add_clusters(const Config& config, JsonValue& json) {
     json.set("Vaults", std::move(vaults));
 }
 
-// Programs read these members without looking whether they are there.
+// Drover has no such settings, but clients read these members without checking that they exist.
 JsonValue::Object members_without_settings() {
     const JsonValue no_link = JsonValue::Object{{"BaseUIURL", ""}};
     const JsonValue label =

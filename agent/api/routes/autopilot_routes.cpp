@@ -1,4 +1,4 @@
-// /v1/operator/autopilot: how the leader looks after the servers, and how they fare.
+// /v1/operator/autopilot: the autopilot configuration and the health of the servers.
 #include <charconv>
 #include <utility>
 
@@ -19,7 +19,7 @@ bool is_named(std::string_view key, std::string_view name) {
     return std::ranges::equal(key, name, {}, lower, lower);
 }
 
-// A text such as "200ms", or nanoseconds.
+// Parses a string such as "200ms", or a number of nanoseconds.
 std::optional<std::int64_t> nanoseconds_in(const JsonValue& value) {
     if (value.integer() != nullptr) return *value.integer();
     if (value.text() == nullptr) return std::nullopt;
@@ -29,9 +29,9 @@ std::optional<std::int64_t> nanoseconds_in(const JsonValue& value) {
 
 Result<void> read_setting(const std::string& key, const JsonValue& value,
                           schema::AutopilotConfiguration& into) {
-    const auto wrong = [&](const char* wanted) {
+    const auto wrong = [&](const char* expected) {
         return fail(Errc::invalid_argument,
-                    key + " is " + schema::print_json(value) + "; write " + wanted);
+                    key + " is " + schema::print_json(value) + "; write " + expected);
     };
     const bool is_threshold = is_named(key, "LastContactThreshold");
     const bool is_quorum = is_named(key, "MinQuorum");
@@ -53,7 +53,7 @@ Result<void> read_setting(const std::string& key, const JsonValue& value,
         if (value == JsonValue{true}) return wrong("false: only Nomad Enterprise has it");
     } else if (!is_named(key, "CreateIndex") && !is_named(key, "ModifyIndex")) {
         return fail(Errc::invalid_argument,
-                    key + " is no setting of the autopilot; a GET of this path shows them all");
+                    key + " is not an autopilot setting; a GET of this path shows them all");
     }
     return {};
 }
@@ -62,39 +62,42 @@ void read_autopilot(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_query()->mutable_autopilot_configuration();
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const schema::AutopilotConfiguration& told = response.autopilot_configuration();
-        one.answer(JsonValue::Object{{"CleanupDeadServers", told.cleanup_dead_servers()},
-                                     {"LastContactThreshold",
-                                      duration_text(Duration{told.last_contact_threshold_ns()})},
-                                     {"MaxTrailingLogs", told.max_trailing_logs()},
-                                     {"MinQuorum", std::uint64_t{told.min_quorum()}},
-                                     {"ServerStabilizationTime",
-                                      duration_text(Duration{told.server_stabilization_time_ns()})},
-                                     {"EnableRedundancyZones", false},
-                                     {"DisableUpgradeMigration", false},
-                                     {"EnableCustomUpgrades", false},
-                                     {"CreateIndex", told.create_index()},
-                                     {"ModifyIndex", told.modify_index()}},
-                   &response);
+        const schema::AutopilotConfiguration& settings = response.autopilot_configuration();
+        one.answer(
+            JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
+                              {"LastContactThreshold",
+                               duration_text(Duration{settings.last_contact_threshold_ns()})},
+                              {"MaxTrailingLogs", settings.max_trailing_logs()},
+                              {"MinQuorum", std::uint64_t{settings.min_quorum()}},
+                              {"ServerStabilizationTime",
+                               duration_text(Duration{settings.server_stabilization_time_ns()})},
+                              {"EnableRedundancyZones", false},
+                              {"DisableUpgradeMigration", false},
+                              {"EnableCustomUpgrades", false},
+                              {"CreateIndex", settings.create_index()},
+                              {"ModifyIndex", settings.modify_index()}},
+            &response);
     });
 }
 
 void write_autopilot(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
-    const std::string refusal = "Error parsing autopilot config: ";
-    if (body->object() == nullptr) return exchange->fail(400, refusal + "it is no object");
+    const std::string error_prefix = "Error parsing autopilot config: ";
+    if (body->object() == nullptr)
+        return exchange->fail(400, error_prefix + "it is not a JSON object");
     auto request = exchange->envelope();
     schema::AutopilotChange& change = *request->mutable_change_autopilot();
     for (const auto& [key, value] : *body->object()) {
         const auto read = read_setting(key, value, *change.mutable_configuration());
-        if (!read) return exchange->fail(400, refusal + read.error().message);
+        if (!read) return exchange->fail(400, error_prefix + read.error().message);
     }
     if (const std::string* const text = exchange->parameter("cas")) {
         std::uint64_t index = 0;
         const char* const end = text->data() + text->size();
         if (std::from_chars(text->data(), end, index) != std::from_chars_result{end, {}}) {
-            return exchange->fail(400, "Error parsing cas value: \"" + *text + "\" is no index");
+            return exchange->fail(400,
+                                  "Error parsing cas value: \"" + *text + "\" is not an index");
         }
         change.set_enforce_index(true);
         change.set_modify_index(index);
@@ -139,11 +142,11 @@ JsonValue health_json(const schema::AutopilotHealth& health) {
                              {"Servers", std::move(servers)}};
 }
 
-// Load balancers go by the status, which is 429 while a server is not healthy.
-void tell_health(const ExchangePtr& exchange) {
+// The status is 429 while any server is unhealthy, so that load balancers can use this route.
+void show_autopilot_health(const ExchangePtr& exchange) {
     auto request = exchange->envelope();
     request->mutable_autopilot_health();
-    (void)exchange->parameter("stale");  // only the leader knows
+    (void)exchange->parameter("stale");  // ignored: only the leader has this data
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         const JsonValue json = health_json(response.autopilot_health());
         if (response.autopilot_health().healthy()) return one.answer(json, &response);
@@ -156,7 +159,8 @@ void tell_health(const ExchangePtr& exchange) {
 
 void route_autopilot(const ExchangePtr& exchange, const Rest& rest) {
     if (rest == Rest{"health"}) {
-        return exchange->is_get() ? tell_health(exchange) : exchange->fail(404, "Invalid method");
+        return exchange->is_get() ? show_autopilot_health(exchange)
+                                  : exchange->fail(404, "Invalid method");
     }
     if (rest != Rest{"configuration"}) return exchange->fail(404, "");
     if (exchange->is_get()) return read_autopilot(exchange);

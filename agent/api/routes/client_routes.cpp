@@ -37,7 +37,8 @@ void ask_node(const ExchangePtr& exchange, Kind kind) {
 void abandon_cluster(const ExchangePtr& exchange) {
     if (!exchange->is_write()) return exchange->invalid_method();
     const auto node = Uuid::from_text(exchange->backend().facts().node_id);
-    if (!node) return exchange->fail(400, "This agent is no node; ask the node's own agent");
+    if (!node)
+        return exchange->fail(400, "This agent is not a client node; ask the node's own agent");
     const std::string named = exchange->text("node_id");
     if (!named.empty() && named != node->text())
         return exchange->fail(400, "node_id names another node; ask that node's own agent");
@@ -53,7 +54,7 @@ void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind k
     TaskWish wish{*id, kind};
     if (kind != Kind::collect_allocation && kind != Kind::tell_checks)
         wish.task = exchange->text("task");
-    exchange->ask(exchange->allocation_question(*id, need_for(wish)),
+    exchange->ask(exchange->allocation_request(*id, need_for(wish)),
                   [exchange, wish](Exchange&, const schema::Response& response) {
                       const auto node = Uuid::from_raw(response.allocation().node_id());
                       if (node) return answer(exchange, *node, wish);

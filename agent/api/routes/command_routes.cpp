@@ -20,7 +20,7 @@ tl::unexpected<Error> unknown_allocation(const Uuid& id) {
     return fail(Errc::not_found, "Unknown allocation \"" + id.text() + "\"");
 }
 
-// Without a name, the only one that there is.
+// Validates the task name. An empty name selects the task if the group has only one.
 Result<std::string> task_of(const schema::Allocation& allocation, const std::string& named) {
     std::string names;
     const schema::TaskGroup* const group = group_of(allocation);
@@ -34,9 +34,9 @@ Result<std::string> task_of(const schema::Allocation& allocation, const std::str
                     "; the allocation has: " + names);
 }
 
-// A JSON array of strings, with a program in it.
-Result<std::vector<std::string>> arguments_of(const std::string& told) {
-    const auto json = schema::parse_json(told, {.rejects_invalid_text = true});
+// Parses a non-empty JSON array of strings: the program and its arguments.
+Result<std::vector<std::string>> arguments_of(const std::string& command_json) {
+    const auto json = schema::parse_json(command_json, {.rejects_invalid_text = true});
     std::vector<std::string> arguments;
     const bool is_list = json && json->array() != nullptr;
     for (const JsonValue& one : is_list ? *json->array() : JsonValue::Array{}) {
@@ -50,7 +50,7 @@ Result<std::vector<std::string>> arguments_of(const std::string& told) {
                 "[\"ls\",\"-l\"]");
 }
 
-// The program of an action and its arguments; none where the task has no such action.
+// Returns an action's program and arguments, or an empty list if the task has no such action.
 std::vector<std::string> action_of(const schema::Task& task, const std::string& name) {
     for (const schema::Action& action : task.actions()) {
         if (action.name() != name) continue;
@@ -61,34 +61,35 @@ std::vector<std::string> action_of(const schema::Task& task, const std::string& 
     return {};
 }
 
-// As its allocation was started: a later version of the job may have changed it.
-Result<CommandPlace> find_action(const schema::Response& response, CommandWish wish,
-                                 const std::string& job, const std::string& in_group,
-                                 const std::string& action) {
+// Looks the action up in the allocation's own job version, because a later version may have changed
+// it.
+Result<ExecTarget> find_action(const schema::Response& response, CommandWish exec_request,
+                               const std::string& job, const std::string& in_group,
+                               const std::string& action) {
     const schema::Allocation& allocation = response.allocation();
     const auto node = Uuid::from_raw(allocation.node_id());
-    if (!node) return unknown_allocation(wish.allocation);
+    if (!node) return unknown_allocation(exec_request.allocation);
     if (allocation.job_id() != job) {
-        return fail(Errc::invalid_argument,
-                    "allocation " + wish.allocation.text() + " is not of job \"" + job + "\"");
+        return fail(Errc::invalid_argument, "allocation " + exec_request.allocation.text() +
+                                                " does not belong to job \"" + job + "\"");
     }
     const schema::TaskGroup* const group = group_of(allocation);
     if (!in_group.empty() && in_group != allocation.task_group()) {
-        return fail(Errc::invalid_argument, "allocation " + wish.allocation.text() +
-                                                " is not of group \"" + in_group + "\"");
+        return fail(Errc::invalid_argument, "allocation " + exec_request.allocation.text() +
+                                                " does not belong to group \"" + in_group + "\"");
     }
     for (int i = 0; group != nullptr && i < group->tasks_size(); ++i) {
         const schema::Task& task = group->tasks(i);
-        if (!wish.task.empty() && task.name() != wish.task) continue;
-        wish.arguments = action_of(task, action);
-        if (wish.arguments.empty()) continue;
-        wish.task = task.name();
-        return CommandPlace{*node, std::move(wish)};
+        if (!exec_request.task.empty() && task.name() != exec_request.task) continue;
+        exec_request.arguments = action_of(task, action);
+        if (exec_request.arguments.empty()) continue;
+        exec_request.task = task.name();
+        return ExecTarget{*node, std::move(exec_request)};
     }
-    return fail(Errc::not_found, "action \"" + action + "\" not found" +
-                                     (wish.task.empty() ? "" : " in task \"" + wish.task + "\"") +
-                                     "; `drover job action -job " + job +
-                                     "` lists those of the job");
+    return fail(Errc::not_found,
+                "action \"" + action + "\" not found" +
+                    (exec_request.task.empty() ? "" : " in task \"" + exec_request.task + "\"") +
+                    "; `drover job action -job " + job + "` lists the job's actions");
 }
 
 }  // namespace
@@ -103,9 +104,9 @@ void route_job_action(const ExchangePtr& exchange, const std::string& job) {
     if (!id) return exchange->fail(400, "must provide a valid allocID");
     answer_with_command(exchange, *id,
                         [job, group = exchange->text("group"), action,
-                         wish = CommandWish{*id, exchange->text("task"), {}, *tty}](
+                         exec_request = CommandWish{*id, exchange->text("task"), {}, *tty}](
                             const schema::Response& response) {
-                            return find_action(response, wish, job, group, action);
+                            return find_action(response, exec_request, job, group, action);
                         });
 }
 
@@ -137,18 +138,18 @@ void route_client_exec(const ExchangePtr& exchange, const std::string& allocatio
     if (!tty) return;
     auto arguments = arguments_of(exchange->text("command"));
     if (!arguments) return exchange->fail(400, arguments.error().message);
-    CommandWish wish{*id, exchange->text("task"), std::move(*arguments), *tty};
-    answer_with_command(
-        exchange, *id,
-        [wish = std::move(wish)](const schema::Response& response) -> Result<CommandPlace> {
-            const auto node = Uuid::from_raw(response.allocation().node_id());
-            if (!node) return unknown_allocation(wish.allocation);
-            CommandPlace place{*node, wish};
-            auto task = task_of(response.allocation(), wish.task);
-            if (!task) return tl::unexpected{task.error()};
-            place.wish.task = std::move(*task);
-            return place;
-        });
+    CommandWish exec_request{*id, exchange->text("task"), std::move(*arguments), *tty};
+    answer_with_command(exchange, *id,
+                        [exec_request = std::move(exec_request)](
+                            const schema::Response& response) -> Result<ExecTarget> {
+                            const auto node = Uuid::from_raw(response.allocation().node_id());
+                            if (!node) return unknown_allocation(exec_request.allocation);
+                            ExecTarget exec_target{*node, exec_request};
+                            auto task = task_of(response.allocation(), exec_request.task);
+                            if (!task) return tl::unexpected{task.error()};
+                            exec_target.exec_request.task = std::move(*task);
+                            return exec_target;
+                        });
 }
 
 }  // namespace drover::agent

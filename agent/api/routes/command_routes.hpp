@@ -1,4 +1,5 @@
-// Commands in tasks: /v1/client/allocation/:id/exec, /v1/job/:id/action and …/actions
+// The routes that run commands in tasks: /v1/client/allocation/:id/exec, /v1/job/:id/action and
+// /v1/job/:id/actions.
 #pragma once
 
 #include <string>

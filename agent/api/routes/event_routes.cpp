@@ -1,6 +1,6 @@
-// /v1/event/stream. A stream is a chain of blocking queries, so every agent can serve one, the
-// reader's rights are judged for each part, and nothing piles up for a slow reader: the next part
-// is asked for when it has taken the last.
+// /v1/event/stream. A stream is a chain of blocking queries, so any agent can serve it and the
+// reader's permissions are checked for each batch. The next batch is requested only after the
+// reader has accepted the previous one, so nothing piles up for a slow reader.
 #include <algorithm>
 #include <charconv>
 #include <mutex>
@@ -13,7 +13,7 @@
 namespace drover::agent {
 namespace {
 
-// Servers add up to a sixteenth to a wait, and readers expect a line every 30 s.
+// Readers expect a line every 30 s, and servers add up to 1/16 of jitter to a wait.
 constexpr Duration event_heartbeat = std::chrono::seconds{28};
 constexpr Duration shortest_event_wait = std::chrono::milliseconds{1};
 constexpr std::size_t event_topics_max = 1000;
@@ -40,8 +40,8 @@ Result<schema::EventSubscription> subscription_of(const Exchange& exchange) {
     }
     if (std::cmp_greater(subscription.topics_size(), event_topics_max)) {
         return fail(Errc::invalid_argument,
-                    "Invalid topic query: more than 1000 topics; ask for "
-                    "whole topics, and choose among their events");
+                    "Invalid topic query: more than 1000 topics; subscribe to whole topics and "
+                    "filter their events");
     }
     return subscription;
 }
@@ -55,17 +55,17 @@ public:
     EventStream& operator=(const EventStream&) = delete;
 
     void start(std::uint64_t from) {
-        exchange_->ask(question(std::max<std::uint64_t>(from, 1) - 1, shortest_event_wait),
+        exchange_->ask(blocking_query(std::max<std::uint64_t>(from, 1) - 1, shortest_event_wait),
                        [self = shared_from_this()](Exchange&, const schema::Response& response) {
                            self->begin(response);
                        });
     }
 
 private:
-    [[nodiscard]] std::shared_ptr<schema::Request> question(std::uint64_t after,
-                                                            Duration wait) const {
+    [[nodiscard]] std::shared_ptr<schema::Request> blocking_query(std::uint64_t after,
+                                                                  Duration wait) const {
         auto request = exchange_->envelope();
-        // A part of the log is the same on every server, so no leader need be asked.
+        // Every server has the same log entries, so later batches do not need the leader.
         if (subscription_.continues()) request->set_consistency(schema::STALE);
         *request->mutable_query()->mutable_events() = subscription_;
         request->mutable_query()->set_min_index(after);
@@ -77,7 +77,7 @@ private:
         subscription_.set_continues(true);
         {
             const std::lock_guard lock{mutex_};
-            kept_alive_ = shared_from_this();  // until the reader goes, or is sent away
+            kept_alive_ = shared_from_this();  // until the stream ends
             body_ = exchange_->begin_answer(response);
             body_->on_writable([weak = weak_from_this()] {
                 if (const auto self = weak.lock()) self->write();
@@ -93,7 +93,7 @@ private:
         send(std::string{heartbeat_line} + event_lines(response.events()));
     }
 
-    void go_on(const schema::Response& response) {
+    void on_response(const schema::Response& response) {
         if (response.has_failure()) {
             is_over_ = true;
             const schema::JsonValue::Object error{{"Message", response.failure().message()}};
@@ -114,7 +114,7 @@ private:
         write();
     }
 
-    // Called again when a slow reader has taken what it was sent.
+    // This function is called again when a slow reader has caught up.
     void write() {
         const auto self = shared_from_this();
         {
@@ -132,45 +132,48 @@ private:
         ask_for_more();
     }
 
-    // The reader has gone, or the agent stops. Only whole lines have been written.
+    // Ends the stream because the reader disconnected or the agent is stopping. Only whole lines
+    // have been written.
     void end() {
-        std::optional<Asked> asked;
+        std::optional<Asked> ticket;
         {
             const std::lock_guard lock{mutex_};
             kept_alive_.reset();
             if (body_) body_->finish();
             body_.reset();
-            asked = asked_;
+            ticket = ticket_;
         }
-        if (asked) exchange_->backend().abandon(*asked);
+        if (ticket) exchange_->backend().abandon(*ticket);
     }
 
-    // Not through the exchange, which keeps something for each question until the request ends.
+    // This bypasses the exchange, which keeps state for each server request until the HTTP request
+    // ends.
     void ask_for_more() {
         {
             const std::lock_guard lock{mutex_};
             if (!body_) return;
         }
-        const Asked asked = exchange_->backend().ask(
-            question(after_, std::max(heartbeat_at_ - io::now(), shortest_event_wait)),
+        const Asked ticket = exchange_->backend().ask(
+            blocking_query(after_, std::max(heartbeat_at_ - io::now(), shortest_event_wait)),
             [weak = weak_from_this()](const server::ResponsePtr& response) {
-                if (const auto self = weak.lock()) self->go_on(*response);
+                if (const auto self = weak.lock()) self->on_response(*response);
             });
         const std::lock_guard lock{mutex_};
-        asked_ = std::max(asked, asked_.value_or(asked));  // its answer may have asked the next
+        // Keep the newest ticket, because the response may already have sent the next request.
+        ticket_ = std::max(ticket, ticket_.value_or(ticket));
     }
 
     const ExchangePtr exchange_;
     OpenStreams::Id registration_{};
-    // Of the one question or write that is under way.
+    // These members need no lock, because only one request or write is in progress at a time.
     schema::EventSubscription subscription_;
     std::uint64_t after_{};
     Instant heartbeat_at_;
     bool is_over_{};
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     std::optional<io::HttpBody> body_;
     std::shared_ptr<EventStream> kept_alive_;
-    std::optional<Asked> asked_;
+    std::optional<Asked> ticket_;
     std::string waiting_;
 };
 
@@ -184,7 +187,7 @@ void route_events(const ExchangePtr& exchange, const Rest& rest) {
     const char* const end = text.data() + text.size();
     if (!text.empty() &&
         std::from_chars(text.data(), end, from) != std::from_chars_result{end, {}}) {
-        return exchange->fail(400, "Unable to parse index: \"" + text + "\" is no whole number");
+        return exchange->fail(400, "Unable to parse index: \"" + text + "\" is not a whole number");
     }
     auto subscription = subscription_of(*exchange);
     if (!subscription) return exchange->fail(400, subscription.error().message);

@@ -1,4 +1,4 @@
-// /v1/agent/force-leave: a server that has failed goes now, not when it was silent for long enough.
+// /v1/agent/force-leave: removes a failed server immediately, without waiting for its timeout.
 #include "agent/api/http/agent_operations.hpp"
 #include "agent/api/routes/routes.hpp"
 
@@ -17,9 +17,10 @@ void route_force_leave(const ExchangePtr& exchange) {
         if (!response.has_failure()) return one.answer_empty(&response);
         if (response.failure().code() != static_cast<std::uint32_t>(Errc::not_found))
             return one.fail(response);
-        auto* const orders = dynamic_cast<AgentOrders*>(&one.backend());
-        if (orders != nullptr && orders->forget_remote_server(node)) return one.answer_empty();
-        // Nomad's clients expect a success for a name that no server has.
+        auto* const operations = dynamic_cast<AgentOperations*>(&one.backend());
+        if (operations != nullptr && operations->forget_remote_server(node))
+            return one.answer_empty();
+        // Nomad's clients expect a success even if no server has this name.
         schema::JsonValue json = schema::JsonValue::Object{};
         json.set("Warning", response.failure().message());
         one.answer(json);

@@ -1,4 +1,5 @@
-// /v1/search/fuzzy: what has a name that holds a text. The limits are the asked agent's.
+// /v1/search/fuzzy: finds objects whose name contains a text. The limits come from the
+// configuration of the agent that receives the request.
 #include <array>
 
 #include "agent/api/json/shapes.hpp"
@@ -13,7 +14,7 @@ using schema::JsonValue;
 
 struct FuzzyContext {
     const char* name;
-    bool is_by_id;  // Nomad lists these among the matches even when they have none
+    bool is_by_id;  // Nomad includes these contexts in "Matches" even when they are empty
 };
 constexpr std::array fuzzy_contexts{
     FuzzyContext{"allocs", false},     FuzzyContext{"deployment", true},
@@ -23,11 +24,11 @@ constexpr std::array fuzzy_contexts{
     FuzzyContext{"plugins", false},    FuzzyContext{"scaling_policy", true},
     FuzzyContext{"vars", false},       FuzzyContext{"volumes", true}};
 
-void answer_matches(Exchange& exchange, const std::string& wanted,
+void answer_matches(Exchange& exchange, const std::string& requested,
                     const schema::Response& response) {
     JsonValue matches = JsonValue::Object{}, truncations = JsonValue::Object{};
     for (const FuzzyContext& context : fuzzy_contexts) {
-        if (wanted != "all" && wanted != context.name) continue;
+        if (requested != "all" && requested != context.name) continue;
         truncations.set(context.name, false);
         if (context.is_by_id) matches.set(context.name, JsonValue::Array{});
     }
@@ -67,18 +68,19 @@ void route_fuzzy_search(const ExchangePtr& exchange, const Rest& rest) {
                                        std::to_string(limits.min_term_length) +
                                        " characters, got " + std::to_string(search.text().size()));
     }
-    std::string wanted = string_of(*body, "Context"), known = "all";
-    if (wanted.empty()) wanted = "all";
+    std::string requested = string_of(*body, "Context"), valid_names = "all";
+    if (requested.empty()) requested = "all";
     for (const FuzzyContext& context : fuzzy_contexts) {
-        known.append(", ").append(context.name);
-        if (wanted == "all" || wanted == context.name) search.add_contexts(context.name);
+        valid_names.append(", ").append(context.name);
+        if (requested == "all" || requested == context.name) search.add_contexts(context.name);
     }
     if (search.contexts().empty())
-        return exchange->fail(400,
-                              "Context " + drover::quoted(wanted) + ": must be one of " + known);
-    exchange->query(std::move(request), [wanted](Exchange& one, const schema::Response& response) {
-        answer_matches(one, wanted, response);
-    });
+        return exchange->fail(
+            400, "Context " + drover::quoted(requested) + ": must be one of " + valid_names);
+    exchange->query(std::move(request),
+                    [requested](Exchange& one, const schema::Response& response) {
+                        answer_matches(one, requested, response);
+                    });
 }
 
 }  // namespace drover::agent

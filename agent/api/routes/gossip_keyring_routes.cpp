@@ -1,4 +1,4 @@
-// /v1/agent/keyring: the keys that encrypt the serf port, on all servers at once.
+// /v1/agent/keyring: lists and changes the gossip keys of all servers at once.
 #include <strings.h>
 
 #include <map>
@@ -16,7 +16,7 @@ schema::JsonValue gossip_counts_json(const std::map<std::string, std::uint32_t>&
     return json;
 }
 
-// Names in a body are read without regard to case. Empty where there is no key.
+// Returns the body's member "Key", matched case-insensitively, or "" if it is absent.
 std::string gossip_key_in(const schema::JsonValue& body) {
     if (body.object() == nullptr) return {};
     for (const auto& [name, value] : *body.object()) {
@@ -25,9 +25,9 @@ std::string gossip_key_in(const schema::JsonValue& body) {
     return {};
 }
 
-void answer_keyring_order(const Exchange& exchange, GossipKeeper& keeper,
-                          const KeyringOrder& order) {
-    const auto report = keeper.order_keyring(order);
+void answer_gossip_key_request(const Exchange& exchange, GossipKeeper& manager,
+                               const KeyringOrder& key_request) {
+    const auto report = manager.order_keyring(key_request);
     if (!report) {
         return exchange.fail(report.error().code == Errc::invalid_argument ? 400 : 500,
                              report.error().message);
@@ -39,23 +39,24 @@ void answer_keyring_order(const Exchange& exchange, GossipKeeper& keeper,
         {"NumNodes", std::int64_t{report->servers}}});
 }
 
-void take_keyring_order(Exchange& exchange, KeyringOrder::Verb verb) {
-    auto* const keeper = dynamic_cast<GossipKeeper*>(&exchange.backend());
-    if (keeper == nullptr || !exchange.backend().config().server.enabled) {
+void accept_gossip_key_request(Exchange& exchange, KeyringOrder::Verb verb) {
+    auto* const manager = dynamic_cast<GossipKeeper*>(&exchange.backend());
+    if (manager == nullptr || !exchange.backend().config().server.enabled) {
         return exchange.fail(501,
                              "this agent is not a server, and only servers have gossip keys: send "
                              "the request to a server");
     }
-    KeyringOrder order{.verb = verb};
+    KeyringOrder key_request{.verb = verb};
     if (verb != KeyringOrder::Verb::list) {
         const auto body = exchange.body();
         if (!body) return;
-        order.key = gossip_key_in(*body);
-        if (order.key.empty()) return exchange.fail(400, "Key is missing: give it in base64");
+        key_request.key = gossip_key_in(*body);
+        if (key_request.key.empty()) return exchange.fail(400, "Key is missing: give it in base64");
     }
-    const bool taken = keeper->offer_serf_work([self = exchange.shared_from_this(), keeper, order] {
-        answer_keyring_order(*self, *keeper, order);
-    });
+    const bool taken =
+        manager->offer_serf_work([self = exchange.shared_from_this(), manager, key_request] {
+            answer_gossip_key_request(*self, *manager, key_request);
+        });
     if (!taken) exchange.fail(429, "this server is busy; try again in a few seconds");
 }
 
@@ -74,9 +75,9 @@ void route_gossip_keyring(const ExchangePtr& exchange, const Rest& rest) {
                           ? exchange->is_get()
                           : exchange->is_write() || (verb == Verb::remove && exchange->is_delete());
     if (!fits) return exchange->invalid_method();
-    // A list shows the keys, so it needs as much as a change.
+    // Listing reveals the keys, so it needs the same permission as a change.
     exchange->require("agent:write",
-                      [verb](Exchange& allowed) { take_keyring_order(allowed, verb); });
+                      [verb](Exchange& allowed) { accept_gossip_key_request(allowed, verb); });
 }
 
 }  // namespace drover::agent

@@ -1,4 +1,5 @@
-// /.well-known, /v1/acl/identity and /v1/client/identity. A server's host holds the keys and signs.
+// /.well-known, /v1/acl/identity and /v1/client/identity. The keys stay on the servers, which do
+// the signing.
 #include <utility>
 
 #include "agent/api/http/file_answer.hpp"
@@ -28,7 +29,8 @@ JsonValue object_with(const char* name, JsonValue value) {
     return json;
 }
 
-// A key that an operator makes active at once is unknown to a verifier until its cache ends.
+// A verifier may cache this response, so it does not know a key that was activated without
+// prepublishing until its cache expires.
 void answer_public_keys(Exchange& one, const schema::Response& response) {
     answer_as_is(one, 200, response.host_answer(),
                  {{"Content-Type", "application/json"}, {"Cache-Control", "max-age=900"}});
@@ -87,7 +89,8 @@ void route_introduction(const ExchangePtr& exchange, const Rest& rest) {
     if (!payload) return exchange->fail(400, payload.error().message);
     auto request = identity_call(*exchange, secrets::introduction_call);
     request->mutable_host_call()->set_payload(schema::print_json(*payload));
-    // The server checks the right again. This check tells the audit log who has asked.
+    // The server checks the permission again. This check exists to identify the caller for the
+    // audit log.
     exchange->require("node:write", [request](Exchange& allowed) {
         allowed.ask(request, [](Exchange& one, const schema::Response& response) {
             one.answer(object_with("JWT", response.host_answer()), &response);
@@ -99,21 +102,23 @@ void route_node_identity(const ExchangePtr& exchange, const Rest& rest) {
     const bool renews = rest == Rest{"renew"};
     if (!renews && !rest.empty()) return exchange->fail(404, "");
     if (renews ? !exchange->is_write() : !exchange->is_get()) return exchange->invalid_method();
-    std::string wanted = exchange->text("node_id");
+    std::string requested_node = exchange->text("node_id");
     if (renews && !exchange->request().body.empty()) {
         const auto body = exchange->body();
         if (!body) return;
         const JsonValue* const id = member_of(*body, "NodeID");
-        if (wanted.empty() && id != nullptr && id->text() != nullptr) wanted = *id->text();
+        if (requested_node.empty() && id != nullptr && id->text() != nullptr)
+            requested_node = *id->text();
     }
-    const TaskWish wish{{},
-                        renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
-    exchange->require(need_for(wish), [wanted, wish](Exchange& one) {
-        const std::string named = wanted.empty() ? one.backend().facts().node_id : wanted;
+    const TaskWish task_request{
+        {}, renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
+    exchange->require(need_for(task_request), [requested_node, task_request](Exchange& one) {
+        const std::string named =
+            requested_node.empty() ? one.backend().facts().node_id : requested_node;
         if (named.empty()) return one.fail(400, "No local Node and node_id not provided");
         const auto node = Uuid::from_text(named);
         if (!node) return one.fail(404, "Unknown node " + drover::quoted(named));
-        answer_with_result(one.shared_from_this(), *node, wish);
+        answer_with_result(one.shared_from_this(), *node, task_request);
     });
 }
 

@@ -1,4 +1,5 @@
-// See inspection_routes.hpp.
+// The routes for metrics, log monitors, host data, profiles and node metadata. See
+// inspection_routes.hpp.
 #include "agent/api/routes/inspection_routes.hpp"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ namespace {
 using schema::JsonValue;
 
 constexpr std::size_t whole_answer_bytes_max = std::size_t{32} << 20;
-// Changes travel in the opening of a stream, which is one frame.
+// Metadata changes are sent in a stream's opening message, which must fit into one frame.
 constexpr std::size_t meta_changes_bytes_max = std::size_t{32} << 10;
 constexpr std::size_t inspected_name_max = 256;
 constexpr const char* plain_text_type = "text/plain; charset=utf-8";
@@ -29,16 +30,18 @@ io::HttpFields without_sniffing(io::HttpFields headers) {
     return headers;
 }
 
-bool is_of_log(const Inspection& asked) {
-    return asked.kind == Inspection::Kind::monitor || asked.kind == Inspection::Kind::log_file;
+bool is_of_log(const Inspection& debug_request) {
+    return debug_request.kind == Inspection::Kind::monitor ||
+           debug_request.kind == Inspection::Kind::log_file;
 }
 
-void fail_inspection(const Exchange& exchange, const Inspection& asked, const Error& error) {
+void fail_inspection(const Exchange& exchange, const Inspection& debug_request,
+                     const Error& error) {
     if (error.message.starts_with(unknown_server_text))
-        return exchange.fail(is_of_log(asked) ? 400 : 500, error.message);
-    if (asked.node && error.message.find(" is not connected") != std::string::npos)
+        return exchange.fail(is_of_log(debug_request) ? 400 : 500, error.message);
+    if (debug_request.node && error.message.find(" is not connected") != std::string::npos)
         return exchange.fail(404, "No path to node");
-    // Release 0.2.0 takes every request of another agent for one about an allocation.
+    // Release 0.2.0 treats every stream from another agent as a request about an allocation.
     if (error.message == "this node does not hold the allocation")
         return exchange.fail(501, "that agent runs an earlier release; upgrade it to use this");
     const std::map<Errc, unsigned> statuses{{Errc::invalid_argument, 400},
@@ -49,12 +52,12 @@ void fail_inspection(const Exchange& exchange, const Inspection& asked, const Er
     exchange.fail(status == statuses.end() ? 500 : status->second, error.message);
 }
 
-// A stream begins with the first chunk. A monitor sends that once it follows the log, so a caller
-// who has the headers misses no line.
+// The headers are sent with the first chunk. A monitor sends that chunk once it has subscribed to
+// the log, so a caller that has received the headers misses no line.
 class InspectionAnswer : public std::enable_shared_from_this<InspectionAnswer> {
 public:
-    InspectionAnswer(ExchangePtr exchange, Inspection asked, InspectionForm form)
-        : exchange_{std::move(exchange)}, asked_{std::move(asked)}, form_{form} {}
+    InspectionAnswer(ExchangePtr exchange, Inspection debug_request, InspectionForm form)
+        : exchange_{std::move(exchange)}, debug_request_{std::move(debug_request)}, form_{form} {}
 
     void start() {
         exchange_->responder().on_disconnect([weak = weak_from_this()] {
@@ -66,7 +69,7 @@ public:
         const auto self = shared_from_this();
         auto reading =
             inspector_of(*exchange_)
-                .inspect(asked_,
+                .inspect(debug_request_,
                          {[self](const FileChunk& chunk) { return self->take(chunk.bytes); },
                           [self](const std::optional<Error>& error) { self->end(error); }});
         const std::lock_guard lock{mutex_};
@@ -81,7 +84,7 @@ private:
         if (form_ == InspectionForm::json || form_ == InspectionForm::bytes) {
             whole_ += bytes;
             if (whole_.size() <= whole_answer_bytes_max) return Taken::yes;
-            exchange_->fail(500, "the answer of the other agent is larger than 32 MiB");
+            exchange_->fail(500, "the other agent's response is larger than 32 MiB");
             close();
             return Taken::never;
         }
@@ -107,28 +110,29 @@ private:
         const std::lock_guard lock{mutex_};
         if (is_over_) return;
         if (body_) {
-            if (!error) body_->finish();  // or else it is cut off, and does not look whole
+            if (!error) body_->finish();  // on error, abort so that the body looks incomplete
         } else if (error) {
-            fail_inspection(*exchange_, asked_, *error);
+            fail_inspection(*exchange_, debug_request_, *error);
         } else if (form_ != InspectionForm::json) {
             exchange_->responder().respond({200, headers_of_profile(), std::move(whole_)});
         } else if (const auto json = schema::parse_json(whole_)) {
             exchange_->answer(*json);
         } else {
-            exchange_->fail(500, "the answer of the other agent is no JSON");
+            exchange_->fail(500, "the other agent's response is not JSON");
         }
         close();
     }
 
     [[nodiscard]] io::HttpFields headers_of_profile() const {
-        if (asked_.other_form || asked_.subject == "cmdline")
+        if (debug_request_.other_form || debug_request_.subject == "cmdline")
             return without_sniffing({{"Content-Type", plain_text_type}});
-        const std::string file = io::percent_encode(asked_.subject);
+        const std::string file = io::percent_encode(debug_request_.subject);
         return without_sniffing({{"Content-Type", "application/octet-stream"},
                                  {"Content-Disposition", "attachment; filename=\"" + file + "\""}});
     }
 
-    // A reading must not be destroyed by its own thread, and this thread must not wait for it.
+    // Destroys the stream on a detached thread: a stream must not be destroyed by its own thread,
+    // and this thread must not wait for it.
     void close() {
         is_over_ = true;
         body_.reset();
@@ -137,37 +141,39 @@ private:
     }
 
     const ExchangePtr exchange_;
-    const Inspection asked_;
+    const Inspection debug_request_;
     const InspectionForm form_;
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     bool is_over_{};
     std::optional<io::HttpBody> body_;
     std::string whole_;
     std::unique_ptr<Reading> reading_;
 };
 
-void inspect_agent(const ExchangePtr& exchange, Inspection asked, InspectionForm form,
+void inspect_agent(const ExchangePtr& exchange, Inspection debug_request, InspectionForm form,
                    const std::string& node) {
-    const bool is_of_meta =
-        asked.kind == Inspection::Kind::read_meta || asked.kind == Inspection::Kind::change_meta;
-    if (!is_of_meta) asked.server = clean_text(exchange->text("server_id"), inspected_name_max);
-    if (!node.empty() && !asked.server.empty()) {
-        return exchange->fail(400, asked.kind == Inspection::Kind::host
+    const bool is_of_meta = debug_request.kind == Inspection::Kind::read_meta ||
+                            debug_request.kind == Inspection::Kind::change_meta;
+    if (!is_of_meta)
+        debug_request.server = clean_text(exchange->text("server_id"), inspected_name_max);
+    if (!node.empty() && !debug_request.server.empty()) {
+        return exchange->fail(400, debug_request.kind == Inspection::Kind::host
                                        ? "Can only forward to either client node or server"
                                        : "Cannot target node and server simultaneously");
     }
     const std::string region = exchange->envelope()->region();
     if (region != exchange->backend().config().region)
         return refuse_other_region(*exchange, region);
-    asked.token = exchange->token();
-    asked.node = Uuid::from_text(node);
+    debug_request.token = exchange->token();
+    debug_request.node = Uuid::from_text(node);
     const std::string unknown = "Unknown node " + (is_of_meta ? node : "\"" + node + "\"");
     const bool is_named = !node.empty();
-    exchange->require_even_without_leader(need_for(asked), [=](Exchange& one) {
-        const auto begin = [exchange, asked, form] {
-            std::make_shared<InspectionAnswer>(exchange, asked, form)->start();
+    exchange->require_even_without_leader(need_for(debug_request), [=](Exchange& one) {
+        const auto begin = [exchange, debug_request, form] {
+            std::make_shared<InspectionAnswer>(exchange, debug_request, form)->start();
         };
-        if (asked.node) return unless_node_is_unknown(exchange, *asked.node, unknown, begin);
+        if (debug_request.node)
+            return unless_node_is_unknown(exchange, *debug_request.node, unknown, begin);
         if (is_named) return one.fail(404, unknown);
         if (is_of_meta && !one.backend().config().client.enabled)
             return one.fail(400, "No local Node and node_id not provided");
@@ -175,7 +181,7 @@ void inspect_agent(const ExchangePtr& exchange, Inspection asked, InspectionForm
     });
 }
 
-// None where the parameter is no truth; the request is answered then.
+// Parses a boolean parameter. Returns nullopt after sending an error response.
 std::optional<bool> option_of(const Exchange& exchange, const char* name,
                               const std::string& shown) {
     const std::string text = exchange.text(name);
@@ -190,8 +196,8 @@ std::optional<bool> option_of(const Exchange& exchange, const char* name,
     return std::nullopt;
 }
 
-// Empty where the log file can be exported.
-std::string refusal_of_export(const Exchange& exchange, bool on_disk, bool follows) {
+// Returns why the log export request is invalid, or "" if it is valid.
+std::string log_export_error(const Exchange& exchange, bool on_disk, bool follows) {
     const std::string since = exchange.text("logs_since");
     if (!since.empty() && !parse_duration(since))
         return "Unknown value for logs-since: time: invalid duration \"" + since + "\"";
@@ -205,7 +211,7 @@ std::string refusal_of_export(const Exchange& exchange, bool on_disk, bool follo
     return follows ? "Cannot follow log file" : "";
 }
 
-// Go's decoder takes the names of members in any case.
+// Finds a member case-insensitively, as Go's JSON decoder does.
 const JsonValue* member_in_any_case(const JsonValue& body, std::string_view name) {
     if (body.object() == nullptr) return nullptr;
     for (const auto& [key, value] : *body.object()) {
@@ -246,7 +252,8 @@ void route_metrics(const ExchangePtr& exchange, const Rest& rest) {
             {200, without_sniffing({{"Content-Type", type}}), std::move(text)});
     };
     if (!inspector_of(*exchange).tell_metrics(form, answer))
-        exchange->fail(429, "too many requests for metrics wait on this agent; try again later");
+        exchange->fail(429,
+                       "too many requests for metrics are queued on this agent; try again later");
 }
 
 void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
@@ -254,21 +261,21 @@ void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
     if (!exports && !rest.empty()) return exchange->fail(404, "");
     const auto is_plain = option_of(*exchange, "plain", "option for plain");
     if (!is_plain) return;
-    Inspection asked{exports ? Inspection::Kind::log_file : Inspection::Kind::monitor};
+    Inspection debug_request{exports ? Inspection::Kind::log_file : Inspection::Kind::monitor};
     if (exports) {
         const auto on_disk = option_of(*exchange, "on_disk", "value for on-disk");
         const auto follows = option_of(*exchange, "follow", "option for follow");
         if (!on_disk || !follows) return;
-        const std::string refusal = refusal_of_export(*exchange, *on_disk, *follows);
-        if (!refusal.empty()) return exchange->fail(400, refusal);
+        const std::string problem = log_export_error(*exchange, *on_disk, *follows);
+        if (!problem.empty()) return exchange->fail(400, problem);
     } else {
         const auto as_json = option_of(*exchange, "log_json", "option for log json");
         if (!as_json) return;
-        asked.other_form = *as_json;
-        asked.subject = clean_text(exchange->text("log_level"), inspected_name_max);
-        if (asked.subject.empty()) asked.subject = "INFO";
+        debug_request.other_form = *as_json;
+        debug_request.subject = clean_text(exchange->text("log_level"), inspected_name_max);
+        if (debug_request.subject.empty()) debug_request.subject = "INFO";
     }
-    inspect_agent(exchange, std::move(asked),
+    inspect_agent(exchange, std::move(debug_request),
                   *is_plain ? InspectionForm::lines : InspectionForm::frames,
                   exchange->text("node_id"));
 }
@@ -282,18 +289,20 @@ void route_host(const ExchangePtr& exchange, const Rest& rest) {
 
 void route_profile(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.size() != 1) return exchange->fail(404, "Invalid method");
-    // As in Go's pprof, what is no number counts as 0.
+    // As in Go's pprof, a value that is not a number counts as 0.
     const auto number = [&](const char* name) {
         return std::strtoll(exchange->text(name).c_str(), nullptr, 10);
     };
     const long long seconds = std::max(number("seconds"), 1LL);
     if (seconds > profile_seconds_max)
-        return exchange->fail(400, "seconds: a profile takes at most 600; ask for several");
-    Inspection asked{Inspection::Kind::profile};
-    asked.subject = clean_text(rest[0], inspected_name_max);
-    asked.seconds = static_cast<std::uint32_t>(seconds);
-    asked.other_form = number("debug") != 0;
-    inspect_agent(exchange, std::move(asked), InspectionForm::bytes, exchange->text("node_id"));
+        return exchange->fail(
+            400, "seconds: the limit for one profile is 600; request several profiles");
+    Inspection debug_request{Inspection::Kind::profile};
+    debug_request.subject = clean_text(rest[0], inspected_name_max);
+    debug_request.seconds = static_cast<std::uint32_t>(seconds);
+    debug_request.other_form = number("debug") != 0;
+    inspect_agent(exchange, std::move(debug_request), InspectionForm::bytes,
+                  exchange->text("node_id"));
 }
 
 void route_node_meta(const ExchangePtr& exchange, const Rest& rest) {
@@ -306,12 +315,12 @@ void route_node_meta(const ExchangePtr& exchange, const Rest& rest) {
     if (!body) return;
     const JsonValue* const id = member_in_any_case(*body, "NodeID");
     if (node.empty() && id != nullptr && id->text() != nullptr) node = *id->text();
-    Inspection asked{Inspection::Kind::change_meta};
+    Inspection debug_request{Inspection::Kind::change_meta};
     if (const JsonValue* const meta = member_in_any_case(*body, "Meta"))
-        asked.subject = schema::print_json(*meta);
-    if (asked.subject.size() > meta_changes_bytes_max)
+        debug_request.subject = schema::print_json(*meta);
+    if (debug_request.subject.size() > meta_changes_bytes_max)
         return exchange->fail(400, "Meta: one request may change 32 KiB; send several");
-    inspect_agent(exchange, std::move(asked), InspectionForm::json, node);
+    inspect_agent(exchange, std::move(debug_request), InspectionForm::json, node);
 }
 
 }  // namespace drover::agent

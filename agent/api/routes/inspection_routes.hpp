@@ -1,4 +1,5 @@
-// The routes that show an agent: this one, or the one that `node_id` or `server_id` names.
+// The routes that inspect an agent: either this agent, or the one that `node_id` or `server_id`
+// names.
 #pragma once
 
 #include "agent/api/routes/routes.hpp"
@@ -15,13 +16,13 @@ void route_self(const ExchangePtr& exchange, const Rest& rest);        // /v1/ag
 void route_servers(const ExchangePtr& exchange, const Rest& rest);     // /v1/agent/servers
 void route_schedulers(const ExchangePtr& exchange, const Rest& rest);  // /v1/agent/schedulers…
 
-// The API starts after its agent's inspector.
+// The inspector is always set, because the agent starts it before the API.
 [[nodiscard]] inline Inspector& inspector_of(const Exchange& exchange) {
     return *dynamic_cast<Inspectable&>(exchange.backend()).inspector;
 }
 
-// Answers with 404 and `unknown` where a server says that there is no such node. In any other case,
-// also without an answer of the servers, it calls `then`.
+// Responds with 404 and the text `unknown` if a server reports that the node does not exist.
+// Otherwise calls `then`, even if no server responds.
 void unless_node_is_unknown(const ExchangePtr& exchange, const Uuid& node, std::string unknown,
                             std::function<void()> then);
 

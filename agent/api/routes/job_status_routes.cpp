@@ -1,4 +1,4 @@
-// /v1/jobs/statuses: what an overview of jobs shows, in one answer.
+// /v1/jobs/statuses: all the data for an overview of jobs, in one response.
 #include <algorithm>
 
 #include "agent/api/json/shapes.hpp"
@@ -50,8 +50,8 @@ JsonValue deployment_overview(const schema::Deployment& deployment) {
 
 JsonValue job_overview(const schema::JobStatus& status) {
     const schema::Job& job = status.job();
-    std::int64_t wanted = 0;
-    for (const auto& group : job.task_groups()) wanted += group.count();
+    std::int64_t count_sum = 0;
+    for (const auto& group : job.task_groups()) count_sum += group.count();
     JsonValue::Array allocations;
     for (const auto& one : status.allocations()) allocations.push_back(allocation_overview(one));
     JsonValue children;
@@ -69,7 +69,7 @@ JsonValue job_overview(const schema::JobStatus& status) {
         {"SubmitTime", job.submit_time()},
         {"ModifyIndex", job.modify_index()},
         {"Allocs", allocations.empty() ? JsonValue{} : JsonValue{std::move(allocations)}},
-        {"GroupCountSum", wanted},
+        {"GroupCountSum", count_sum},
         {"ChildStatuses", std::move(children)},
         {"ParentID", job.parent_id()},
         {"LatestDeployment", status.has_latest_deployment()
@@ -80,7 +80,8 @@ JsonValue job_overview(const schema::JobStatus& status) {
         {"Status", job.status()}};
 }
 
-// Each job names its own namespace. False: the request is answered.
+// Reads the jobs listed in the body, each with its own namespace. Returns false after sending an
+// error response.
 bool read_named_jobs(Exchange& exchange, schema::Request& request) {
     const auto body = exchange.body();
     if (!body) return false;
@@ -89,16 +90,16 @@ bool read_named_jobs(Exchange& exchange, schema::Request& request) {
         exchange.fail(400, "no jobs in request");
         return false;
     }
-    auto& wish = *request.mutable_query()->mutable_job_statuses();
-    if (truth_of(*body, "IncludeChildren")) wish.set_include_children(true);
+    auto& selection = *request.mutable_query()->mutable_job_statuses();
+    if (truth_of(*body, "IncludeChildren")) selection.set_include_children(true);
     for (const JsonValue& job : *jobs->array()) {
         const std::string namespace_ = string_of(job, "Namespace");
-        auto& name = *wish.add_jobs();
+        auto& name = *selection.add_jobs();
         name.set_id(string_of(job, "ID"));
         name.set_namespace_(namespace_.empty() ? "default" : namespace_);
     }
-    const std::string& first = wish.jobs(0).namespace_();
-    if (std::ranges::all_of(wish.jobs(),
+    const std::string& first = selection.jobs(0).namespace_();
+    if (std::ranges::all_of(selection.jobs(),
                             [&](const auto& name) { return name.namespace_() == first; })) {
         request.set_namespace_(first);
     } else if (request.namespace_() == "default") {

@@ -39,7 +39,7 @@ std::optional<std::uint64_t> read_version(Exchange& exchange, const JsonValue& b
     }
     if (*job->text() != id) {
         exchange.fail(400, "JobID is \"" + *job->text() + "\", but the path names \"" + id +
-                               "\"; ask under the job that you mean");
+                               "\"; use the path of the job that you mean");
         return std::nullopt;
     }
     const JsonValue* const version = member_of(body, "JobVersion");

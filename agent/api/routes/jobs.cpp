@@ -320,7 +320,7 @@ void plan_job(const ExchangePtr& exchange, const std::string& id) {
         constexpr std::size_t quick_bytes_max = std::size_t{64} << 10;
         if (planned->ByteSizeLong() + response.ByteSizeLong() <= quick_bytes_max)
             return one.answer(planned_json(response, diff, *planned), &response);
-        one.work_aside(Exchange::Effort::parsing,
+        one.run_in_background(Exchange::Effort::parsing,
                        [diff, planned, response](const ExchangePtr& same) {
                            same->answer(planned_json(response, diff, *planned), &response);
                        });

@@ -1,4 +1,4 @@
-// /v1/agent/join: this server greets others at addresses that an operator names.
+// /v1/agent/join: makes this server join the servers at the given addresses.
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/gossip_key_requests.hpp"
 
@@ -11,8 +11,8 @@ constexpr std::size_t addresses_max = 64;
 
 void route_join(const ExchangePtr& exchange) {
     if (!exchange->is_write()) return exchange->invalid_method();
-    auto* const keeper = dynamic_cast<GossipKeeper*>(&exchange->backend());
-    if (keeper == nullptr || !exchange->backend().config().server.enabled)
+    auto* const manager = dynamic_cast<GossipKeeper*>(&exchange->backend());
+    if (manager == nullptr || !exchange->backend().config().server.enabled)
         return exchange->fail(501,
                               "this agent is not a server, and only servers join others: send the "
                               "request to a server");
@@ -22,8 +22,8 @@ void route_join(const ExchangePtr& exchange) {
         if (name == "address" && !value.empty()) addresses.push_back(value);
     }
     if (addresses.size() > addresses_max)
-        return exchange->fail(400, "too many addresses: one of them is enough, " +
-                                       std::to_string(addresses_max) + " are taken");
+        return exchange->fail(400, "too many addresses: one is enough, and at most " +
+                                       std::to_string(addresses_max) + " are allowed");
     const auto join = [exchange, addresses = std::move(addresses)] {
         const auto joined = exchange->backend().join_servers(addresses);
         if (!joined) return exchange->fail(400, joined.error().message);
@@ -31,8 +31,8 @@ void route_join(const ExchangePtr& exchange) {
                                                    {"error", joined->error},
                                                    {"warning", joined->warning}});
     };
-    exchange->require_even_without_leader("agent:write", [keeper, join](Exchange& one) {
-        if (!keeper->offer_serf_work(join))
+    exchange->require_even_without_leader("agent:write", [manager, join](Exchange& one) {
+        if (!manager->offer_serf_work(join))
             one.fail(429, "this server is already joining others; try again in a few seconds");
     });
 }

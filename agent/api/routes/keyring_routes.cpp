@@ -1,4 +1,5 @@
-// /v1/operator/keyring: the root keys. The server's host generates them, and no answer holds one.
+// /v1/operator/keyring: lists, rotates and removes root keys. Servers generate the keys, and no
+// response contains key material.
 #include <algorithm>
 #include <utility>
 
@@ -52,7 +53,8 @@ void rotate_root_keyring(const ExchangePtr& exchange) {
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue added;
         for (schema::RootKey key : response.root_keys().keys()) {
-            // Nomad answers 0 here, and its clients pass that to a blocking query of the list.
+            // Nomad returns 0 for these indexes, and its clients pass that value to a blocking
+            // query of the key list.
             key.clear_create_index();
             key.clear_modify_index();
             added = root_key_metadata(key);
@@ -63,7 +65,8 @@ void rotate_root_keyring(const ExchangePtr& exchange) {
 
 void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
     const auto raw = raw_id(id);
-    if (!raw) return exchange->fail(400, "the root key's id " + drover::quoted(id) + " is no UUID");
+    if (!raw)
+        return exchange->fail(400, "the root key's id " + drover::quoted(id) + " is not a UUID");
     const auto force = exchange->truth("force");
     if (!force) return;
     auto request = exchange->envelope();

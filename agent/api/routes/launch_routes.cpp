@@ -39,7 +39,7 @@ bool read_meta(Exchange& exchange, const JsonValue& body, schema::DispatchJobReq
     }
     for (const auto& [key, value] : *meta->object()) {
         if (value.text() == nullptr) {
-            exchange.fail(400, "Meta." + key + " must be a text");
+            exchange.fail(400, "Meta." + key + " must be a string");
             return false;
         }
         auto& pair = *request.add_meta();
@@ -55,7 +55,7 @@ void dispatch(const ExchangePtr& exchange, const std::string& id) {
     const std::string named = text_of(*body, "JobID");
     if (!named.empty() && named != id) {
         return exchange->fail(400, "JobID is \"" + named + "\", but the path names \"" + id +
-                                       "\"; ask under the job that you mean");
+                                       "\"; use the path of the job that you mean");
     }
     auto request = exchange->envelope();
     auto& dispatch = *request->mutable_dispatch_job();

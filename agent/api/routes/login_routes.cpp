@@ -12,7 +12,7 @@ using schema::JsonValue;
 
 namespace {
 
-// A row can be deleted between a write and its answer.
+// The response may have no row, because the row can be deleted right after a write.
 void answer_login_row(Exchange& one, const schema::Response& response) {
     const schema::AclObjects& found = response.acl();
     if (!found.auth_methods().empty())
@@ -22,7 +22,7 @@ void answer_login_row(Exchange& one, const schema::Response& response) {
     one.answer(JsonValue{}, &response);
 }
 
-// Nomad has no member Warnings here, so it is left out where there are none.
+// Nomad has no member "Warnings" here, so it is omitted if there are no warnings.
 void answer_written_method(Exchange& one, const schema::Response& response) {
     if (response.acl().auth_methods().empty()) return answer_login_row(one, response);
     const schema::AclAuthMethod& method = response.acl().auth_methods(0);
@@ -47,7 +47,7 @@ void answer_login_row_deleted(Exchange& one, const schema::Response& response) {
     one.answer_empty(&response);
 }
 
-// `name` is that of the path, where it has one.
+// `name` comes from the path, and is null if the path has none.
 void write_auth_method(const ExchangePtr& exchange, const std::string* name) {
     auto body = exchange->body();
     if (!body) return;
@@ -89,7 +89,8 @@ void write_binding_rule(const ExchangePtr& exchange, const std::string* id) {
 void route_binding_rule(const ExchangePtr& exchange, const std::string* id) {
     if (exchange->is_write()) return write_binding_rule(exchange, id);
     if (id == nullptr) return exchange->invalid_method();
-    // No rule has the id of all zeros. The servers say so, after they have checked the caller.
+    // An invalid id is sent as all zeros, which matches no rule, so that the servers still check
+    // the caller's permission first.
     const std::string raw = raw_id(*id).value_or(std::string(16, '\0'));
     auto request = exchange->envelope();
     if (exchange->is_get()) {
@@ -120,7 +121,7 @@ void make_login_call(const ExchangePtr& exchange, const char* name) {
     const auto body = exchange->body();
     if (!body) return;
     auto request = exchange->envelope();
-    // Whoever logs in often still sends the token that has expired.
+    // Ignore the request's token, because a user who logs in often still sends an expired one.
     request->mutable_authentication()->clear_token();
     request->mutable_host_call()->set_name(name);
     request->mutable_host_call()->set_payload(schema::print_json(*body));
@@ -132,7 +133,8 @@ void make_login_call(const ExchangePtr& exchange, const char* name) {
 void route_login(const ExchangePtr& exchange, const Rest& rest) {
     if (rest.empty() || rest.size() > 2) return exchange->fail(404, "");
     const std::string* const below = rest.size() == 2 ? &rest[1] : nullptr;
-    // A script with an empty variable in the place of an id must not create a new object.
+    // A trailing slash counts as an empty id, so that a script with an unset variable does not
+    // create a new object.
     if (below == nullptr && exchange->request().path.ends_with('/')) {
         if (rest[0] == "auth-method") return exchange->fail(400, "missing ACL auth-method name");
         if (rest[0] == "binding-rule") return exchange->fail(400, "missing ACL binding rule ID");

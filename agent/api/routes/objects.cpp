@@ -316,7 +316,7 @@ void unblock_deployment(const ExchangePtr& exchange, const std::string& raw) {
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.fail(400, "deployment " + id_text(response.deployment().id()) + " is " +
                           response.deployment().status() +
-                          ": only one that waits for other regions can be unblocked");
+                          ": only a deployment that waits for other regions can be unblocked");
     });
 }
 

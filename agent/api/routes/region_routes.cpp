@@ -1,4 +1,4 @@
-// /v1/regions: this region, and those in which its servers know a live server.
+// /v1/regions: lists this region, and the regions in which its servers know of a live server.
 #include <set>
 #include <sstream>
 
@@ -16,22 +16,25 @@ void unless_meant_for_global(const ExchangePtr& exchange, void (*then)(const Exc
     request->set_request_id(backend.mint().raw());
     request->mutable_host_call()->set_name(regions_call);
     request->mutable_host_call()->set_payload(all_regions);
-    // This is no judgement of the caller, so it goes past the exchange and its gate.
+    // This request does not authorise the caller, so it bypasses the exchange and must not open its
+    // gate.
     backend.ask(std::move(request), [exchange, then](const server::ResponsePtr& response) {
         const bool has_joined =
             ("\n" + response->host_answer()).find("\nglobal\n") != std::string::npos;
         if (has_joined) return refuse_other_region(*exchange, "global");
-        // Other responses wait for this thread, and parsing a body may take long.
+        // A request with a body moves to a worker, because parsing may be slow and other responses
+        // wait for this thread.
         if (exchange->request().body.empty()) return then(exchange);
         if (!exchange->backend().offer([exchange, then] { then(exchange); }))
-            exchange->fail(429, "too many requests wait on this agent; try again later");
+            exchange->fail(429, "too many requests are queued on this agent; try again later");
     });
 }
 
 void refuse_other_region(const Exchange& exchange, const std::string& region) {
-    exchange.fail(500, "No path to region \"" + region + "\": this agent is in \"" +
-                           exchange.backend().config().region +
-                           "\"; name that region, or ask an agent of the other");
+    exchange.fail(500,
+                  "No path to region \"" + region + "\": this agent is in \"" +
+                      exchange.backend().config().region +
+                      "\"; name that region, or send the request to an agent in the other region");
 }
 
 void route_regions(const ExchangePtr& exchange, const Rest& rest) {
@@ -40,7 +43,8 @@ void route_regions(const ExchangePtr& exchange, const Rest& rest) {
     auto request = exchange->envelope();
     request->clear_authentication();
     request->mutable_host_call()->set_name(regions_call);
-    // A server that is away, or of an earlier release, leaves a node with its own region.
+    // If the server is unreachable or runs an earlier release, the list holds only this agent's
+    // region.
     exchange->consult(std::move(request), [](Exchange& one, const schema::Response& response) {
         std::set<std::string> names{one.backend().config().region};
         std::istringstream lines{response.host_answer()};

@@ -1,4 +1,4 @@
-// /v1/agent/reload: the agent reads its configuration again, as at SIGHUP.
+// /v1/agent/reload: reloads the agent's configuration, like SIGHUP.
 #include "agent/api/http/agent_operations.hpp"
 #include "agent/api/routes/routes.hpp"
 
@@ -7,12 +7,14 @@ namespace drover::agent {
 void route_reload(const ExchangePtr& exchange, const Rest& rest) {
     if (!rest.empty()) return exchange->fail(404, "");
     if (!exchange->is_write()) return exchange->invalid_method();
-    auto* const orders = dynamic_cast<AgentOrders*>(&exchange->backend());
-    if (orders == nullptr) return exchange->fail(501, "this agent has no configuration to reload");
-    exchange->require_even_without_leader("agent:write", [orders](Exchange& one) {
-        const auto reload = [orders, self = one.shared_from_this()] {
-            const auto done = orders->reload();
-            // The error quotes the file, which a token gives no right to read.
+    auto* const operations = dynamic_cast<AgentOperations*>(&exchange->backend());
+    if (operations == nullptr)
+        return exchange->fail(501, "this agent has no configuration to reload");
+    exchange->require_even_without_leader("agent:write", [operations](Exchange& one) {
+        const auto reload = [operations, self = one.shared_from_this()] {
+            const auto done = operations->reload();
+            // The detailed error is not returned, because it quotes the file, which no token may
+            // read.
             if (!done)
                 return self->fail(500,
                                   "the configuration has an error, and no setting has changed; "
@@ -20,7 +22,8 @@ void route_reload(const ExchangePtr& exchange, const Rest& rest) {
             self->answer_empty();
         };
         if (!one.backend().offer(reload))
-            one.fail(429, "too many such requests wait on this agent; try again later");
+            one.fail(429,
+                     "too many requests of this kind are queued on this agent; try again later");
     });
 }
 

@@ -29,7 +29,8 @@ void write_configuration(const ExchangePtr& exchange) {
     if (!body) return;
     const std::string cas = exchange->text("cas");
     const auto index = number_in<std::uint64_t>(cas.empty() ? "0" : cas);
-    if (!index) return exchange->fail(400, "Error parsing cas value: give the ModifyIndex read");
+    if (!index)
+        return exchange->fail(400, "Error parsing cas value: pass the ModifyIndex that you read");
     auto request = exchange->envelope();
     auto& set = *request->mutable_set_scheduler_configuration();
     if (auto read = schema::from_json_value(*body, *set.mutable_configuration()); !read) {

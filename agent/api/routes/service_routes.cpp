@@ -1,4 +1,5 @@
-// The catalogue: /v1/services, /v1/service/:name, and the services of a job or an allocation.
+// The service catalogue: /v1/services, /v1/service/:name, and the services of a job or an
+// allocation.
 #include <charconv>
 
 #include "agent/api/routes/routes.hpp"
@@ -39,13 +40,13 @@ void query_instances(const ExchangePtr& exchange, std::shared_ptr<schema::Reques
 }
 
 void show_service(const ExchangePtr& exchange, const std::string& name) {
-    const std::string told = exchange->text("choose");
-    const auto choice = read_choice(told);
-    if (!told.empty() && !choice) {
+    const std::string choose_text = exchange->text("choose");
+    const auto choice = read_choice(choose_text);
+    if (!choose_text.empty() && !choice) {
         return exchange->fail(400,
                               "failed to choose services: Parameter for choose must be in form "
                               "'<number>|<key>', not " +
-                                  quoted(told));
+                                  quoted(choose_text));
     }
     auto request = exchange->envelope();
     request->mutable_query()->set_service(name);

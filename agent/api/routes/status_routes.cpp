@@ -1,4 +1,5 @@
-// /v1/status: where the servers are. Anybody may ask, also with a token that is no longer valid.
+// /v1/status: the addresses of the leader and its peers. These routes need no token, and ignore an
+// invalid one.
 #include <sstream>
 
 #include "agent/api/routes/routes.hpp"
@@ -8,14 +9,14 @@ namespace {
 
 using schema::JsonValue;
 
-std::shared_ptr<schema::Request> anonymous_question(const Exchange& exchange) {
+std::shared_ptr<schema::Request> anonymous_request(const Exchange& exchange) {
     auto request = exchange.envelope();
     request->clear_authentication();
     return request;
 }
 
 void ask_for_public_peers(Exchange& exchange) {
-    auto request = anonymous_question(exchange);
+    auto request = anonymous_request(exchange);
     request->mutable_host_call()->set_name(peers_call);
     exchange.ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         JsonValue::Array peers;
@@ -25,9 +26,10 @@ void ask_for_public_peers(Exchange& exchange) {
     });
 }
 
-// Servers with access control refuse the first question, and those of release 0.2.0 know no other.
+// Tries the Raft configuration first, because servers of release 0.2.0 support nothing else.
+// Servers with ACLs deny that query, and get the public host call instead.
 void status_peers(Exchange& exchange) {
-    auto request = anonymous_question(exchange);
+    auto request = anonymous_request(exchange);
     request->mutable_query()->mutable_raft_configuration();
     exchange.consult(std::move(request), [](Exchange& one, const schema::Response& response) {
         if (response.failure().code() == static_cast<std::uint32_t>(Errc::permission_denied))
@@ -47,7 +49,7 @@ void route_status(const ExchangePtr& exchange, const Rest& rest) {
         return exchange->fail(404, "");
     if (!exchange->is_get()) return exchange->invalid_method();
     if (rest[0] == "peers") return status_peers(*exchange);
-    auto request = anonymous_question(*exchange);
+    auto request = anonymous_request(*exchange);
     request->mutable_query()->mutable_leader();
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(response.leader().address());

@@ -10,7 +10,8 @@ namespace {
 
 using schema::JsonValue;
 
-// A member of the body as text; none where it is something else, and the request is answered.
+// Returns a string member of the body, or "" if it is absent. Returns nullopt after sending an
+// error response for another type.
 std::optional<std::string> text_of(const ExchangePtr& exchange, const JsonValue& body,
                                    const char* name) {
     const JsonValue* const found = body.find(name);
@@ -20,13 +21,13 @@ std::optional<std::string> text_of(const ExchangePtr& exchange, const JsonValue&
     return std::nullopt;
 }
 
-std::optional<TaskWish> restart_wish(const ExchangePtr& exchange, const JsonValue& body) {
+std::optional<TaskWish> parse_restart_request(const ExchangePtr& exchange, const JsonValue& body) {
     const auto task = text_of(exchange, body, "TaskName");
     if (!task) return std::nullopt;
     const JsonValue* const all = body.find("AllTasks");
     const bool has_all = all != nullptr && !all->is_null();
     if (has_all && all->boolean() == nullptr) {
-        exchange->fail(400, std::string{"AllTasks: expected a truth value, not "} + all->kind());
+        exchange->fail(400, std::string{"AllTasks: expected a boolean, not "} + all->kind());
         return std::nullopt;
     }
     const bool all_tasks = has_all && *all->boolean();
@@ -37,7 +38,7 @@ std::optional<TaskWish> restart_wish(const ExchangePtr& exchange, const JsonValu
     return TaskWish{{}, TaskWish::Kind::restart, *task, all_tasks, {}};
 }
 
-std::optional<TaskWish> signal_wish(const ExchangePtr& exchange, const JsonValue& body) {
+std::optional<TaskWish> parse_signal_request(const ExchangePtr& exchange, const JsonValue& body) {
     const auto task = text_of(exchange, body, "Task");
     const auto signal = task ? text_of(exchange, body, "Signal") : std::nullopt;
     if (!signal) return std::nullopt;
@@ -53,27 +54,28 @@ std::optional<TaskWish> signal_wish(const ExchangePtr& exchange, const JsonValue
     return TaskWish{{}, TaskWish::Kind::signal, *task, false, *signal};
 }
 
-std::optional<TaskWish> pause_wish(const ExchangePtr& exchange, const JsonValue& body) {
+std::optional<TaskWish> parse_pause_request(const ExchangePtr& exchange, const JsonValue& body) {
     const auto task = text_of(exchange, body, "Task");
     const auto state = task ? text_of(exchange, body, "ScheduleState") : std::nullopt;
     if (!state) return std::nullopt;
-    TaskWish wish{{}, TaskWish::Kind::change_hours, *task};
+    TaskWish task_request{{}, TaskWish::Kind::change_hours, *task};
     if (*state == "run") {
-        wish.hours = TaskWish::Hours::run;
+        task_request.hours = TaskWish::Hours::run;
     } else if (*state == "scheduled") {
-        wish.hours = TaskWish::Hours::scheduled;
+        task_request.hours = TaskWish::Hours::scheduled;
     } else if (*state != "pause") {
         exchange->fail(400, "Not a valid task schedule state: ScheduleState is \"" + *state +
                                 "\"; write pause, run or scheduled");
         return std::nullopt;
     }
-    return wish;
+    return task_request;
 }
 
-std::optional<TaskWish> wish_in(const ExchangePtr& exchange, const std::string& what,
-                                const JsonValue& body) {
-    if (what == "signal") return signal_wish(exchange, body);
-    return what == "pause" ? pause_wish(exchange, body) : restart_wish(exchange, body);
+std::optional<TaskWish> parse_task_request(const ExchangePtr& exchange, const std::string& what,
+                                           const JsonValue& body) {
+    if (what == "signal") return parse_signal_request(exchange, body);
+    return what == "pause" ? parse_pause_request(exchange, body)
+                           : parse_restart_request(exchange, body);
 }
 
 }  // namespace
@@ -87,15 +89,16 @@ void route_client_tasks(const ExchangePtr& exchange, const std::string& allocati
     if (what != "restart" || !exchange->request().body.empty()) body = exchange->body();
     if (!body) return;
     if (body->object() == nullptr) return exchange->fail(400, "the body must be a JSON object");
-    auto wish = wish_in(exchange, what, *body);
-    if (!wish) return;
-    wish->allocation = *id;
-    exchange->ask(exchange->allocation_question(*id, need_for(*wish)),
-                  [exchange, wish = *wish](Exchange&, const schema::Response& response) {
-                      const auto node = Uuid::from_raw(response.allocation().node_id());
-                      if (node) return answer_when_done(exchange, *node, wish);
-                      exchange->fail(404, "Unknown allocation \"" + wish.allocation.text() + "\"");
-                  });
+    auto task_request = parse_task_request(exchange, what, *body);
+    if (!task_request) return;
+    task_request->allocation = *id;
+    exchange->ask(
+        exchange->allocation_request(*id, need_for(*task_request)),
+        [exchange, task_request = *task_request](Exchange&, const schema::Response& response) {
+            const auto node = Uuid::from_raw(response.allocation().node_id());
+            if (node) return answer_when_done(exchange, *node, task_request);
+            exchange->fail(404, "Unknown allocation \"" + task_request.allocation.text() + "\"");
+        });
 }
 
 }  // namespace drover::agent

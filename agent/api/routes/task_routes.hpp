@@ -1,4 +1,4 @@
-// /v1/client/allocation/:id/restart and …/signal
+// The routes that restart, signal or pause tasks, below /v1/client/allocation/:id.
 #pragma once
 
 #include <string>

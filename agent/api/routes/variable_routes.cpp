@@ -1,4 +1,4 @@
-// /v1/vars and /v1/var/:path. The server's host encrypts and decrypts the items.
+// /v1/vars and /v1/var/:path. The server encrypts and decrypts the items.
 #include <charconv>
 #include <map>
 #include <utility>
@@ -52,8 +52,8 @@ Result<std::int64_t> lock_time(const JsonValue& lock, const std::string& name) {
     if (!text) return tl::unexpected{text.error()};
     if (text->empty()) return 0;
     if (const auto time = parse_duration(*text)) return time->count();
-    return fail(Errc::invalid_argument,
-                "Lock." + name + ": " + drover::quoted(*text) + " is no duration such as \"15s\"");
+    return fail(Errc::invalid_argument, "Lock." + name + ": " + drover::quoted(*text) +
+                                            " is not a duration such as \"15s\"");
 }
 
 Result<void> read_variable_lock(const JsonValue& json, schema::VariableLock& lock) {
@@ -72,7 +72,7 @@ Result<void> read_variable_lock(const JsonValue& json, schema::VariableLock& loc
     return {};
 }
 
-// An error names an item's key, and never its value.
+// Errors name an item's key, but never its value.
 Result<void> read_variable_items(const JsonValue& json, schema::Variable& variable) {
     if (json.object() == nullptr) return fail(Errc::invalid_argument, "Items: expected an object");
     std::map<std::string, std::string> sorted;
@@ -92,7 +92,8 @@ Result<void> read_variable_items(const JsonValue& json, schema::Variable& variab
 }
 
 Result<void> read_variable_body(const JsonValue& body, schema::Variable& variable) {
-    if (body.object() == nullptr) return fail(Errc::invalid_argument, "the body is no object");
+    if (body.object() == nullptr)
+        return fail(Errc::invalid_argument, "the body is not a JSON object");
     const auto namespace_ = variable_text(body, "Namespace");
     if (!namespace_) return tl::unexpected{namespace_.error()};
     variable.set_namespace_(*namespace_);
@@ -122,7 +123,7 @@ Result<void> read_variable_parameters(const Exchange& exchange, schema::Variable
     const auto [stop, error] = std::from_chars(cas.data(), cas.data() + cas.size(), index);
     if (error != std::errc{} || stop != cas.data() + cas.size()) {
         return fail(Errc::invalid_argument,
-                    "can not parse cas: " + drover::quoted(cas) + " is no modify index");
+                    "can not parse cas: " + drover::quoted(cas) + " is not a modify index");
     }
     change.set_check_index(index);
     return {};

@@ -1,5 +1,5 @@
-// Volumes and their plugins. Drover has none, and answers as a cluster without any does; a request
-// to make one is refused.
+// The routes for volumes and CSI plugins, which Drover does not support. Reads respond as an empty
+// cluster would, and requests to create a volume are rejected.
 #include "agent/api/routes/routes.hpp"
 
 namespace drover::agent {
@@ -14,19 +14,20 @@ constexpr const char* without_dynamic_volumes =
     "Drover does not support dynamic host volumes: declare a host_volume block in the node's "
     "configuration";
 
-// A caller without the right learns only that, as on every other route.
+// Checks the permission first, so that an unauthorised caller gets a 403 as on every other route.
 void refuse_if_allowed(const ExchangePtr& exchange, const char* need, unsigned status,
                        std::string text) {
     exchange->require(need,
                       [status, text = std::move(text)](Exchange& one) { one.fail(status, text); });
 }
 
-// A watcher must block like that of any other list, or it would ask without a pause. It waits on
-// the namespaces, which every known caller may list and which seldom change.
+// Responds with an empty list. A blocking query must still block, or a watcher would poll in a
+// tight loop. So the query waits on the namespaces, which any valid token may list and which rarely
+// change.
 void list_nothing(const ExchangePtr& exchange) {
     for (const char* name :
          {"plugin_id", "node_id", "node_pool", "job_id", "task_group", "volume_name", "filter"})
-        (void)exchange->parameter(name);  // no value of these can shorten an empty list
+        (void)exchange->parameter(name);  // filters have no effect on an empty list
     auto request = exchange->envelope();
     request->mutable_query()->mutable_list_namespaces();
     request->mutable_query()->set_filter(R"(Name == "")");

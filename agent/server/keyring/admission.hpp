@@ -1,4 +1,5 @@
-// What Reception does with keys to one request on its way in, and to its answer on the way out.
+// The cryptography that FrontEnd applies to one request before the engine sees it, and to the
+// response afterwards.
 #pragma once
 
 #include <string>
@@ -7,47 +8,51 @@
 
 namespace drover::agent::secrets {
 
-// Each direction has a step that never waits, and says where it cannot do without.
+// admit() and release() each have a non-blocking mode, in which they report that they would have to
+// block.
 class Admission {
 public:
     Admission(const Config& config, Inquiries& inquiries, Keyring& keyring)
-        : config_{config}, inquiries_{inquiries}, keyring_{keyring} {}
+        : config_{config}, requests_{inquiries}, keyring_{keyring} {}
 
-    // False for nearly all requests: they pass as they are.
+    // Whether the request needs admit() and release(). Nearly all requests do not.
     [[nodiscard]] bool concerns(const schema::Request& request) const;
-    // Whether admit() may seal something in it, which the leader refuses if the key is outdated.
+    // Whether admit() may encrypt part of the request. The leader rejects such a request if the key
+    // is no longer active.
     [[nodiscard]] static bool holds_secrets(const schema::Request& request);
 
-    enum class Patience : std::uint8_t { none, waits };
+    enum class Blocking : std::uint8_t { none, waits };
     struct Admitted {
-        bool must_wait{};     // try again with patience, on a thread that may wait
-        std::string doubt{};  // why its JWT was not believed
+        bool must_wait{};         // retry with Blocking::waits, on a thread that may block
+        std::string jwt_error{};  // why the request's JWT was rejected
     };
-    // Verifies a JWT, seals secrets, generates a root key. What the sender vouched is cleared
-    // before.
-    [[nodiscard]] Result<Admitted> admit(schema::Request& request, Patience patience);
+    // Verifies a JWT, encrypts secrets and generates a root key, as the request needs. The caller
+    // has already cleared the `vouched` field that the sender supplied.
+    [[nodiscard]] Result<Admitted> admit(schema::Request& request, Blocking blocking);
 
-    // The answer as the asker gets it. Null where it must be tried again with patience.
+    // Returns the response to send to the caller, or null if the call must be repeated with
+    // Blocking::waits.
     [[nodiscard]] server::ResponsePtr release(const schema::Request& request,
-                                              const std::string& doubt,
-                                              server::ResponsePtr response, Patience patience);
+                                              const std::string& jwt_error,
+                                              server::ResponsePtr response, Blocking blocking);
 
 private:
-    [[nodiscard]] bool believes_jwt(const schema::Request& request) const;
-    [[nodiscard]] Admitted vouch(schema::Request& request, Patience patience);
+    [[nodiscard]] bool verifies_jwt(const schema::Request& request) const;
+    [[nodiscard]] Admitted vouch(schema::Request& request, Blocking blocking);
     [[nodiscard]] Result<void> prepare_variable(schema::Request& request, KeySetPtr keys);
     [[nodiscard]] Result<void> prepare_auth_method(schema::Request& request);
     [[nodiscard]] Result<void> prepare_keyring(schema::Request& request);
-    [[nodiscard]] server::ResponsePtr with_items(server::ResponsePtr response, Patience patience);
+    [[nodiscard]] server::ResponsePtr with_items(server::ResponsePtr response, Blocking blocking);
     [[nodiscard]] server::ResponsePtr after_key_change(server::ResponsePtr response);
-    void warn_of_stranger(const schema::Request& request, const std::string& doubt) const;
+    void warn_of_missing_introduction(const schema::Request& request,
+                                      const std::string& jwt_error) const;
 
     const Config& config_;
-    Inquiries& inquiries_;
+    Inquiries& requests_;
     Keyring& keyring_;
 };
 
-// An answer that holds nothing but the error.
-[[nodiscard]] server::ResponsePtr refusal_of(const std::string& request_id, const Error& error);
+// Builds a response that contains only the error.
+[[nodiscard]] server::ResponsePtr error_response(const std::string& request_id, const Error& error);
 
 }  // namespace drover::agent::secrets

@@ -1,4 +1,4 @@
-// See inquiries.hpp.
+// Sends a request to the engine and waits for the response. See blocking_requests.hpp.
 #include "agent/server/keyring/blocking_requests.hpp"
 
 #include <utility>
@@ -7,58 +7,59 @@
 
 namespace drover::agent::secrets {
 
-Inquiries::Answer Inquiries::as_server(schema::Request question) {
-    question.mutable_authentication()->mutable_vouched()->set_server(true);
-    return await(std::move(question));
+Inquiries::Answer Inquiries::as_server(schema::Request outgoing) {
+    outgoing.mutable_authentication()->mutable_vouched()->set_server(true);
+    return await(std::move(outgoing));
 }
 
-Inquiries::Answer Inquiries::on_behalf(const schema::Request& received, schema::Request question) {
-    *question.mutable_authentication() = received.authentication();
-    return await(std::move(question));
+Inquiries::Answer Inquiries::on_behalf(const schema::Request& received, schema::Request outgoing) {
+    *outgoing.mutable_authentication() = received.authentication();
+    return await(std::move(outgoing));
 }
 
 Result<void> Inquiries::require(const schema::Request& received, const std::string& need) {
-    schema::Request question;
-    question.mutable_query()->mutable_check_access()->set_need(need);
-    const auto answer = on_behalf(received, std::move(question));
+    schema::Request outgoing;
+    outgoing.mutable_query()->mutable_check_access()->set_need(need);
+    const auto answer = on_behalf(received, std::move(outgoing));
     if (!answer) return tl::unexpected{answer.error()};
     return {};
 }
 
 std::vector<Inquiries::Answer> Inquiries::of_servers(const std::vector<std::uint64_t>& raft_ids,
-                                                     schema::Request question) {
-    question.set_request_id(random_id().raw());
-    const auto request = std::make_shared<const schema::Request>(std::move(question));
+                                                     schema::Request outgoing) {
+    outgoing.set_request_id(random_id().raw());
+    const auto request = std::make_shared<const schema::Request>(std::move(outgoing));
     std::vector<Slot> slots;
     for (const std::uint64_t raft_id : raft_ids) {
         slots.push_back(std::make_shared<server::ResponsePtr>());
-        if (rest(Duration{})) engine_.ask_server(raft_id, request, filling(slots.back()));
+        if (sleep_unless_stopped(Duration{}))
+            engine_.ask_server(raft_id, request, callback_for(slots.back()));
     }
     std::vector<Answer> answers;
-    for (const Slot& slot : slots) answers.push_back(await_filled(slot));
+    for (const Slot& slot : slots) answers.push_back(await_response(slot));
     return answers;
 }
 
 Result<std::uint32_t> Inquiries::feature_level(schema::Consistency consistency) {
-    schema::Request question;
-    question.set_consistency(consistency);
-    question.mutable_query()->mutable_upgrade_status();
-    const auto answer = as_server(std::move(question));
+    schema::Request outgoing;
+    outgoing.set_consistency(consistency);
+    outgoing.mutable_query()->mutable_upgrade_status();
+    const auto answer = as_server(std::move(outgoing));
     if (!answer) return tl::unexpected{answer.error()};
     return (*answer)->upgrade_status().level();
 }
 
-Inquiries::Answer Inquiries::await(schema::Request question) {
-    question.set_request_id(random_id().raw());
+Inquiries::Answer Inquiries::await(schema::Request outgoing) {
+    outgoing.set_request_id(random_id().raw());
     const auto answer = std::make_shared<server::ResponsePtr>();
-    if (rest(Duration{})) {
-        engine_.ask(std::make_shared<const schema::Request>(std::move(question)), filling(answer),
-                    io::Wake::now);
+    if (sleep_unless_stopped(Duration{})) {
+        engine_.ask(std::make_shared<const schema::Request>(std::move(outgoing)),
+                    callback_for(answer), io::Wake::now);
     }
-    return await_filled(answer);
+    return await_response(answer);
 }
 
-OnResponse Inquiries::filling(const Slot& slot) const {
+OnResponse Inquiries::callback_for(const Slot& slot) const {
     return [shared = shared_, slot](server::ResponsePtr response) {
         const std::lock_guard lock{shared->mutex};
         *slot = std::move(response);
@@ -66,7 +67,7 @@ OnResponse Inquiries::filling(const Slot& slot) const {
     };
 }
 
-Inquiries::Answer Inquiries::await_filled(const Slot& answer) {
+Inquiries::Answer Inquiries::await_response(const Slot& answer) {
     const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
     std::unique_lock lock{shared_->mutex};
     shared_->changed.wait(lock, [&] { return *answer != nullptr || shared_->is_stopped; });
@@ -76,7 +77,7 @@ Inquiries::Answer Inquiries::await_filled(const Slot& answer) {
     return fail(static_cast<Errc>(failure.code()), failure.message());
 }
 
-bool Inquiries::rest(Duration time) {
+bool Inquiries::sleep_unless_stopped(Duration time) {
     std::unique_lock lock{shared_->mutex};
     if (time <= Duration{}) return !shared_->is_stopped;
     return !shared_->changed.wait_for(lock, time, [&] { return shared_->is_stopped; });

@@ -1,4 +1,4 @@
-// Questions to the server's engine from threads that may wait for the answer.
+// Synchronous requests to the server's engine, for threads that may block.
 #pragma once
 
 #include <condition_variable>
@@ -14,28 +14,28 @@ class Inquiries {
 public:
     explicit Inquiries(const Reception::Engine& engine) : engine_{engine} {}
 
-    // A response with a failure is an error.
+    // A response that carries a failure is returned as an error.
     using Answer = Result<server::ResponsePtr>;
-    [[nodiscard]] Answer as_server(schema::Request question);
-    // With the authentication of a request that Reception has received.
-    [[nodiscard]] Answer on_behalf(const schema::Request& received, schema::Request question);
-    // `need` as in schema::AccessCheck.
+    [[nodiscard]] Answer as_server(schema::Request outgoing);
+    // Sends a request with the credentials of `received`, which has already passed FrontEnd.
+    [[nodiscard]] Answer on_behalf(const schema::Request& received, schema::Request outgoing);
+    // Checks that the sender of `received` has the permission `need` (see schema::AccessCheck).
     [[nodiscard]] Result<void> require(const schema::Request& received, const std::string& need);
-    // Asks the hosts of these servers at the same time. The answers are in the order of the ids.
+    // Sends the request to these servers in parallel. The results are in the order of `raft_ids`.
     [[nodiscard]] std::vector<Answer> of_servers(const std::vector<std::uint64_t>& raft_ids,
-                                                 schema::Request question);
+                                                 schema::Request outgoing);
     [[nodiscard]] Result<std::uint32_t> feature_level(schema::Consistency consistency);
 
-    // False once it is stopped.
-    bool rest(Duration time);
-    // Every wait ends, now and from now on.
+    // Sleeps for `time`. Returns false once stop() has been called.
+    bool sleep_unless_stopped(Duration time);
+    // Ends all current waits, and makes later ones return immediately.
     void stop();
 
 private:
     using Slot = std::shared_ptr<server::ResponsePtr>;
-    [[nodiscard]] Answer await(schema::Request question);
-    [[nodiscard]] OnResponse filling(const Slot& slot) const;
-    [[nodiscard]] Answer await_filled(const Slot& answer);
+    [[nodiscard]] Answer await(schema::Request outgoing);
+    [[nodiscard]] OnResponse callback_for(const Slot& slot) const;
+    [[nodiscard]] Answer await_response(const Slot& answer);
 
     struct Shared {
         std::mutex mutex;
@@ -43,7 +43,8 @@ private:
         bool is_stopped{};
     };
     const Reception::Engine& engine_;
-    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();  // an answer may come late
+    // Shared with the callbacks, because a response may arrive after this object is destroyed.
+    std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };
 
 }  // namespace drover::agent::secrets

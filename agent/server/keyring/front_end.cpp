@@ -1,4 +1,4 @@
-// See reception.hpp.
+// Routes each request to the engine, to a host-call handler or to a worker pool. See front_end.hpp.
 #include "agent/server/keyring/front_end.hpp"
 
 #include <algorithm>
@@ -18,18 +18,20 @@
 namespace drover::agent {
 namespace {
 
-using Patience = secrets::Admission::Patience;
+using Blocking = secrets::Admission::Blocking;
 
-// Marks the tickets of requests that wait for keys; the engine's tickets never get so high.
+// Marks the tickets of requests that wait for keys. The engine's tickets never reach this bit.
 constexpr Asked held_ticket_bit = Asked{1} << 63U;
 constexpr unsigned key_work_threads = 4;
-// What a waiting request holds beside its own bytes. It limits their number to some thousands.
+// The bytes charged to a queued request on top of its size. This limits the queue to a few thousand
+// requests.
 constexpr std::size_t key_work_overhead = 8192;
-// How often a write is sealed again. Each time takes another rotation in the meantime.
+// The maximum number of times that a write is encrypted again. A retry is needed only if the key
+// was rotated in the meantime.
 constexpr int reseal_attempts = 5;
 
 server::ResponsePtr response_to(const schema::Request& request, Result<std::string> outcome) {
-    if (!outcome) return secrets::refusal_of(request.request_id(), outcome.error());
+    if (!outcome) return secrets::error_response(request.request_id(), outcome.error());
     auto response = std::make_shared<schema::Response>();
     response->set_request_id(request.request_id());
     response->set_host_answer(std::move(*outcome));
@@ -37,7 +39,8 @@ server::ResponsePtr response_to(const schema::Request& request, Result<std::stri
 }
 
 Error too_much_key_work() {
-    return {Errc::overloaded, "too many requests wait for this server's keys; try again later"};
+    return {Errc::overloaded,
+            "too many requests are waiting for this server's keys; try again later"};
 }
 
 std::uint64_t bootstrap_reset_index(const Config& config) {
@@ -65,14 +68,15 @@ struct Reception::Impl {
     secrets::Keyring keyring{inquiries, config.protection.keyring.key_file};
     secrets::Admission admission{config, inquiries, keyring};
     secrets::IdentityCalls identities{config, inquiries, keyring};
-    std::unique_ptr<secrets::KeyKeeper> keeper{};
+    std::unique_ptr<secrets::KeyRotator> rotator{};
 
-    std::mutex mutex{};  // guards what follows
+    std::mutex mutex{};  // guards the members below
     std::map<std::string, CallHandler> calls{};
     std::map<Asked, Held> held{};
     Asked last_held{held_ticket_bit};
-    std::unique_ptr<io::WorkerPool> key_work{};  // from its first use on
-    // Anybody can make a request wait for a key, and must not hold up the signing of identities.
+    std::unique_ptr<io::WorkerPool> key_work{};  // created on first use
+    // A separate pool for requests that wait for a key. Unauthenticated callers can fill it, and
+    // must not delay the signing of identities.
     std::unique_ptr<io::WorkerPool> held_work{};
     bool is_stopped{};
 
@@ -96,7 +100,8 @@ struct Reception::Impl {
         auto reply = [request, on_response = std::move(on_response)](Result<std::string> outcome) {
             on_response(response_to(*request, std::move(outcome)));
         };
-        if (!handler) return reply(fail(Errc::unsupported, "this server does not know the call"));
+        if (!handler)
+            return reply(fail(Errc::unsupported, "this server does not support the call"));
         handler(request, std::move(reply));
     }
 
@@ -107,39 +112,41 @@ struct Reception::Impl {
         return 0;
     }
 
-    // None where it must wait and may not.
+    // Returns nullopt if the request would block and blocking is not allowed.
     std::optional<Asked> admit(const Received& request, const OnResponse& on_response,
-                               io::Wake wake, Patience patience) {
-        const auto admitted = admission.admit(*request, patience);
+                               io::Wake wake, Blocking blocking) {
+        const auto admitted = admission.admit(*request, blocking);
         if (!admitted) {
-            on_response(secrets::refusal_of(request->request_id(), admitted.error()));
+            on_response(secrets::error_response(request->request_id(), admitted.error()));
             return 0;
         }
         if (admitted->must_wait) return std::nullopt;
         return pass_on(
             request,
-            [this, request, on_response, doubt = admitted->doubt](server::ResponsePtr response) {
-                release(request, doubt, response, on_response);
+            [this, request, on_response,
+             jwt_error = admitted->jwt_error](server::ResponsePtr response) {
+                release(request, jwt_error, response, on_response);
             },
             wake);
     }
 
-    void release(const Received& request, const std::string& doubt,
+    void release(const Received& request, const std::string& jwt_error,
                  const server::ResponsePtr& response, const OnResponse& on_response) {
-        if (auto ready = admission.release(*request, doubt, response, Patience::none))
+        if (auto ready = admission.release(*request, jwt_error, response, Blocking::none))
             return on_response(std::move(ready));
-        const auto work = [this, request, doubt, response, on_response] {
-            on_response(admission.release(*request, doubt, response, Patience::waits));
+        const auto work = [this, request, jwt_error, response, on_response] {
+            on_response(admission.release(*request, jwt_error, response, Blocking::waits));
         };
         if (offer(key_work, work, response->ByteSizeLong())) return;
-        // A write has happened, and must not be told as refused.
+        // A write has already been applied, so it must not be reported as rejected.
         on_response(request->has_query()
-                        ? secrets::refusal_of(request->request_id(), too_much_key_work())
+                        ? secrets::error_response(request->request_id(), too_much_key_work())
                         : response);
     }
 
-    // Where the leader refuses the write because this server's keys were outdated, it is sealed
-    // again with the current ones. `plain` is the request before admit().
+    // Wraps `on_response` with a retry: if the leader rejects the write because this server's keys
+    // were outdated, the write is encrypted again with the current key. `plain` is the request as
+    // it was before admit().
     OnResponse resealing(server::RequestPtr plain, OnResponse on_response, int attempts) {
         return [this, plain, on_response, attempts](server::ResponsePtr response) {
             const schema::Failure& failure = response->failure();
@@ -147,10 +154,10 @@ struct Reception::Impl {
                 return on_response(std::move(response));
             const auto work = [this, plain, on_response, attempts] {
                 if (const auto keys = keyring.refresh(); !keys)
-                    return on_response(secrets::refusal_of(plain->request_id(), keys.error()));
+                    return on_response(secrets::error_response(plain->request_id(), keys.error()));
                 (void)admit(std::make_shared<schema::Request>(*plain),
                             resealing(plain, on_response, attempts - 1), io::Wake::now,
-                            Patience::waits);
+                            Blocking::waits);
             };
             if (!offer(held_work, work, plain->ByteSizeLong())) on_response(std::move(response));
         };
@@ -162,24 +169,25 @@ struct Reception::Impl {
             const std::lock_guard lock{mutex};
             held.emplace(ticket = ++last_held, Held{});
         }
-        const OnResponse answer = [this, ticket,
-                                   told = std::move(on_response)](server::ResponsePtr response) {
-            {
-                const std::lock_guard lock{mutex};
-                held.erase(ticket);
-            }
-            told(std::move(response));
-        };
+        const OnResponse answer =
+            [this, ticket, callback = std::move(on_response)](server::ResponsePtr response) {
+                {
+                    const std::lock_guard lock{mutex};
+                    held.erase(ticket);
+                }
+                callback(std::move(response));
+            };
         const auto work = [this, request, answer, ticket] {
-            const Asked asked = admit(request, answer, io::Wake::now, Patience::waits).value_or(0);
+            const Asked asked = admit(request, answer, io::Wake::now, Blocking::waits).value_or(0);
             change_held(ticket, [asked](Held& one) { one.in_engine = asked; });
         };
         if (!offer(held_work, work, request->ByteSizeLong()))
-            answer(secrets::refusal_of(request->request_id(), too_much_key_work()));
+            answer(secrets::error_response(request->request_id(), too_much_key_work()));
         return ticket;
     }
 
-    // The asker may go before or after its request reaches the engine.
+    // Updates a waiting request. The caller may abandon the request before or after it reaches the
+    // engine.
     void change_held(Asked ticket, const std::function<void(Held&)>& change) {
         Held now;
         {
@@ -210,7 +218,7 @@ Reception::Reception(const Config& config, Engine engine)
         const std::string& file = impl_->config.protection.keyring.key_file;
         if (file.empty()) return reply(std::string{});
         const auto work = [file, reply] {
-            // The cause names a file, and anybody may ask.
+            // The detailed error names a file, and this call needs no token, so it is not returned.
             const auto fingerprint = secrets::key_file_fingerprint(file);
             if (!fingerprint) return reply(fail(Errc::internal, "the key file cannot be read"));
             reply(*fingerprint);
@@ -222,18 +230,18 @@ Reception::Reception(const Config& config, Engine engine)
 Reception::~Reception() { stop(); }
 
 void Reception::start() {
-    const Protection& protection = impl_->config.protection;
+    const SecuritySettings& protection = impl_->config.protection;
     KeyringBlock rules = protection.keyring;
-    // A retired key outlives the introduction tokens that it has signed.
+    // A retired key must outlive the introduction tokens that it has signed.
     if (protection.acl.enabled)
         rules.gc_threshold = std::max(rules.gc_threshold, protection.identity.introduction_ttl_max);
-    impl_->keeper = std::make_unique<secrets::KeyKeeper>(impl_->inquiries, impl_->keyring,
-                                                         std::move(rules), impl_->engine.leads);
+    impl_->rotator = std::make_unique<secrets::KeyRotator>(impl_->inquiries, impl_->keyring,
+                                                           std::move(rules), impl_->engine.leads);
 }
 
 void Reception::stop() {
     impl_->inquiries.stop();
-    impl_->keeper.reset();
+    impl_->rotator.reset();
     std::unique_ptr<io::WorkerPool> key_work;
     std::unique_ptr<io::WorkerPool> held_work;
     {
@@ -251,7 +259,7 @@ Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wak
         on_response(response_to(*request, fail(Errc::permission_denied, "Permission denied")));
         return 0;
     }
-    // Nearly all requests pass as they are, without a copy.
+    // Nearly all requests are passed on unchanged, without a copy.
     const bool needs_keys = impl_->admission.concerns(*request);
     if (!needs_keys && !request->authentication().has_vouched() && !request->forwarded() &&
         !needs_fresh_secret(*request))
@@ -269,7 +277,7 @@ Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wak
         on_response = impl_->resealing(std::make_shared<const schema::Request>(*received),
                                        std::move(on_response), reseal_attempts);
     }
-    if (const auto asked = impl_->admit(received, on_response, wake, Patience::none)) return *asked;
+    if (const auto asked = impl_->admit(received, on_response, wake, Blocking::none)) return *asked;
     return impl_->hold(received, std::move(on_response));
 }
 
@@ -281,10 +289,10 @@ Asked Reception::ask_as_server(schema::Request request, OnResponse on_response) 
                              std::move(on_response), io::Wake::now);
 }
 
-Asked Reception::ask_on_behalf(const schema::Request& call, schema::Request question,
+Asked Reception::ask_on_behalf(const schema::Request& call, schema::Request outgoing,
                                OnResponse on_response) {
-    *question.mutable_authentication() = call.authentication();
-    return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(question)),
+    *outgoing.mutable_authentication() = call.authentication();
+    return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(outgoing)),
                              std::move(on_response), io::Wake::now);
 }
 

@@ -1,5 +1,5 @@
-// Stands between a server's engine and everybody who asks it. It removes what only a server may
-// say, and does the cryptography that the engine may not do.
+// The RPC front end of a server: every request passes it before reaching the engine. It strips the
+// fields that only a server may set, and does the cryptography that the pure engine cannot do.
 #pragma once
 
 #include <cstdint>
@@ -26,31 +26,31 @@ public:
         // Sends a request to the host of the server with this Raft id, which may be this one.
         std::function<void(std::uint64_t, server::RequestPtr, OnResponse)> ask_server{};
     };
-    // Carries out Request.host_call, and must not block. Nobody has authorised the request: the
-    // handler asks the engine with the request's authentication where it needs a right.
+    // Handles a Request.host_call, and must not block. The request is not authorised yet: a handler
+    // that needs a permission must ask the engine with the request's credentials.
     using CallHandler =
         std::function<void(const server::RequestPtr&, std::function<void(Result<std::string>)>)>;
 
-    // `config` outlives it.
+    // `config` must outlive this object.
     Reception(const Config& config, Engine engine);
     ~Reception();
     Reception(const Reception&) = delete;
     Reception& operator=(const Reception&) = delete;
 
-    // The engine runs from the first until the second.
+    // The engine must be running from start() until stop().
     void start();
     void stop();
 
-    // For anybody: the HTTP API, node agents, whoever reaches the RPC port.
+    // Submits an untrusted request, from the HTTP API, a node or any other peer on the RPC port.
     Asked ask(server::RequestPtr request, OnResponse on_response, io::Wake wake = io::Wake::now);
-    // For this host's own work, which may do everything. Variables stay sealed.
+    // Submits an internal request with all permissions. Variables in the response stay encrypted.
     Asked ask_as_server(schema::Request request, OnResponse on_response);
-    // For a handler's question with the authentication of its call, which was received already.
-    Asked ask_on_behalf(const schema::Request& call, schema::Request question,
+    // Submits a handler's request with the credentials of the host call that it is handling.
+    Asked ask_on_behalf(const schema::Request& call, schema::Request outgoing,
                         OnResponse on_response);
     void abandon(Asked asked);
 
-    // Any thread. An empty handler takes the name away.
+    // Registers the handler of a host call; an empty handler unregisters it. Thread-safe.
     void on_call(const std::string& name, CallHandler handler);
 
 private:

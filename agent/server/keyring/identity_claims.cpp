@@ -1,4 +1,4 @@
-// See identity_claims.hpp.
+// Builds, signs and verifies the claims of identity JWTs. See identity_claims.hpp.
 #include "agent/server/keyring/identity_claims.hpp"
 
 #include <algorithm>
@@ -15,8 +15,8 @@ using schema::JsonValue;
 
 constexpr const char* own_audience = "nomadproject.io";
 constexpr const char* introduction_subject = "node-introduction:";
-constexpr Duration usual_node_identity_ttl = std::chrono::hours{24};
-// The server that signed a token may be ahead of the one that is shown it a moment later.
+constexpr Duration default_node_identity_ttl = std::chrono::hours{24};
+// Allows for clock skew between the server that signs a token and the server that verifies it.
 constexpr std::int64_t early_seconds_max = 60;
 
 std::int64_t unix_seconds(WallTime time) { return time.value() / 1'000'000'000; }
@@ -68,7 +68,7 @@ bool is_meant_for_cluster(const JsonValue& claims) {
     return *audience == own;
 }
 
-tl::unexpected<Error> disbelieve(const std::string& why) {
+tl::unexpected<Error> reject_identity(const std::string& why) {
     return fail(Errc::permission_denied, "the identity token " + why);
 }
 
@@ -83,7 +83,7 @@ Result<schema::Vouched> vouch_for_claims(const JsonValue& claims) {
     } else if (const auto node = Uuid::from_text(text_member(claims, "nomad_node_id"))) {
         vouched.set_node_id(node->raw());
     } else {
-        return disbelieve("names no workload and no node");
+        return reject_identity("names no workload and no node");
     }
     return vouched;
 }
@@ -135,8 +135,8 @@ JsonValue introduction_claims(const Issuer& issuer, const schema::Vouched::Intro
 }
 
 Duration node_identity_ttl_in(const schema::NodePool& pool) {
-    const Duration told = parse_duration(pool.node_identity_ttl()).value_or(Duration{});
-    return told > Duration{} ? told : usual_node_identity_ttl;
+    const Duration configured = parse_duration(pool.node_identity_ttl()).value_or(Duration{});
+    return configured > Duration{} ? configured : default_node_identity_ttl;
 }
 
 JsonValue node_claims(const Issuer& issuer, const schema::Node& node, Duration ttl) {
@@ -176,19 +176,21 @@ JsonValue public_key_set(const KeySet& keys) {
 Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view text, WallTime now) {
     const auto token = jwt::read(text);
     const auto key_id = token ? Uuid::from_text(token->key_id) : std::nullopt;
-    if (!key_id) return disbelieve("is no JWT of this cluster");
+    if (!key_id) return reject_identity("is not a JWT of this cluster");
     const auto key = keys.find(key_id->raw());
-    if (!key) return fail(Errc::not_found, "the identity token names no key that this server has");
+    if (!key)
+        return fail(Errc::not_found,
+                    "this server does not have the key that signed the identity token");
     if (token->algorithm != (*key)->signing_algorithm ||
         !jwt::is_signed_by(*token, (*key)->signing))
-        return disbelieve("has a wrong signature");
+        return reject_identity("has a wrong signature");
     const std::int64_t second = unix_seconds(now);
     if (integer_member(token->claims, "nbf").value_or(0) > second + early_seconds_max)
-        return disbelieve("is not valid yet; compare the servers' clocks");
+        return reject_identity("is not valid yet; compare the servers' clocks");
     if (const auto end = integer_member(token->claims, "exp"); end && *end <= second)
-        return disbelieve("has expired");
+        return reject_identity("has expired");
     if (!is_meant_for_cluster(token->claims))
-        return disbelieve("is meant for another audience than nomadproject.io");
+        return reject_identity("does not have the audience nomadproject.io");
     return vouch_for_claims(token->claims);
 }
 

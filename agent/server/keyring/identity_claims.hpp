@@ -1,4 +1,4 @@
-// What the cluster's JWTs say, and what a server believes of one that it is shown.
+// The claims of the JWTs that the cluster issues, and the verification of such a JWT by a server.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace drover::agent::secrets {
 
-// What every token of this server has.
+// The values that all tokens of this server share.
 struct Issuer {
     std::string region;
     std::string url;  // server.oidc_issuer; may be empty
@@ -17,12 +17,14 @@ struct Issuer {
 
 [[nodiscard]] bool has_ended_on_node(const schema::Allocation& allocation);
 
-// The allocation holds its job. Errc::not_found where the task has no identity of this name.
+// `allocation` must include its job. Fails with Errc::not_found if the task has no identity of this
+// name.
 [[nodiscard]] Result<schema::JsonValue> workload_claims(const Issuer& issuer,
                                                         const schema::Allocation& allocation,
                                                         const std::string& task,
                                                         const std::string& identity);
-// What the identities of tasks and of services have in common. `workload` is the name of either.
+// Returns the claims that task and service identities have in common. `workload` is the name of the
+// task or service.
 [[nodiscard]] schema::JsonValue claims_of_block(const Issuer& issuer,
                                                 const schema::Allocation& allocation,
                                                 const std::string& workload,
@@ -35,15 +37,15 @@ struct Issuer {
                                             Duration ttl);
 
 [[nodiscard]] Result<std::string> sign_claims(const KeySet& keys, const schema::JsonValue& claims);
-// The public parts of all keys that this server can use.
+// Returns the public parts of all keys that this server can use, as a JWKS.
 [[nodiscard]] schema::JsonValue public_key_set(const KeySet& keys);
 
-// The secret of an ACL token is a UUID, and has no dot.
+// Tells a JWT from an ACL token's secret, which is a UUID and has no dot.
 [[nodiscard]] inline bool looks_like_jwt(std::string_view token) {
     return token.find('.') != std::string_view::npos;
 }
-// Sets `workload`, `introduction` or `node_id`. Errc::not_found where the keys lack the one that it
-// names.
+// Verifies a JWT and sets `workload`, `introduction` or `node_id` in the result. Fails with
+// Errc::not_found if `keys` lacks the token's signing key.
 [[nodiscard]] Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view token,
                                                       WallTime now);
 

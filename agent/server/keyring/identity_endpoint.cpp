@@ -1,4 +1,4 @@
-// See identity_calls.hpp.
+// Authenticates the caller and signs the identity that it requests. See identity_endpoint.hpp.
 #include "agent/server/keyring/identity_endpoint.hpp"
 
 #include <openssl/crypto.h>
@@ -21,8 +21,9 @@ using schema::JsonValue;
 constexpr schema::JsonLimits call_payload_limits{.depth = 2, .bytes = 4096};
 
 tl::unexpected<Error> only_for_its_node() {
-    return fail(Errc::permission_denied,
-                "Permission denied: an identity is given only to the node that it is for");
+    return fail(
+        Errc::permission_denied,
+        "Permission denied: a node can request only its own identity and those of its workloads");
 }
 
 }  // namespace
@@ -42,8 +43,8 @@ Result<std::string> IdentityCalls::answer(const schema::Request& call) {
     Result<JsonValue> claims;
     if (name != public_keys_call) claims = claims_for(call);
     if (!claims) return tl::unexpected{claims.error()};
-    // A key that has retired must not sign for an allocation that was placed since
-    // (key_keeper.cpp).
+    // Refresh first: a retired key must not sign for an allocation that was placed after its
+    // retirement, because key garbage collection relies on that (rotator.cpp).
     if (name == workload_identity_call) {
         if (const auto fresh = keyring_.refresh(schema::STALE); !fresh)
             return tl::unexpected{fresh.error()};
@@ -51,7 +52,8 @@ Result<std::string> IdentityCalls::answer(const schema::Request& call) {
     const auto keys = keyring_.with_active_key();
     if (!keys) return tl::unexpected{keys.error()};
     if (name != public_keys_call) return sign_claims(**keys, *claims);
-    // A verifier would keep the incomplete set. The cause names a file, and anybody may ask.
+    // Fail rather than return an incomplete key set, which a verifier would cache. The detailed
+    // error names a file, and this call needs no token, so it is not returned.
     if (!(*keys)->active())
         return fail(Errc::overloaded,
                     "this server cannot use the active root key; ask another one");
@@ -60,28 +62,29 @@ Result<std::string> IdentityCalls::answer(const schema::Request& call) {
 
 Result<JsonValue> IdentityCalls::claims_for(const schema::Request& call) {
     const std::string& name = call.host_call().name();
-    Result<JsonValue> wanted;
+    Result<JsonValue> payload;
     if (name != node_identity_call)
-        wanted = schema::parse_json(call.host_call().payload(), call_payload_limits);
-    if (!wanted) return wanted;
+        payload = schema::parse_json(call.host_call().payload(), call_payload_limits);
+    if (!payload) return payload;
     if (name == introduction_call) {
-        if (auto may = inquiries_.require(call, "node:write"); !may)
+        if (auto may = requests_.require(call, "node:write"); !may)
             return tl::unexpected{may.error()};
-        return for_introduction(*wanted);
+        return for_introduction(*payload);
     }
     const auto node = calling_node(call);
     if (!node) return tl::unexpected{node.error()};
     if (name == node_identity_call) return for_node(*node);
-    return for_workload(*node, *wanted);
+    return for_workload(*node, *payload);
 }
 
-// With access control the engine compares the secret, and hides it. Without, it does neither.
+// Authenticates the calling node. With ACLs the engine compares the node's secret and hides it.
+// Without ACLs the engine does neither, so the secret is compared here.
 Result<schema::Node> IdentityCalls::calling_node(const schema::Request& call) {
     const schema::Authentication& who = call.authentication();
     if (!Uuid::from_raw(who.node_id()) || who.node_secret().empty()) return only_for_its_node();
-    schema::Request question;
-    question.mutable_query()->set_node(who.node_id());
-    const auto answer = inquiries_.on_behalf(call, std::move(question));
+    schema::Request request;
+    request.mutable_query()->set_node(who.node_id());
+    const auto answer = requests_.on_behalf(call, std::move(request));
     if (!answer) return tl::unexpected{answer.error()};
     const std::string& stored = (*answer)->node().secret_id();
     const bool is_proven =
@@ -92,31 +95,31 @@ Result<schema::Node> IdentityCalls::calling_node(const schema::Request& call) {
     return (*answer)->node();
 }
 
-Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const JsonValue& wanted) {
-    schema::Request question;
-    question.mutable_query()->set_allocation(
-        Uuid::from_text(text_member(wanted, "Allocation")).value_or(Uuid{}).raw());
-    const auto answer = inquiries_.as_server(std::move(question));
+Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const JsonValue& payload) {
+    schema::Request request;
+    request.mutable_query()->set_allocation(
+        Uuid::from_text(text_member(payload, "Allocation")).value_or(Uuid{}).raw());
+    const auto answer = requests_.as_server(std::move(request));
     if (!answer) return tl::unexpected{answer.error()};
     const schema::Allocation& allocation = (*answer)->allocation();
     if (allocation.node_id() != node.id()) return only_for_its_node();
     if (has_ended_on_node(allocation))
         return fail(Errc::permission_denied, "Permission denied: the allocation has ended");
-    return claims_for_workload(issuer(), config_.external.get(), node, allocation, wanted);
+    return claims_for_workload(issuer(), config_.external.get(), node, allocation, payload);
 }
 
 Result<JsonValue> IdentityCalls::for_node(const schema::Node& node) {
-    schema::Request question;
-    question.mutable_query()->set_node_pool(node.node_pool());
-    const auto answer = inquiries_.as_server(std::move(question));
+    schema::Request request;
+    request.mutable_query()->set_node_pool(node.node_pool());
+    const auto answer = requests_.as_server(std::move(request));
     if (!answer && answer.error().code != Errc::not_found) return tl::unexpected{answer.error()};
     const schema::NodePool pool = answer ? (*answer)->node_pool() : schema::NodePool{};
     return node_claims(issuer(), node, node_identity_ttl_in(pool));
 }
 
-Result<JsonValue> IdentityCalls::for_introduction(const JsonValue& wanted) const {
+Result<JsonValue> IdentityCalls::for_introduction(const JsonValue& payload) const {
     const IdentityBlock& rules = config_.protection.identity;
-    Duration ttl{integer_member(wanted, "TTL").value_or(0)};
+    Duration ttl{integer_member(payload, "TTL").value_or(0)};
     if (ttl < Duration{}) return fail(Errc::invalid_argument, "TTL must not be negative");
     if (ttl == Duration{}) ttl = rules.introduction_ttl;
     if (ttl > rules.introduction_ttl_max) {
@@ -125,10 +128,10 @@ Result<JsonValue> IdentityCalls::for_introduction(const JsonValue& wanted) const
                 duration_text(rules.introduction_ttl_max) + " in place of " + duration_text(ttl));
     }
     schema::Vouched::Introduction allowed;
-    allowed.set_node_name(text_member(wanted, "NodeName"));
-    allowed.set_node_pool(text_member(wanted, "NodePool"));
+    allowed.set_node_name(text_member(payload, "NodeName"));
+    allowed.set_node_pool(text_member(payload, "NodePool"));
     if (allowed.node_pool().empty()) allowed.set_node_pool("default");
-    // A TTL of 0 would never end.
+    // The TTL is at least 1 ns, because a token with a TTL of 0 would never expire.
     return introduction_claims(issuer(), allowed,
                                std::max(std::min(ttl, rules.introduction_ttl_max), Duration{1}));
 }

@@ -1,4 +1,4 @@
-// Answers the host calls of call_names.hpp. Each waits for the engine.
+// Handles the host calls of agent/rpc/identity_calls.hpp. The handlers block on the engine.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace drover::agent::secrets {
 class IdentityCalls {
 public:
     IdentityCalls(const Config& config, Inquiries& inquiries, Keyring& keyring)
-        : config_{config}, inquiries_{inquiries}, keyring_{keyring} {}
+        : config_{config}, requests_{inquiries}, keyring_{keyring} {}
 
     [[nodiscard]] static std::vector<std::string> names();
     [[nodiscard]] Result<std::string> answer(const schema::Request& call);
@@ -20,13 +20,14 @@ private:
     [[nodiscard]] Result<schema::Node> calling_node(const schema::Request& call);
     [[nodiscard]] Result<schema::JsonValue> claims_for(const schema::Request& call);
     [[nodiscard]] Result<schema::JsonValue> for_workload(const schema::Node& node,
-                                                         const schema::JsonValue& wanted);
+                                                         const schema::JsonValue& payload);
     [[nodiscard]] Result<schema::JsonValue> for_node(const schema::Node& node);
-    [[nodiscard]] Result<schema::JsonValue> for_introduction(const schema::JsonValue& wanted) const;
+    [[nodiscard]] Result<schema::JsonValue> for_introduction(
+        const schema::JsonValue& payload) const;
     [[nodiscard]] Issuer issuer() const;
 
     const Config& config_;
-    Inquiries& inquiries_;
+    Inquiries& requests_;
     Keyring& keyring_;
 };
 

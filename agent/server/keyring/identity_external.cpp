@@ -1,4 +1,4 @@
-// See identity_external.hpp.
+// Builds the claims of Consul and Vault identities. See identity_external.hpp.
 #include "agent/server/keyring/identity_external.hpp"
 
 #include <algorithm>
@@ -41,29 +41,30 @@ public:
         const schema::Vault& vault = task_->vault();
         const std::string cluster = vault.cluster().empty() ? "default" : vault.cluster();
         const bool is_for_vault = task_->has_vault() && identity == "vault_" + cluster;
-        DefaultIdentity usual;
+        DefaultIdentity defaults;
         if (is_for_vault) {
-            usual = cluster_named(clusters_.vault, cluster).default_identity;
-            if (usual.audience.empty()) usual = {{"vault.io"}, std::chrono::hours{1}};
+            defaults = cluster_named(clusters_.vault, cluster).default_identity;
+            if (defaults.audience.empty()) defaults = {{"vault.io"}, std::chrono::hours{1}};
         } else if (identity == "consul_" + consul) {
-            usual = cluster_named(clusters_.consul, consul).task_identity;
+            defaults = cluster_named(clusters_.consul, consul).task_identity;
         }
         auto claims = workload_claims(issuer_, allocation_, task_->name(), identity);
-        if (!claims && usual.audience.empty()) return claims;
+        if (!claims && defaults.audience.empty()) return claims;
         if (!claims) {
             claims =
-                claims_of_block(issuer_, allocation_, task_->name(), block_of(identity, usual));
+                claims_of_block(issuer_, allocation_, task_->name(), block_of(identity, defaults));
             claims->set("nomad_task", task_->name());
         }
         if (is_for_vault && !vault.role().empty()) claims->set("vault_role", vault.role());
         if (is_for_vault && !vault.namespace_().empty())
             claims->set("vault_namespace", vault.namespace_());
         if (identity == "consul_" + consul) add_consul_namespace(*claims);
-        add_extra_claims(usual, *claims);
+        add_extra_claims(defaults, *claims);
         return claims;
     }
 
-    // The node names a service as it is registered, so the server interpolates the job's names.
+    // The node sends the service's registered name, so the server interpolates the names in the job
+    // before it compares them.
     [[nodiscard]] Result<JsonValue> for_service(const std::string& name,
                                                 const std::string& port) const {
         const auto assignment =
@@ -72,25 +73,26 @@ public:
         client::Config config;
         config.node = std::make_shared<const schema::Node>(node_);
         config.region = issuer_.region;
-        const client::Interpolation known =
+        const client::Interpolation variables =
             task_ ? client::task_environment(config, *assignment, task_->name()).interpolation
                   : client::group_interpolation(config, *assignment);
         for (const schema::Service& service : task_ ? task_->services() : group_.services()) {
-            if (service.provider() == "nomad" || known.text(service.name()) != name ||
-                known.text(service.port_label()) != port)
+            if (service.provider() == "nomad" || variables.text(service.name()) != name ||
+                variables.text(service.port_label()) != port)
                 continue;
             const std::string cluster = schema::consul_cluster_of(service, group_, task_);
-            const DefaultIdentity usual = cluster_named(clusters_.consul, cluster).service_identity;
-            if (!service.has_identity() && usual.audience.empty()) break;
+            const DefaultIdentity defaults =
+                cluster_named(clusters_.consul, cluster).service_identity;
+            if (!service.has_identity() && defaults.audience.empty()) break;
             schema::WorkloadIdentity block =
-                service.has_identity() ? service.identity() : block_of("", usual);
+                service.has_identity() ? service.identity() : block_of("", defaults);
             const std::string& owner = task_ ? task_->name() : service.task_name();
             block.set_name("consul-service_" + (owner.empty() ? "" : owner + '-') + service.name() +
                            '-' + service.port_label());
             JsonValue claims = claims_of_block(issuer_, allocation_, name, block);
             claims.set("nomad_service", name);
             add_consul_namespace(claims);
-            add_extra_claims(usual, claims);
+            add_extra_claims(defaults, claims);
             return claims;
         }
         return fail(Errc::not_found, "service " + drover::quoted(name) + " has no identity");
@@ -98,11 +100,11 @@ public:
 
 private:
     static schema::WorkloadIdentity block_of(const std::string& name,
-                                             const DefaultIdentity& usual) {
+                                             const DefaultIdentity& defaults) {
         schema::WorkloadIdentity block;
         block.set_name(name);
-        for (const std::string& one : usual.audience) block.add_audience(one);
-        block.set_ttl(usual.ttl.count());
+        for (const std::string& one : defaults.audience) block.add_audience(one);
+        block.set_ttl(defaults.ttl.count());
         return block;
     }
 
@@ -112,14 +114,14 @@ private:
         if (!space.empty()) claims.set("consul_namespace", space);
     }
 
-    // In one pass: a value that looks like a placeholder stays as it is.
-    [[nodiscard]] std::string filled_in(std::string_view text) const {
+    // Expands placeholders in one pass, so a value that looks like a placeholder is not expanded.
+    [[nodiscard]] std::string expand_placeholders(std::string_view text) const {
         const schema::Job& job = allocation_.job();
         const schema::Vault vault = task_ ? task_->vault() : schema::Vault{};
         const auto id = [](const std::string& raw) {
             return Uuid::from_raw(raw).value_or(Uuid{}).text();
         };
-        const std::map<std::string_view, std::string> known{
+        const std::map<std::string_view, std::string> variables{
             {"${job.region}", issuer_.region},
             {"${job.namespace}", job.namespace_()},
             {"${job.id}", job.parent_id().empty() ? job.id() : job.parent_id()},
@@ -137,17 +139,18 @@ private:
         std::string result;
         while (!text.empty()) {
             const auto found = std::ranges::find_if(
-                known, [&](const auto& one) { return text.starts_with(one.first); });
-            result += found == known.end() ? text.substr(0, 1) : std::string_view{found->second};
-            text.remove_prefix(found == known.end() ? 1 : found->first.size());
+                variables, [&](const auto& one) { return text.starts_with(one.first); });
+            result +=
+                found == variables.end() ? text.substr(0, 1) : std::string_view{found->second};
+            text.remove_prefix(found == variables.end() ? 1 : found->first.size());
         }
         return result;
     }
 
-    void add_extra_claims(const DefaultIdentity& usual, JsonValue& claims) const {
+    void add_extra_claims(const DefaultIdentity& defaults, JsonValue& claims) const {
         JsonValue::Object extra;
-        for (const auto& [name, text] : usual.extra_claims)
-            extra.emplace_back(name, filled_in(text));
+        for (const auto& [name, text] : defaults.extra_claims)
+            extra.emplace_back(name, expand_placeholders(text));
         if (!extra.empty()) claims.set("extra_claims", std::move(extra));
     }
 
@@ -156,7 +159,7 @@ private:
     const schema::Node& node_;
     const schema::Allocation& allocation_;
     const schema::TaskGroup& group_;
-    const schema::Task* task_;  // null for a service of the group
+    const schema::Task* task_;  // null for a group-level service
 };
 
 }  // namespace
@@ -164,18 +167,18 @@ private:
 Result<JsonValue> claims_for_workload(const Issuer& issuer, const ExternalClusters* clusters,
                                       const schema::Node& node,
                                       const schema::Allocation& allocation,
-                                      const JsonValue& wanted) {
+                                      const JsonValue& payload) {
     static const ExternalClusters none;
-    const std::string task_name = text_member(wanted, "Task");
-    const std::string identity = text_member(wanted, "Identity");
-    const std::string service = text_member(wanted, "Service");
+    const std::string task_name = text_member(payload, "Task");
+    const std::string identity = text_member(payload, "Identity");
+    const std::string service = text_member(payload, "Service");
     for (const schema::TaskGroup& group : allocation.job().task_groups()) {
         if (group.name() != allocation.task_group()) continue;
         const auto found = std::ranges::find(group.tasks(), task_name, &schema::Task::name);
         const schema::Task* const task = found == group.tasks().end() ? nullptr : &*found;
         const WorkloadSigner signer{issuer, clusters ? *clusters : none, node, allocation, group,
                                     task};
-        if (!service.empty()) return signer.for_service(service, text_member(wanted, "Port"));
+        if (!service.empty()) return signer.for_service(service, text_member(payload, "Port"));
         if (task != nullptr) return signer.for_task(identity);
     }
     return workload_claims(issuer, allocation, task_name, identity);

@@ -1,17 +1,18 @@
 // The identities with which services and tasks log in to Consul and Vault. The audience comes from
-// the job or from the server's configuration, and never from the node that asks.
+// the job or from the server's configuration, never from the requesting node.
 #pragma once
 
 #include "agent/server/keyring/identity_claims.hpp"
 
 namespace drover::agent::secrets {
 
-// `wanted` is the payload of workload_identity_call, and the allocation holds its job. It answers
-// for a task's own `identity` blocks too. Errc::not_found where the workload has no such identity.
+// Returns the claims for the payload of a workload_identity_call, including those of a task's own
+// `identity` blocks. `allocation` must include its job. Fails with Errc::not_found if the workload
+// has no such identity.
 [[nodiscard]] Result<schema::JsonValue> claims_for_workload(const Issuer& issuer,
                                                             const ExternalClusters* clusters,
                                                             const schema::Node& node,
                                                             const schema::Allocation& allocation,
-                                                            const schema::JsonValue& wanted);
+                                                            const schema::JsonValue& payload);
 
 }  // namespace drover::agent::secrets

@@ -1,4 +1,4 @@
-// See key_file_survey.hpp.
+// Compares the fingerprints of all servers' key files. See key_file_survey.hpp.
 #include "agent/server/keyring/key_file_survey.hpp"
 
 #include <vector>
@@ -13,8 +13,8 @@ namespace {
 constexpr Duration slow_survey = std::chrono::seconds{1};
 constexpr Duration slow_survey_reuse = std::chrono::seconds{3};
 
-// Empty where the server has the same file.
-std::string key_file_obstacle(const Inquiries::Answer& answer, const std::string& own) {
+// Describes what is wrong with a server's key file. Returns "" if it matches this server's file.
+std::string key_file_problem(const Inquiries::Answer& answer, const std::string& own) {
     if (answer && (*answer)->host_answer().empty()) return "has no key_file";
     if (answer) return (*answer)->host_answer() == own ? "" : "has another key in its key_file";
     if (answer.error().code == Errc::internal) return "cannot read its key_file";
@@ -30,7 +30,7 @@ Result<KeyFileReport> KeyFileSurvey::run() {
         if (begun < reuse_until_) return last_;
     }
     auto report = ask_servers();
-    if (report && !report->obstacles.empty() && io::now() - begun >= slow_survey) {
+    if (report && !report->problems.empty() && io::now() - begun >= slow_survey) {
         const std::lock_guard lock{mutex_};
         last_ = *report;
         reuse_until_ = io::now() + slow_survey_reuse;
@@ -41,9 +41,9 @@ Result<KeyFileReport> KeyFileSurvey::run() {
 Result<KeyFileReport> KeyFileSurvey::ask_servers() {
     const auto own = key_file_fingerprint(key_file_);
     if (!own) return tl::unexpected{own.error()};
-    schema::Request question;
-    question.mutable_query()->mutable_list_servers();
-    const auto listed = inquiries_.as_server(std::move(question));
+    schema::Request request;
+    request.mutable_query()->mutable_list_servers();
+    const auto listed = requests_.as_server(std::move(request));
     if (!listed) return tl::unexpected{listed.error()};
     std::vector<std::uint64_t> raft_ids;
     std::vector<std::string> names;
@@ -54,12 +54,12 @@ Result<KeyFileReport> KeyFileSurvey::ask_servers() {
     }
     schema::Request call;
     call.mutable_host_call()->set_name(key_file_call);
-    const auto answers = inquiries_.of_servers(raft_ids, std::move(call));
+    const auto answers = requests_.of_servers(raft_ids, std::move(call));
     KeyFileReport report;
     for (std::size_t i = 0; i < answers.size(); ++i) {
-        const std::string obstacle = key_file_obstacle(answers[i], *own);
-        if (obstacle.empty()) continue;
-        report.obstacles += (report.obstacles.empty() ? "" : ", ") + names[i] + " " + obstacle;
+        const std::string problem = key_file_problem(answers[i], *own);
+        if (problem.empty()) continue;
+        report.problems += (report.problems.empty() ? "" : ", ") + names[i] + " " + problem;
         report.is_lacking = report.is_lacking || answers[i].has_value();
     }
     return report;

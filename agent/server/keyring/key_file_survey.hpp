@@ -1,5 +1,5 @@
-// Finds out whether every server has this server's key file. A server without it could not use a
-// root key that the file wraps.
+// Checks whether every server has the same key file as this server. A server without the file could
+// not use a root key that the file wraps.
 #pragma once
 
 #include <mutex>
@@ -10,26 +10,27 @@
 namespace drover::agent::secrets {
 
 struct KeyFileReport {
-    std::string obstacles;  // names each server that lacks the file, or may; empty if none does
-    bool is_lacking{};      // some server has answered that it has no file, or another one
+    // Names each server that lacks the file or could not be checked. Empty if all servers have it.
+    std::string problems;
+    bool is_lacking{};  // a server reported that it has no key file, or a different one
 };
 
-// Any thread may use it.
+// Thread-safe.
 class KeyFileSurvey {
 public:
     KeyFileSurvey(Inquiries& inquiries, const std::string& key_file)
-        : inquiries_{inquiries}, key_file_{key_file} {}
+        : requests_{inquiries}, key_file_{key_file} {}
 
-    // Waits for the servers. A slow survey with obstacles is reused for a while, so that a server
-    // which is down does not delay every write.
+    // Blocks until all servers have responded. A slow survey that found problems is cached for a
+    // few seconds, so that a server which is down does not delay every write.
     [[nodiscard]] Result<KeyFileReport> run();
 
 private:
     [[nodiscard]] Result<KeyFileReport> ask_servers();
 
-    Inquiries& inquiries_;
+    Inquiries& requests_;
     const std::string& key_file_;
-    std::mutex mutex_;  // guards what follows
+    std::mutex mutex_;  // guards the members below
     KeyFileReport last_;
     Instant reuse_until_{};
 };

@@ -1,4 +1,4 @@
-// See keyring.hpp.
+// Loads, unwraps and generates root keys. See keyring.hpp.
 #include "agent/server/keyring/keyring.hpp"
 
 #include <algorithm>
@@ -10,8 +10,9 @@
 namespace drover::agent::secrets {
 namespace {
 
-// A new cluster reports the first level until its servers have agreed on theirs.
-constexpr int new_cluster_looks = 20;
+// A new cluster reports the lowest feature level until its servers have agreed on one, so the level
+// is polled a few times.
+constexpr int new_cluster_polls = 20;
 constexpr Duration new_cluster_pause = std::chrono::milliseconds{100};
 
 }  // namespace
@@ -23,31 +24,31 @@ Result<UsableKeyPtr> KeySet::find(const std::string& raw_id) const {
                                     " was removed from the keyring");
 }
 
-KeySetPtr Keyring::known() const {
+KeySetPtr Keyring::cached() const {
     const std::lock_guard lock{mutex_};
-    return known_;
+    return cached_;
 }
 
 Result<KeySetPtr> Keyring::refresh(schema::Consistency consistency) {
-    schema::Request question;
-    question.set_consistency(consistency);
-    return load(std::move(question));
+    schema::Request request;
+    request.set_consistency(consistency);
+    return load(std::move(request));
 }
 
-Result<KeySetPtr> Keyring::follow(Duration patience) {
-    schema::Request question;
-    question.set_consistency(schema::STALE);
-    question.mutable_query()->set_min_index(std::max<std::uint64_t>(known()->index, 1));
-    question.mutable_query()->set_wait_ns(patience.count());
-    return load(std::move(question));
+Result<KeySetPtr> Keyring::watch(Duration timeout) {
+    schema::Request request;
+    request.set_consistency(schema::STALE);
+    request.mutable_query()->set_min_index(std::max<std::uint64_t>(cached()->index, 1));
+    request.mutable_query()->set_wait_ns(timeout.count());
+    return load(std::move(request));
 }
 
-// A key that could not be unwrapped is tried again each time: its key file may be there by now.
-Result<KeySetPtr> Keyring::load(schema::Request question) {
-    question.mutable_query()->mutable_list_root_keys();
-    const auto answer = inquiries_.as_server(std::move(question));
+// Each load retries the keys that could not be unwrapped, because the key file may exist by now.
+Result<KeySetPtr> Keyring::load(schema::Request request) {
+    request.mutable_query()->mutable_list_root_keys();
+    const auto answer = requests_.as_server(std::move(request));
     if (!answer) return tl::unexpected{answer.error()};
-    const KeySetPtr before = known();
+    const KeySetPtr before = cached();
     auto keys = std::make_shared<KeySet>();
     keys->index = (*answer)->index();
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
@@ -63,16 +64,16 @@ Result<KeySetPtr> Keyring::load(schema::Request question) {
         keys->active_algorithm = stored.algorithm();
     }
     const std::lock_guard lock{mutex_};
-    if (keys->index >= known_->index) known_ = keys;
+    if (keys->index >= cached_->index) cached_ = keys;
     return KeySetPtr{keys};
 }
 
-// The engine refuses the key as well, but a leader of an older release could not say why.
+// The engine would also reject the key, but a leader of an older release could not explain why.
 Result<void> Keyring::check_feature_level() {
     std::uint32_t level = 0;
-    for (int look = 0; look < new_cluster_looks && level <= state::oldest_level; ++look) {
-        if (look != 0) inquiries_.rest(new_cluster_pause);
-        const auto answer = inquiries_.feature_level(schema::DEFAULT);
+    for (int poll = 0; poll < new_cluster_polls && level <= state::oldest_level; ++poll) {
+        if (poll != 0) requests_.sleep_unless_stopped(new_cluster_pause);
+        const auto answer = requests_.feature_level(schema::DEFAULT);
         if (!answer) return tl::unexpected{answer.error()};
         level = *answer;
     }
@@ -84,23 +85,23 @@ Result<void> Keyring::check_feature_level() {
 }
 
 Result<KeySetPtr> Keyring::with_active_key() {
-    if (KeySetPtr keys = known(); keys->active()) return keys;
+    if (KeySetPtr keys = cached(); keys->active()) return keys;
     auto keys = refresh();
     if (!keys || !(*keys)->active_id.empty()) return keys;
     if (auto may = check_feature_level(); !may) return tl::unexpected{may.error()};
 
     const std::lock_guard lock{first_mutex_};
-    if (KeySetPtr meanwhile = known(); !meanwhile->active_id.empty()) return meanwhile;
+    if (KeySetPtr meanwhile = cached(); !meanwhile->active_id.empty()) return meanwhile;
     if (!first_) {
-        auto made = generate_root_key(with_rsa, key_file_);
-        if (!made) return tl::unexpected{made.error()};
-        first_ = std::move(*made);
+        auto generated = generate_root_key(with_rsa, key_file_);
+        if (!generated) return tl::unexpected{generated.error()};
+        first_ = std::move(*generated);
     }
     schema::Request change;
     *change.mutable_change_root_key()->mutable_add() = *first_;
     change.mutable_change_root_key()->set_only_first(true);
-    const auto added = inquiries_.as_server(std::move(change));
-    // In a conflict another server was first.
+    const auto added = requests_.as_server(std::move(change));
+    // A conflict means that another server added the first key.
     if (!added && added.error().code != Errc::conflict) return tl::unexpected{added.error()};
     first_.reset();
     return refresh();
@@ -126,14 +127,14 @@ void Keyring::warn_of_unprotected_keys(const std::string& why) {
 Result<bool> Keyring::all_have_key_file() {
     const auto report = survey_.run();
     if (!report) return tl::unexpected{report.error()};
-    if (report->obstacles.empty()) return true;
-    warn_of_unprotected_keys(report->obstacles +
+    if (report->problems.empty()) return true;
+    warn_of_unprotected_keys(report->problems +
                              "; they are replaced as soon as every server runs with the same file");
     return false;
 }
 
-// Wrapping the active key in place would protect nothing: older log entries and snapshots hold it
-// unwrapped, and it would go on sealing.
+// Wrapping the active key in place would protect nothing: older log entries and snapshots hold the
+// key unwrapped, and it would go on encrypting new secrets.
 Result<KeySetPtr> Keyring::protect() {
     const auto is_possible = all_have_key_file();
     if (!is_possible) return tl::unexpected{is_possible.error()};
@@ -143,15 +144,15 @@ Result<KeySetPtr> Keyring::protect() {
     auto keys = refresh();
     if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
     warn_of_unprotected_keys("the active key is older than the setting, and is replaced now");
-    auto made = generate_root_key((*keys)->active_algorithm, key_file_);
-    if (!made) return tl::unexpected{made.error()};
-    // Generating takes up to a second, in which another server may have done the same.
+    auto generated = generate_root_key((*keys)->active_algorithm, key_file_);
+    if (!generated) return tl::unexpected{generated.error()};
+    // Generating a key takes up to a second, and another server may have rotated in that time.
     keys = refresh();
     if (!keys || !(*keys)->unprotected.contains((*keys)->active_id)) return keys;
     schema::Request change;
-    *change.mutable_change_root_key()->mutable_add() = std::move(*made);
+    *change.mutable_change_root_key()->mutable_add() = std::move(*generated);
     change.mutable_change_root_key()->set_full(true);
-    if (const auto added = inquiries_.as_server(std::move(change)); !added)
+    if (const auto added = requests_.as_server(std::move(change)); !added)
         return tl::unexpected{added.error()};
     return refresh();
 }
@@ -161,9 +162,9 @@ Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw
     if (!is_possible) return tl::unexpected{is_possible.error()};
     if (!*is_possible) return std::optional<schema::RootKey>{};
     if (const auto fits = check_key_file(); !fits) return tl::unexpected{fits.error()};
-    schema::Request question;
-    question.mutable_query()->mutable_list_root_keys();
-    const auto answer = inquiries_.as_server(std::move(question));
+    schema::Request request;
+    request.mutable_query()->mutable_list_root_keys();
+    const auto answer = requests_.as_server(std::move(request));
     if (!answer) return tl::unexpected{answer.error()};
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         if (stored.id() != raw_id) continue;
@@ -174,11 +175,11 @@ Result<std::optional<schema::RootKey>> Keyring::rewrapped(const std::string& raw
     return std::optional<schema::RootKey>{};
 }
 
-// The active key is unwrapped anew: the file may have been replaced since this server read it.
+// Unwraps the active key again, because the key file may have been replaced since it was last read.
 Result<void> Keyring::check_key_file() {
-    schema::Request question;
-    question.mutable_query()->mutable_list_root_keys();
-    const auto answer = inquiries_.as_server(std::move(question));
+    schema::Request request;
+    request.mutable_query()->mutable_list_root_keys();
+    const auto answer = requests_.as_server(std::move(request));
     if (!answer) return tl::unexpected{answer.error()};
     for (const schema::RootKey& stored : (*answer)->root_keys().keys()) {
         if (stored.state() != "active") continue;
@@ -193,8 +194,8 @@ Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_
     if (!keys) return tl::unexpected{keys.error()};
     if (const auto fits = is_forced ? Result<void>{} : check_key_file(); !fits)
         return tl::unexpected{fits.error()};
-    // A server that is down or older does not prevent it: the operator may know that it has the
-    // file.
+    // A server that is down or runs an older release does not block the rotation, because the
+    // operator may know that it has the file.
     if (!is_forced && (*keys)->unprotected.contains((*keys)->active_id)) {
         const auto report = survey_.run();
         if (!report) return tl::unexpected{report.error()};
@@ -202,7 +203,7 @@ Result<schema::RootKey> Keyring::generate(const std::string& algorithm, bool is_
             return fail(Errc::conflict,
                         "not every server could use a key that keyring.key_file "
                         "wraps: " +
-                            report->obstacles + "; give every server the same file first");
+                            report->problems + "; give every server the same file first");
         }
     }
     return generate_root_key(algorithm.empty() ? (*keys)->active_algorithm : algorithm, key_file_);

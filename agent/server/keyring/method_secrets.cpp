@@ -1,4 +1,4 @@
-// See method_secrets.hpp.
+// Encrypts and decrypts the secrets of auth methods. See method_secrets.hpp.
 #include "agent/server/keyring/method_secrets.hpp"
 
 #include <algorithm>
@@ -10,11 +10,12 @@
 namespace drover::agent::secrets {
 namespace {
 
-// They are part of the stored form, and must not change.
+// These names are part of the stored format, and must not change.
 constexpr const char* client_secret_field = "OIDCClientSecret";
 constexpr const char* pem_key_field = "PemKey";
 
-// No variable has this context, because a path holds no zero byte.
+// Returns the associated data for AES-GCM. It cannot collide with a variable's, because a
+// variable's path contains no zero byte.
 std::string secret_context(const std::string& key_id, const std::string& method,
                            const char* field) {
     return key_id + "auth-method" + '\0' + method + '\0' + field;
@@ -32,7 +33,7 @@ std::string& pem_key_in(schema::AclAuthMethodConfig& config) {
     return *config.mutable_oidc_client_assertion()->mutable_private_key()->mutable_pem_key();
 }
 
-// `plain` is zeroed and left empty.
+// Encrypts `plain`, then zeroes and clears it.
 schema::SealedSecret sealed_secret(const UsableKey& key, const std::string& method,
                                    const char* field, std::string& plain) {
     schema::SealedSecret secret;

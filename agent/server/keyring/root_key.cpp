@@ -1,7 +1,8 @@
-// See root_key.hpp. The material is a JSON object, and stays readable by every later release:
-//   Wrapped   the encryption key, then the signing key in DER; encrypted, with the id as context
-//   Key       the key that wraps them, or
-//   KeyFile   the path of the file that held it on the server that made the root key
+// Generates, wraps and unwraps root keys. See root_key.hpp. The key material is a JSON object that
+// every later release must be able to read:
+//   Wrapped   the encryption key and the DER signing key, encrypted with the id as context
+//   Key       the wrapping key itself, or
+//   KeyFile   the path of the wrapping key's file on the server that generated the root key
 #include "agent/server/keyring/root_key.hpp"
 
 #include <openssl/evp.h>
@@ -48,24 +49,25 @@ Result<SecretBytes> fresh_keys(std::string_view algorithm) {
 Result<SecretBytes> unwrap_material(const schema::RootKey& stored, const std::string& key_file) {
     const auto material = schema::parse_json(stored.material());
     if (!material) return fail(Errc::corrupt, "its stored form is damaged");
-    const std::string made_with = text_member(*material, "KeyFile");
-    if (!made_with.empty() && key_file.empty()) {
-        return fail(Errc::internal, "it is wrapped by the key file " + made_with +
+    const std::string original_key_file = text_member(*material, "KeyFile");
+    if (!original_key_file.empty() && key_file.empty()) {
+        return fail(Errc::internal, "it is wrapped by the key file " + original_key_file +
                                         "; copy that file to this server and name it as key_file "
                                         "in a block keyring \"aead\"");
     }
-    const auto wrapping = made_with.empty() ? cipher_key_from(text_member(*material, "Key"))
-                                            : read_key_file(key_file);
+    const auto wrapping = original_key_file.empty() ? cipher_key_from(text_member(*material, "Key"))
+                                                    : read_key_file(key_file);
     if (!wrapping) return tl::unexpected{wrapping.error()};
     const auto wrapped = hcl::base64_decoded(text_member(*material, "Wrapped"));
     auto both = decrypt_bytes(*wrapping, wrapped.value_or(""), stored.id());
-    if (both || made_with.empty()) return both;
-    return fail(Errc::internal, "it is wrapped by the key file " + made_with + ", and " + key_file +
+    if (both || original_key_file.empty()) return both;
+    return fail(Errc::internal, "it is wrapped by the key file " + original_key_file + ", and " +
+                                    key_file +
                                     " on this server holds another key; put a copy of the "
                                     "original there");
 }
 
-// `key_file` is empty where the wrapping key is stored beside the wrapped ones.
+// If `key_file` is empty, the wrapping key is stored next to the keys that it wraps.
 std::string wrapped_material(const SecretBytes& both, const SecretBytes& wrapping,
                              const std::string& id, const std::string& key_file) {
     schema::JsonValue material{schema::JsonValue::Object{}};
@@ -82,10 +84,10 @@ std::string wrapped_material(const SecretBytes& both, const SecretBytes& wrappin
 
 Result<SecretBytes> read_key_file(const std::string& key_file) {
     const auto refuse = [&](const std::string& why) {
-        return fail(Errc::internal,
-                    "keyring.key_file " + key_file + ": " + why +
-                        "; every server needs the same file, and `openssl rand -base64 32` "
-                        "makes the first one");
+        return fail(
+            Errc::internal,
+            "keyring.key_file " + key_file + ": " + why +
+                "; every server needs the same file, and `openssl rand -base64 32` generates one");
     };
     auto bytes = io::read_whole_file(key_file, key_file_bytes_max);
     if (!bytes) return refuse(bytes.error().message);

@@ -1,4 +1,4 @@
-// See key_chores.hpp.
+// Decides which root keys to rotate, re-key or remove. See rotation_policy.hpp.
 #include "agent/server/keyring/rotation_policy.hpp"
 
 #include <algorithm>
@@ -7,8 +7,8 @@
 namespace drover::agent::secrets {
 namespace {
 
-constexpr Duration chore_pause_min = std::chrono::seconds{1};
-// A new leader takes up a re-keying this soon.
+constexpr Duration key_action_delay_min = std::chrono::seconds{1};
+// A new leader resumes an unfinished re-keying within this time.
 constexpr Duration rekeying_pause = std::chrono::seconds{10};
 
 const schema::RootKey* next_published(std::span<const schema::RootKey> keys) {
@@ -20,31 +20,32 @@ const schema::RootKey* next_published(std::span<const schema::RootKey> keys) {
     return next;
 }
 
-// A prepublished key's time of service begins when it is activated.
+// Returns when the key became active. For a prepublished key that is its publish time.
 WallTime serving_since(const schema::RootKey& key) {
     return WallTime{std::max(key.create_time(), key.publish_time())};
 }
 
-std::optional<KeyChore> due_rotation(std::span<const schema::RootKey> keys,
-                                     const KeyringBlock& rules, WallTime now) {
+std::optional<KeyAction> due_rotation(std::span<const schema::RootKey> keys,
+                                      const KeyringBlock& rules, WallTime now) {
     if (const schema::RootKey* const next = next_published(keys)) {
         if (next->publish_time() > now.value()) return std::nullopt;
-        return KeyChore{KeyChore::Kind::activate, next->id()};
+        return KeyAction{KeyAction::Kind::activate, next->id()};
     }
     for (const schema::RootKey& key : keys) {
         if (key.state() != "active" || now - serving_since(key) < rules.rotation_threshold / 2)
             continue;
-        // After a long stop the time is past. The key is then activated at once, and serves fully.
-        return KeyChore{KeyChore::Kind::prepublish,
-                        {},
-                        std::max(now, serving_since(key) + rules.rotation_threshold)};
+        // After a long outage the publish time is in the past. The new key is then activated
+        // immediately, and gets a full rotation period.
+        return KeyAction{KeyAction::Kind::prepublish,
+                         {},
+                         std::max(now, serving_since(key) + rules.rotation_threshold)};
     }
     return std::nullopt;
 }
 
 }  // namespace
 
-WallTime retirement_of(const schema::RootKey& key, std::span<const schema::RootKey> keys) {
+WallTime retirement_time(const schema::RootKey& key, std::span<const schema::RootKey> keys) {
     std::optional<WallTime> first;
     for (const schema::RootKey& other : keys) {
         const WallTime since = serving_since(other);
@@ -54,42 +55,43 @@ WallTime retirement_of(const schema::RootKey& key, std::span<const schema::RootK
     return first.value_or(serving_since(key));
 }
 
-std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
-                                     const KeyringBlock& rules, WallTime now) {
+std::vector<KeyAction> due_key_actions(std::span<const schema::RootKey> keys,
+                                       const KeyringBlock& rules, WallTime now) {
     if (const auto rotation = due_rotation(keys, rules, now)) return {*rotation};
-    std::vector<KeyChore> chores;
+    std::vector<KeyAction> actions;
     for (const schema::RootKey& key : keys) {
-        if (key.state() == "rekeying") chores.push_back({KeyChore::Kind::rekey, key.id()});
-        if (key.state() == "inactive" && now - retirement_of(key, keys) > rules.gc_threshold &&
+        if (key.state() == "rekeying") actions.push_back({KeyAction::Kind::rekey, key.id()});
+        if (key.state() == "inactive" && now - retirement_time(key, keys) > rules.gc_threshold &&
             now - serving_since(key) - rules.rotation_threshold > rules.gc_threshold)
-            chores.push_back({KeyChore::Kind::collect, key.id()});
+            actions.push_back({KeyAction::Kind::collect, key.id()});
     }
-    return chores;
+    return actions;
 }
 
-// Until the active key is replaced, a prepublished one is no worse, and there is no key to re-key
-// with. A key that is being re-keyed becomes inactive by its own chore.
-std::vector<KeyChore> due_protection_chores(std::span<const schema::RootKey> keys,
+// Replacing an unprotected active key comes first: until then there is no protected key to re-key
+// with, and a prepublished key adds no risk. A key in the state "rekeying" is skipped, because its
+// own action makes it inactive.
+std::vector<KeyAction> due_key_file_actions(std::span<const schema::RootKey> keys,
                                             const std::set<std::string>& unprotected) {
-    std::vector<KeyChore> chores;
+    std::vector<KeyAction> actions;
     for (const schema::RootKey& key : keys) {
         if (!unprotected.contains(key.id())) continue;
-        if (key.state() == "active") return {KeyChore{KeyChore::Kind::replace, key.id()}};
-        if (key.state() == "inactive") chores.push_back({KeyChore::Kind::wrap, key.id()});
+        if (key.state() == "active") return {KeyAction{KeyAction::Kind::replace, key.id()}};
+        if (key.state() == "inactive") actions.push_back({KeyAction::Kind::wrap, key.id()});
         if (key.state() == "prepublished")
-            chores.insert(chores.begin(), KeyChore{KeyChore::Kind::discard, key.id()});
+            actions.insert(actions.begin(), KeyAction{KeyAction::Kind::discard, key.id()});
     }
-    return chores;
+    return actions;
 }
 
-Duration pause_of_key_chores(std::span<const schema::RootKey> keys, const KeyringBlock& rules,
-                             WallTime now) {
+Duration time_until_next_action(std::span<const schema::RootKey> keys, const KeyringBlock& rules,
+                                WallTime now) {
     Duration pause = rules.gc_interval;
     if (const schema::RootKey* const next = next_published(keys))
         pause = std::min(pause, WallTime{next->publish_time()} - now);
     if (std::ranges::any_of(keys, [](const auto& key) { return key.state() == "rekeying"; }))
         pause = std::min(pause, rekeying_pause);
-    return std::max(pause, chore_pause_min);
+    return std::max(pause, key_action_delay_min);
 }
 
 }  // namespace drover::agent::secrets

@@ -1,4 +1,5 @@
-// What the leader does next about root keys. Pure: key_keeper.hpp carries it out.
+// Pure functions that decide the leader's next actions on root keys. KeyRotator (rotator.hpp)
+// executes the actions.
 #pragma once
 
 #include <cstdint>
@@ -12,35 +13,36 @@
 
 namespace drover::agent::secrets {
 
-struct KeyChore {
+struct KeyAction {
     enum class Kind : std::uint8_t {
         activate,
-        prepublish,  // a new key
-        rekey,       // its variables, and then retire it
-        collect,     // unless a variable, a task or a node may still need it
-        // For keys that the key file does not wrap:
-        discard,  // a prepublished one, before it seals anything
-        replace,  // the active one
-        wrap,     // an inactive one: re-key what it seals, and wrap it with the file
+        prepublish,  // create a key that becomes active later
+        rekey,       // re-encrypt the key's variables, then retire the key
+        collect,     // remove the key, unless a variable, a task or a node may still need it
+        // These actions apply to keys that the key file does not wrap.
+        discard,  // remove a prepublished key before it encrypts anything
+        replace,  // rotate the active key
+        wrap,     // re-encrypt an inactive key's secrets, then wrap the key with the file
     };
     Kind kind{};
     std::string key_id{};     // raw; empty for a new key
-    WallTime publish_time{};  // of a new key
+    WallTime publish_time{};  // only for a new key
 
-    friend bool operator==(const KeyChore&, const KeyChore&) = default;
+    friend bool operator==(const KeyAction&, const KeyAction&) = default;
 };
 
-// When an inactive key stopped signing, or later where its successor is gone.
-[[nodiscard]] WallTime retirement_of(const schema::RootKey& key,
-                                     std::span<const schema::RootKey> keys);
+// Returns when an inactive key stopped signing. The result is later than the true time if the key's
+// successor has been removed.
+[[nodiscard]] WallTime retirement_time(const schema::RootKey& key,
+                                       std::span<const schema::RootKey> keys);
 
-[[nodiscard]] std::vector<KeyChore> due_key_chores(std::span<const schema::RootKey> keys,
-                                                   const KeyringBlock& rules, WallTime now);
-// `unprotected` holds the ids of the keys that the key file should wrap and does not.
-[[nodiscard]] std::vector<KeyChore> due_protection_chores(std::span<const schema::RootKey> keys,
+[[nodiscard]] std::vector<KeyAction> due_key_actions(std::span<const schema::RootKey> keys,
+                                                     const KeyringBlock& rules, WallTime now);
+// `unprotected` holds the ids of the keys that the key file should wrap but does not.
+[[nodiscard]] std::vector<KeyAction> due_key_file_actions(std::span<const schema::RootKey> keys,
                                                           const std::set<std::string>& unprotected);
-// How long nothing becomes due while the keys stay as they are.
-[[nodiscard]] Duration pause_of_key_chores(std::span<const schema::RootKey> keys,
-                                           const KeyringBlock& rules, WallTime now);
+// Returns the time until the next action can become due, provided that the keys do not change.
+[[nodiscard]] Duration time_until_next_action(std::span<const schema::RootKey> keys,
+                                              const KeyringBlock& rules, WallTime now);
 
 }  // namespace drover::agent::secrets

@@ -1,5 +1,6 @@
 // A thread that keeps this server's keyring up to date. On the leader it also rotates, re-keys and
-// collects root keys, as key_chores.hpp decides, and seals the plain secrets of auth methods.
+// garbage-collects root keys as rotation_policy.hpp decides, and encrypts the plain-text secrets of
+// auth methods.
 #pragma once
 
 #include <functional>
@@ -13,23 +14,24 @@
 
 namespace drover::agent::secrets {
 
-class KeyKeeper {
+class KeyRotator {
 public:
-    // It ends once `inquiries` is stopped, and its destructor waits for that.
-    KeyKeeper(Inquiries& inquiries, Keyring& keyring, KeyringBlock rules,
-              std::function<bool()> leads);
+    // The thread ends once `requests` is stopped. The destructor joins the thread.
+    KeyRotator(Inquiries& inquiries, Keyring& keyring, KeyringBlock rules,
+               std::function<bool()> leads);
 
 private:
     void run();
-    // Each returns whether work remains that no change of the keys announces.
+    // These two functions return true if work remains that must be polled for, because no key
+    // change will signal it.
     [[nodiscard]] bool protect_keys(const KeySet& keys);
     [[nodiscard]] bool seal_plain_secrets();
-    void carry_out_all(const std::vector<KeyChore>& chores, const KeySet& keys);
-    void note_trouble(const Result<void>& done);
-    [[nodiscard]] Result<void> carry_out(const KeyChore& chore, const KeySet& keys);
-    [[nodiscard]] Result<void> change(schema::RootKeyChange wanted, const std::string& news);
+    void execute_all(const std::vector<KeyAction>& actions, const KeySet& keys);
+    void log_failure(const Result<void>& done);
+    [[nodiscard]] Result<void> execute_action(const KeyAction& action, const KeySet& keys);
+    [[nodiscard]] Result<void> change(schema::RootKeyChange update, const std::string& log_text);
     [[nodiscard]] Result<void> rekey(const std::string& key_id);
-    // True once the key seals nothing; false where this server no longer leads.
+    // Returns true once the key encrypts no secret, and false if this server lost leadership.
     [[nodiscard]] Result<bool> rekey_all(const std::string& key_id);
     [[nodiscard]] Result<void> wrap(const std::string& key_id);
     [[nodiscard]] Result<std::vector<schema::AclAuthMethod>> auth_methods(
@@ -39,19 +41,20 @@ private:
     [[nodiscard]] Result<void> collect(const schema::RootKey& key, WallTime retired);
     [[nodiscard]] Result<std::vector<schema::Variable>> sealed_by(const std::string& key_id);
     [[nodiscard]] Result<bool> has_live_allocation_from(std::uint64_t index);
-    // Zero without nodes.
+    // Returns the longest node identity TTL of any node pool, or zero if there are no nodes.
     [[nodiscard]] Result<Duration> longest_node_identity();
 
-    Inquiries& inquiries_;
+    Inquiries& requests_;
     Keyring& keyring_;
     const KeyringBlock rules_;
     const std::function<bool()> leads_;
-    std::string last_trouble_;
-    std::set<std::string> emptied_;  // unprotected inactive keys that seal nothing any more
-    std::uint64_t emptied_index_{};  // of the keys, when that was found
-    // The chores of due_key_chores() were done at this index of the keys, and are next due then.
-    std::uint64_t chores_index_{};
-    Instant next_chores_{};
+    std::string last_error_;
+    std::set<std::string> emptied_;  // unprotected inactive keys that no longer encrypt any secret
+    std::uint64_t emptied_index_{};  // the keyring index for which emptied_ is valid
+    // The keyring index at which the actions of due_key_actions() last ran, and when they are next
+    // due.
+    std::uint64_t actions_index_{};
+    Instant next_actions_{};
     std::jthread thread_;
 };
 

@@ -1,4 +1,4 @@
-// See sealed_items.hpp.
+// Validates, encrypts and decrypts the items of variables. See variable_encryption.hpp.
 #include "agent/server/keyring/variable_encryption.hpp"
 
 #include "engine/base/quoted.hpp"

@@ -1,4 +1,5 @@
-// The items of a variable, encrypted for the replicated state and back. They are bound to their
+// Encrypts a variable's items for the replicated state, and decrypts them. The ciphertext is bound
+// to the namespace and path, so it cannot be moved to a variable that another user may read.
 // namespace and path, so that they cannot be moved to a variable that somebody else may read.
 #pragma once
 
@@ -6,12 +7,12 @@
 
 namespace drover::agent::secrets {
 
-// What a caller may write: the operation, and its items.
+// Validates the operation and the items of a caller's write.
 [[nodiscard]] Result<void> check_items(const schema::VariableChange& change);
 
-// Replaces `items` by `sealed` and `key_id`, with the active key.
+// Encrypts `items` with the active key, and replaces them with `sealed` and `key_id`.
 [[nodiscard]] Result<void> seal_items(const KeySet& keys, schema::Variable& variable);
-// The reverse. A variable without sealed items gets none.
+// Decrypts `sealed` into `items`. Does nothing if `sealed` is empty.
 [[nodiscard]] Result<void> open_items(const KeySet& keys, schema::Variable& variable);
 
 }  // namespace drover::agent::secrets

@@ -1,4 +1,4 @@
-// See attempt.hpp.
+// Verifies a login, applies the binding rules and issues the ACL token. See attempt.hpp.
 #include "agent/server/login/attempt.hpp"
 
 #include "agent/log/log.hpp"
@@ -80,9 +80,9 @@ Result<JsonValue> verify_login_token(Providers& providers, const Method& method,
     return verify_token(providers, method.config(), &*discovery, token);
 }
 
-// Roles and policies that do not exist are left out.
-Result<void> add_rights(const AskEngine& ask, const acl::Bindings& bindings,
-                        schema::AclToken& token) {
+// Adds the bound roles and policies to the token, and skips those that do not exist.
+Result<void> add_bound_permissions(const AskEngine& ask, const acl::Bindings& bindings,
+                                   schema::AclToken& token) {
     token.set_type(bindings.management ? "management" : "client");
     if (bindings.management) return {};
     for (const std::string& name : bindings.roles) {
@@ -106,15 +106,15 @@ Result<void> add_rights(const AskEngine& ask, const acl::Bindings& bindings,
 Result<std::string> issue_token(const AskEngine& ask, const Method& method, JsonValue claims) {
     const std::string about = "auth method " + method.name() + ": ";
     const bool is_verbose = method.config().verbose_logging();
-    claims.remove("nonce");  // it may be the caller's ClientNonce
+    claims.remove("nonce");  // the nonce may be the caller's ClientNonce
     if (is_verbose) log(LogLevel::info, log_part, about + "claims " + schema::print_json(claims));
     const auto mapped = acl::map_claims(method.config(), claims);
     if (!mapped) return tl::unexpected{mapped.error()};
     if (is_verbose) log(LogLevel::info, log_part, about + "mapped " + schema::print_json(*mapped));
 
-    schema::Request question;
-    question.mutable_query()->mutable_list_binding_rules();
-    const auto rules = ask(std::move(question));
+    schema::Request query;
+    query.mutable_query()->mutable_list_binding_rules();
+    const auto rules = ask(std::move(query));
     if (!rules) return tl::unexpected{rules.error()};
     acl::Bindings bindings;
     for (const schema::AclBindingRule& rule : rules->binding_rules())
@@ -123,14 +123,15 @@ Result<std::string> issue_token(const AskEngine& ask, const Method& method, Json
         log(LogLevel::warn, log_part, about + warning);
 
     schema::Request request;
-    schema::AclToken& wanted = *request.mutable_change_acl()->mutable_put_token();
-    wanted.set_name(acl::token_name_for(method, *mapped));
-    wanted.set_global(method.token_locality() == "global");
-    wanted.set_expiration_ttl(method.max_token_ttl());
-    if (auto added = add_rights(ask, bindings, wanted); !added)
+    schema::AclToken& new_token = *request.mutable_change_acl()->mutable_put_token();
+    new_token.set_name(acl::token_name_for(method, *mapped));
+    new_token.set_global(method.token_locality() == "global");
+    new_token.set_expiration_ttl(method.max_token_ttl());
+    if (auto added = add_bound_permissions(ask, bindings, new_token); !added)
         return tl::unexpected{added.error()};
 
-    // The provider may have taken seconds, and an operator may have withdrawn its keys meanwhile.
+    // Read the method again: the provider may have taken seconds, and an operator may have removed
+    // its keys in that time.
     const auto current = find_method(ask, method.name(), method.type());
     if (!current) return tl::unexpected{current.error()};
     if (current->modify_index() != method.modify_index())
@@ -172,7 +173,7 @@ Result<std::string> attempt(const schema::HostCall& call, Providers& providers,
     auto claims = is_jwt ? verify_login_token(providers, *method, field_of(*body, "LoginToken"))
                          : complete_auth(providers, *opened, oidc, root_key, io::wall_now());
     if (claims) return issue_token(ask, *method, std::move(*claims));
-    // Anybody can cause these lines, so they are not shown by default.
+    // Unauthenticated callers can trigger this line, so it is logged at debug level by default.
     log(method->config().verbose_logging() ? LogLevel::info : LogLevel::debug, log_part,
         "auth method " + method->name() + ": a login failed: " + claims.error().message);
     if (claims.error().code != Errc::permission_denied) return tl::unexpected{claims.error()};

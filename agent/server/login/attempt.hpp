@@ -1,5 +1,5 @@
-// One call of the login routes, from its payload to its answer; see calls.hpp. It blocks while the
-// engine or a provider is asked.
+// Handles one login call (agent/rpc/login_calls.hpp), from its payload to its response. It blocks
+// on the engine and on the identity provider.
 #pragma once
 
 #include <functional>
@@ -11,9 +11,9 @@
 
 namespace drover::agent::login {
 
-// Asks the engine as the server, and waits for the answer.
+// Sends a request to the engine with the server's permissions, and waits for the response.
 using AskEngine = std::function<Result<schema::AclObjects>(schema::Request)>;
-// Gives the method with its sealed secrets in plain text.
+// Returns the auth method with its secrets decrypted.
 using OpenSecrets = std::function<Result<schema::AclAuthMethod>(schema::AclAuthMethod)>;
 
 [[nodiscard]] Result<std::string> attempt(const schema::HostCall& call, Providers& providers,

@@ -1,4 +1,4 @@
-// See client_assertion.hpp.
+// Builds and signs an OIDC client assertion. See client_assertion.hpp.
 #include "agent/server/login/client_assertion.hpp"
 
 #include <openssl/pem.h>
@@ -25,7 +25,8 @@ Result<std::string> pem_text(const std::string& given, const std::string& path,
                              const std::string& field) {
     if (path.empty()) return given;
     std::error_code error;
-    // It is -1 for anything but a regular file; to open a pipe would block.
+    // file_size() returns -1 for anything but a regular file, so a pipe, which would block, is
+    // never opened.
     const std::uintmax_t size = std::filesystem::file_size(path, error);
     if (size <= pem_file_bytes_max) {
         std::string text(static_cast<std::size_t>(size), '\0');
@@ -35,12 +36,13 @@ Result<std::string> pem_text(const std::string& given, const std::string& path,
     return unusable(field + " must be a readable file of at most 64 KiB on every server");
 }
 
-// How the provider finds the public key: by its id, or by the thumbprint of its certificate.
+// Returns the value by which the provider finds the public key: the key id, or the thumbprint of
+// the certificate.
 Result<std::string> key_reference(const schema::OidcClientAssertionKey& key) {
     if (!key.key_id().empty()) return key.key_id();
     const auto pem = pem_text(key.pem_cert(), key.pem_cert_file(), "PemCertFile");
     if (!pem) return pem;
-    const jwt::ForgetsErrors forgets;
+    const jwt::ErrorQueueGuard forgets;
     const jwt::Owned<BIO, BIO_free> source{
         BIO_new_mem_buf(pem->data(), static_cast<int>(pem->size()))};
     const auto no_password = [](char*, int, int, void*) { return -1; };
@@ -56,7 +58,8 @@ Result<std::string> key_reference(const schema::OidcClientAssertionKey& key) {
     return jwt::to_base64url(sum);
 }
 
-// agent/jwt has no HMAC, so that no token can ever be verified with one.
+// HMAC signing lives here and not in agent/crypto/jwt.hpp, so that a token can never be verified
+// with an HMAC.
 std::string signed_with_secret(const std::string& secret, const std::string& algorithm,
                                JsonValue::Object header, const JsonValue& claims) {
     header.emplace_back("alg", algorithm);
@@ -70,7 +73,7 @@ std::string signed_with_secret(const std::string& secret, const std::string& alg
 }
 
 // The provider finds the public key in /.well-known/jwks.json. The claims name no allocation and no
-// node, so the assertion is no identity in this cluster.
+// node, so the assertion cannot be used as an identity in this cluster.
 Result<std::string> signed_with_root_key(const FetchRootKey& root_key, const std::string& algorithm,
                                          JsonValue::Object header, const JsonValue& claims) {
     const auto key = root_key();

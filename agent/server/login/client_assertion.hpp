@@ -1,4 +1,4 @@
-// The JWT with which a server proves to a provider that it is the client (RFC 7523).
+// The JWT with which a server authenticates as the OIDC client to a provider (RFC 7523).
 #pragma once
 
 #include <functional>
@@ -11,10 +11,10 @@
 
 namespace drover::agent::login {
 
-// Gives the cluster's active root key. It blocks.
+// Returns the cluster's active root key. The call blocks.
 using FetchRootKey = std::function<Result<secrets::UsableKeyPtr>()>;
 
-// It reads PemKeyFile and PemCertFile each time, so that they can be replaced.
+// Reads PemKeyFile and PemCertFile on every call, so that the files can be replaced.
 [[nodiscard]] Result<std::string> client_assertion(const schema::AclAuthMethodConfig& config,
                                                    const FetchRootKey& root_key, WallTime now);
 

@@ -1,4 +1,4 @@
-// See logins.hpp: the threads and the queue that logins run on.
+// The worker threads and the queue on which logins run. See logins.hpp.
 #include "agent/server/login/logins.hpp"
 
 #include <array>
@@ -23,20 +23,20 @@ namespace {
 constexpr std::array call_names{jwt_call, auth_url_call, complete_auth_call};
 
 constexpr unsigned worker_count = 4;
-// Each call is charged the same on top of its size, which bounds their number at 256.
+// Each call is charged a fixed overhead on top of its size, which limits the queue to 256 calls.
 constexpr std::size_t queue_bytes = 4U << 20U, bytes_per_call = 16U << 10U;
 constexpr Duration queue_time_max = std::chrono::seconds{15};
 
-// Answers its call exactly once, even if the work is dropped from the queue.
-class OwedAnswer {
+// Responds to a call exactly once, even if the work is dropped from the queue.
+class PendingReply {
 public:
     using Send = std::function<void(Result<std::string>)>;
-    explicit OwedAnswer(Send send) : send_{std::move(send)} {}
-    ~OwedAnswer() {
-        give(fail(Errc::overloaded, "the server cannot take more logins now; try again later"));
+    explicit PendingReply(Send send) : send_{std::move(send)} {}
+    ~PendingReply() {
+        give(fail(Errc::overloaded, "the server is handling too many logins; try again later"));
     }
-    OwedAnswer(const OwedAnswer&) = delete;
-    OwedAnswer& operator=(const OwedAnswer&) = delete;
+    PendingReply(const PendingReply&) = delete;
+    PendingReply& operator=(const PendingReply&) = delete;
 
     void give(Result<std::string> outcome) {
         if (send_) std::exchange(send_, nullptr)(std::move(outcome));
@@ -48,11 +48,11 @@ private:
 
 class Workers {
 public:
-    Workers(Reception& reception, std::string key_file)
-        : reception_{reception}, key_file_{std::move(key_file)} {}
+    Workers(Reception& front_end, std::string key_file)
+        : front_end_{front_end}, key_file_{std::move(key_file)} {}
 
-    void take(const server::RequestPtr& call, OwedAnswer::Send send) {
-        const auto answer = std::make_shared<OwedAnswer>(std::move(send));
+    void take(const server::RequestPtr& call, PendingReply::Send send) {
+        const auto answer = std::make_shared<PendingReply>(std::move(send));
         const auto work = [this, call, answer, came = io::now()] {
             if (io::now() - came > queue_time_max) return;
             const auto ask_engine = [&](schema::Request request) {
@@ -75,10 +75,10 @@ public:
 
 private:
     Result<secrets::UsableKeyPtr> active_root_key() {
-        // This call makes the first key where the cluster has none.
+        // This call creates the first root key if the cluster has none.
         schema::Request request;
         request.mutable_host_call()->set_name(secrets::public_keys_call);
-        if (const auto made = ask(request); !made) return tl::unexpected{made.error()};
+        if (const auto created = ask(request); !created) return tl::unexpected{created.error()};
         request.mutable_query()->mutable_list_root_keys();
         const auto listed = ask(std::move(request));
         if (!listed) return tl::unexpected{listed.error()};
@@ -86,7 +86,7 @@ private:
             if (stored.state() != "active") continue;
             if (auto key = secrets::unwrap_root_key(stored, key_file_)) return key;
         }
-        // The cause names a file, and callers without a token read this.
+        // The detailed error names a file, so it is hidden from these unauthenticated callers.
         return fail(Errc::internal, "this server cannot use the active root key; its log says why");
     }
 
@@ -103,8 +103,8 @@ private:
         }
         const auto done = secrets::open_secrets(keys, method);
         if (done) return method;
-        // The cause may name a file. Callers without a token read the answer, and can cause the
-        // log line, so it is written once.
+        // The detailed error may name a file, so it is logged and not returned. It is logged only
+        // once, because unauthenticated callers can trigger it.
         if (!has_logged_sealed_secret_.exchange(true))
             log(LogLevel::error, "server.login", done.error().message);
         return fail(Errc::internal,
@@ -112,7 +112,7 @@ private:
                     "write the secret again with `drover acl auth-method update -config`");
     }
 
-    // The engine answers every request by its own time limit, unless it is stopped.
+    // No timeout is needed here: the engine times out every request itself, unless it is stopped.
     Result<server::ResponsePtr> ask(schema::Request request) {
         const auto promise = std::make_shared<std::promise<server::ResponsePtr>>();
         auto future = promise->get_future();
@@ -120,9 +120,9 @@ private:
             promise->set_value(std::move(response));
         };
         if (request.has_host_call()) {
-            reception_.ask(std::make_shared<const schema::Request>(std::move(request)), keep);
+            front_end_.ask(std::make_shared<const schema::Request>(std::move(request)), keep);
         } else {
-            reception_.ask_as_server(std::move(request), keep);
+            front_end_.ask_as_server(std::move(request), keep);
         }
         while (future.wait_for(std::chrono::milliseconds{100}) != std::future_status::ready) {
             if (stopping_) return fail(Errc::internal, "the server is stopping; log in again");
@@ -132,7 +132,7 @@ private:
         return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
     }
 
-    Reception& reception_;
+    Reception& front_end_;
     const std::string key_file_;
     std::atomic<bool> stopping_{false};
     std::atomic<bool> has_logged_sealed_secret_{false};
@@ -142,34 +142,35 @@ private:
 
 class Service final : public Logins {
 public:
-    Service(Reception& reception, const Config& config)
-        : reception_{reception},
+    Service(Reception& front_end, const Config& config)
+        : front_end_{front_end},
           workers_{config.protection.acl.enabled
-                       ? std::make_shared<Workers>(reception, config.protection.keyring.key_file)
+                       ? std::make_shared<Workers>(front_end, config.protection.keyring.key_file)
                        : nullptr} {
-        // A handler may still be running after its name was taken away, so it shares the workers.
+        // A handler may still be running after it is unregistered, so it shares ownership of the
+        // workers.
         const auto handler = [workers = workers_](const server::RequestPtr& call,
-                                                  OwedAnswer::Send send) {
+                                                  PendingReply::Send send) {
             if (!workers) return send(fail(Errc::invalid_argument, "ACL support disabled"));
             workers->take(call, std::move(send));
         };
-        for (const char* name : call_names) reception_.on_call(name, handler);
+        for (const char* name : call_names) front_end_.on_call(name, handler);
     }
     ~Service() override {
-        for (const char* name : call_names) reception_.on_call(name, {});
+        for (const char* name : call_names) front_end_.on_call(name, {});
         if (workers_) workers_->stop();
     }
 
 private:
-    Reception& reception_;
+    Reception& front_end_;
     std::shared_ptr<Workers> workers_;
 };
 
 }  // namespace
 }  // namespace login
 
-std::unique_ptr<Logins> Logins::start(Reception& reception, const Config& config) {
-    return std::make_unique<login::Service>(reception, config);
+std::unique_ptr<Logins> Logins::start(Reception& front_end, const Config& config) {
+    return std::make_unique<login::Service>(front_end, config);
 }
 
 }  // namespace drover::agent

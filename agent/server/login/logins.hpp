@@ -1,4 +1,4 @@
-// Log-in by JWT and OIDC on a server: it answers the host calls of the login routes.
+// JWT and OIDC login on a server: handles the host calls that the login routes make.
 #pragma once
 
 #include <memory>
@@ -11,8 +11,8 @@ class Reception;
 
 class Logins {
 public:
-    // Both outlive it.
-    [[nodiscard]] static std::unique_ptr<Logins> start(Reception& reception, const Config& config);
+    // Both arguments must outlive the returned object.
+    [[nodiscard]] static std::unique_ptr<Logins> start(Reception& front_end, const Config& config);
     Logins() = default;
     Logins(const Logins&) = delete;
     Logins& operator=(const Logins&) = delete;

@@ -1,4 +1,4 @@
-// See oidc.hpp.
+// Builds the authorization URL and redeems the code. See oidc.hpp.
 #include "agent/server/login/oidc.hpp"
 
 #include <openssl/crypto.h>
@@ -22,7 +22,7 @@ using schema::JsonValue;
 constexpr std::int64_t state_seconds = 600;
 constexpr std::size_t pkce_nonce_bytes_min = 16;
 
-tl::unexpected<Error> turn_away(std::string why) {
+tl::unexpected<Error> reject_login(std::string why) {
     return fail(Errc::permission_denied, std::move(why));
 }
 
@@ -33,7 +33,8 @@ std::string form_of(const io::HttpFields& fields) {
     return form;
 }
 
-// RFC 8252: a program on the user's machine may listen on any port.
+// Removes the port from a loopback URI, because a native application may listen on any port (RFC
+// 8252).
 std::string without_loopback_port(const std::string& uri) {
     for (const std::string_view host :
          {"http://localhost:", "http://127.0.0.1:", "http://[::1]:"}) {
@@ -49,9 +50,9 @@ std::string without_loopback_port(const std::string& uri) {
 Result<void> check_oidc_request(const schema::AclAuthMethodConfig& config,
                                 const OidcRequest& request) {
     const auto& allowed = config.allowed_redirect_uris();
-    const std::string wanted = without_loopback_port(request.redirect_uri);
+    const std::string requested = without_loopback_port(request.redirect_uri);
     if (std::none_of(allowed.begin(), allowed.end(), [&](const std::string& one) {
-            return without_loopback_port(one) == wanted;
+            return without_loopback_port(one) == requested;
         })) {
         return fail(Errc::invalid_argument, "the redirect URI " +
                                                 drover::quoted(request.redirect_uri) +
@@ -62,12 +63,13 @@ Result<void> check_oidc_request(const schema::AclAuthMethodConfig& config,
     return {};
 }
 
-// Only who knows the ClientNonce can compute it.
+// Derives a value that cannot be computed without the ClientNonce.
 std::string derived(const OidcRequest& request, const std::string& purpose_and_text) {
     return jwt::to_base64url(hmac_of(EVP_sha256(), request.client_nonce, purpose_and_text));
 }
 
-// `start` is "END.RANDOM". The rest ties it to the caller, the method and the redirect URI.
+// Builds the OIDC state. `start` is "EXPIRY.RANDOM", and the appended HMAC binds it to the caller,
+// the auth method and the redirect URI.
 std::string sealed_state(const std::string& start, const schema::AclAuthMethod& method,
                          const OidcRequest& request) {
     return start + '.' +
@@ -81,25 +83,27 @@ Result<void> check_state(const schema::AclAuthMethod& method, const OidcRequest&
     const std::string right = sealed_state(state.substr(0, state.rfind('.')), method, request);
     if (right.size() != state.size() ||
         CRYPTO_memcmp(right.data(), state.data(), state.size()) != 0)
-        return turn_away("State does not belong to this ClientNonce, auth method and RedirectURI");
+        return reject_login(
+            "State does not belong to this ClientNonce, auth method and RedirectURI");
     std::int64_t end = 0;
     std::from_chars(state.data(), state.data() + state.size(), end);
     if (now.value() / 1'000'000'000 < end) return {};
-    return turn_away("the login began more than 10 minutes ago; begin again");
+    return reject_login("the login began more than 10 minutes ago; log in again");
 }
 
 std::string pkce_verifier(const OidcRequest& request, const std::string& state) {
     return derived(request, "verifier " + state);
 }
 
-// With PKCE the verifier follows from the ClientNonce, so the browser must not see that.
+// With PKCE the verifier is derived from the ClientNonce, so the browser must not see the
+// ClientNonce.
 std::string provider_nonce(const schema::AclAuthMethodConfig& config, const OidcRequest& request,
                            const std::string& state) {
     return config.oidc_enable_pkce() ? derived(request, "nonce " + state) : request.client_nonce;
 }
 
-// A client is registered for the secret in a header or in the form, and discovery only lists what
-// the provider offers to any client. So after a refusal the other way is tried.
+// A client is registered to send its secret either in a header or in the form, and discovery does
+// not say which. If the provider rejects one way, the other way is tried.
 Result<JsonValue> send_with_secret(Providers& providers, const schema::AclAuthMethodConfig& config,
                                    const Discovery& discovery, const Endpoint& endpoint,
                                    const io::HttpFields& form) {
@@ -120,7 +124,8 @@ Result<JsonValue> send_with_secret(Providers& providers, const schema::AclAuthMe
     auto first = send(is_form_first);
     if (first || first.error().code != Errc::permission_denied) return first;
     auto second = send(!is_form_first);
-    // A refusal of the code shows that the provider has accepted the secret, so it is the cause.
+    // "invalid_grant" means that the provider accepted the secret and rejected the code, so the
+    // first error is the real cause.
     if (!second && first.error().message.ends_with("(invalid_grant)")) return first;
     return second;
 }
@@ -148,19 +153,19 @@ Result<JsonValue> redeem_code(Providers& providers, const schema::AclAuthMethodC
     return providers.send(*endpoint, {}, form_of(form));
 }
 
-// What OpenID Connect Core 3.1.3.7 demands beyond the checks of any JWT.
+// Runs the checks that OpenID Connect Core 3.1.3.7 requires in addition to those for any JWT.
 Result<void> check_id_claims(const schema::AclAuthMethodConfig& config, const JsonValue& claims,
                              const OidcRequest& request) {
     const std::string& client = config.oidc_client_id();
     if (!lists(claims, "aud", client))
-        return turn_away("its audience is not the auth method's OIDCClientID");
+        return reject_login("its audience is not the auth method's OIDCClientID");
     if (const std::string party = string_in(claims, "azp"); !party.empty() && party != client)
-        return turn_away("it was issued to another client");
+        return reject_login("it was issued to another client");
     if (string_in(claims, "nonce") != provider_nonce(config, request, request.state))
-        return turn_away("its nonce does not belong to this login");
+        return reject_login("its nonce does not belong to this login");
     const JsonValue* end = claims.find("exp");
     if (string_in(claims, "sub").empty() || end == nullptr || end->is_null())
-        return turn_away("it lacks the claim sub or exp");
+        return reject_login("it lacks the claim sub or exp");
     return {};
 }
 
@@ -187,10 +192,10 @@ Result<void> add_user_info(Providers& providers, const schema::AclAuthMethodConf
                     info.error().message + "; OIDCDisableUserInfo leaves this step out");
     }
     if (string_in(*info, "sub") != string_in(claims, "sub"))
-        return turn_away("the provider's user info is about somebody else than its ID token");
+        return reject_login("the provider's user info has a different subject than its ID token");
     info->remove("iss");
     info->remove("sub");
-    // Of equal names the last counts.
+    // If two members have the same name the last one wins, so the user info overrides the ID token.
     claims.object()->insert(claims.object()->end(), info->object()->begin(), info->object()->end());
     return {};
 }
@@ -237,9 +242,10 @@ Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMetho
     if (auto good = check_state(method, request, now); !good) return tl::unexpected{good.error()};
     const auto discovery = discover(providers, config);
     if (!discovery) return tl::unexpected{discovery.error()};
-    // RFC 9207: a code from another provider must not be sent to this one.
+    // A code that another provider issued must not be sent to this provider (RFC 9207).
     if (!request.issuer.empty() && request.issuer != discovery->issuer())
-        return turn_away("Iss " + drover::quoted(request.issuer) + " is not the provider's issuer");
+        return reject_login("Iss " + drover::quoted(request.issuer) +
+                            " is not the provider's issuer");
 
     const auto tokens = redeem_code(providers, config, *discovery, request, root_key, now);
     if (!tokens) return tokens;
@@ -247,8 +253,8 @@ Result<JsonValue> complete_auth(Providers& providers, const schema::AclAuthMetho
     if (id_token.empty())
         return fail(Errc::internal, "the provider's token_endpoint gave no id_token");
     const auto of_id_token = [](const Error& error) {
-        const bool is_refusal = error.code == Errc::permission_denied;
-        return fail(error.code, (is_refusal ? "the ID token is not valid: " : "") + error.message);
+        const bool is_denial = error.code == Errc::permission_denied;
+        return fail(error.code, (is_denial ? "the ID token is not valid: " : "") + error.message);
     };
     auto claims = verify_token(providers, config, &*discovery, id_token);
     if (!claims) return of_id_token(claims.error());

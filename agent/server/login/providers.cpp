@@ -1,4 +1,4 @@
-// See providers.hpp.
+// Sends requests to identity providers with libcurl. See providers.hpp.
 #include "agent/server/login/providers.hpp"
 
 #include <curl/curl.h>
@@ -15,8 +15,9 @@ using schema::JsonValue;
 constexpr long transfer_seconds_max = 10;
 constexpr std::size_t answer_bytes_max = 1U << 20U;
 constexpr std::size_t documents_max = 128;
-// A provider that is down must not take a worker for each attempt to log in.
-constexpr Duration failure_memory = std::chrono::seconds{2};
+// Failures are cached briefly, so that a provider which is down does not tie up a worker for every
+// login attempt.
+constexpr Duration failure_cache_time = std::chrono::seconds{2};
 
 struct Transfer {
     const std::atomic<bool>& stopping;
@@ -35,7 +36,7 @@ int is_stopping(void* transfer, curl_off_t, curl_off_t, curl_off_t, curl_off_t) 
     return static_cast<Transfer*>(transfer)->stopping ? 1 : 0;
 }
 
-std::string trouble_of(CURLcode code) {
+std::string curl_error_text(CURLcode code) {
     if (code == CURLE_WRITE_ERROR) return "its answer is larger than 1 MiB";
     if (code == CURLE_OPERATION_TIMEDOUT) return "it did not answer within 10 s";
     if (code == CURLE_SSL_CACERT_BADFILE)
@@ -45,7 +46,8 @@ std::string trouble_of(CURLcode code) {
     return ::curl_easy_strerror(code);
 }
 
-// Only the codes of RFC 6749: free text from the provider could repeat the client secret.
+// Returns only the error codes of RFC 6749, because free text from the provider could echo the
+// client secret.
 std::string oauth_error_in(const JsonValue& answer) {
     for (const char* code : {"invalid_request", "invalid_client", "invalid_grant", "invalid_scope",
                              "invalid_token", "unauthorized_client", "unsupported_grant_type"}) {
@@ -58,7 +60,7 @@ CURLcode perform(const Endpoint& endpoint, const std::string& authorization,
                  const std::string& form, Transfer& transfer) {
     static const CURLcode prepared = ::curl_global_init(CURL_GLOBAL_DEFAULT);
     if (prepared != CURLE_OK) return prepared;
-    // User info, the only request with an access token, may come as a JWT.
+    // The user info request, the only one with an access token, may return a JWT.
     const char* const accept = authorization.starts_with("Bearer ")
                                    ? "Accept: application/json, application/jwt"
                                    : "Accept: application/json";
@@ -88,7 +90,7 @@ CURLcode perform(const Endpoint& endpoint, const std::string& authorization,
     if (!form.empty()) ::curl_easy_setopt(curl, CURLOPT_POSTFIELDS, form.c_str());
     std::string pem = endpoint.authorities;
     if (!pem.empty()) {
-        // They replace the system's authorities.
+        // The configured CA certificates replace those of the system.
         curl_blob blob{pem.data(), pem.size(), CURL_BLOB_COPY};
         ::curl_easy_setopt(curl, CURLOPT_CAINFO, static_cast<const char*>(nullptr));
         ::curl_easy_setopt(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
@@ -107,14 +109,14 @@ std::string string_in(const JsonValue& json, std::string_view name) {
     return member != nullptr && member->text() != nullptr ? *member->text() : std::string{};
 }
 
-bool lists(const JsonValue& json, std::string_view name, std::string_view wanted) {
-    const auto is_wanted = [&](const JsonValue& one) {
-        return one.text() != nullptr && *one.text() == wanted;
+bool lists(const JsonValue& json, std::string_view name, std::string_view expected) {
+    const auto is_expected = [&](const JsonValue& one) {
+        return one.text() != nullptr && *one.text() == expected;
     };
     const JsonValue* member = json.find(name);
     if (member == nullptr) return false;
-    return member->array() != nullptr ? std::ranges::any_of(*member->array(), is_wanted)
-                                      : is_wanted(*member);
+    return member->array() != nullptr ? std::ranges::any_of(*member->array(), is_expected)
+                                      : is_expected(*member);
 }
 
 Result<JsonValue> object_from(const Endpoint& endpoint, const std::string& text) {
@@ -139,27 +141,28 @@ Result<std::string> Providers::send_for_text(const Endpoint& endpoint,
         return fail(Errc::internal, start + "the access token is not printable ASCII");
     Transfer transfer{stopping_};
     if (const CURLcode code = perform(endpoint, authorization, form, transfer); code != CURLE_OK)
-        return fail(Errc::internal, start + trouble_of(code));
+        return fail(Errc::internal, start + curl_error_text(code));
     if (transfer.status == 200) return std::move(transfer.body);
     const auto answer = object_from(endpoint, transfer.body);
-    const bool is_refusal = !form.empty() && (transfer.status == 400 || transfer.status == 401 ||
-                                              transfer.status == 403);
-    return fail(is_refusal ? Errc::permission_denied : Errc::internal,
+    const bool is_denial = !form.empty() && (transfer.status == 400 || transfer.status == 401 ||
+                                             transfer.status == 403);
+    return fail(is_denial ? Errc::permission_denied : Errc::internal,
                 "the provider's " + endpoint.name + " answered HTTP " +
                     std::to_string(transfer.status) + (answer ? oauth_error_in(*answer) : ""));
 }
 
 Result<Document> Providers::document(const Endpoint& endpoint, Duration age_max) {
     const std::pair key{endpoint.url, endpoint.authorities};
-    // A failure is kept apart: anybody can cause a fetch, and it must not displace good keys.
+    // Failures are cached under a separate key: unauthenticated callers can trigger a fetch, and
+    // its failure must not evict valid keys.
     const std::pair failed{endpoint.url + '\n', endpoint.authorities};
     {
         const std::lock_guard lock{mutex_};
         for (const auto& [name, age] :
-             {std::pair{key, age_max}, std::pair{failed, Duration{failure_memory}}}) {
-            const auto known = fetched_.find(name);
-            if (known != fetched_.end() && io::now() - known->second.at < age)
-                return known->second.outcome;
+             {std::pair{key, age_max}, std::pair{failed, Duration{failure_cache_time}}}) {
+            const auto cached = fetched_.find(name);
+            if (cached != fetched_.end() && io::now() - cached->second.at < age)
+                return cached->second.outcome;
         }
     }
     auto answer = send(endpoint, {}, {});

@@ -1,5 +1,5 @@
-// HTTP to identity providers, with bounded time and size, and a short memory of their public
-// documents. Every function blocks, and any thread may call it.
+// An HTTP client for identity providers, with limits on time and size, and a short-lived cache of
+// their public documents. All functions block and are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -17,21 +17,21 @@
 namespace drover::agent::login {
 
 struct Endpoint {
-    // Errors show this instead of the URL, since callers without a token read them.
+    // Errors show this name instead of the URL, because unauthenticated callers can read them.
     std::string name;
     std::string url;
-    std::string authorities;  // PEM; empty: those of the system
+    std::string authorities;  // CA certificates in PEM; empty means those of the system
 };
 
 using Document = std::shared_ptr<const schema::JsonValue>;
 
-// Empty where the member is missing or not a string.
+// Returns the member's value, or "" if it is missing or not a string.
 [[nodiscard]] std::string string_in(const schema::JsonValue& json, std::string_view name);
-// Whether the member is this string, or a list that has it.
+// Whether the member equals this string, or is a list that contains it.
 [[nodiscard]] bool lists(const schema::JsonValue& json, std::string_view name,
-                         std::string_view wanted);
+                         std::string_view expected);
 
-// The answer of that endpoint, which must be a JSON object.
+// Parses the endpoint's response body, which must be a JSON object.
 [[nodiscard]] Result<schema::JsonValue> object_from(const Endpoint& endpoint,
                                                     const std::string& text);
 
@@ -40,14 +40,15 @@ public:
     // Transfers end soon after `stopping` is set.
     explicit Providers(const std::atomic<bool>& stopping) : stopping_{stopping} {}
 
-    // A public JSON object, fetched again if the last one is older than `age_max`.
+    // Returns a public JSON document, and fetches it again if the cached copy is older than
+    // `age_max`.
     [[nodiscard]] Result<Document> document(const Endpoint& endpoint, Duration age_max);
-    // A request with credentials, which follows no redirect. It is a POST if there is a form.
-    // Errc::permission_denied: the provider refused the credentials.
+    // Sends a request with credentials, and follows no redirects. The request is a POST if `form`
+    // is set. Fails with Errc::permission_denied if the provider rejects the credentials.
     [[nodiscard]] Result<schema::JsonValue> send(const Endpoint& endpoint,
                                                  const std::string& authorization,
                                                  const std::string& form) const;
-    // The same, for an answer that need not be JSON.
+    // Like send(), for a response that need not be JSON.
     [[nodiscard]] Result<std::string> send_for_text(const Endpoint& endpoint,
                                                     const std::string& authorization,
                                                     const std::string& form) const;
@@ -59,7 +60,7 @@ private:
     };
     const std::atomic<bool>& stopping_;
     std::mutex mutex_;
-    std::map<std::pair<std::string, std::string>, Fetched> fetched_;  // by URL and authorities
+    std::map<std::pair<std::string, std::string>, Fetched> fetched_;  // by URL and CA bundle
 };
 
 }  // namespace drover::agent::login

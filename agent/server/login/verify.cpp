@@ -1,4 +1,5 @@
-// See verify.hpp. Errors name the setting and not its value, which is for management to read.
+// Checks the signature and claims of a login JWT. See verify.hpp. Errors name a setting but not its
+// value, which only management tokens may read.
 #include "agent/server/login/verify.hpp"
 
 #include <algorithm>
@@ -15,7 +16,8 @@ using schema::JsonValue;
 using MethodConfig = schema::AclAuthMethodConfig;
 
 constexpr Duration document_age_max = std::chrono::minutes{5};
-// A token that no known key has signed may follow a rotation. Anybody can send one, hence a pause.
+// An unknown signing key may mean that the provider has rotated its keys, so they are fetched
+// again. Any caller can trigger that, so refetches are at least this far apart.
 constexpr Duration refetch_pause = std::chrono::seconds{1};
 constexpr std::size_t keys_tried_max = 64;
 
@@ -28,9 +30,9 @@ std::string_view without_last_slash(std::string_view url) {
 }
 
 bool is_signed_by_key_in(const jwt::Token& token, const JsonValue::Array& keys) {
-    const auto allows = [](const JsonValue& jwk, std::string_view name, std::string_view wanted) {
-        const std::string told = string_in(jwk, name);
-        return told.empty() || told == wanted;
+    const auto allows = [](const JsonValue& jwk, std::string_view name, std::string_view expected) {
+        const std::string actual = string_in(jwk, name);
+        return actual.empty() || actual == expected;
     };
     std::size_t tried = 0;
     for (const JsonValue& jwk : keys) {
@@ -50,7 +52,7 @@ Result<void> check_signature(Providers& providers, const MethodConfig& config,
             const auto key = jwt::key_from_pem(pem);
             if (key && jwt::is_signed_by(token, *key)) return {};
         }
-        return not_valid("its signature fits no key in JWTValidationPubKeys");
+        return not_valid("its signature matches no key in JWTValidationPubKeys");
     }
     const Result<Endpoint> endpoint =
         discovery != nullptr
@@ -68,12 +70,14 @@ Result<void> check_signature(Providers& providers, const MethodConfig& config,
             return fail(Errc::internal, "the provider's " + endpoint->name + " lists no \"keys\"");
         if (is_signed_by_key_in(token, *keys->array())) return {};
     }
-    return not_valid("its signature fits no key of the provider");
+    return not_valid("its signature matches none of the provider's keys");
 }
 
-// In seconds. As in Nomad, 0 stands for the default and a negative value for no leeway.
-double leeway_of(std::int64_t nanoseconds, double usual) {
-    return nanoseconds == 0 ? usual : std::max(0.0, static_cast<double>(nanoseconds) / 1e9);
+// Returns the leeway in seconds. As in Nomad, 0 means the default and a negative value means no
+// leeway.
+double leeway_of(std::int64_t nanoseconds, double default_seconds) {
+    return nanoseconds == 0 ? default_seconds
+                            : std::max(0.0, static_cast<double>(nanoseconds) / 1e9);
 }
 
 Result<std::optional<double>> time_claim(const JsonValue& claims, const std::string& name) {
@@ -123,7 +127,7 @@ Result<void> check_times(const MethodConfig& config, const JsonValue& claims, Wa
     }
     if (!*issued && !*from && !*until)
         return not_valid("it has none of the claims exp, nbf and iat");
-    // A token that lacks one of its ends gets it from the other.
+    // If the token lacks a start time or an expiry time, the missing one is derived from the other.
     const double latest_start = std::max(issued->value_or(0), from->value_or(0));
     const double end = until->value_or(latest_start + leeway_of(config.expiration_leeway(), 150));
     const double start =
@@ -168,7 +172,8 @@ Result<JsonValue> verify_token(Providers& providers, const MethodConfig& config,
     return std::move(token->claims);
 }
 
-// SigningAlgs does not apply: a client registers the algorithm for user info separately.
+// SigningAlgs does not apply here, because a client registers the algorithm for user info
+// separately.
 Result<JsonValue> verify_user_info(Providers& providers, const MethodConfig& config,
                                    const Discovery& discovery, std::string_view text) {
     auto token = jwt::read(text);

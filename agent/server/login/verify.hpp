@@ -1,5 +1,6 @@
-// Whether a JWT is valid for an auth method: its signature, its times, its issuer and its audience.
-// Errc::permission_denied says that it is not, and any other error that nobody can tell now.
+// Validates a JWT against an auth method: signature, times, issuer and audience.
+// Errc::permission_denied means that the token is invalid. Any other error means that the token
+// could not be checked.
 #pragma once
 
 #include <string>
@@ -10,25 +11,25 @@
 
 namespace drover::agent::login {
 
-// What OIDCDiscoveryURL says of its provider.
+// The provider's discovery document, fetched from OIDCDiscoveryURL.
 struct Discovery {
     Document document;
     std::string authorities;
 
     [[nodiscard]] std::string issuer() const { return string_in(*document, "issuer"); }
-    // By the name of its member, such as "jwks_uri".
+    // Returns the endpoint that a member of the document names, such as "jwks_uri".
     [[nodiscard]] Result<Endpoint> endpoint(const std::string& member) const;
 };
 [[nodiscard]] Result<Discovery> discover(Providers& providers,
                                          const schema::AclAuthMethodConfig& config);
 
-// Gives the token's claims. `discovery` is null where the method names its keys or their URL.
+// Returns the token's claims. `discovery` is null if the auth method has static keys or a JWKS URL.
 [[nodiscard]] Result<schema::JsonValue> verify_token(Providers& providers,
                                                      const schema::AclAuthMethodConfig& config,
                                                      const Discovery* discovery,
                                                      std::string_view text);
 
-// Gives the claims of user info that the provider has signed (OpenID Connect Core 5.3.2).
+// Returns the claims of a signed user info response (OpenID Connect Core 5.3.2).
 [[nodiscard]] Result<schema::JsonValue> verify_user_info(Providers& providers,
                                                          const schema::AclAuthMethodConfig& config,
                                                          const Discovery& discovery,

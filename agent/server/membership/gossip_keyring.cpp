@@ -18,27 +18,29 @@ namespace drover::agent {
 namespace gossip {
 namespace {
 
-// A sealed message is the format's number, the nonce, the encrypted bytes and the tag.
+// An encrypted message consists of the format version, the nonce, the ciphertext and the tag.
 constexpr char format = 1;
 constexpr std::size_t nonce_size = 12, tag_size = 16, head_size = 1 + nonce_size;
 constexpr std::size_t keys_max = 16;
 constexpr std::size_t keyring_bytes_max = std::size_t{64} << 10;
 
 using Cipher = std::unique_ptr<EVP_CIPHER_CTX, decltype(&::EVP_CIPHER_CTX_free)>;
-enum class Way : std::uint8_t { decrypt = 0, encrypt = 1 };  // as OpenSSL numbers them
+enum class Way : std::uint8_t { decrypt = 0, encrypt = 1 };  // OpenSSL's values
 
 const unsigned char* bytes_of(std::string_view text) {
     return reinterpret_cast<const unsigned char*>(text.data());
 }
-unsigned char* room_of(std::string& text) { return reinterpret_cast<unsigned char*>(text.data()); }
+unsigned char* writable_data(std::string& text) {
+    return reinterpret_cast<unsigned char*>(text.data());
+}
 
 std::string random_bytes(std::size_t size) {
     std::string bytes(size, '\0');
-    ENSURE(::RAND_bytes(room_of(bytes), static_cast<int>(size)) == 1);
+    ENSURE(::RAND_bytes(writable_data(bytes), static_cast<int>(size)) == 1);
     return bytes;
 }
 
-// Encryption fills `tag` and decryption checks it.
+// Encryption writes `tag`, and decryption verifies it.
 std::optional<std::string> run_gcm(Way way, const std::string& key, std::string_view nonce,
                                    std::string_view purpose, std::string_view input,
                                    std::string& tag) {
@@ -58,10 +60,10 @@ std::optional<std::string> run_gcm(Way way, const std::string& key, std::string_
                             static_cast<int>(way)) == 1 &&
         ::EVP_CipherUpdate(raw, nullptr, &size, bytes_of(purpose),
                            static_cast<int>(purpose.size())) == 1 &&
-        (input.empty() || ::EVP_CipherUpdate(raw, room_of(output), &size, bytes_of(input),
+        (input.empty() || ::EVP_CipherUpdate(raw, writable_data(output), &size, bytes_of(input),
                                              static_cast<int>(input.size())) == 1) &&
         (way == Way::encrypt || pass_tag(EVP_CTRL_GCM_SET_TAG)) &&
-        ::EVP_CipherFinal_ex(raw, room_of(output) + output.size(), &size) == 1 &&
+        ::EVP_CipherFinal_ex(raw, writable_data(output) + output.size(), &size) == 1 &&
         (way == Way::decrypt || pass_tag(EVP_CTRL_GCM_GET_TAG));
     if (!done) return std::nullopt;
     return output;
@@ -70,11 +72,12 @@ std::optional<std::string> run_gcm(Way way, const std::string& key, std::string_
 Result<void> save(const std::filesystem::path& file, const std::vector<std::string>& keys) {
     schema::JsonValue::Array texts;
     for (const auto& key : keys) texts.emplace_back(schema::base64(key));
-    if (auto made = io::make_directories(file.parent_path()); !made) return made;
+    if (auto created = io::make_directories(file.parent_path()); !created) return created;
     return io::write_file_durably(file, schema::print_json(std::move(texts), true));
 }
 
-// Empty where the text is no keyring. The parser's own error could quote a key.
+// Returns no keys if the text is not a keyring. The parser's error is dropped because it could
+// quote a key.
 std::vector<std::string> keys_in(const std::string& bytes) {
     const auto json = schema::parse_json(hcl::utf8_text(bytes).value_or(""));
     if (!json || json->array() == nullptr || json->array()->size() > keys_max) return {};
@@ -120,9 +123,10 @@ Result<std::shared_ptr<GossipKeyring>> GossipKeyring::open(std::filesystem::path
     if (const auto bytes = io::read_whole_file(file, gossip::keyring_bytes_max)) {
         keys = gossip::keys_in(*bytes);
         if (keys.empty()) {
-            return fail(Errc::corrupt, file.string() +
-                                           ": is no JSON list of gossip keys; copy the file from "
-                                           "another server, or delete it and set server.encrypt");
+            return fail(Errc::corrupt,
+                        file.string() +
+                            ": is not a JSON list of gossip keys; copy the file from "
+                            "another server, or delete it and set server.encrypt");
         }
     } else if (bytes.error().code != Errc::not_found) {
         return tl::unexpected{bytes.error()};
@@ -164,19 +168,20 @@ std::optional<std::string> GossipKeyring::unseal(std::string_view sealed,
 
 GossipKeyring::Contents GossipKeyring::contents() const {
     const std::lock_guard lock{mutex_};
-    Contents told{{}, challenge_};
-    for (const auto& key : keys_) told.keys.push_back(schema::base64(key));
-    return told;
+    Contents result{{}, challenge_};
+    for (const auto& key : keys_) result.keys.push_back(schema::base64(key));
+    return result;
 }
 
-Result<void> GossipKeyring::change(const KeyringOrder& order, const std::string& challenge) {
-    const auto key = parse_gossip_key(order.key);
+Result<void> GossipKeyring::change(const KeyringOrder& key_request, const std::string& challenge) {
+    const auto key = parse_gossip_key(key_request.key);
     if (!key) return tl::unexpected{key.error()};
     const std::lock_guard lock{mutex_};
-    if (challenge != challenge_) return fail(Errc::conflict, "its keyring has changed meanwhile");
+    if (challenge != challenge_)
+        return fail(Errc::conflict, "its keyring was changed concurrently");
     challenge_ = generate_gossip_key();
     std::vector<std::string> keys = keys_;
-    if (auto applied = gossip::apply(order.verb, *key, keys); !applied) return applied;
+    if (auto applied = gossip::apply(key_request.verb, *key, keys); !applied) return applied;
     if (auto saved = gossip::save(file_, keys); !saved) return saved;
     keys_ = std::move(keys);
     return {};

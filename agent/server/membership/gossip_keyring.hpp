@@ -1,6 +1,6 @@
-// The keys that encrypt what servers send to each other's serf port. The primary key encrypts, and
-// every key decrypts, so a key can be replaced one server at a time. They are kept in a file: a
-// JSON list of base64 texts, the primary key first.
+// The keys that encrypt the traffic between the servers' serf ports. The primary key encrypts and
+// every key decrypts, so a key can be replaced one server at a time. The keys are stored in a file
+// as a JSON list of base64 strings, with the primary key first.
 #pragma once
 
 #include <filesystem>
@@ -16,31 +16,33 @@
 
 namespace drover::agent {
 
-// A new key of 32 bytes, in base64.
+// Returns a new 32-byte key in base64.
 [[nodiscard]] std::string generate_gossip_key();
 
-// Any thread.
+// Thread-safe.
 class GossipKeyring {
 public:
-    // The file counts where it exists; otherwise it is made from `first_key`. The result is null
-    // where there is neither.
+    // Loads the keyring file, or creates it from `first_key` if it does not exist. Returns null if
+    // there is no file and `first_key` is empty.
     [[nodiscard]] static Result<std::shared_ptr<GossipKeyring>> open(std::filesystem::path file,
                                                                      const std::string& first_key);
 
-    // AES-GCM. The `purpose` is authenticated and not sent, so no message passes for another kind.
+    // Encrypts with AES-GCM. `purpose` is authenticated but not sent, so one kind of message cannot
+    // be passed off as another.
     [[nodiscard]] std::string seal(std::string_view plain, std::string_view purpose) const;
-    // None where no key fits, or the bytes were changed.
+    // Returns nullopt if no key decrypts the message, or if the message was modified.
     [[nodiscard]] std::optional<std::string> unseal(std::string_view sealed,
                                                     std::string_view purpose) const;
 
     struct Contents {
         std::vector<std::string> keys;  // in base64, the primary key first
-        std::string challenge;          // random, and new after each change and each start
+        std::string challenge;          // random; regenerated on each change and each start
     };
     [[nodiscard]] Contents contents() const;
-    // The change is durable when it returns. It needs the present `challenge`, so an order that
-    // somebody has recorded cannot be played again.
-    [[nodiscard]] Result<void> change(const KeyringOrder& order, const std::string& challenge);
+    // Applies the change and makes it durable. `challenge` must be the current one, which prevents
+    // the replay of a recorded request.
+    [[nodiscard]] Result<void> change(const KeyringOrder& key_request,
+                                      const std::string& challenge);
 
 private:
     GossipKeyring(std::filesystem::path file, std::vector<std::string> keys);

@@ -14,13 +14,13 @@ namespace {
 
 using Json = schema::JsonValue;
 using Verb = KeyringOrder::Verb;
-using Answers = std::vector<Result<GossipKeyring::Contents>>;  // in the order of the servers
+using Answers = std::vector<Result<GossipKeyring::Contents>>;  // one per server, in order
 
 constexpr std::string_view request_purpose = "keyring request";
-// Between servers, in the order of Verb.
+// The names of the verbs on the wire, in the order of Verb.
 constexpr const char* verbs[]{"list", "install", "use", "remove"};
 
-// An answer fits only the request that it was given to.
+// Binds a response to its request, so that it cannot be replayed for another request.
 std::string answer_purpose(const std::string& request) { return "keyring answer " + request; }
 
 std::string field(const Json& json, std::string_view name) {
@@ -30,10 +30,11 @@ std::string field(const Json& json, std::string_view name) {
 
 Json carry_out(GossipKeyring& keyring, const Json& request) {
     const auto verb = std::ranges::find(verbs, field(request, "Verb"));
-    if (verb == std::end(verbs)) return Json::Object{{"Error", "it does not know the request"}};
-    const KeyringOrder order{static_cast<Verb>(verb - std::begin(verbs)), field(request, "Key")};
-    if (order.verb != Verb::list) {
-        const auto changed = keyring.change(order, field(request, "Challenge"));
+    if (verb == std::end(verbs)) return Json::Object{{"Error", "it does not support the request"}};
+    const KeyringOrder key_request{static_cast<Verb>(verb - std::begin(verbs)),
+                                   field(request, "Key")};
+    if (key_request.verb != Verb::list) {
+        const auto changed = keyring.change(key_request, field(request, "Challenge"));
         if (!changed) return Json::Object{{"Error", changed.error().message}};
     }
     const GossipKeyring::Contents contents = keyring.contents();
@@ -57,41 +58,41 @@ Result<GossipKeyring::Contents> read_answer(const GossipKeyring& keyring,
     return contents;
 }
 
-// `before` holds the challenges; it is empty for a list.
-Answers ask_all(GossipKeyring& keyring, const KeyringOrder& order, const Answers& before,
+// `before` holds each server's challenge. It is empty for a list request.
+Answers ask_all(GossipKeyring& keyring, const KeyringOrder& key_request, const Answers& before,
                 const std::vector<KeyringHolder>& servers, const AskKeyring& ask) {
-    std::vector<std::pair<std::string, std::future<io::RequestOutcome>>> asked;
+    std::vector<std::pair<std::string, std::future<io::RequestOutcome>>> pending;
     for (std::size_t i = 0; i < servers.size(); ++i) {
         const Json request =
-            Json::Object{{"Verb", verbs[static_cast<std::size_t>(order.verb)]},
-                         {"Key", order.key},
+            Json::Object{{"Verb", verbs[static_cast<std::size_t>(key_request.verb)]},
+                         {"Key", key_request.key},
                          {"Challenge", before.empty() ? "" : before[i]->challenge}};
         const std::string sealed = keyring.seal(schema::print_json(request), request_purpose);
-        const auto heard = std::make_shared<std::promise<io::RequestOutcome>>();
-        asked.emplace_back(sealed, heard->get_future());
+        const auto promise = std::make_shared<std::promise<io::RequestOutcome>>();
+        pending.emplace_back(sealed, promise->get_future());
         if (servers[i].address.empty()) {
-            heard->set_value(answer_keyring_request(keyring, sealed).value_or(""));
+            promise->set_value(answer_keyring_request(keyring, sealed).value_or(""));
         } else {
             ask(servers[i].address, sealed,
-                [heard](io::RequestOutcome outcome) { heard->set_value(std::move(outcome)); });
+                [promise](io::RequestOutcome outcome) { promise->set_value(std::move(outcome)); });
         }
     }
     Answers answers;
-    for (auto& [sealed, outcome] : asked)
+    for (auto& [sealed, outcome] : pending)
         answers.push_back(read_answer(keyring, sealed, outcome.get()));
     return answers;
 }
 
-// Why the order must not be carried out on this server; empty where it may.
-std::string objection(const KeyringOrder& order, const Result<GossipKeyring::Contents>& has) {
+// Returns why the change must not be applied on this server, or "" if it is safe.
+std::string objection(const KeyringOrder& key_request, const Result<GossipKeyring::Contents>& has) {
     if (!has) {
         return "did not answer (" + has.error().message +
                "): start it with the keyring of another server, or remove it with `drover server "
                "force-leave`";
     }
-    if (order.verb == Verb::use && std::ranges::count(has->keys, order.key) == 0)
+    if (key_request.verb == Verb::use && std::ranges::count(has->keys, key_request.key) == 0)
         return "does not have the key: install it first";
-    if (order.verb == Verb::remove && has->keys.front() == order.key)
+    if (key_request.verb == Verb::remove && has->keys.front() == key_request.key)
         return "encrypts with this key: make another one the primary key first";
     return {};
 }
@@ -121,26 +122,26 @@ std::optional<std::string> answer_keyring_request(GossipKeyring& keyring,
     return keyring.seal(answer, key_orders::answer_purpose(sealed));
 }
 
-Result<KeyringReport> order_keyrings(GossipKeyring& keyring, KeyringOrder order,
+Result<KeyringReport> order_keyrings(GossipKeyring& keyring, KeyringOrder key_request,
                                      const std::vector<KeyringHolder>& servers,
                                      const AskKeyring& ask) {
-    if (order.verb != KeyringOrder::Verb::list) {
-        const auto key = parse_gossip_key(order.key);
+    if (key_request.verb != KeyringOrder::Verb::list) {
+        const auto key = parse_gossip_key(key_request.key);
         if (!key) return tl::unexpected{key.error()};
-        order.key = schema::base64(*key);  // as the servers spell it
+        key_request.key = schema::base64(*key);  // the servers compare the canonical encoding
     }
     const key_orders::Answers before = key_orders::ask_all(keyring, {}, {}, servers, ask);
-    if (order.verb == KeyringOrder::Verb::list) return key_orders::tally(servers, before);
+    if (key_request.verb == KeyringOrder::Verb::list) return key_orders::tally(servers, before);
     for (std::size_t i = 0; i < servers.size(); ++i) {
-        const std::string why = key_orders::objection(order, before[i]);
+        const std::string why = key_orders::objection(key_request, before[i]);
         if (!why.empty())
             return fail(Errc::conflict, "no keyring was changed: " + servers[i].name + " " + why);
     }
     const KeyringReport after =
-        key_orders::tally(servers, key_orders::ask_all(keyring, order, before, servers, ask));
+        key_orders::tally(servers, key_orders::ask_all(keyring, key_request, before, servers, ask));
     if (after.troubles.empty()) return KeyringReport{.servers = after.servers};
     std::string failures;
-    for (const auto& [name, trouble] : after.troubles) failures += name + ": " + trouble + "; ";
+    for (const auto& [name, error] : after.troubles) failures += name + ": " + error + "; ";
     return fail(Errc::unknown_outcome,
                 "not every server confirmed the change (" + failures +
                     "the others have made it). It is safe to repeat the command");

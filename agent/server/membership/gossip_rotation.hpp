@@ -1,8 +1,8 @@
-// Lists and changes the gossip keys of all servers, over their serf ports. Requests and answers are
-// encrypted with the keyring itself, so whoever has a key may change it.
+// Lists and changes the gossip keys of all servers, over their serf ports. Requests and responses
+// are encrypted with the keyring itself, so any holder of a key may change the keyring.
 //
-// Every server is first asked what it has. A change is made only if all have answered and none
-// would be locked out by it.
+// Every server is first asked for its keys. A change is made only if all servers respond and the
+// change would lock none of them out.
 #pragma once
 
 #include <functional>
@@ -16,21 +16,21 @@
 
 namespace drover::agent {
 
-// None where no key decrypts the request.
+// Returns the encrypted response, or nullopt if no key decrypts the request.
 [[nodiscard]] std::optional<std::string> answer_keyring_request(GossipKeyring& keyring,
                                                                 const std::string& sealed);
 
 struct KeyringHolder {
     std::string name;
-    std::string address;  // of its serf port; empty: it is this server
+    std::string address;  // the serf address; empty for this server
 };
-// The callback is called exactly once, on another thread or at once.
+// The callback is called exactly once, either synchronously or on another thread.
 using AskKeyring =
     std::function<void(const std::string& address, std::string bytes, io::RequestCallback)>;
 
-// It blocks until every server has answered or failed. A list names those that failed in its
-// report.
-[[nodiscard]] Result<KeyringReport> order_keyrings(GossipKeyring& keyring, KeyringOrder order,
+// Blocks until every server has responded or failed. For a list request, the report names the
+// servers that failed.
+[[nodiscard]] Result<KeyringReport> order_keyrings(GossipKeyring& keyring, KeyringOrder key_request,
                                                    const std::vector<KeyringHolder>& servers,
                                                    const AskKeyring& ask);
 

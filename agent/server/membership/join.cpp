@@ -109,8 +109,8 @@ struct Join::Impl {
         const auto* const hello = std::get_if<membership::Hello>(&*message);
         if (!is_of_region(from) && (hello == nullptr || hello->from.region == region)) {
             return refusals.warn(
-                "a message was dropped: it speaks for this region, and its sender's certificate is "
-                "of another");
+                "a message was dropped: it claims to come from this region, but its sender's "
+                "certificate is for another region");
         }
         if (hello != nullptr && handlers.on_greeting) handlers.on_greeting(hello->from);
         (void)engine->offer(membership::MessageReceived{std::move(*message)}, bytes.size());

@@ -1,4 +1,5 @@
-// See other_regions.hpp. The file holds a greeting that names the servers.
+// Stores the servers of other regions in a file, encoded as a join handshake. See
+// other_regions.hpp.
 #include "agent/server/membership/other_regions.hpp"
 
 #include <algorithm>
@@ -13,7 +14,8 @@ namespace {
 
 constexpr std::size_t regions_file_bytes_max = std::size_t{4} << 20;
 
-bool is_same_place(const membership::RemoteServer& one, const membership::RemoteServer& other) {
+bool has_same_join_address(const membership::RemoteServer& one,
+                           const membership::RemoteServer& other) {
     return one.card.id == other.card.id && one.card.join_address == other.card.join_address;
 }
 
@@ -41,7 +43,7 @@ void OtherRegions::update(std::vector<membership::RemoteServer> servers) {
     membership::Hello saved{self_, {}, false};
     {
         const std::lock_guard lock{mutex_};
-        const bool is_saved = std::ranges::equal(servers_, servers, is_same_place);
+        const bool is_saved = std::ranges::equal(servers_, servers, has_same_join_address);
         servers_ = std::move(servers);
         if (is_saved) return;
         for (const membership::RemoteServer& one : servers_) saved.known.push_back(one.card);

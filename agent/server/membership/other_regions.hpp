@@ -1,5 +1,5 @@
-// The servers of other regions, as the join handshake last told them: for the threads of the HTTP
-// API, and in a file for the next start.
+// The servers of other regions, as last reported by the join handshake. The HTTP API's threads read
+// the list, and a file keeps it across restarts.
 #pragma once
 
 #include <mutex>
@@ -12,11 +12,12 @@ namespace drover::agent {
 
 class OtherRegions {
 public:
-    // An unreadable file is logged, and the regions have to be joined again.
+    // If the file is unreadable, a warning is logged and the operator must join the regions again.
     OtherRegions(std::string file, membership::Card self);
 
     [[nodiscard]] std::vector<membership::RemoteServer> servers() const;
-    // From one thread. It writes the file when a server has come, gone or moved.
+    // Rewrites the file if a server was added, removed or changed its address. Only one thread may
+    // call this function.
     void update(std::vector<membership::RemoteServer> servers);
 
 private:

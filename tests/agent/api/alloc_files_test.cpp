@@ -1,4 +1,4 @@
-// Files of an allocation over HTTP, as the node's own agent reads them.
+// Tests the HTTP routes for an allocation's files, on the agent that runs the allocation.
 #include <filesystem>
 #include <fstream>
 
@@ -43,7 +43,7 @@ protected:
     static inline std::filesystem::path directory_;
 };
 
-TEST_F(AllocFilesOverHttp, listings_and_facts_are_what_the_client_expects) {
+TEST_F(AllocFilesOverHttp, listings_and_stat_match_the_go_client_types) {
     const GoTypes types{client_types};
     const auto all = schema::parse_json(ask("ls", "").body);
     ASSERT_TRUE(all && all->array() != nullptr);
@@ -58,7 +58,7 @@ TEST_F(AllocFilesOverHttp, listings_and_facts_are_what_the_client_expects) {
     EXPECT_EQ(text_at(*one, "ContentType"), "text/plain; charset=utf-8");
 }
 
-TEST_F(AllocFilesOverHttp, a_listing_longer_than_one_piece_is_whole) {
+TEST_F(AllocFilesOverHttp, a_listing_longer_than_one_chunk_is_complete) {
     const auto many = directory_ / "alloc/data/many";
     std::filesystem::create_directory(many);
     for (int i = 1000; i < 1300; ++i) std::ofstream{many / std::to_string(i)};
@@ -71,7 +71,7 @@ TEST_F(AllocFilesOverHttp, a_listing_longer_than_one_piece_is_whole) {
     EXPECT_EQ(ask("ls", "?path=/alloc/data/many").body, "[]");
 }
 
-TEST_F(AllocFilesOverHttp, contents_come_whole_in_parts_or_framed) {
+TEST_F(AllocFilesOverHttp, a_file_is_read_whole_by_range_or_in_frames) {
     const std::string file = "?path=alloc/data/numbers";
     EXPECT_EQ(ask("cat", file).body, "0123456789");
     EXPECT_EQ(ask("readat", file + "&offset=3&limit=4").body, "3456");
@@ -84,15 +84,15 @@ TEST_F(AllocFilesOverHttp, contents_come_whole_in_parts_or_framed) {
     EXPECT_EQ(*frame->find("Offset")->integer(), 10);
 }
 
-// A browser that is sent to the agent must not run what a task has written.
-TEST_F(AllocFilesOverHttp, no_content_is_a_page) {
+// A browser that opens the URL must not execute a file that a task has written.
+TEST_F(AllocFilesOverHttp, a_file_is_never_served_as_html) {
     const auto response = ask("cat", "?path=alloc/data/page.html");
     EXPECT_EQ(response.body, "<script>alert(1)</script>");
     EXPECT_TRUE(io::find_header(response.headers, "Content-Type")->starts_with("text/plain"));
     EXPECT_EQ(*io::find_header(response.headers, "X-Content-Type-Options"), "nosniff");
 }
 
-TEST_F(AllocFilesOverHttp, refusals_say_what_is_wrong) {
+TEST_F(AllocFilesOverHttp, errors_name_the_problem) {
     struct Row {
         const char* action;
         const char* parameters;

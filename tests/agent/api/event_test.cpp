@@ -1,4 +1,4 @@
-// The event stream, the autopilot and orders for nodes over HTTP.
+// Tests the HTTP routes for the event stream, the autopilot, and evaluating and purging a node.
 #include "tests/agent/api/dev_agent.hpp"
 
 namespace drover::agent {
@@ -11,7 +11,7 @@ std::string job_without_tasks_to_run(const std::string& id) {
 "Tasks":[{"Name":"t","Driver":"mock_driver"}]}]}})";
 }
 
-TEST(EventStreamOverHttp, a_reader_gets_what_was_and_then_what_comes) {
+TEST(EventStreamOverHttp, a_reader_gets_past_events_and_then_new_ones) {
     DevAgent agent;
     ASSERT_TRUE(agent.await_node());
     ASSERT_EQ(agent.send("PUT", "/v1/jobs", job_without_tasks_to_run("first")).status, 200U);
@@ -43,7 +43,7 @@ TEST(EventStreamOverHttp, a_reader_gets_what_was_and_then_what_comes) {
     EXPECT_EQ(agent.send("GET", "/v1/event/stream?index=soon").status, 400U);
 }
 
-TEST(OperatorOverHttp, the_autopilot_is_set_with_a_check_and_a_purged_node_comes_back) {
+TEST(OperatorOverHttp, autopilot_supports_cas_and_a_purged_node_registers_again) {
     DevAgent agent;
     ASSERT_TRUE(agent.await_node());
     const std::string path = "/v1/operator/autopilot/configuration";

@@ -1,4 +1,4 @@
-// Lists of jobs are printed by hand: what they show must be what the schema's codec prints.
+// Job list stubs are serialized by hand. These tests check that they match the schema's codec.
 #include <gtest/gtest.h>
 
 #include "agent/api/json/shapes.hpp"
@@ -23,7 +23,7 @@ TEST(JobStub, shows_each_member_as_the_codec_does) {
     job.set_name("b");
     job.set_type("batch");
     job.set_priority(7);
-    job.set_node_pool("p");  // a stored job has all that a user may leave out
+    job.set_node_pool("p");  // stored jobs have all defaults filled in
     job.set_stop(true);
     job.set_submit_time(5);
     job.set_create_index(3);
@@ -35,7 +35,7 @@ TEST(JobStub, shows_each_member_as_the_codec_does) {
     schema::JobSummary summary;
     summary.set_job_id("a");
     const schema::JsonValue childless = job_stub(job, &summary, true);
-    summary.mutable_children();  // it is shown with zeros, never as null
+    summary.mutable_children();  // serialized as zeros, never as null
     EXPECT_EQ(schema::print_json(*childless.find("JobSummary")),
               schema::print_json(schema::to_json_value(summary)));
     for (const char* group : {"z", "b"}) {

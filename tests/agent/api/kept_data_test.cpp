@@ -1,4 +1,4 @@
-// What the tasks of an allocation keep, as an archive, and the results of its checks.
+// Tests the HTTP routes for an allocation's data archive and its check results.
 #include <filesystem>
 #include <fstream>
 
@@ -13,9 +13,9 @@ using schema::JsonValue;
 const char* const job = R"({"Job":{"ID":"store","Type":"batch","TaskGroups":[{"Name":"g",
 "Tasks":[{"Name":"db","Driver":"mock_driver","Config":{"run_for":"1h"}}]}]}})";
 
-class KeptData : public testing::Test {
+class AllocationData : public testing::Test {
 protected:
-    KeptData() {
+    AllocationData() {
         EXPECT_TRUE(agent_.await_node());
         EXPECT_EQ(agent_.send("PUT", "/v1/jobs", job).status, 200U);
         EXPECT_TRUE(agent_.await("/v1/allocations", [this](const JsonValue& list) {
@@ -29,7 +29,7 @@ protected:
     std::string id_;
 };
 
-TEST_F(KeptData, comes_as_an_archive) {
+TEST_F(AllocationData, is_served_as_a_tar_archive) {
     const auto self = agent_.get("/v1/agent/self");
     const std::filesystem::path directory =
         text_at(*self.find("config"), "DataDir") + "/alloc/" + id_;
@@ -48,7 +48,7 @@ TEST_F(KeptData, comes_as_an_archive) {
     EXPECT_FALSE(std::filesystem::exists(folder / "db/secrets"));
 }
 
-TEST_F(KeptData, and_no_checks_have_no_results) {
+TEST_F(AllocationData, check_results_are_empty_without_checks) {
     for (const char* before : {"/v1/client/allocation/", "/v1/allocation/"}) {
         EXPECT_EQ(agent_.send("GET", before + id_ + "/checks").body, "{}");
         EXPECT_EQ(agent_.send("PUT", before + id_ + "/checks").status, 405U);

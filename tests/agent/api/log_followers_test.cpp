@@ -1,4 +1,4 @@
-// Many who follow one log: each hears all of it, and none of them costs a thread.
+// Tests that many clients can follow one log, and that they do not each cost a thread.
 #include <gtest/gtest.h>
 
 #include <filesystem>

@@ -1,4 +1,5 @@
-// Lists over HTTP: long ones come in pieces, and one that is known is sent again as it was.
+// Tests lists over HTTP: long lists are streamed in chunks, and unchanged lists come from the
+// cache.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -10,7 +11,7 @@ namespace {
 
 class LongList : public testing::Test {
 protected:
-    // One that waits for its time.
+    // Registers a periodic job, so that nothing is scheduled during the test.
     void register_job(const std::string& id) {
         const std::string body =
             R"({"Job":{"ID":")" + id + R"(","Name":")" + id +
@@ -28,7 +29,7 @@ protected:
     DevAgent agent_;
 };
 
-TEST_F(LongList, is_whole_however_long_it_is) {
+TEST_F(LongList, is_complete_at_any_length) {
     std::set<std::string> registered;
     for (int i = 0; i < 1100; ++i) {
         const std::string id = "job-" + std::to_string(i);
@@ -44,12 +45,12 @@ TEST_F(LongList, is_whole_however_long_it_is) {
     EXPECT_EQ(ids("/v1/jobs?filter=ID%20%3D%3D%20%22job-1099%22").size(), 1U);
     EXPECT_EQ(ids("/v1/jobs?filter=ID%20%3D%3D%20%22nobody%22").size(), 0U);
     EXPECT_EQ(ids("/v1/jobs?per_page=1000").size(), 1000U);
-    // In print it is what one piece would be.
+    // The chunked output is formatted exactly like a list that is serialized in one step.
     const std::string pretty = agent_.send("GET", "/v1/jobs?pretty").body;
     EXPECT_EQ(schema::print_json(*schema::parse_json(pretty), true), pretty);
 }
 
-TEST_F(LongList, that_is_known_is_the_one_that_holds) {
+TEST_F(LongList, is_cached_until_it_changes) {
     register_job("a");
     const auto first = agent_.send("GET", "/v1/jobs");
     const auto again = agent_.send("GET", "/v1/jobs");

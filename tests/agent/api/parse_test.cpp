@@ -1,4 +1,4 @@
-// Job files that are parsed and checked over HTTP.
+// Tests the HTTP routes that parse and validate job files.
 #include <gtest/gtest.h>
 
 #include "engine/schema/json.hpp"
@@ -13,7 +13,7 @@ std::string parse_request(const std::string& hcl, bool canonicalize) {
     return schema::print_json(JsonValue::Object{{"JobHCL", hcl}, {"Canonicalize", canonicalize}});
 }
 
-TEST(ParseOverHttp, functions_of_time_and_chance_work_and_the_job_has_a_name) {
+TEST(ParseOverHttp, time_and_uuid_functions_work_and_the_job_has_a_name) {
     DevAgent agent;
     const std::string hcl = R"(job "fresh" {
   type = "batch"
@@ -40,7 +40,7 @@ TEST(ParseOverHttp, functions_of_time_and_chance_work_and_the_job_has_a_name) {
     }
 }
 
-TEST(ValidateOverHttp, an_empty_job_has_errors_but_the_request_has_none) {
+TEST(ValidateOverHttp, an_empty_job_returns_200_with_validation_errors) {
     DevAgent agent;
     const auto response = agent.send("PUT", "/v1/validate/job", R"({"Job":{}})");
     ASSERT_EQ(response.status, 200U) << response.body;
@@ -51,7 +51,7 @@ TEST(ValidateOverHttp, an_empty_job_has_errors_but_the_request_has_none) {
     EXPECT_EQ(agent.send("PUT", "/v1/validate/job", "{}").status, 400U);
 }
 
-TEST(ValidateOverHttp, a_zone_that_servers_refuse_is_no_valid_one) {
+TEST(ValidateOverHttp, an_unknown_time_zone_is_invalid) {
     DevAgent agent;
     const std::string job = R"({"Job":{"ID":"a","Type":"batch","Datacenters":["dc1"],
 "Periodic":{"Enabled":true,"SpecType":"cron","Specs":["@daily"],"TimeZone":"America/Nowhere"},

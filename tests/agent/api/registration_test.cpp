@@ -1,4 +1,4 @@
-// What a registration says beside doing it: where the job goes, and what of it has no effect.
+// Tests how a job registration chooses its region, and its warnings about ineffective settings.
 #include <gtest/gtest.h>
 
 #include "tests/agent/api/dev_agent.hpp"
@@ -28,7 +28,7 @@ TEST_F(Registration, is_for_the_region_that_the_job_names) {
     EXPECT_EQ(text_at(agent_.get("/v1/job/a"), "Region"), "global");
 }
 
-TEST_F(Registration, warns_of_memory_that_nobody_gives) {
+TEST_F(Registration, warns_that_memory_max_needs_oversubscription) {
     EXPECT_NE(put("").body.find("memory_max has no effect"), std::string::npos);
     ASSERT_EQ(agent_
                   .send("PUT", "/v1/operator/scheduler/configuration",

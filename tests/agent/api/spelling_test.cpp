@@ -1,4 +1,5 @@
-// Requests as clients really spell them, and what they learn where there is nothing.
+// Tests the variant spellings of requests that real clients send, and the responses for missing
+// objects.
 #include <gtest/gtest.h>
 
 #include "tests/agent/api/dev_agent.hpp"
@@ -15,7 +16,7 @@ protected:
     DevAgent agent_;
 };
 
-TEST_F(Spelling, takes_every_boolean_and_redirects_careless_paths) {
+TEST_F(Spelling, accepts_all_boolean_forms_and_redirects_unclean_paths) {
     for (const char* value : {"", "=", "=1", "=t", "=T", "=True", "=TRUE", "=0", "=F", "=False"})
         EXPECT_EQ(agent_.send("GET", std::string{"/v1/jobs?stale"} + value).status, 200U) << value;
     EXPECT_EQ(agent_.send("GET", "/v1/jobs?stale=perhaps").status, 400U);
@@ -33,7 +34,7 @@ TEST_F(Spelling, takes_every_boolean_and_redirects_careless_paths) {
     EXPECT_EQ(agent_.send("GET", "/v1/jobs/").status, 200U);
 }
 
-TEST_F(Spelling, tells_of_parameters_that_have_no_effect) {
+TEST_F(Spelling, warns_about_unused_parameters) {
     const auto response = agent_.send("GET", "/v1/jobs?prefx=web%0d%0a&prefix=web&pretty");
     EXPECT_EQ(response.status, 200U);
     EXPECT_EQ(header(response, "Warning"), "299 - \"the parameter prefx has no effect here\"");
@@ -43,7 +44,7 @@ TEST_F(Spelling, tells_of_parameters_that_have_no_effect) {
               "none");
 }
 
-TEST_F(Spelling, tells_an_index_to_wait_from_where_there_is_nothing) {
+TEST_F(Spelling, returns_an_index_for_empty_lists_and_missing_objects) {
     const auto none = agent_.send("GET", "/v1/deployments");
     EXPECT_EQ(none.body, "[]");
     EXPECT_EQ(header(none, "X-Nomad-Index"), "0");

@@ -1,4 +1,4 @@
-// Restarts, signals and pauses over HTTP, down to the driver.
+// Tests task restarts, signals and pauses, from the HTTP route down to the driver.
 #include "tests/agent/api/dev_agent.hpp"
 
 namespace drover::agent {
@@ -11,7 +11,7 @@ const char* const job = R"({"Job":{"ID":"wishes","Type":"batch","TaskGroups":[{"
 {"Name":"web","Driver":"mock_driver","Config":{"run_for":"1h","kill_after":"300ms"}},
 {"Name":"log","Driver":"mock_driver","Config":{"run_for":"1h"}}]}]}})";
 
-class TaskWishes : public testing::Test {
+class TaskRequests : public testing::Test {
 protected:
     void SetUp() override {
         ASSERT_TRUE(agent_.await_node());
@@ -27,7 +27,7 @@ protected:
     io::HttpResponse ask(const std::string& what, const std::string& body) {
         return agent_.send("PUT", "/v1/client/allocation/" + id_ + "/" + what, body);
     }
-    // The task has seen this event, and runs after so many restarts.
+    // Waits until the task is running, has this event and has restarted `restarts` times.
     bool has_seen(const std::string& task, const std::string& event, int restarts) {
         return agent_.await("/v1/allocation/" + id_, [&](const JsonValue& allocation) {
             const JsonValue* const state = allocation.find("TaskStates")->find(task);
@@ -43,13 +43,13 @@ protected:
     std::string id_;
 };
 
-TEST_F(TaskWishes, a_signal_arrives_and_is_an_event) {
+TEST_F(TaskRequests, a_signal_arrives_and_is_an_event) {
     const auto response = ask("signal", R"({"Task":"web","Signal":"SIGHUP"})");
     EXPECT_EQ(response.status, 200U) << response.body;
     EXPECT_TRUE(has_seen("web", "Signaling", 0));
 }
 
-TEST_F(TaskWishes, tasks_restart_though_their_policy_allows_none) {
+TEST_F(TaskRequests, tasks_restart_though_their_policy_allows_none) {
     const auto one = ask("restart", R"({"TaskName":"log"})");
     EXPECT_EQ(one.status, 200U) << one.body;
     EXPECT_TRUE(has_seen("log", "Restart Signaled", 1));
@@ -58,28 +58,28 @@ TEST_F(TaskWishes, tasks_restart_though_their_policy_allows_none) {
     EXPECT_TRUE(has_seen("web", "Restart Signaled", 1));
 }
 
-TEST_F(TaskWishes, a_paused_task_waits_until_somebody_lets_it_run) {
+TEST_F(TaskRequests, a_paused_task_stays_pending_until_it_is_resumed) {
     const std::string path = "/v1/client/allocation/" + id_ + "/pause";
-    const auto hours_of = [&](const std::string& task) {
+    const auto schedule_state_of = [&](const std::string& task) {
         return text_at(agent_.get(path + "?task=" + task), "ScheduleState");
     };
-    const auto stands_at = [&](const std::string& wanted) {
+    const auto reaches_state = [&](const std::string& wanted) {
         return agent_.await("/v1/allocation/" + id_, [&](const JsonValue& allocation) {
             return text_at(*allocation.find("TaskStates")->find("web"), "State") == wanted;
         });
     };
-    EXPECT_EQ(hours_of("web"), "");
+    EXPECT_EQ(schedule_state_of("web"), "");
     auto response = ask("pause", R"({"Task":"web","ScheduleState":"pause"})");
     EXPECT_EQ(response.status, 200U) << response.body;
-    EXPECT_EQ(hours_of("web"), "force_pause") << "told at once";
-    EXPECT_EQ(hours_of("log"), "") << "the other task is not meant";
-    EXPECT_TRUE(stands_at("pending"));
+    EXPECT_EQ(schedule_state_of("web"), "force_pause") << "told at once";
+    EXPECT_EQ(schedule_state_of("log"), "") << "the other task is not meant";
+    EXPECT_TRUE(reaches_state("pending"));
     response = agent_.send("POST", path, R"({"Task":"web","ScheduleState":"run"})");
     EXPECT_EQ(response.status, 200U) << response.body;
-    EXPECT_EQ(hours_of("web"), "force_run");
-    EXPECT_TRUE(stands_at("running"));
+    EXPECT_EQ(schedule_state_of("web"), "force_run");
+    EXPECT_TRUE(reaches_state("running"));
     EXPECT_EQ(ask("pause", R"({"ScheduleState":"scheduled"})").status, 200U);
-    EXPECT_EQ(hours_of("web"), "");
+    EXPECT_EQ(schedule_state_of("web"), "");
     const auto unnamed = agent_.send("GET", path);
     EXPECT_EQ(unnamed.status, 400U);
     EXPECT_NE(unnamed.body.find("task must be set to one of the tasks: log, web"),
@@ -87,7 +87,7 @@ TEST_F(TaskWishes, a_paused_task_waits_until_somebody_lets_it_run) {
         << unnamed.body;
 }
 
-TEST_F(TaskWishes, a_task_that_is_resumed_while_it_stops_runs_again) {
+TEST_F(TaskRequests, a_task_that_is_resumed_while_it_stops_runs_again) {
     EXPECT_EQ(ask("pause", R"({"Task":"web","ScheduleState":"pause"})").status, 200U);
     EXPECT_EQ(ask("pause", R"({"Task":"web","ScheduleState":"run"})").status, 200U);
     EXPECT_TRUE(agent_.await("/v1/allocation/" + id_, [](const JsonValue& allocation) {
@@ -97,7 +97,7 @@ TEST_F(TaskWishes, a_task_that_is_resumed_while_it_stops_runs_again) {
     }));
 }
 
-TEST_F(TaskWishes, refusals_say_what_is_wrong) {
+TEST_F(TaskRequests, errors_name_the_problem) {
     struct Row {
         const char* what;
         const char* body;

@@ -32,7 +32,7 @@ Addressing found(const Config& config, const io::Interfaces& interfaces = machin
     return addresses ? *addresses : Addressing{};
 }
 
-TEST(Addressing, listens_everywhere_and_tells_the_address_of_the_default_route) {
+TEST(Addressing, binds_the_wildcard_and_advertises_the_default_route_address) {
     const Addressing addresses = found(server());
     EXPECT_EQ(addresses.http.listen.front(), "[::]:4646");
     EXPECT_EQ(addresses.rpc.listen.front(), "[::]:4647");
@@ -42,11 +42,11 @@ TEST(Addressing, listens_everywhere_and_tells_the_address_of_the_default_route) 
     EXPECT_TRUE(addresses.warnings.empty());
 }
 
-TEST(Addressing, listens_for_ipv4_where_the_kernel_has_nothing_else) {
+TEST(Addressing, listens_on_ipv4_if_the_kernel_has_no_ipv6) {
     EXPECT_EQ(found(server(), machine(), false).rpc.listen.front(), "0.0.0.0:4647");
 }
 
-TEST(Addressing, keeps_to_the_family_that_is_asked_for) {
+TEST(Addressing, advertises_the_address_family_of_bind_addr) {
     Config config = server();
     config.bind_addr = "0.0.0.0";
     EXPECT_EQ(found(config).rpc.listen.front(), "0.0.0.0:4647");
@@ -58,7 +58,7 @@ TEST(Addressing, keeps_to_the_family_that_is_asked_for) {
     }
 }
 
-TEST(Addressing, tells_what_is_written_in_advertise) {
+TEST(Addressing, uses_the_advertise_block) {
     Config config = server();
     config.advertise = {"192.0.2.1", "fd00::9", "s1.example:5000"};
     const Addressing addresses = found(config);
@@ -67,7 +67,7 @@ TEST(Addressing, tells_what_is_written_in_advertise) {
     EXPECT_EQ(addresses.serf.advertised, "s1.example:5000");
 }
 
-TEST(Addressing, tells_the_address_that_it_is_bound_to) {
+TEST(Addressing, advertises_the_bind_address) {
     Config config = server();
     config.bind_addr = "10.1.0.7";
     config.addresses.http = "127.0.0.1";
@@ -92,7 +92,7 @@ TEST(Addressing, warns_where_only_this_machine_can_reach_a_server) {
     EXPECT_TRUE(found(config).warnings.empty());
 }
 
-TEST(Addressing, looks_addresses_up_where_templates_stand) {
+TEST(Addressing, expands_address_templates) {
     Config config = server();
     config.bind_addr = "{{ GetInterfaceIP \"eth1\" }}";
     config.addresses.http = "127.0.0.1 {{ GetInterfaceIP \"eth1\" }}";
@@ -103,7 +103,7 @@ TEST(Addressing, looks_addresses_up_where_templates_stand) {
     EXPECT_EQ(addresses.serf.advertised, "10.0.0.7:5000");
 }
 
-TEST(Addressing, completes_whom_to_join) {
+TEST(Addressing, adds_default_ports_to_join_addresses) {
     Config config = server();
     config.server.join.start = {"10.0.0.1"};
     config.server.join.retry = {"fd00::1", "[fd00::2]:5648", "s3.example"};
@@ -117,7 +117,7 @@ TEST(Addressing, completes_whom_to_join) {
     EXPECT_EQ(found(node).servers, (std::vector<std::string>{"10.0.0.1:4647", "[fd00::1]:4647"}));
 }
 
-TEST(Addressing, says_what_to_write_instead_of_what_cannot_work) {
+TEST(Addressing, errors_name_the_remedy) {
     const auto refused = [](const auto& change) {
         Config config = server();
         change(config);
@@ -132,13 +132,12 @@ TEST(Addressing, says_what_to_write_instead_of_what_cannot_work) {
         refused([](Config& one) { one.bind_addr = "{{ GetInterfaceIP \"wlan0\" }}"; }),
         "bind_addr \"{{ GetInterfaceIP \"wlan0\" }}\": no address of this machine matches; it has "
         "127.0.0.1 (lo), 10.0.0.7 (eth0), fd00::7 (eth0), 10.1.0.7 (eth1)");
-    EXPECT_EQ(
-        refused([](Config& one) { one.addresses.rpc = "{{ GetPrivateIPs }}"; }),
-        "addresses.rpc \"{{ GetPrivateIPs }}\": these are 3 addresses, and only one can stand "
-        "here");
+    EXPECT_EQ(refused([](Config& one) { one.addresses.rpc = "{{ GetPrivateIPs }}"; }),
+              "addresses.rpc \"{{ GetPrivateIPs }}\": these are 3 addresses, but only one is "
+              "allowed here");
 }
 
-TEST(Addressing, names_the_key_of_an_address_that_is_none) {
+TEST(Addressing, names_the_key_of_an_invalid_address) {
     Config config = server();
     config.advertise.rpc = "10.0.0.1:rpc";
     const auto refused = find_addresses(config, machine(), true);

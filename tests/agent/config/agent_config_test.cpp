@@ -1,4 +1,4 @@
-// Configuration files of agents, whatever they are called and however they were saved.
+// Tests that agent configuration files are read regardless of their name and encoding.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -24,7 +24,7 @@ std::string utf16(const std::string& text) {
     return bytes;
 }
 
-TEST(AgentConfig, what_a_file_holds_decides_how_it_is_read) {
+TEST(AgentConfig, the_format_is_detected_from_the_content) {
     const std::string hcl = "region = \"north\"\r\nserver {\r\n  enabled = true\r\n}\r\n";
     const std::string json = "{\"region\": \"north\",\r\n \"server\": {\"enabled\": true}}\r\n";
     for (const std::string& text : {hcl, json}) {
@@ -39,7 +39,7 @@ TEST(AgentConfig, what_a_file_holds_decides_how_it_is_read) {
               std::string::npos);
 }
 
-TEST(AgentConfig, what_has_no_effect_is_named_and_what_cannot_be_understood_refused) {
+TEST(AgentConfig, ignored_keys_warn_and_invalid_values_fail) {
     const auto read = [](const std::string& text) {
         Config config;
         const auto merged = merge_text(config, "agent.hcl", text);

@@ -1,4 +1,4 @@
-// What a node agent's part of the configuration means.
+// Tests the `client` and `plugin` blocks of the agent's configuration.
 #include <gtest/gtest.h>
 
 #include "agent/config/config.hpp"
@@ -26,7 +26,7 @@ TEST(ClientConfig, dev_mode_keeps_its_node_and_its_server) {
     EXPECT_FALSE(read("client {\n  enabled = false\n}").client.enabled);
 }
 
-TEST(ClientConfig, what_tasks_may_not_have_is_taken_from_the_plugin) {
+TEST(ClientConfig, denylists_are_read_from_the_plugin_block) {
     const Config config = read(R"(
         plugin "raw_exec" {
           config {
@@ -44,7 +44,7 @@ TEST(ClientConfig, what_tasks_may_not_have_is_taken_from_the_plugin) {
     EXPECT_TRUE(config.warnings.empty());
 }
 
-TEST(ClientConfig, a_plugin_may_be_named_by_the_program_that_it_is_elsewhere) {
+TEST(ClientConfig, a_plugin_may_have_its_nomad_executable_name) {
     const Config config = read(R"(
         plugin "nomad-driver-podman" {
           config { volumes { enabled = false } }
@@ -57,7 +57,7 @@ TEST(ClientConfig, a_plugin_may_be_named_by_the_program_that_it_is_elsewhere) {
     EXPECT_NE(config.warnings[0].find("nomad-driver-lxc"), std::string::npos);
 }
 
-TEST(ClientConfig, a_list_of_ids_that_is_none_is_refused) {
+TEST(ClientConfig, an_invalid_id_list_is_rejected) {
     Config config = dev_config();
     config.client.drivers["raw_exec"]["denied_host_gids"] = "0-x";
     const auto checked = check(config);

@@ -1,7 +1,7 @@
-// docs/reference/agent-configuration.md says of every key what the agent's reader says of it.
-// A table there whose first column is "Key in `server`" describes keys of that block (or of each
-// block that is named so); one whose first column is "Key" names them in full. "Block" and "Flag"
-// open the tables of what has no effect and of the command line.
+// Checks that docs/reference/agent-configuration.md agrees with the configuration parser on every
+// key. The heading of a table's first column says what the table holds. "Key in `server`" lists the
+// keys of the named blocks, and "Key" lists full key paths. "Block" lists the keys that have no
+// effect, and "Flag" lists the command-line flags.
 #include <gtest/gtest.h>
 
 #include <fstream>

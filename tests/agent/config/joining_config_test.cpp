@@ -41,7 +41,7 @@ TEST(JoiningConfig, takes_server_join_and_the_older_spellings) {
     EXPECT_TRUE(config.warnings.empty());
 }
 
-TEST(JoiningConfig, tries_each_second_unless_told) {
+TEST(JoiningConfig, retries_every_second_by_default) {
     EXPECT_EQ(read("server {\n  retry_interval = \"0s\"\n}").server.join.retry_interval,
               seconds{1});
 }

@@ -1,5 +1,5 @@
-// Settings that promise to keep others out: what cannot work is refused by name, and a way in that
-// stays open is warned of.
+// Tests the security settings: an unusable setting is rejected by name, and an unprotected port
+// causes a warning.
 #include "agent/config/security.hpp"
 
 #include <gtest/gtest.h>
@@ -23,21 +23,21 @@ Config protected_by(const std::string& text) {
     return config;
 }
 
-std::string refusal_of_protection(const std::string& text) {
+std::string security_error_for(const std::string& text) {
     const auto checked = check(protected_by(text));
     return checked ? "" : checked.error().message;
 }
 
-std::string warnings_of_protection(const std::string& text, const std::string& host = "10.0.0.1") {
+std::string security_warnings_for(const std::string& text, const std::string& host = "10.0.0.1") {
     Addressing addresses;
     addresses.http.listen = {host + ":4646"};
     addresses.rpc.listen = {host + ":4647"};
     std::string all;
-    for (const auto& one : protection_warnings(protected_by(text), addresses)) all += one + "\n";
+    for (const auto& one : security_warnings(protected_by(text), addresses)) all += one + "\n";
     return all;
 }
 
-TEST(Protection, is_refused_by_name_where_it_cannot_work) {
+TEST(SecuritySettings, unusable_settings_are_rejected_by_name) {
     const std::pair<std::string, std::string> promises[] = {
         {"tls {\nhttp = true\n}", "tls.http = true needs tls.cert_file"},
         {"tls {\nrpc = true\ncert_file = \"c\"\n}", "tls.rpc = true needs tls.key_file"},
@@ -51,15 +51,15 @@ TEST(Protection, is_refused_by_name_where_it_cannot_work) {
         {"server {\nencrypt = \"AAAA\"\n}", "server.encrypt: the key has 3 bytes"},
     };
     for (const auto& [text, named] : promises) {
-        const std::string message = refusal_of_protection(text);
+        const std::string message = security_error_for(text);
         EXPECT_TRUE(message.starts_with(named)) << message;
     }
-    EXPECT_EQ(refusal_of_protection(acl_on + "tls {\nhttp = true\nrpc = true\n" + tls_files + "}"),
+    EXPECT_EQ(security_error_for(acl_on + "tls {\nhttp = true\nrpc = true\n" + tls_files + "}"),
               "");
-    EXPECT_EQ(refusal_of_protection("tls {\nhttp = false\n}"), "");
+    EXPECT_EQ(security_error_for("tls {\nhttp = false\n}"), "");
 }
 
-TEST(Protection, passes_version_and_cipher_suites_on_to_the_sockets) {
+TEST(SecuritySettings, passes_version_and_cipher_suites_on_to_the_sockets) {
     const io::TlsRules rules = rules_of(
         protected_by("tls {\ntls_min_version = \"tls13\"\ntls_cipher_suites = \"A, B,C\"\n}")
             .protection.tls);
@@ -67,14 +67,15 @@ TEST(Protection, passes_version_and_cipher_suites_on_to_the_sockets) {
     EXPECT_EQ(rules.cipher_suites, (std::vector<std::string>{"A", "B", "C"}));
 }
 
-TEST(Protection, is_warned_of_once_others_can_reach_the_agent) {
-    EXPECT_EQ(warn_of_open_door({"127.0.0.1:4646", "[::1]:4646", "unix:///run/drover.sock"}), "");
-    const std::string open = warn_of_open_door({"127.0.0.1:4646", "10.0.0.1:4646"});
+TEST(SecuritySettings, warns_if_an_agent_without_acls_is_reachable) {
+    EXPECT_EQ(acl_disabled_warning({"127.0.0.1:4646", "[::1]:4646", "unix:///run/drover.sock"}),
+              "");
+    const std::string open = acl_disabled_warning({"127.0.0.1:4646", "10.0.0.1:4646"});
     EXPECT_NE(open.find("10.0.0.1:4646"), std::string::npos) << open;
-    EXPECT_NE(warn_of_open_door({"[::]:4646"}), "");
+    EXPECT_NE(acl_disabled_warning({"[::]:4646"}), "");
 }
 
-TEST(Protection, names_each_way_in_that_stays_open_and_each_setting_without_effect) {
+TEST(SecuritySettings, warns_of_unprotected_ports_and_ignored_settings) {
     const auto tls = [](const std::string& keys) { return "tls {\n" + tls_files + keys + "}\n"; };
     const std::string rpc = "rpc = true\nverify_server_hostname = true\n";
     const std::string http = "http = true\nverify_https_client = true\n";
@@ -89,14 +90,13 @@ TEST(Protection, names_each_way_in_that_stays_open_and_each_setting_without_effe
         {tls(http + rpc + "tls_min_version = \"tls10\"\n"), "tls.tls_min_version = tls10 has no"},
     };
     for (const auto& [text, named] : gaps)
-        EXPECT_TRUE(warnings_of_protection(text).starts_with(named))
-            << warnings_of_protection(text);
-    EXPECT_EQ(warnings_of_protection(acl_on + tls(rpc + "http = true\n")), "");
-    EXPECT_EQ(warnings_of_protection(tls(rpc + http)), "");
-    EXPECT_EQ(warnings_of_protection(acl_on, "127.0.0.1"), "");
+        EXPECT_TRUE(security_warnings_for(text).starts_with(named)) << security_warnings_for(text);
+    EXPECT_EQ(security_warnings_for(acl_on + tls(rpc + "http = true\n")), "");
+    EXPECT_EQ(security_warnings_for(tls(rpc + http)), "");
+    EXPECT_EQ(security_warnings_for(acl_on, "127.0.0.1"), "");
 }
 
-TEST(Protection, tells_of_a_certificate_30_days_or_a_third_of_its_life_before_its_end) {
+TEST(SecuritySettings, warns_30_days_or_a_third_of_its_life_before_a_certificate_expires) {
     const auto day = [](int number) { return WallTime{1} + std::chrono::days{number}; };
     const auto trouble = [&](int life, int today) {
         return validity_trouble({.begins = day(1), .ends = day(1 + life)}, day(1 + today))

@@ -1,4 +1,4 @@
-// A server that finds Nomad's state in its data directory says that it does not read it.
+// Tests the warning that a server logs when it finds Nomad's state in its data directory.
 #include "agent/daemon/data_dir.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 namespace drover::agent {
 namespace {
 
-TEST(DataDir, of_nomad_is_told_at_the_first_start_only) {
+TEST(DataDir, nomad_state_causes_a_warning_on_the_first_start_only) {
     const io::TemporaryDirectory directory;
     const auto raft = directory.path() / "raft";
     EXPECT_EQ(warn_of_nomad_state(directory.path()), "");

@@ -1,4 +1,4 @@
-// Asks a DNS server on loopback, and shows the answer as text.
+// A test client that queries a DNS server on loopback and formats the response as text.
 #pragma once
 
 #include <ldns/ldns.h>
@@ -28,7 +28,7 @@ inline std::string dns_query(const std::string& name, const char* type, std::uin
 }
 
 struct DnsAnswer {
-    using Lines = std::vector<std::string>;  // "A 10.0.0.1", in the order of the answer
+    using Lines = std::vector<std::string>;  // such as "A 10.0.0.1", in response order
 
     explicit DnsAnswer(const std::string& bytes) : size{bytes.size()} {
         ldns_pkt* packet = nullptr;
@@ -43,7 +43,7 @@ struct DnsAnswer {
         additional = lines_of(::ldns_pkt_additional(packet));
         ::ldns_pkt_free(packet);
     }
-    // The sorted answers; the code where there are none.
+    // Returns the sorted answers, or the response code if there are no answers.
     [[nodiscard]] std::string text() const {
         Lines sorted = answers;
         std::ranges::sort(sorted);

@@ -1,4 +1,4 @@
-// The DNS server, over real sockets, in front of a catalogue that the test plays.
+// Tests the DNS server over real sockets, with a fake service catalogue.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -17,7 +17,7 @@ namespace {
 using cluster::eventually;
 using Instance = schema::ServiceRegistration;
 
-class PlayedCatalog {
+class FakeDnsCatalog {
 public:
     dns::Servers servers() {
         return {[this](schema::Request request, dns::Servers::OnResponse respond) {
@@ -38,13 +38,13 @@ public:
         ++index_;
         answer();
     }
-    // The requests so far, and those of them that block now.
+    // Returns the total number of requests, and the number that are currently blocked.
     std::pair<std::uint64_t, std::size_t> load() {
         const std::lock_guard lock{mutex_};
         return {asked_, blocked_.size()};
     }
 
-    std::vector<Instance> instances;  // both only in change()
+    std::vector<Instance> instances;  // modify these two only inside change()
     bool is_down{};
 
 private:
@@ -100,13 +100,13 @@ protected:
         return udp_.ask(name, type).text();
     }
 
-    PlayedCatalog catalog_;
+    FakeDnsCatalog catalog_;
     cluster::Ports ports_{1};
     std::unique_ptr<dns::DnsServer> server_;
     DnsClient udp_{ports_.first()};
 };
 
-TEST_F(Dns, names_the_instances_that_take_traffic) {
+TEST_F(Dns, returns_the_instances_that_take_traffic) {
     add("web", "10.0.0.1").add_tags("V1.2");
     add("web", "10.0.0.1", 81).set_weight(5);
     add("Web", "fd00::1").add_tags("six");
@@ -143,7 +143,7 @@ TEST_F(Dns, gives_a_host_name_as_an_alias) {
     EXPECT_EQ(ask("odd.service.drover", "SRV"), "NOERROR");
 }
 
-TEST_F(Dns, tells_a_missing_name_from_missing_records) {
+TEST_F(Dns, distinguishes_nxdomain_from_an_empty_answer) {
     add("web", "10.0.0.1");
     add("sick", "10.0.0.2").set_health(Instance::FAILING);
     start();
@@ -160,7 +160,7 @@ TEST_F(Dns, tells_a_missing_name_from_missing_records) {
     EXPECT_EQ(ask("drover", "AXFR"), "REFUSED");
 }
 
-TEST_F(Dns, refuses_what_is_no_query) {
+TEST_F(Dns, rejects_malformed_queries) {
     start();
     const std::string good = dns_query("drover", "SOA", 1232);
     const auto with = [&](std::size_t place, char value) {
@@ -169,7 +169,7 @@ TEST_F(Dns, refuses_what_is_no_query) {
         return bytes;
     };
     udp_.send("short");
-    udp_.send(with(2, '\x80'));  // an answer gets none
+    udp_.send(with(2, '\x80'));  // a response is not answered
     for (const auto& [bytes, code] : {std::pair{good.substr(0, 15), "FORMERR"},
                                       {with(5, 2), "FORMERR"},
                                       {with(2, 5 << 3), "NOTIMPL"},
@@ -180,7 +180,7 @@ TEST_F(Dns, refuses_what_is_no_query) {
     }
 }
 
-TEST_F(Dns, cuts_a_long_answer_to_what_its_carrier_holds) {
+TEST_F(Dns, truncates_a_long_answer_to_the_udp_limit) {
     for (int i = 0; i < 100; ++i) add("web", "10.0.0." + std::to_string(i));
     start();
     const DnsAnswer plain = udp_.ask("web.service.drover");
@@ -209,7 +209,7 @@ TEST_F(Dns, answers_a_pipeline_in_order_and_closes_the_idlest_of_too_many_connec
     EXPECT_EQ(idle.front().ask("drover").code, "no answer");
 }
 
-TEST_F(Dns, asks_the_servers_nothing_for_a_known_or_a_missing_name) {
+TEST_F(Dns, sends_no_request_for_a_cached_or_missing_name) {
     add("web", "10.0.0.1");
     start();
     EXPECT_EQ(ask("web.service.drover"), "A 10.0.0.1");
@@ -226,7 +226,7 @@ TEST_F(Dns, asks_the_servers_nothing_for_a_known_or_a_missing_name) {
     EXPECT_EQ(catalog_.load().second, 0U);
 }
 
-TEST_F(Dns, answers_from_its_cache_while_no_server_does) {
+TEST_F(Dns, answers_from_its_cache_while_servers_are_down) {
     add("web", "10.0.0.1");
     add("db", "10.0.0.9");
     start();
@@ -248,7 +248,7 @@ TEST_F(Dns, names_the_port_that_is_taken) {
     EXPECT_NE(second.error().message.find(std::to_string(ports_.first())), std::string::npos);
 }
 
-TEST(DnsSettings, turn_it_on_by_a_port_or_an_address_and_refuse_nonsense) {
+TEST(DnsSettings, a_port_or_address_enables_dns_and_bad_values_fail) {
     const auto state = [](const char* text) -> std::string {
         Config config;
         if (!merge_text(config, "agent.hcl", text)) return "refused";

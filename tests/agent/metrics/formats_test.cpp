@@ -1,4 +1,4 @@
-// Series, filters and the three formats, without an agent.
+// Tests metric series, filters and the three output formats, without an agent.
 #include "agent/metrics/formats.hpp"
 
 #include <gtest/gtest.h>
@@ -76,7 +76,7 @@ TEST(TaskLabels, from_meta_have_valid_names_and_replace_no_other) {
                               {"x___1_", "v"}}));
 }
 
-TEST(Formats, the_name_of_a_job_stays_text) {
+TEST(Formats, job_names_are_escaped) {
     const Report report{{{"a.b", 1.5, std::make_shared<const Labels>(Labels{{"job", "x\"\n:|y"}})}},
                         {}};
     EXPECT_EQ(prometheus_text(report),

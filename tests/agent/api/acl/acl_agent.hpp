@@ -1,4 +1,4 @@
-// A server with access control in this process, and ways to ask it with a token.
+// An in-process server with ACLs enabled, and helpers that send requests to it with a token.
 #pragma once
 
 #include <filesystem>
@@ -9,7 +9,7 @@
 
 namespace drover::agent {
 
-// Asks until the condition holds; false where it never does.
+// Polls the condition until it holds. Returns false after the timeout.
 inline bool comes_true(const std::function<bool()>& condition) {
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{60};
     while (!condition()) {
@@ -26,13 +26,13 @@ struct AclAnswer {
     schema::JsonValue json;
 
     [[nodiscard]] std::string text(std::string_view name) const { return cli::text(json, name); }
-    // "400 invalid acl token"
+    // Returns the status and the body, such as "400 invalid acl token".
     [[nodiscard]] std::string line() const { return std::to_string(status) + " " + body; }
 };
 
 class AclAgent {
 public:
-    // Like the harness of Nomad's API tests, it waits for a leader and for nothing else.
+    // Waits only for a leader, like the harness of Nomad's API tests.
     explicit AclAgent(const std::function<void(Config&)>& change = {}) {
         configure_log(LogLevel::error, false);
         Config config = dev_config();
@@ -65,7 +65,7 @@ public:
         return {response->status, response->body, index == nullptr ? "" : *index,
                 schema::parse_json(response->body).value_or(schema::JsonValue{})};
     }
-    // With the token of bootstrap().
+    // Sends a request with the management token from bootstrap().
     AclAnswer send(const std::string& method, const std::string& target,
                    const std::string& body = {}) {
         return send_as(management_, method, target, body);

@@ -1,4 +1,4 @@
-// `drover acl` against a server.
+// Tests the `drover acl` commands against an in-process server.
 #include <fstream>
 #include <iostream>
 #include <sstream>
@@ -36,7 +36,7 @@ testing::AssertionResult holds(const std::string& text, const std::string& part)
     return testing::AssertionFailure() << "\"" << part << "\" is not in:\n" << text;
 }
 
-// Of a line "Name  = value".
+// Returns the value from an output line of the form "Name  = value".
 std::string value_in(const std::string& text, const std::string& name) {
     const std::size_t start = text.find("= ", text.find(name)) + 2;
     return text.substr(start, text.find('\n', start) - start);
@@ -101,7 +101,7 @@ TEST_F(AclCommands, bootstrap_names_the_step_that_must_come_first) {
     EXPECT_TRUE(holds(type_acl(open, {"token", "self"}).error, "acl { enabled = true }"));
 }
 
-TEST_F(AclCommands, a_policy_is_the_same_from_every_editor) {
+TEST_F(AclCommands, a_policy_file_may_have_crlf_a_bom_or_utf16) {
     AclAgent agent;
     agent.bootstrap();
     const std::string plain = "node {\n  policy = \"read\"\n}\n";
@@ -115,7 +115,7 @@ TEST_F(AclCommands, a_policy_is_the_same_from_every_editor) {
     }
 }
 
-TEST_F(AclCommands, all_mistakes_of_a_policy_are_told_at_once_with_their_lines) {
+TEST_F(AclCommands, all_policy_errors_are_reported_with_line_numbers) {
     AclAgent agent;
     agent.bootstrap();
     const Typed refused = type_acl(agent, {"policy", "apply", "bad",
@@ -270,7 +270,7 @@ TEST_F(NarrowTokens, only_a_token_that_may_register_the_job_scales_it_beyond_its
     EXPECT_EQ(scale(secret_that_may(R"("submit-job")"), 4), 200U);
 }
 
-TEST_F(AclCommands, a_role_gains_policies_unless_it_is_described_whole) {
+TEST_F(AclCommands, role_update_merges_policies_unless_no_merge_is_set) {
     AclAgent agent;
     agent.bootstrap();
     agent.put_policy("a");

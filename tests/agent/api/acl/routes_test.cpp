@@ -1,4 +1,4 @@
-// /v1/acl as Nomad's clients use it: shapes, statuses, texts and indexes.
+// Tests /v1/acl as Nomad's clients use it: JSON shapes, statuses, error texts and indexes.
 #include <fstream>
 
 #include "engine/base/uuid.hpp"
@@ -67,7 +67,7 @@ TEST(AclBootstrap, the_reset_file_allows_one_more_if_it_holds_the_reset_index) {
         << "a reset revokes nothing";
 }
 
-TEST(AclRoutes, say_so_where_access_control_is_off) {
+TEST(AclRoutes, report_that_acls_are_disabled) {
     AclAgent agent{[](Config& config) { config.protection.acl.enabled = false; }};
     for (const std::string path : {"policies", "policy/a", "policy/self", "tokens", "roles",
                                    "role/name/a", "role/a", "token/a"})
@@ -215,7 +215,7 @@ TEST(AclTokens, a_token_reads_the_same_as_it_was_made_and_lists_hide_its_secret)
               std::string::npos);
 }
 
-TEST(AclTokens, an_update_changes_the_rights_and_nothing_that_was_fixed) {
+TEST(AclTokens, an_update_cannot_change_immutable_fields) {
     AclAgent agent;
     agent.bootstrap();
     const AclAnswer made = agent.must("PUT", "/v1/acl/token", reader_token);
@@ -309,7 +309,7 @@ TEST(AclTokens, a_one_time_token_is_exchanged_once_while_its_token_exists) {
     EXPECT_EQ(agent.send_as("", "PUT", "/v1/acl/token/onetime").status, 403U);
 }
 
-TEST(AclRoles, a_token_follows_its_role_through_a_new_name_and_to_its_end) {
+TEST(AclRoles, a_token_follows_the_rename_and_deletion_of_its_role) {
     AclAgent agent;
     agent.bootstrap();
     agent.put_policy("reader");
@@ -329,7 +329,7 @@ TEST(AclRoles, a_token_follows_its_role_through_a_new_name_and_to_its_end) {
     const auto list_jobs = [&] { return agent.send_as(token.text("SecretID"), "GET", "/v1/jobs"); };
     EXPECT_EQ(list_jobs().status, 200U);
 
-    // The agent keeps this list, and must not answer with it after the role has changed.
+    // The agent caches this list, and must not serve the cached copy after the role has changed.
     EXPECT_NE(agent.must("GET", "/v1/acl/tokens").body.find("staff"), std::string::npos);
     schema::JsonValue renamed = role.json;
     renamed.set("Name", "crew");

@@ -1,5 +1,5 @@
-// The secrets of auth methods, the chores for a new key file, and a write that a lagging server has
-// sealed with an outdated key, without a server.
+// Unit tests for the secrets of auth methods, the actions for a new key file, and the retry of a
+// write that a lagging server encrypted with an outdated key.
 #include <gtest/gtest.h>
 
 #include <future>
@@ -30,7 +30,7 @@ schema::AclAuthMethod method_with_secrets() {
     return method;
 }
 
-TEST(MethodSecrets, OpenOnlyInTheirOwnMethodAndField) {
+TEST(MethodSecrets, DecryptOnlyInTheirOwnMethodAndField) {
     const KeySet keys = with_only(generate_root_key(with_eddsa, "").value());
     schema::AclAuthMethod method = method_with_secrets();
     ASSERT_TRUE(seal_secrets(keys, method));
@@ -45,7 +45,7 @@ TEST(MethodSecrets, OpenOnlyInTheirOwnMethodAndField) {
     EXPECT_EQ(method.SerializeAsString(), method_with_secrets().SerializeAsString());
 }
 
-TEST(MethodSecrets, NeedTheFourthLevelOnlyWhenSealed) {
+TEST(MethodSecrets, NeedFeatureLevelFourOnlyWhenEncrypted) {
     schema::Entry entry;
     entry.set_type(schema::Entry::kChangeAcl);
     schema::AclAuthMethod& method = *entry.mutable_change_acl()->mutable_put_auth_method();
@@ -57,22 +57,22 @@ TEST(MethodSecrets, NeedTheFourthLevelOnlyWhenSealed) {
     EXPECT_EQ(state::level_of_contents(entry), 4U);
 }
 
-TEST(KeyChores, ReplaceAnUnprotectedActiveKeyBeforeTheyTouchTheOthers) {
+TEST(KeyRotationPolicy, ReplacesAnUnprotectedActiveKeyFirst) {
     std::vector<schema::RootKey> keys;
     for (const char* state : {"inactive", "rekeying", "active", "prepublished"}) {
         keys.emplace_back().set_id(state);
         keys.back().set_state(state);
     }
-    using Chore = KeyChore::Kind;
-    using Chores = std::vector<KeyChore>;
-    EXPECT_EQ(due_protection_chores(keys, {}), Chores{});
-    EXPECT_EQ(due_protection_chores(keys, {"inactive", "active", "prepublished"}),
-              Chores(1, KeyChore{Chore::replace, "active"}));
-    EXPECT_EQ(due_protection_chores(keys, {"inactive", "rekeying", "prepublished"}),
-              (Chores{{Chore::discard, "prepublished"}, {Chore::wrap, "inactive"}}));
+    using ActionKind = KeyAction::Kind;
+    using KeyActions = std::vector<KeyAction>;
+    EXPECT_EQ(due_key_file_actions(keys, {}), KeyActions{});
+    EXPECT_EQ(due_key_file_actions(keys, {"inactive", "active", "prepublished"}),
+              KeyActions(1, KeyAction{ActionKind::replace, "active"}));
+    EXPECT_EQ(due_key_file_actions(keys, {"inactive", "rekeying", "prepublished"}),
+              (KeyActions{{ActionKind::discard, "prepublished"}, {ActionKind::wrap, "inactive"}}));
 }
 
-// A Reception that learns of a rotation only by asking, before a leader that has made one.
+// A FrontEnd with a fake leader. It learns of a key rotation only when it refreshes its keyring.
 class LaggingServer : public testing::Test {
 protected:
     void rotate() {
@@ -106,7 +106,7 @@ protected:
         variable.add_items()->set_key("password");
         variable.mutable_items(0)->set_value(value);
         const auto answer = std::make_shared<std::promise<server::ResponsePtr>>();
-        reception.ask(request, [answer](server::ResponsePtr one) { answer->set_value(one); });
+        front_end.ask(request, [answer](server::ResponsePtr one) { answer->set_value(one); });
         return answer->get_future().get();
     }
 
@@ -117,7 +117,7 @@ protected:
     schema::Variable committed;
     int refusals{};
     bool rotates_before_each_write{};
-    Reception reception{
+    Reception front_end{
         config,
         {[this](const server::RequestPtr& request, const OnResponse& reply, io::Wake) {
              reply(lead(*request));
@@ -126,7 +126,7 @@ protected:
          [](Asked) {}, [] { return false; }}};
 };
 
-TEST_F(LaggingServer, SealsARefusedWriteAgainWithTheActiveKey) {
+TEST_F(LaggingServer, ReencryptsARejectedWriteWithTheActiveKey) {
     rotate();
     ASSERT_FALSE(put("first")->has_failure());
     rotate();

@@ -1,5 +1,5 @@
-// Root keys, sealed items, the claims of identities and the leader's chores, and the
-// requests that wait for keys, without a server.
+// Unit tests for root keys, variable encryption, identity claims, the rotation policy, and requests
+// that wait for keys.
 #include <gtest/gtest.h>
 
 #include <future>
@@ -15,7 +15,7 @@ namespace drover::agent::secrets {
 namespace {
 
 using std::chrono::hours;
-using Kind = KeyChore::Kind;
+using Kind = KeyAction::Kind;
 
 const WallTime some_day{1'800'000'000'000'000'000};
 
@@ -27,7 +27,7 @@ KeySet keys_of(std::string_view algorithm) {
     return keys;
 }
 
-TEST(SealedItems, OpenOnlyUnchangedAndAtTheirOwnPlace) {
+TEST(VariableEncryption, DetectsTamperingAndAChangedPath) {
     const KeySet keys = keys_of(with_eddsa);
     schema::Variable variable;
     variable.set_namespace_("default");
@@ -60,7 +60,7 @@ schema::JsonValue claims_with_ttl(const std::string& audience) {
     return workload_claims({"global", "", some_day}, allocation, "t", "short").value();
 }
 
-TEST(Identities, AreBelievedOnlyWithSignatureTimeAndAudience) {
+TEST(Identities, NeedAValidSignatureTimeAndAudience) {
     for (const std::string_view algorithm : {with_rsa, with_eddsa}) {
         const KeySet keys = keys_of(algorithm);
         schema::JsonValue claims = claims_with_ttl("nomadproject.io");
@@ -99,47 +99,47 @@ schema::RootKey key_in(const char* state, const char* id, int made_hour, int pub
     return key;
 }
 
-std::vector<KeyChore> chores_at(int hour, const std::vector<schema::RootKey>& keys) {
-    return due_key_chores(keys, {}, some_day + hours{hour});
+std::vector<KeyAction> key_actions_at(int hour, const std::vector<schema::RootKey>& keys) {
+    return due_key_actions(keys, {}, some_day + hours{hour});
 }
 
-std::vector<KeyChore> only(Kind kind, const char* id, WallTime published = {}) {
-    return std::vector<KeyChore>(1, KeyChore{kind, id, published});
+std::vector<KeyAction> only(Kind kind, const char* id, WallTime published = {}) {
+    return std::vector<KeyAction>(1, KeyAction{kind, id, published});
 }
 
-TEST(KeyChores, PublishTheNextKeyAtHalfLifeAndActivateItAtTheEnd) {
+TEST(KeyRotationPolicy, PrepublishesAtHalfLifeAndActivatesAtTheEnd) {
     const auto first = key_in("active", "a", 0);
-    EXPECT_TRUE(chores_at(9999, {}).empty());
-    EXPECT_TRUE(chores_at(359, {first}).empty());
-    EXPECT_EQ(chores_at(360, {first}), only(Kind::prepublish, "", some_day + hours{720}));
-    EXPECT_EQ(chores_at(2000, {first}), only(Kind::prepublish, "", some_day + hours{2000}));
+    EXPECT_TRUE(key_actions_at(9999, {}).empty());
+    EXPECT_TRUE(key_actions_at(359, {first}).empty());
+    EXPECT_EQ(key_actions_at(360, {first}), only(Kind::prepublish, "", some_day + hours{720}));
+    EXPECT_EQ(key_actions_at(2000, {first}), only(Kind::prepublish, "", some_day + hours{2000}));
 
     const std::vector waiting{first, key_in("prepublished", "c", 360, 800),
                               key_in("prepublished", "b", 360, 720)};
-    EXPECT_TRUE(chores_at(719, waiting).empty());
-    EXPECT_EQ(chores_at(900, waiting), only(Kind::activate, "b"));
-    EXPECT_EQ(pause_of_key_chores(waiting, {}, some_day + hours{720} + std::chrono::minutes{-1}),
+    EXPECT_TRUE(key_actions_at(719, waiting).empty());
+    EXPECT_EQ(key_actions_at(900, waiting), only(Kind::activate, "b"));
+    EXPECT_EQ(time_until_next_action(waiting, {}, some_day + hours{720} + std::chrono::minutes{-1}),
               std::chrono::minutes{1});
-    EXPECT_TRUE(chores_at(1079, {key_in("active", "b", 360, 720)}).empty());
+    EXPECT_TRUE(key_actions_at(1079, {key_in("active", "b", 360, 720)}).empty());
 }
 
-TEST(KeyChores, CollectOldInactiveKeysAndRekeyTheOthers) {
+TEST(KeyRotationPolicy, CollectsOldInactiveKeysAndRekeysTheOthers) {
     const auto active = key_in("active", "b", 700);
-    EXPECT_TRUE(chores_at(721, {active, key_in("inactive", "a", 0)}).empty());
-    EXPECT_EQ(chores_at(722, {active, key_in("inactive", "a", 0)}), only(Kind::collect, "a"));
-    EXPECT_EQ(chores_at(722, {active, key_in("rekeying", "a", 0)}), only(Kind::rekey, "a"));
+    EXPECT_TRUE(key_actions_at(721, {active, key_in("inactive", "a", 0)}).empty());
+    EXPECT_EQ(key_actions_at(722, {active, key_in("inactive", "a", 0)}), only(Kind::collect, "a"));
+    EXPECT_EQ(key_actions_at(722, {active, key_in("rekeying", "a", 0)}), only(Kind::rekey, "a"));
 }
 
-TEST(KeyChores, KeepAKeyThatHasServedLongUntilAfterItsRetirement) {
+TEST(KeyRotationPolicy, CountsTheGcThresholdFromRetirement) {
     const std::vector keys{key_in("inactive", "a", 0), key_in("inactive", "b", 360, 2000),
                            key_in("active", "c", 2001), key_in("prepublished", "d", 1, 9000)};
-    EXPECT_EQ(retirement_of(keys[0], keys), some_day + hours{2000});
-    EXPECT_TRUE(chores_at(2001, keys).empty());
-    EXPECT_EQ(chores_at(2002, keys), only(Kind::collect, "a"));
+    EXPECT_EQ(retirement_time(keys[0], keys), some_day + hours{2000});
+    EXPECT_TRUE(key_actions_at(2001, keys).empty());
+    EXPECT_EQ(key_actions_at(2002, keys), only(Kind::collect, "a"));
 }
 
-// A Reception whose engine lists the root keys only once the test lets it, and keeps a question
-// about the members waiting.
+// A FrontEnd with a fake engine. The engine lists the root keys only after the test allows it, and
+// never answers a member query.
 class HeldRequests : public testing::Test {
 protected:
     static constexpr Asked waiting_ticket = 77;
@@ -188,7 +188,7 @@ protected:
         ++(response->failure().code() == static_cast<std::uint32_t>(Errc::overloaded) ? refused
                                                                                       : answered);
     };
-    Reception reception{config,
+    Reception front_end{config,
                         {[this](const server::RequestPtr& request, const OnResponse& reply,
                                 io::Wake) { return answer(*request, reply); },
                          [this](Asked asked) { abandoned = asked; }, [] { return false; }}};
@@ -198,23 +198,23 @@ TEST_F(HeldRequests, AreBoundedAndDoNotHoldUpTheCallsAboutIdentities) {
     constexpr int sent = 100;
     const auto large = signed_by(foreign);
     large->mutable_query()->set_variable(std::string(std::size_t{1} << 20U, 'x'));
-    for (int i = 0; i < sent; ++i) reception.ask(large, count);
+    for (int i = 0; i < sent; ++i) front_end.ask(large, count);
     EXPECT_GT(refused, 0);
     EXPECT_EQ(answered, 0);
 
     auto call = std::make_shared<schema::Request>();
     call->mutable_host_call()->set_name(issuer_call);
-    reception.ask(call, count);
+    front_end.ask(call, count);
     EXPECT_TRUE(cluster::eventually([&] { return answered == 1; }));
     list_keys();
     EXPECT_TRUE(cluster::eventually([&] { return answered + refused == sent + 1; }));
     EXPECT_GT(answered, 1);
 }
 
-TEST_F(HeldRequests, AreAbandonedInTheEngineIfTheirAskerWentMeanwhile) {
+TEST_F(HeldRequests, AreAbandonedInTheEngineIfTheCallerLeft) {
     const auto request = signed_by(foreign);
     request->mutable_query()->mutable_members();
-    reception.abandon(reception.ask(request, count));
+    front_end.abandon(front_end.ask(request, count));
     EXPECT_EQ(abandoned, 0U);
     list_keys();
     EXPECT_TRUE(cluster::eventually([&] { return abandoned == waiting_ticket; }));
@@ -229,7 +229,7 @@ TEST_F(HeldRequests, LoseTheUncheckedSecretBesideANodesIdentity) {
     request->mutable_authentication()->set_node_id(std::string(16, 'b'));
     request->mutable_authentication()->set_node_secret("unchecked");
     list_keys();
-    reception.ask(request, count);
+    front_end.ask(request, count);
     ASSERT_TRUE(cluster::eventually([&] { return answered == 1; }));
     EXPECT_EQ(seen.vouched().node_id(), std::string(16, 'a'));
     EXPECT_EQ(seen.node_id() + seen.node_secret(), "");

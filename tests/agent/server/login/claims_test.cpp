@@ -1,4 +1,4 @@
-// What needs no server: signatures, times, claim mappings, selectors and names.
+// Unit tests for JWT signatures, validity times, claim mappings, selectors and token names.
 #include <gtest/gtest.h>
 
 #include "agent/server/login/verify.hpp"
@@ -147,7 +147,7 @@ TEST(Selectors, they_select_by_values_and_lists) {
     }
 }
 
-TEST(Selectors, what_could_select_everybody_by_mistake_is_refused) {
+TEST(Selectors, selectors_that_could_match_every_user_are_rejected) {
     for (const char* text : {" ", "ops in", R"(team != "guests")", R"(list.groups != "guests")",
                              R"(value.a.b != "x")", "all value.team as t { t == x }"}) {
         EXPECT_FALSE(acl::Selector::parse(text)) << text;
@@ -167,7 +167,7 @@ acl::Bindings bound_by(const std::string& selector, const std::string& name,
     return bindings;
 }
 
-TEST(Bindings, a_name_is_filled_in_and_a_missing_claim_binds_nothing) {
+TEST(Bindings, a_name_is_interpolated_and_a_missing_claim_binds_nothing) {
     EXPECT_EQ(bound_by("", "team-${ value.team }").roles, std::set<std::string>{"team-web"});
     EXPECT_TRUE(bound_by("", "admin${value.absent}").roles.empty());
     EXPECT_TRUE(bound_by("", "${value.name}").roles.empty());

@@ -1,4 +1,4 @@
-// A server with access control in this process, and a provider beside it.
+// An in-process server with ACLs enabled, and helpers that configure it for a fake provider.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -44,14 +44,14 @@ public:
 
     [[nodiscard]] std::string address() const { return "http://" + agent_->http_address(); }
 
-    // Paths are below /v1/acl. No answer may ever hold the client secret.
+    // `path` is relative to /v1/acl. Every response is checked not to contain the client secret.
     io::HttpResponse send(const std::string& method, const std::string& path,
                           const std::string& body = {}, const std::string& token = root) {
         io::HttpFields headers;
         if (!token.empty()) headers.emplace_back("X-Nomad-Token", token);
         io::HttpResponse response =
             client_->request(method, "/v1/acl/" + path, body, headers).value();
-        EXPECT_EQ(response.body.find(StandInProvider::secret), std::string::npos) << path;
+        EXPECT_EQ(response.body.find(FakeOidcProvider::secret), std::string::npos) << path;
         return response;
     }
     io::HttpResponse put(const std::string& path, const JsonValue& body,
@@ -64,7 +64,7 @@ public:
         return schema::parse_json(response.body).value_or(JsonValue{});
     }
 
-    // The method is called "idp", and maps the claims name and groups.
+    // Builds an auth method named "idp" that maps the claims `name` and `groups`.
     static JsonValue method(const std::string& type, const JsonValue::Object& settings) {
         JsonValue config = json_of(R"({"ClaimMappings": {"name": "name"},
                                        "ListClaimMappings": {"groups": "groups"}})");
@@ -92,11 +92,11 @@ private:
 
 inline JsonValue list_of(const std::string& one) { return JsonValue::Array(1, JsonValue{one}); }
 
-inline JsonValue oidc_method(const StandInProvider& provider, const JsonValue::Object& more = {}) {
+inline JsonValue oidc_method(const FakeOidcProvider& provider, const JsonValue::Object& more = {}) {
     JsonValue::Object settings{
         {"OIDCDiscoveryURL", provider.url()},
-        {"OIDCClientID", StandInProvider::client},
-        {"OIDCClientSecret", StandInProvider::secret},
+        {"OIDCClientID", FakeOidcProvider::client},
+        {"OIDCClientSecret", FakeOidcProvider::secret},
         {"OIDCScopes", list_of("groups")},
         {"AllowedRedirectURIs", list_of("http://localhost:4649/oidc/callback")}};
     settings.insert(settings.end(), more.begin(), more.end());

@@ -1,4 +1,4 @@
-// Logging in over HTTP, with a JWT and with OIDC.
+// Tests JWT and OIDC login over HTTP.
 #include <fstream>
 #include <future>
 
@@ -24,7 +24,7 @@ protected:
         return provider.token(changes);
     }
 
-    // The first step of OIDC and the visit to the provider. It gives the second step's request.
+    // Runs the first OIDC step and visits the provider. Returns the request for the second step.
     JsonValue begin() {
         JsonValue request = Members{{"AuthMethodName", "idp"},
                                     {"RedirectURI", "http://localhost:4649/oidc/callback"},
@@ -40,7 +40,7 @@ protected:
         return server.put("oidc/complete-auth", request, "");
     }
 
-    StandInProvider provider;
+    FakeOidcProvider provider;
     LoginServer server;
     std::string url;
 };
@@ -94,7 +94,7 @@ TEST_F(Login, a_jwt_that_is_wrong_in_any_way_is_refused_with_the_reason) {
     provider.change([](auto& now) { now.algorithm = "PS256"; });
     EXPECT_TRUE(says(server.log_in(ops_token()), 401, "SigningAlgs"));
 
-    EXPECT_EQ(json_of(server.send("GET", "tokens").body).array()->size(), 3U);  // with the first
+    EXPECT_EQ(json_of(server.send("GET", "tokens").body).array()->size(), 3U);  // 2 + bootstrap
     server.send("DELETE", "auth-method/idp");
     EXPECT_TRUE(says(server.log_in(good), 400, "auth-method \"idp\" not found"));
 }
@@ -146,10 +146,10 @@ TEST_F(Login, a_provider_on_https_must_have_a_certificate_from_the_given_authori
         std::ofstream{folder.path() / name} << text;
         return (folder.path() / name).string();
     };
-    StandInProvider secure{io::Credentials::load({.ca_file = file("ca", right.certificate),
-                                                  .certificate = file("own", own.certificate),
-                                                  .key = file("key", own.key)})
-                               .value()};
+    FakeOidcProvider secure{io::Credentials::load({.ca_file = file("ca", right.certificate),
+                                                   .certificate = file("own", own.certificate),
+                                                   .key = file("key", own.key)})
+                                .value()};
     const auto attempt_with = [&](const std::string& pem) {
         use(LoginServer::method("JWT", {{"JWKSURL", secure.url() + "/keys"}, {"JWKSCACert", pem}}));
         return server.log_in(ops_token());
@@ -177,7 +177,7 @@ TEST_F(Login, oidc_takes_groups_from_the_user_info_and_logs_no_secret) {
     EXPECT_TRUE(says(again, 401, "invalid_grant"));
     EXPECT_NE(logged.find(string_in(json_of(first.body), "AccessorID")), std::string::npos);
     for (const std::string& secret :
-         {std::string{StandInProvider::secret}, string_in(json_of(first.body), "SecretID"),
+         {std::string{FakeOidcProvider::secret}, string_in(json_of(first.body), "SecretID"),
           string_in(request, "ClientNonce")}) {
         EXPECT_EQ(logged.find(secret), std::string::npos) << logged;
     }
@@ -220,7 +220,7 @@ TEST_F(Login, a_jwt_method_with_several_sources_of_keys_uses_the_first) {
     EXPECT_TRUE(says(server.log_in(ops_token()), 200, "SecretID"));
 }
 
-TEST_F(Login, what_nomad_accepts_in_a_method_is_accepted_with_a_warning) {
+TEST_F(Login, doubtful_settings_that_nomad_accepts_cause_a_warning) {
     JsonValue method =
         oidc_method(provider, {{"SigningAlgs", json_of(R"(["rsa256", "RS256"])")},
                                {"ClaimMappings", json_of(R"({"mail": "name", "name": "name"})")}});
@@ -287,7 +287,7 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
     other.add_rule("", "role", "ops");
     EXPECT_TRUE(says(other.put("oidc/complete-auth", request, ""), 200, "SecretID"));
 
-    // A stolen code is of no use in another login.
+    // A stolen code cannot be used in another login.
     request = begin();
     JsonValue thief = begin();
     thief.set("Code", string_in(request, "Code"));
@@ -336,7 +336,7 @@ TEST_F(Login, a_client_assertion_stands_in_for_the_secret) {
     provider.change([](auto& now) {
         now.takes_assertion = [](const jwt::Token& token) {
             return token.signature ==
-                   hmac_of(EVP_sha256(), StandInProvider::secret, token.signed_part);
+                   hmac_of(EVP_sha256(), FakeOidcProvider::secret, token.signed_part);
         };
     });
     EXPECT_TRUE(says(attempt_with({{"KeySource", "client_secret"}}), 200, "SecretID"));
@@ -391,7 +391,7 @@ protected:
         return providers.document({"JWKSURL", provider.url() + "/keys" + query, ""}, age_max);
     }
 
-    StandInProvider provider;
+    FakeOidcProvider provider;
     std::atomic<bool> stopping{false};
     Providers providers{stopping};
 };
@@ -408,7 +408,7 @@ TEST_F(ProviderDocuments, a_document_is_fetched_again_only_when_it_is_too_old) {
     EXPECT_EQ(provider.key_fetches(), 2);
 }
 
-TEST_F(ProviderDocuments, a_failure_displaces_no_document_and_is_forgotten) {
+TEST_F(ProviderDocuments, a_failure_evicts_no_document_and_expires) {
     const Document good = keys(any_age).value();
     provider.change([](auto& now) { now.is_down = true; });
     EXPECT_FALSE(keys(fresh));

@@ -1,4 +1,4 @@
-// Auth methods and binding rules over HTTP and on the command line, and the command `login`.
+// Tests auth methods and binding rules over HTTP and on the command line, and the `login` command.
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -12,7 +12,7 @@ namespace {
 
 class Methods : public testing::Test {
 protected:
-    // The status is the exit code, and the body is all that was printed.
+    // Runs a command. The result's status is the exit code, and its body is all of the output.
     io::HttpResponse type(std::vector<std::string> words,
                           const std::string& token = LoginServer::root) {
         words.push_back("-address=" + server.address());
@@ -28,7 +28,7 @@ protected:
         return (folder.path() / name).string();
     }
 
-    StandInProvider provider;
+    FakeOidcProvider provider;
     LoginServer server;
     io::TemporaryDirectory folder;
 };
@@ -43,7 +43,7 @@ TEST_F(Methods, they_have_the_json_of_nomads_api) {
     const auto empty = server.send("GET", "auth-methods", "", "");
     EXPECT_EQ(empty.body, "[]");
     EXPECT_NE(*io::find_header(empty.headers, "X-Nomad-Index"), "0");
-    // As Nomad's Go client writes it.
+    // This is the JSON that Nomad's Go client sends.
     const JsonValue made = server.must_put("auth-method", json_of(R"({"MaxTokenTTL": "15m0s",
         "Name": "idp", "Type": "OIDC", "TokenLocality": "local", "TokenNameFormat": "",
         "Default": true, "Config": null, "CreateTime": "0001-01-01T00:00:00Z",

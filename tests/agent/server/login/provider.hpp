@@ -1,5 +1,5 @@
-// A stand-in for an OIDC provider on loopback. It checks what a real one checks: the client's
-// credentials, the redirect URI, PKCE, and that a code is used once.
+// A fake OIDC provider on loopback. Like a real provider, it checks the client's credentials, the
+// redirect URI and PKCE, and accepts each code only once.
 #pragma once
 
 #include <openssl/ec.h>
@@ -27,7 +27,7 @@ inline std::int64_t seconds_now() { return io::wall_now().value() / 1'000'000'00
 inline jwt::Key new_ec_key(const char* curve = "P-256") {
     return {EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", curve), EVP_PKEY_free};
 }
-// It is made once, since that takes long.
+// The key is generated only once, because that is slow.
 inline jwt::Key rsa_key() {
     static const jwt::Key key{EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", std::size_t{2048}),
                               EVP_PKEY_free};
@@ -54,7 +54,7 @@ inline io::HttpFields query_of(const std::string& url) {
     return io::parse_http_target("/" + url.substr(url.find('?'))).value().query;
 }
 
-class StandInProvider {
+class FakeOidcProvider {
 public:
     static constexpr const char* client = "drover";
     static constexpr const char* secret = "planted-client-secret-of-32-bytes-and-more";
@@ -62,14 +62,14 @@ public:
     struct Behaviour {
         jwt::Key key = rsa_key();
         std::string algorithm = "RS256", key_id = "first";
-        JsonValue::Object id_claims{};  // replace the usual ones
+        JsonValue::Object id_claims{};  // override the ID token's default claims
         std::string user_info = R"({"sub": "ann", "groups": ["ops"], "name": "unsigned"})";
-        std::function<bool(const jwt::Token&)> takes_assertion{};  // instead of the secret
+        std::function<bool(const jwt::Token&)> takes_assertion{};  // if set, replaces the secret
         bool is_down{}, is_endless{};
         bool wants_secret_in_form{};  // the client is registered for client_secret_post
     };
 
-    explicit StandInProvider(std::shared_ptr<const io::Credentials> tls = nullptr) {
+    explicit FakeOidcProvider(std::shared_ptr<const io::Credentials> tls = nullptr) {
         io::HttpServerOptions options;
         options.tls = tls;
         const std::lock_guard lock{mutex_};
@@ -90,7 +90,7 @@ public:
         return key_fetches_;
     }
 
-    // A JWT for Ann, with these claims replaced.
+    // Returns a JWT for the user Ann, with `changes` applied to its claims.
     [[nodiscard]] std::string token(const JsonValue::Object& changes = {}) {
         const std::lock_guard lock{mutex_};
         JsonValue claims = JsonValue::Object{{"iss", url_},          {"sub", "ann"},
@@ -100,7 +100,7 @@ public:
         return jwt::sign(now_.key, now_.algorithm, {{"kid", now_.key_id}}, claims).value();
     }
 
-    // Ann logs in at this AuthURL. It gives the code that her browser would bring back.
+    // Simulates Ann's login at this AuthURL. Returns the code that her browser would bring back.
     [[nodiscard]] std::string visit(const std::string& auth_url) {
         const std::lock_guard lock{mutex_};
         std::string code = jwt::to_base64url(random_bytes(9)) + "+/";
@@ -125,7 +125,7 @@ private:
     }
 
     io::HttpResponse redeem(const io::HttpRequest& request) {
-        // Careless providers repeat what they were sent.
+        // The error echoes the client secret, as a careless provider's might.
         const auto refuse = [](const std::string& code) {
             return io::HttpResponse{
                 400, {}, R"({"error": ")" + code + R"(", "error_description": ")" + secret + "\"}"};
