@@ -1,6 +1,6 @@
-"""The list in surface.tsv, and the page docs/reference/compatibility.md that is made from it.
+"""Reads surface.tsv and generates docs/reference/compatibility.md from it.
 
-Run as a program, it writes the page anew."""
+Run this file as a program to regenerate the page."""
 import collections
 import itertools
 from pathlib import Path
@@ -15,16 +15,16 @@ Row = collections.namedtuple("Row", "kind name state probe note")
 
 INTRODUCTION = """# Compatibility with Nomad
 
-Every endpoint, command, configuration key and metric of Nomad, and what Drover does with it. Drover's own additions
-are listed too. [Drover and Nomad](nomad.md) says where the behaviour differs.
+This page lists every endpoint, command, configuration key and metric of Nomad, and whether Drover supports it. It also
+lists Drover's own additions. [Coming from Nomad](nomad.md) describes the differences in behaviour.
 
 | State | Meaning |
 |---|---|
-| works | It is offered. A note names what is missing of it |
-| refused | It is not offered. Endpoints and commands say so, a warning or an error names a key, a metric is absent |
-| Enterprise | The same, and only Nomad Enterprise has it |
+| works | Supported. The note describes any limitation |
+| refused | Not supported. An endpoint or command returns an error, a key causes a warning or an error, and a metric is absent |
+| Enterprise | Not supported, and part of Nomad Enterprise only |
 
-This page is made from `tests/compatibility/surface.tsv`, whose rows a test tries against the program.
+This page is generated from `tests/compatibility/surface.tsv`.
 """
 
 
@@ -35,7 +35,7 @@ def rows(kind=None):
 
 
 def group_of(row):
-    """Neighbouring rows of one group share a line of the page, if they have the same state and note."""
+    """Returns the row's group. Adjacent rows with the same group, state and note share a line of the page."""
     if row.kind == "endpoint":
         return "/".join(row.name.split()[1].split("/")[:4 if "/client/" in row.name else 3])
     if row.kind == "command":
