@@ -40,7 +40,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (!question) return 0;
     FullDirectory directory;
     Zone zone{{"drover"}, directory, 1};
-    const std::string answer = write_reply(*question, *zone.answer(*question), 0, Carrier::udp);
+    const std::string answer = write_reply(*question, *zone.answer(*question), 0, IpProtocol::udp);
     const bool fits = answer.size() <= 512 || answer.size() <= question->edns_bytes.value_or(0);
     if (!fits || !answer.starts_with(bytes.substr(0, 2))) std::abort();
     return 0;

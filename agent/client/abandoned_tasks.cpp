@@ -30,7 +30,7 @@ void end_abandoned_run(const AbandonedAttempts& attempts, const drivers::RunDire
 }  // namespace
 
 void end_abandoned_tasks(const std::vector<std::pair<std::string, std::string>>& durable,
-                         const std::string& alloc_dir, DriverThreads& threads) {
+                         const std::string& alloc_dir, ElasticPool& threads) {
     using Stored = schema::ClientTaskRecord;
     std::vector<AbandonedAttempts> all;
     for (const auto& [key, value] : durable) {
@@ -51,7 +51,7 @@ void end_abandoned_tasks(const std::vector<std::pair<std::string, std::string>>&
             const drivers::AllocDir directory{alloc_dir, one.allocation};
             for (const auto& [attempt, run] : drivers::runs_in(directory.task(one.task))) {
                 if (attempt > one.last || !run.executor_lives()) continue;
-                threads.deliver(DriverThreads::Lane::general, "abandoned tasks",
+                threads.deliver(ElasticPool::Lane::general, "abandoned tasks",
                                 [one, found = run] { end_abandoned_run(one, found); });
             }
         }

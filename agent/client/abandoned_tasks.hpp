@@ -13,6 +13,6 @@ namespace drover::agent {
 
 // `durable` is the client state that the agent loaded at startup. The work runs on `threads`.
 void end_abandoned_tasks(const std::vector<std::pair<std::string, std::string>>& durable,
-                         const std::string& alloc_dir, DriverThreads& threads);
+                         const std::string& alloc_dir, ElasticPool& threads);
 
 }  // namespace drover::agent

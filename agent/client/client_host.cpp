@@ -29,7 +29,7 @@
 
 namespace drover::agent {
 
-ClientHost::ClientHost(Config config, AskServer ask, DataArrivals::Open open_data)
+ClientHost::ClientHost(Config config, AskServer ask, Migrations::Open open_data)
     : config_{std::move(config)},
       ask_{std::move(ask)},
       networks_{config_.client.network, config_.client_dir() + "/networks"},
@@ -50,7 +50,7 @@ ClientHost::ClientHost(Config config, AskServer ask, DataArrivals::Open open_dat
 
 Result<std::unique_ptr<ClientHost>> ClientHost::start(const Config& config,
                                                       const std::string& http_address,
-                                                      AskServer ask, DataArrivals::Open open_data) {
+                                                      AskServer ask, Migrations::Open open_data) {
     std::unique_ptr<ClientHost> host{new ClientHost{config, std::move(ask), std::move(open_data)}};
     if (auto prepared = host->prepare(http_address); !prepared)
         return tl::unexpected{prepared.error()};
@@ -101,7 +101,7 @@ Result<void> ClientHost::prepare(const std::string& http_address) {
     using Which = ParallelProbes::Which;
     ParallelProbes questions{config_.client.network.plugin_path, drivers_,
                             is_complete_ ? Which::all : Which::quick};
-    if (const auto usable = drivers::ControlGroups{config_.client.cgroup_parent}.check(); !usable) {
+    if (const auto usable = drivers::CgroupTree{config_.client.cgroup_parent}.check(); !usable) {
         log(LogLevel::warn, "client",
             "nothing limits what tasks use of processors and memory: " + usable.error().message);
         config_.client.cgroup_parent.clear();

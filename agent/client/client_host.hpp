@@ -55,7 +55,7 @@ public:
     [[nodiscard]] static Result<std::unique_ptr<ClientHost>> start(const Config& config,
                                                                    const std::string& http_address,
                                                                    AskServer ask,
-                                                                   DataArrivals::Open open_data);
+                                                                   Migrations::Open open_data);
     // Leaves the tasks running, except in dev mode: what it leaves behind is nobody's.
     ~ClientHost();
     ClientHost(const ClientHost&) = delete;
@@ -96,16 +96,16 @@ public:
     [[nodiscard]] drivers::MainProcesses main_processes(const Uuid& allocation);
     // `on_done` is called once, from any thread, unless the agent ends before.
     using OnDone = std::function<void(std::optional<Error>)>;
-    void fulfil(const TaskWish& request, OnDone on_done);
-    void tell_hours(const TaskWish& request, OnScheduleState on_hours);
+    void execute(const TaskRequest& request, OnDone on_done);
+    void tell_hours(const TaskRequest& request, OnScheduleState on_hours);
     void tell_checks(const Uuid& allocation, OnChecks on_checks);
-    [[nodiscard]] std::unique_ptr<RunningCommand> run(CommandWish request,
+    [[nodiscard]] std::unique_ptr<ExecStream> run(ExecRequest request,
                                                       CommandReceiver receiver);
 
 private:
     using Engine = io::EngineThread<client::Client, client::Input, client::Effect>;
 
-    ClientHost(Config config, AskServer ask, DataArrivals::Open open_data);
+    ClientHost(Config config, AskServer ask, Migrations::Open open_data);
     [[nodiscard]] Result<void> prepare(const std::string& http_address);
     [[nodiscard]] Result<void> restore();
 
@@ -201,8 +201,8 @@ private:
     CheckResults check_results_;
     std::unique_ptr<Prober> prober_;
     std::shared_ptr<Door> door_ = std::make_shared<Door>();
-    DataArrivals arrivals_;
-    DriverThreads work_;
+    Migrations arrivals_;
+    ElasticPool work_;
     std::unique_ptr<Engine> engine_;
     std::unique_ptr<DiskWatch> disk_watch_;
     std::unique_ptr<ExecSessions> commands_ = std::make_unique<ExecSessions>();

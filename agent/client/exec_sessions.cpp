@@ -66,7 +66,7 @@ struct ExecSessions::Session {
         std::unique_lock lock{mutex};
         changed.wait(lock, [this] { return over || (has_begun && unread < waiting_max); });
         if (over) return;
-        unread += output.charge;
+        unread += output.credit;
         lock.unlock();
         receiver.on_output(std::move(output));
     }
@@ -119,7 +119,7 @@ struct ExecSessions::All {
     bool closed = false;
 };
 
-class ExecSessions::Handle : public RunningCommand {
+class ExecSessions::Handle : public ExecStream {
 public:
     explicit Handle(std::shared_ptr<Session> one) : one_{std::move(one)} {}
     ~Handle() override { one_->abandon(); }
@@ -138,10 +138,10 @@ public:
         one_->changed.notify_all();
         return {};
     }
-    void consumed(std::size_t charge) override {
+    void consumed(std::size_t credit) override {
         {
             const std::lock_guard lock{one_->mutex};
-            one_->unread -= charge;
+            one_->unread -= credit;
         }
         one_->changed.notify_all();
     }
@@ -159,7 +159,7 @@ ExecSessions::~ExecSessions() {
     all_->changed.wait(lock, [this] { return all_->running.empty(); });
 }
 
-std::unique_ptr<RunningCommand> ExecSessions::run(Begin begin, CommandReceiver receiver) {
+std::unique_ptr<ExecStream> ExecSessions::run(Begin begin, CommandReceiver receiver) {
     auto one = std::make_shared<Session>(std::move(receiver));
     {
         const std::lock_guard lock{all_->mutex};

@@ -22,7 +22,7 @@ public:
     ExecSessions(const ExecSessions&) = delete;
     ExecSessions& operator=(const ExecSessions&) = delete;
 
-    [[nodiscard]] std::unique_ptr<RunningCommand> run(Begin begin, CommandReceiver receiver);
+    [[nodiscard]] std::unique_ptr<ExecStream> run(Begin begin, CommandReceiver receiver);
 
 private:
     struct Session;

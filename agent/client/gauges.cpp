@@ -46,7 +46,7 @@ bool reports_oom(const schema::TaskEvent& event) {
 }
 
 // Returns nullopt if the kernel does not report the value. With cgroups v2 it requires Linux 5.18.
-std::optional<std::int64_t> kernel_bytes_of(const drivers::ControlGroup& group) {
+std::optional<std::int64_t> kernel_bytes_of(const drivers::Cgroup& group) {
     if (const std::string path = group.file("memory.kmem.usage_in_bytes"); !path.empty())
         return drivers::number_in(path);
     std::ifstream lines{group.file("memory.stat")};
@@ -225,9 +225,9 @@ void NodeGauges::gather_use(Pass& pass, int pid, const LabelsPtr& labels) {
     pass.add("allocs.cpu.total_percent", user + system, labels);
     pass.add("allocs.cpu.total_ticks", (user + system) / 100 * pass.core_mhz, labels);
     pass.add("allocs.memory.rss", resident, labels);
-    const auto group = drivers::control_group_of(pid);
+    const auto group = drivers::cgroup_of(pid);
     if (!group) return;
-    const drivers::GroupUse use = group->use();
+    const drivers::CgroupUsage use = group->use();
     pass.add("allocs.cpu.throttled_periods", use.throttled_periods, labels);
     pass.add("allocs.cpu.throttled_time", use.throttled_nanoseconds, labels);
     pass.add("allocs.memory.usage", use.memory, labels);

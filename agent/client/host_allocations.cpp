@@ -20,7 +20,7 @@ std::string ClientHost::allocation_directory(const Uuid& allocation) const {
 
 void ClientHost::prepare_ground(const client::PrepareGround& effect) {
     const std::string owner = "network " + (effect.network ? effect.network->mode() : "");
-    work_.deliver(DriverThreads::Lane::starts, owner, [this, effect] {
+    work_.deliver(ElasticPool::Lane::starts, owner, [this, effect] {
         const drivers::AllocDir directory{config_.alloc_dir(), effect.allocation.text()};
         const CrashScope working{effect.allocation};
         claim_folder(directory.path());

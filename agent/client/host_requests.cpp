@@ -10,31 +10,31 @@
 namespace drover::agent {
 namespace {
 
-client::HoursAsked::Wish override_for(TaskWish::Hours hours) {
+client::HoursAsked::Wish override_for(TaskRequest::ScheduleOverride hours) {
     using Wish = client::HoursAsked::Wish;
-    if (hours == TaskWish::Hours::pause) return Wish::pause;
-    return hours == TaskWish::Hours::run ? Wish::run : Wish::follow_schedule;
+    if (hours == TaskRequest::ScheduleOverride::pause) return Wish::pause;
+    return hours == TaskRequest::ScheduleOverride::run ? Wish::run : Wish::follow_schedule;
 }
 
 }  // namespace
 
-void ClientHost::fulfil(const TaskWish& request, OnDone on_done) {
+void ClientHost::execute(const TaskRequest& request, OnDone on_done) {
     client::AskId ask{};
     {
         const std::lock_guard lock{asked_mutex_};
         ask = client::AskId{++asks_};
         asked_.emplace(ask, std::move(on_done));
     }
-    if (request.kind == TaskWish::Kind::collect_node) {
+    if (request.kind == TaskRequest::Kind::collect_node) {
         engine_->deliver(client::GarbageAsked{ask});
-    } else if (request.kind == TaskWish::Kind::abandon_cluster) {
+    } else if (request.kind == TaskRequest::Kind::abandon_cluster) {
         engine_->deliver(client::AbandonClusterAsked{ask});
-    } else if (request.kind == TaskWish::Kind::collect_allocation) {
+    } else if (request.kind == TaskRequest::Kind::collect_allocation) {
         engine_->deliver(client::GarbageAsked{ask, request.allocation});
-    } else if (request.kind == TaskWish::Kind::change_hours) {
+    } else if (request.kind == TaskRequest::Kind::change_hours) {
         engine_->deliver(
             client::HoursAsked{ask, request.allocation, request.task, override_for(request.hours)});
-    } else if (request.kind == TaskWish::Kind::restart) {
+    } else if (request.kind == TaskRequest::Kind::restart) {
         engine_->deliver(
             client::RestartAsked{ask, request.allocation, request.task, request.all_tasks});
     } else {
@@ -43,7 +43,7 @@ void ClientHost::fulfil(const TaskWish& request, OnDone on_done) {
     }
 }
 
-void ClientHost::tell_hours(const TaskWish& request, OnScheduleState on_hours) {
+void ClientHost::tell_hours(const TaskRequest& request, OnScheduleState on_hours) {
     hours_.ask(request.allocation, request.task, std::move(on_hours));
     engine_->deliver(client::TimePassed{});  // triggers an engine step, which answers
 }
@@ -60,7 +60,7 @@ void ClientHost::act(const client::TaskKey& key, const ChangeAction& action) {
 }
 
 void ClientHost::run_scripts(const client::RunScripts& effect) {
-    work_.deliver(DriverThreads::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
+    work_.deliver(ElasticPool::Lane::starts, "scripts of " + effect.key.task, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return;
         for (const client::ScriptPtr& script : effect.scripts) {
@@ -121,7 +121,7 @@ drivers::MainProcesses ClientHost::main_processes(const Uuid& allocation) {
     return main;
 }
 
-std::unique_ptr<RunningCommand> ClientHost::run(CommandWish request, CommandReceiver receiver) {
+std::unique_ptr<ExecStream> ClientHost::run(ExecRequest request, CommandReceiver receiver) {
     return commands_->run(
         [this, request = std::move(request)](
             drivers::ExecReceiver output) -> Result<std::unique_ptr<drivers::ExecSession>> {
@@ -142,7 +142,7 @@ std::unique_ptr<RunningCommand> ClientHost::run(CommandWish request, CommandRece
 
 void ClientHost::signal_tasks(const client::SignalTasks& effect) {
     const std::string owner = effect.tasks.empty() ? "" : effect.tasks.front().second.driver;
-    work_.deliver(DriverThreads::Lane::urgent, owner, [this, effect] {
+    work_.deliver(ElasticPool::Lane::urgent, owner, [this, effect] {
         std::optional<Error> error;
         for (const auto& [key, handle] : effect.tasks) {
             drivers::Driver* const driver = drivers_.find(handle.driver);

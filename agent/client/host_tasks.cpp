@@ -203,12 +203,12 @@ void ClientHost::start_task(client::StartTask&& asked) {
     // The effect is shared rather than copied, because its environment may be large.
     const auto start = std::make_shared<const client::StartTask>(std::move(asked));
     const auto run = [this, given_up, owner = owner_of_start(*start),
-                      allocation = start->key.allocation](DriverThreads::Work work) {
+                      allocation = start->key.allocation](ElasticPool::Work work) {
         auto attributed = [allocation, work = std::move(work)] {
             const CrashScope working{allocation};
             work();
         };
-        work_.deliver(DriverThreads::Lane::starts, owner, std::move(attributed), given_up);
+        work_.deliver(ElasticPool::Lane::starts, owner, std::move(attributed), given_up);
     };
     const auto begin = [this, start, given_up, run] {
         const client::StartTask& effect = *start;
@@ -272,7 +272,7 @@ void ClientHost::launch_task(const client::StartTask& effect, const PreparedTask
 }
 
 void ClientHost::recover_task(const client::RecoverTask& effect) {
-    work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
+    work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
         const CrashScope working{effect.key.allocation};
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) {
@@ -302,7 +302,7 @@ void ClientHost::recover_task(const client::RecoverTask& effect) {
 
 void ClientHost::stop_task(const client::StopTask& effect) {
     if (effect.handle.driver.empty()) return starting_.give_up(effect.key);
-    work_.deliver(DriverThreads::Lane::urgent, effect.handle.driver, [this, effect] {
+    work_.deliver(ElasticPool::Lane::urgent, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return;
         auto stopped = driver->stop(to_driver(effect.handle), effect.signal, effect.kill_timeout);
@@ -313,7 +313,7 @@ void ClientHost::stop_task(const client::StopTask& effect) {
 
 void ClientHost::destroy_task(const client::DestroyTask& effect) {
     starting_.begin_cleanup(effect.key);
-    work_.deliver(DriverThreads::Lane::general, effect.handle.driver, [this, effect] {
+    work_.deliver(ElasticPool::Lane::general, effect.handle.driver, [this, effect] {
         drivers::Driver* const driver = drivers_.find(effect.handle.driver);
         if (driver == nullptr) return starting_.end_cleanup(effect.key);
         {

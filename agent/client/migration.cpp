@@ -37,7 +37,7 @@ bool may_pass(Errc code) {
 
 }  // namespace
 
-class DataArrivals::Migration {
+class Migrations::Migration {
 public:
     Migration(drivers::AllocDir directory, const client::FetchData& requested, const Notify& notify)
         : directory_{std::move(directory)}, request_{requested}, report_{notify} {}
@@ -180,12 +180,12 @@ private:
     std::thread thread_;
 };
 
-DataArrivals::DataArrivals(std::string alloc_dir, Open open, Notify notify)
+Migrations::Migrations(std::string alloc_dir, Open open, Notify notify)
     : alloc_dir_{std::move(alloc_dir)}, open_{std::move(open)}, report_{std::move(notify)} {}
 
-DataArrivals::~DataArrivals() { end_all(); }
+Migrations::~Migrations() { end_all(); }
 
-void DataArrivals::begin(const client::FetchData& requested) {
+void Migrations::begin(const client::FetchData& requested) {
     auto one = std::make_shared<Migration>(
         drivers::AllocDir{alloc_dir_, requested.allocation.text()}, requested, report_);
     const std::lock_guard lock{mutex_};
@@ -194,13 +194,13 @@ void DataArrivals::begin(const client::FetchData& requested) {
     Migration::start(one, open_, std::exchange(existing, one));
 }
 
-void DataArrivals::abandon(const Uuid& allocation) {
+void Migrations::abandon(const Uuid& allocation) {
     const std::lock_guard lock{mutex_};
     const auto existing = all_.find(allocation);
     if (existing != all_.end()) existing->second->cancel();
 }
 
-void DataArrivals::end(const Uuid& allocation) {
+void Migrations::end(const Uuid& allocation) {
     std::shared_ptr<Migration> one;
     {
         const std::lock_guard lock{mutex_};
@@ -212,7 +212,7 @@ void DataArrivals::end(const Uuid& allocation) {
     one->join();
 }
 
-void DataArrivals::end_all() {
+void Migrations::end_all() {
     std::map<Uuid, std::shared_ptr<Migration>> all;
     {
         const std::lock_guard lock{mutex_};

@@ -16,7 +16,7 @@
 
 namespace drover::agent {
 
-class DataArrivals {
+class Migrations {
 public:
     // Opens a stream to `node` for the data of an allocation that has ended there.
     using Open = std::function<io::Stream(const Uuid& node, const Uuid& allocation,
@@ -25,10 +25,10 @@ public:
     using Notify = std::function<void(client::Input)>;
 
     // `alloc_dir` holds one directory per allocation.
-    DataArrivals(std::string alloc_dir, Open open, Notify notify);
-    ~DataArrivals();
-    DataArrivals(const DataArrivals&) = delete;
-    DataArrivals& operator=(const DataArrivals&) = delete;
+    Migrations(std::string alloc_dir, Open open, Notify notify);
+    ~Migrations();
+    Migrations(const Migrations&) = delete;
+    Migrations& operator=(const Migrations&) = delete;
 
     // Starts a migration without blocking. An earlier migration for the same allocation is
     // cancelled and its data discarded.

@@ -180,7 +180,7 @@ Result<void> check(const Config& config) {
     if (config.region.empty() || config.region.find('*') != std::string::npos) {
         return refuse("region \"" + config.region + "\": must be a name without *");
     }
-    if (auto kept = check_security(config.protection); !kept) return kept;
+    if (auto kept = check_security(config.security); !kept) return kept;
     if (auto fine = check_log(config.log_level, config.log_outputs); !fine) return fine;
     const ServerBlock& server = config.server;
     if (auto fine = check_server(server); !fine) return fine;

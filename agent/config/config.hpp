@@ -193,7 +193,7 @@ struct Config {
     bool leave_on_interrupt{}, leave_on_terminate{};
     std::map<std::string, std::string> http_api_response_headers;
     bool dev_mode{};
-    SecuritySettings protection;
+    SecuritySettings security;
     LogOutputs log_outputs;
     std::shared_ptr<const Telemetry> telemetry;  // null: there is no such block
     DnsBlock dns;

@@ -291,7 +291,7 @@ void read_client(ConfigBlock& block, ClientBlock& client, std::vector<std::strin
     std::map<std::string, std::string> host_paths;
     block.read("chroot_env", host_paths);
     for (const drivers::DriverKind& kind : drivers::driver_kinds()) {
-        if (!kind.shows_host_paths || host_paths.empty()) continue;
+        if (!kind.uses_chroot_env || host_paths.empty()) continue;
         client.drivers[std::string{kind.name}]["chroot_env"] =
             drivers::ConfigValue::Object(host_paths.begin(), host_paths.end());
     }
@@ -333,13 +333,13 @@ void read_configuration(ConfigBlock& root, Config& config, std::vector<std::stri
     }
     read_dns(root, config.dns);
     if (auto advertise = root.block("advertise")) read_addresses(*advertise, config.advertise);
-    read_security(root, config.protection, ignored);
+    read_security(root, config.security, ignored);
     if (auto server = root.block("server")) {
-        read_server_security(*server, config.protection);
+        read_server_security(*server, config.security);
         read_server(*server, config.server, ignored);
     }
     if (auto client = root.block("client")) {
-        read_client_security(*client, config.protection);
+        read_client_security(*client, config.security);
         read_client(*client, config.client, ignored);
     }
     if (auto autopilot = root.block("autopilot"))

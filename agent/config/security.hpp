@@ -78,10 +78,10 @@ struct SecuritySettings {
 
 // These functions read the blocks acl, tls, limits, keyring and audit, and the security keys of the
 // server and client blocks.
-void read_security(ConfigBlock& root, SecuritySettings& protection,
+void read_security(ConfigBlock& root, SecuritySettings& security,
                    std::vector<std::string>& ignored);
-void read_server_security(ConfigBlock& server, SecuritySettings& protection);
-void read_client_security(ConfigBlock& client, SecuritySettings& protection);
+void read_server_security(ConfigBlock& server, SecuritySettings& security);
+void read_client_security(ConfigBlock& client, SecuritySettings& security);
 
 // Decodes a base64 gossip key of 16, 24 or 32 bytes. Errors never include the key.
 [[nodiscard]] Result<std::string> parse_gossip_key(std::string_view text);

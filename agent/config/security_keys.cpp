@@ -104,22 +104,22 @@ void read_audit(ConfigBlock& block, AuditBlock& audit) {
 
 }  // namespace
 
-void read_security(ConfigBlock& root, SecuritySettings& protection,
+void read_security(ConfigBlock& root, SecuritySettings& security,
                    std::vector<std::string>& ignored) {
-    if (auto block = root.block("acl")) read_acl(*block, protection.acl, ignored);
-    if (auto block = root.block("tls")) read_tls(*block, protection.tls);
-    if (auto block = root.block("limits")) read_limits(*block, protection.limits);
-    if (auto block = root.block("audit")) read_audit(*block, protection.audit);
-    read_keyrings(root, protection.keyring, ignored);
+    if (auto block = root.block("acl")) read_acl(*block, security.acl, ignored);
+    if (auto block = root.block("tls")) read_tls(*block, security.tls);
+    if (auto block = root.block("limits")) read_limits(*block, security.limits);
+    if (auto block = root.block("audit")) read_audit(*block, security.audit);
+    read_keyrings(root, security.keyring, ignored);
 }
 
-void read_server_security(ConfigBlock& server, SecuritySettings& protection) {
-    server.read("encrypt", protection.gossip_key);
-    read_time(server, "acl_token_gc_threshold", protection.acl.expired_token_age);
-    read_time(server, "root_key_gc_interval", protection.keyring.gc_interval);
-    read_time(server, "root_key_gc_threshold", protection.keyring.gc_threshold);
-    read_time(server, "root_key_rotation_threshold", protection.keyring.rotation_threshold);
-    IdentityBlock& identity = protection.identity;
+void read_server_security(ConfigBlock& server, SecuritySettings& security) {
+    server.read("encrypt", security.gossip_key);
+    read_time(server, "acl_token_gc_threshold", security.acl.expired_token_age);
+    read_time(server, "root_key_gc_interval", security.keyring.gc_interval);
+    read_time(server, "root_key_gc_threshold", security.keyring.gc_threshold);
+    read_time(server, "root_key_rotation_threshold", security.keyring.rotation_threshold);
+    IdentityBlock& identity = security.identity;
     server.read("oidc_issuer", identity.oidc_issuer);
     if (auto block = server.block("client_introduction")) {
         read_word(*block, "enforcement", identity.introduction_enforcement,
@@ -128,11 +128,11 @@ void read_server_security(ConfigBlock& server, SecuritySettings& protection) {
         read_time(*block, "max_identity_ttl", identity.introduction_ttl_max);
         block->finish();
     }
-    protection.acl.requires_introduction = identity.introduction_enforcement == "strict";
+    security.acl.requires_introduction = identity.introduction_enforcement == "strict";
 }
 
-void read_client_security(ConfigBlock& client, SecuritySettings& protection) {
-    client.read("intro_token", protection.identity.introduction_token);
+void read_client_security(ConfigBlock& client, SecuritySettings& security) {
+    client.read("intro_token", security.identity.introduction_token);
 }
 
 }  // namespace drover::agent

@@ -33,7 +33,7 @@ struct TemplateRules {
     TemplateWait wait;
     // wait_bounds: the lowest `min` and the highest `max` that a job may set. 0 means no bound.
     Duration wait_min_least{}, wait_max_most{};
-    bool is_wait_told{};  // whether the configuration has a `wait` block
+    bool has_wait_block{};  // whether the configuration has a `wait` block
     Duration block_query_wait{std::chrono::minutes{5}};
     TemplateRetry nomad_retry{}, consul_retry{}, vault_retry{};
 };

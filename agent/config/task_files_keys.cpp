@@ -49,7 +49,7 @@ void read_templates(ConfigBlock& block, TemplateRules& rules, std::vector<std::s
     block.read("disable_file_sandbox", rules.reads_anywhere);
     if (auto wait = block.block("wait")) {
         read_wait(*wait, rules.wait.min, rules.wait.max);
-        rules.is_wait_told = true;
+        rules.has_wait_block = true;
     }
     if (auto bounds = block.block("wait_bounds"))
         read_wait(*bounds, rules.wait_min_least, rules.wait_max_most);

@@ -12,7 +12,7 @@ bool is_obsolete_tls(const std::string& version) {
 }
 
 void warn_of_ignored_tls_keys(const Config& config, std::vector<std::string>& warnings) {
-    const TlsBlock& tls = config.protection.tls;
+    const TlsBlock& tls = config.security.tls;
     const auto warn_if = [&](bool is_ignored, const std::string& key, const std::string& why) {
         if (is_ignored) warnings.push_back(key + " has no effect " + why);
     };
@@ -28,13 +28,13 @@ void warn_of_ignored_tls_keys(const Config& config, std::vector<std::string>& wa
             "because the agent's minimum version is tls12");
     warn_if(is_on && tls.min_version == "tls13" && !tls.cipher_suites.empty(),
             "tls.tls_cipher_suites", "with tls13, whose suites are fixed");
-    warn_if(!config.server.enabled && !config.protection.gossip_key.empty(), "server.encrypt",
+    warn_if(!config.server.enabled && !config.security.gossip_key.empty(), "server.encrypt",
             "on an agent without a server");
 }
 
 void warn_of_unprotected_ports(const Config& config, const Addressing& addresses,
                                std::vector<std::string>& warnings) {
-    const TlsBlock& tls = config.protection.tls;
+    const TlsBlock& tls = config.security.tls;
     if (tls.rpc && tls.rpc_upgrade_mode) {
         warnings.emplace_back(
             "tls.rpc_upgrade_mode is on: agents without a certificate are still accepted, also as "
@@ -49,7 +49,7 @@ void warn_of_unprotected_ports(const Config& config, const Addressing& addresses
     if (!tls.http || !tls.verify_https_client) open = addresses.http.listen;
     if (config.server.enabled && !tls.rpc)
         open.insert(open.end(), addresses.rpc.listen.begin(), addresses.rpc.listen.end());
-    if (!config.protection.acl.enabled) {
+    if (!config.security.acl.enabled) {
         std::string warning = acl_disabled_warning(open);
         if (!warning.empty()) warnings.push_back(std::move(warning));
         return;
@@ -95,7 +95,7 @@ Result<void> check_tls(const TlsBlock& tls) {
 io::TlsRules rules_of(const TlsBlock& tls) {
     io::TlsRules rules;
     if (tls.min_version == "tls13") rules.oldest = io::TlsRules::Version::tls13;
-    rules.prefers_own_order = tls.prefer_server_cipher_suites;
+    rules.prefers_server_ciphers = tls.prefer_server_cipher_suites;
     std::string names = tls.cipher_suites;
     std::ranges::replace(names, ',', ' ');
     std::istringstream words{names};

@@ -42,7 +42,7 @@ namespace drover::agent {
 constexpr std::uint32_t protocol_version = 1;
 constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // the size of a worker queue
 
-struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspectable {
+struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager, Inspectable {
     Impl(Config told, OnHalt halt) : config_{std::move(told)}, on_halt{std::move(halt)} {}
     ~Impl() override;
 
@@ -66,7 +66,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspect
     void watch_interfaces();
 
     [[nodiscard]] std::string non_member_warning(
-        const std::vector<Contact::Meeting>& meetings) const;
+        const std::vector<JoinDialer::DialResult>& meetings) const;
     void add_remote_servers(std::vector<Member>& members) const;
     void answer_regions_calls();
     [[nodiscard]] io::Handshake probe_handshake();
@@ -74,7 +74,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspect
     // port.
     [[nodiscard]] io::TransportOptions options_for(AgentPort port) const;
     // Checks whether the peer may perform the action, and logs a rejection.
-    [[nodiscard]] bool allows(const io::Peer& peer, PeerAct act);
+    [[nodiscard]] bool allows(const io::Peer& peer, PeerAction act);
 
     void found(const std::vector<membership::Card>& founders);
     void admit(const membership::Card& newcomer);
@@ -89,8 +89,8 @@ struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspect
     [[nodiscard]] server::ServerInfoPtr self() const;
     [[nodiscard]] membership::Card card() const;
 
-    Asked ask(server::RequestPtr request, OnResponse on_response) override;
-    void abandon(Asked asked) override;
+    RequestHandle ask(server::RequestPtr request, OnResponse on_response) override;
+    void abandon(RequestHandle asked) override;
     [[nodiscard]] const Config& config() const override { return *current_config; }
     [[nodiscard]] Result<void> reload() override;
     bool forget_remote_server(const std::string& name) override;
@@ -98,18 +98,19 @@ struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspect
     [[nodiscard]] AgentFacts facts() const override;
     [[nodiscard]] Uuid mint() override;
     [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& told) override;
-    [[nodiscard]] Result<KeyringReport> order_keyring(const KeyringOrder& key_request) override;
+    [[nodiscard]] Result<GossipKeyReport> apply_key_request(
+        const GossipKeyRequest& key_request) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
     [[nodiscard]] bool offer_parsing(std::function<void()> work) override;
     [[nodiscard]] bool offer_serf_work(std::function<void()> work) override;
-    std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
+    std::unique_ptr<FileStream> read_files(const Uuid& node, FileRequest request,
+                                           FileReceiver receiver) override;
+    std::unique_ptr<FileStream> execute(const Uuid& node, TaskRequest task_request,
                                         FileReceiver receiver) override;
-    std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish task_request,
-                                    FileReceiver receiver) override;
     [[nodiscard]] LocalFiles find_files(const FileRequest& request) const;
-    void execute_locally(const TaskWish& task_request, FileReceiver receiver);
-    std::unique_ptr<RunningCommand> run(const Uuid& node, CommandWish task_request,
-                                        CommandReceiver receiver) override;
+    void execute_locally(const TaskRequest& task_request, FileReceiver receiver);
+    std::unique_ptr<ExecStream> run(const Uuid& node, ExecRequest task_request,
+                                    CommandReceiver receiver) override;
     [[nodiscard]] io::Target route_to(const Uuid& node) const;
 
     Config config_;  // the configuration at startup
@@ -133,17 +134,17 @@ struct Agent::Impl : Backend, AgentOperations, TaskKeeper, GossipKeeper, Inspect
     std::map<std::uint64_t, std::optional<Instant>> foreign_servers;
 
     // The components are listed in construction order, and are destroyed in reverse order.
-    Rounds rounds;  // log readers use the poller, and may outlive it
-    const PeerRights rights{config_.region, config_.protection.tls.verify_server_hostname};
-    SeldomLog rejection_log{"rpc"};
-    std::unique_ptr<OwnCertificate> certificate;    // null without TLS
+    Poller rounds;  // log readers use the poller, and may outlive it
+    const PeerRights rights{config_.region, config_.security.tls.verify_server_hostname};
+    RateLimitedLog rejection_log{"rpc"};
+    std::unique_ptr<AgentCertificate> certificate;  // null without TLS
     std::shared_ptr<GossipKeyring> gossip_keyring;  // null without a gossip key
     std::unique_ptr<ServerHost> server;
     std::unique_ptr<NodeService> logs;
-    std::unique_ptr<NodeLines>
+    std::unique_ptr<ReverseConnections>
         reverse_connections;  // only on an agent that is both server and client
     std::unique_ptr<io::Transport> transport;
-    std::unique_ptr<NodeProofs> node_authenticator;  // only on a server with TLS and ACLs
+    std::unique_ptr<NodeAuthenticator> node_authenticator;  // only on a server with TLS and ACLs
     std::unique_ptr<ServerLink> link;
     std::shared_ptr<OtherRegions> other_regions;  // null if `join` is null
     std::unique_ptr<Join> join;

@@ -33,14 +33,14 @@ server::ResponsePtr failed_response(Errc code, std::string message) {
 }
 
 Result<std::shared_ptr<AuditLog>> audit_log_for(const Config& config) {
-    if (!config.protection.audit.enabled) return std::shared_ptr<AuditLog>{};
-    return AuditLog::open(config.protection.audit, config.data_dir,
+    if (!config.security.audit.enabled) return std::shared_ptr<AuditLog>{};
+    return AuditLog::open(config.security.audit, config.data_dir,
                           [](const std::string& text) { log(LogLevel::warn, "audit", text); });
 }
 
 // Serves the list of server addresses, which is public although the rest of the Raft configuration
 // is not.
-void answer_peers_calls(Reception& front_end) {
+void answer_peers_calls(FrontEnd& front_end) {
     front_end.on_call(peers_call, [&front_end](const server::RequestPtr& call, auto reply) {
         schema::Request query;
         query.set_request_id(call->request_id());
@@ -74,7 +74,7 @@ Result<void> Agent::Impl::start_client() {
     AskServer ask_server;
     if (server) {
         ask_server = [this](const client::RequestPtr& request, Duration, const OnReply& reply) {
-            const Asked asked = server->ask(
+            const RequestHandle asked = server->ask(
                 request, [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
             return [this, asked] { abandon(asked); };
         };
@@ -83,14 +83,14 @@ Result<void> Agent::Impl::start_client() {
         // caller.
         const auto follow_servers = [this](const schema::Response& response) {
             const bool is_named = !response.caller().empty();
-            if (config_.protection.acl.enabled || (!is_named && response.has_failure())) return;
+            if (config_.security.acl.enabled || (!is_named && response.has_failure())) return;
             if (servers_check_access_.exchange(is_named) == is_named) return;
             logs->access().set_enabled(is_named);
             if (is_named) log(LogLevel::warn, "client", follows_servers_text);
         };
         ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
                                             const OnReply& reply) {
-            const Asked asked = link->ask(
+            const RequestHandle asked = link->ask(
                 request, timeout,
                 [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
                     if (response) follow_servers(*response);
@@ -101,7 +101,8 @@ Result<void> Agent::Impl::start_client() {
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
         return transport->open_stream(
-            route_to(node), opening_for_data(node, allocation, node_credential(config_, node_id)),
+            route_to(node),
+            opening_for_migration(node, allocation, node_credential(config_, node_id)),
             std::move(handlers));
     };
     auto started = ClientHost::start(config_, addressing().http.advertised, std::move(ask_server),
@@ -111,7 +112,7 @@ Result<void> Agent::Impl::start_client() {
     return {};
 }
 
-Asked Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
+RequestHandle Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
     if (server) return server->ask(std::move(request), std::move(on_response));
     return link->ask(std::move(request), ask_timeout,
                      [on_response = std::move(on_response)](
@@ -125,7 +126,7 @@ Asked Agent::Impl::ask(server::RequestPtr request, OnResponse on_response) {
                      });
 }
 
-void Agent::Impl::abandon(Asked asked) {
+void Agent::Impl::abandon(RequestHandle asked) {
     if (server) {
         server->abandon(asked);
     } else {
@@ -182,12 +183,12 @@ AgentFacts Agent::Impl::facts() const {
     return facts;
 }
 
-std::unique_ptr<Reading> Agent::Impl::read_files(const Uuid& node, FileRequest request,
-                                                 FileReceiver receiver) {
-    const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
+std::unique_ptr<FileStream> Agent::Impl::read_files(const Uuid& node, FileRequest request,
+                                                    FileReceiver receiver) {
+    const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
         if (!client || node != node_id) {
-            return ask_remotely(rounds, *transport, route_to(node), opening_for(node, request),
-                                std::move(watched));
+            return open_remote_stream(rounds, *transport, route_to(node),
+                                      opening_for(node, request), std::move(watched));
         }
         LocalFiles files = find_files(request);
         if (!files.directory.empty())
@@ -208,20 +209,20 @@ LocalFiles Agent::Impl::find_files(const FileRequest& request) const {
     return files;
 }
 
-std::unique_ptr<Reading> Agent::Impl::fulfil(const Uuid& node, TaskWish task_request,
-                                             FileReceiver receiver) {
+std::unique_ptr<FileStream> Agent::Impl::execute(const Uuid& node, TaskRequest task_request,
+                                                 FileReceiver receiver) {
     if (client && node == node_id) {
         execute_locally(task_request, std::move(receiver));
         return nullptr;
     }
-    return ask_remotely(rounds, *transport, route_to(node), opening_for(node, task_request),
-                        std::move(receiver));
+    return open_remote_stream(rounds, *transport, route_to(node), opening_for(node, task_request),
+                              std::move(receiver));
 }
 
-void Agent::Impl::execute_locally(const TaskWish& task_request, FileReceiver receiver) {
+void Agent::Impl::execute_locally(const TaskRequest& task_request, FileReceiver receiver) {
     if (!client)
         return receiver.on_end(Error{Errc::not_found, "this agent runs no tasks yet; try again"});
-    if (task_request.kind == TaskWish::Kind::tell_hours) {
+    if (task_request.kind == TaskRequest::Kind::tell_hours) {
         return client->tell_hours(task_request, [receiver](const Result<std::string>& result) {
             if (!result) return receiver.on_end(result.error());
             FileChunk chunk;
@@ -230,7 +231,7 @@ void Agent::Impl::execute_locally(const TaskWish& task_request, FileReceiver rec
             receiver.on_end({});
         });
     }
-    if (task_request.kind == TaskWish::Kind::tell_checks) {
+    if (task_request.kind == TaskRequest::Kind::tell_checks) {
         return client->tell_checks(task_request.allocation, [receiver](const auto& checks) {
             // There are no results for an allocation that has not arrived yet or whose files were
             // removed.
@@ -240,9 +241,9 @@ void Agent::Impl::execute_locally(const TaskWish& task_request, FileReceiver rec
             receiver.on_end({});
         });
     }
-    const bool renews = task_request.kind == TaskWish::Kind::renew_identity;
-    if (renews || task_request.kind == TaskWish::Kind::tell_identity) {
-        return client->identity().ask(renews, [receiver, renews](const Result<HeldIdentity>& held) {
+    const bool renews = task_request.kind == TaskRequest::Kind::renew_identity;
+    if (renews || task_request.kind == TaskRequest::Kind::tell_identity) {
+        return client->identity().ask(renews, [receiver, renews](const Result<StoredJwt>& held) {
             if (!held) return receiver.on_end(held.error());
             schema::JsonValue json{schema::JsonValue::Object{}};
             if (!renews) json.set("Claims", held->claims);
@@ -252,9 +253,9 @@ void Agent::Impl::execute_locally(const TaskWish& task_request, FileReceiver rec
             receiver.on_end({});
         });
     }
-    const bool of_node = task_request.kind == TaskWish::Kind::measure_node;
-    if (!of_node && task_request.kind != TaskWish::Kind::measure_allocation)
-        return client->fulfil(task_request, std::move(receiver.on_end));
+    const bool of_node = task_request.kind == TaskRequest::Kind::measure_node;
+    if (!of_node && task_request.kind != TaskRequest::Kind::measure_allocation)
+        return client->execute(task_request, std::move(receiver.on_end));
     const auto on_end = receiver.on_end;
     const bool taken = offer([this, task_request, of_node, receiver = std::move(receiver)] {
         FileChunk result;
@@ -270,8 +271,8 @@ void Agent::Impl::execute_locally(const TaskWish& task_request, FileReceiver rec
                  "too many requests for statistics are waiting on this agent; try again later"});
 }
 
-std::unique_ptr<RunningCommand> Agent::Impl::run(const Uuid& node, CommandWish task_request,
-                                                 CommandReceiver receiver) {
+std::unique_ptr<ExecStream> Agent::Impl::run(const Uuid& node, ExecRequest task_request,
+                                             CommandReceiver receiver) {
     const auto begin = [&](CommandReceiver watched) {
         if (client && node == node_id) return client->run(task_request, std::move(watched));
         return run_remotely(*transport, route_to(node), opening_for(node, task_request),

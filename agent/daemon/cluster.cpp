@@ -44,11 +44,11 @@ Result<void> Agent::Impl::describe_server() {
 NodeService::Local Agent::Impl::local_services() {
     NodeService::Local here;
     here.find_files = [this](const FileRequest& request) { return find_files(request); };
-    here.fulfil = [this](const TaskWish& task_request, FileReceiver receiver) {
+    here.execute = [this](const TaskRequest& task_request, FileReceiver receiver) {
         execute_locally(task_request, std::move(receiver));
     };
-    here.run = [this](CommandWish task_request,
-                      CommandReceiver receiver) -> std::unique_ptr<RunningCommand> {
+    here.run = [this](ExecRequest task_request,
+                      CommandReceiver receiver) -> std::unique_ptr<ExecStream> {
         if (client) return client->run(std::move(task_request), std::move(receiver));
         CommandOutput last;
         last.failure = Error{Errc::not_found, "this agent runs no tasks yet; try again"};
@@ -58,9 +58,9 @@ NodeService::Local Agent::Impl::local_services() {
     here.ask = [this](server::RequestPtr request, OnResponse on_response) {
         return ask(std::move(request), std::move(on_response));
     };
-    here.abandon = [this](Asked asked) { abandon(asked); };
+    here.abandon = [this](RequestHandle asked) { abandon(asked); };
     here.inspector = &inspector;
-    here.checks_access = config_.protection.acl.enabled;
+    here.checks_access = config_.security.acl.enabled;
     return here;
 }
 
@@ -81,10 +81,10 @@ Result<void> Agent::Impl::start_reverse_connections() {
     if (!server || !config_.client.enabled || config_.dev_mode) return {};
     auto options = node_options();
     if (!options) return tl::unexpected{options.error()};
-    auto started = NodeLines::start(
+    auto started = ReverseConnections::start(
         std::move(*options),
         [this](const io::Peer& from, const std::string& opening, io::Stream stream) {
-            if (allows(from, PeerAct::open_stream))
+            if (allows(from, PeerAction::open_stream))
                 logs->serve(*transport, opening, std::move(stream));
         });
     if (!started) return tl::unexpected{started.error()};
@@ -108,18 +108,18 @@ Result<void> Agent::Impl::start_transport() {
     }
     // Nodes are authenticated only if ACLs are enabled. Without ACLs the engine checks no node
     // secret, and a stream carries no token.
-    const bool authenticates_nodes = server && options.tls && config_.protection.acl.enabled;
+    const bool authenticates_nodes = server && options.tls && config_.security.acl.enabled;
     options.doubts_identities = authenticates_nodes;
     io::TransportHandlers handlers;
     handlers.on_message = [this](const io::Peer& from, io::Lane, std::string bytes) {
-        if (!allows(from, PeerAct::send_peer_message)) return;
+        if (!allows(from, PeerAction::send_peer_message)) return;
         const auto id = Uuid::from_text(from.node);
         if (server && id)
             server->message(membership::raft_id_of(*id), from.address, std::move(bytes));
     };
     handlers.on_request = [this](const io::Peer& from, std::string bytes,
                                  const io::Responder& responder) {
-        if (!allows(from, server ? PeerAct::send_request : PeerAct::name_servers)) return;
+        if (!allows(from, server ? PeerAction::send_request : PeerAction::name_servers)) return;
         if (server) return server->request(from, std::move(bytes), responder);
         link->told(bytes);
         responder.respond({});
@@ -129,7 +129,7 @@ Result<void> Agent::Impl::start_transport() {
     };
     handlers.on_stream = [this](const io::Peer& from, const std::string& opening,
                                 io::Stream stream) {
-        if (!allows(from, PeerAct::open_stream)) return;
+        if (!allows(from, PeerAction::open_stream)) return;
         logs->serve(*transport, opening, std::move(stream));
     };
     handlers.on_peer = [this](const io::PeerEvent& event) { peer_event(event); };
@@ -138,7 +138,7 @@ Result<void> Agent::Impl::start_transport() {
     // The handlers use `transport`, so it must be set before they run.
     transport = std::move(*opened);
     if (authenticates_nodes) {
-        node_authenticator = std::make_unique<NodeProofs>(
+        node_authenticator = std::make_unique<NodeAuthenticator>(
             rounds, *transport, [this](server::RequestPtr request, OnResponse on_response) {
                 server->ask(std::move(request), std::move(on_response));
             });
@@ -224,7 +224,7 @@ Result<void> Agent::Impl::start_join() {
     };
     handlers.on_greeting = [this](const membership::Card& from) { greeted(from); };
     handlers.is_of_region = [this](const io::Peer& peer) {
-        return rights.check(peer, PeerAct::join).has_value();
+        return rights.check(peer, PeerAction::join).has_value();
     };
     const auto regions =
         std::make_shared<OtherRegions>(config_.server_dir() + "/other-regions", handshake.self);
@@ -259,8 +259,9 @@ io::Handshake Agent::Impl::probe_handshake() {
 // must use retry_join instead.
 Result<void> Agent::Impl::run_start_join(const Addressing& where) {
     if (where.start_join.empty()) return {};
-    auto contact = Contact::start(where.start_join, probe_handshake(),
-                                  config_.server.join.retry_interval, options_for(AgentPort::serf));
+    auto contact =
+        JoinDialer::start(where.start_join, probe_handshake(), config_.server.join.retry_interval,
+                          options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
     const auto met = (*contact)->wait(1);
     if (met) return {};
@@ -276,8 +277,8 @@ Result<void> Agent::Impl::limit_joining() {
     const Addressing where = addressing();
     const auto& addresses = server ? where.retry_join : where.servers;
     if (block.retry_max == 0 || addresses.empty() || (server && server->has_state())) return {};
-    auto contact = Contact::start(addresses, probe_handshake(), block.retry_interval,
-                                  options_for(server ? AgentPort::serf : AgentPort::rpc));
+    auto contact = JoinDialer::start(addresses, probe_handshake(), block.retry_interval,
+                                     options_for(server ? AgentPort::serf : AgentPort::rpc));
     if (!contact) return tl::unexpected{contact.error()};
     join_limit = std::make_unique<JoinLimit>(
         std::move(*contact), block.retry_max,

@@ -70,7 +70,7 @@ Result<void> prepare_data_dir(const Config& config) {
     std::error_code error;
     for (const fs::path& part : {fs::path{config.server_dir()}, fs::path{config.client_dir()}}) {
         if (!fs::is_directory(part, error)) continue;
-        if (auto closed = io::close_to_others(part); !closed) {
+        if (auto closed = io::make_tree_private(part); !closed) {
             log(LogLevel::warn, "agent", closed.error().message);
         }
     }

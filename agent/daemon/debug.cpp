@@ -122,12 +122,12 @@ struct Agent::Impl::Inspecting : Inspector {
 
     // ---- debug requests
 
-    std::unique_ptr<Reading> inspect(Inspection inspection, FileReceiver receiver) override {
-        const auto begin = [&](FileReceiver watched) -> std::unique_ptr<Reading> {
-            const auto way = find_way(inspection);
+    std::unique_ptr<FileStream> inspect(DebugRequest inspection, FileReceiver receiver) override {
+        const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
+            const auto way = next_hop(inspection);
             if (way && *way) {
-                return ask_remotely(agent.rounds, *agent.transport, **way, opening_for(inspection),
-                                    std::move(watched));
+                return open_remote_stream(agent.rounds, *agent.transport, **way,
+                                          opening_for(inspection), std::move(watched));
             }
             auto producer =
                 way ? producer_for(inspection) : Result<Producer>{tl::unexpected{way.error()}};
@@ -143,7 +143,7 @@ struct Agent::Impl::Inspecting : Inspector {
         return agent.logs->access().read(grant_for(inspection), std::move(receiver), begin);
     }
 
-    Result<std::optional<io::Target>> find_way(Inspection& inspection) override {
+    Result<std::optional<io::Target>> next_hop(DebugRequest& inspection) override {
         using Way = std::optional<io::Target>;
         if (inspection.node) {
             if (agent.config_.client.enabled && *inspection.node == agent.node_id) return Way{};
@@ -169,8 +169,8 @@ struct Agent::Impl::Inspecting : Inspector {
         return fail(Errc::not_found, unknown_server_text + named);
     }
 
-    Result<Producer> producer_for(const Inspection& debug_request) {
-        using Kind = Inspection::Kind;
+    Result<Producer> producer_for(const DebugRequest& debug_request) {
+        using Kind = DebugRequest::Kind;
         const Config& config = agent.config();
         if (stream_slots.use_count() > inspections_max) {
             return fail(
@@ -192,9 +192,9 @@ struct Agent::Impl::Inspecting : Inspector {
         return in_background([id] { return Result<JsonValue>{host_data(id)}; });
     }
 
-    Result<JsonValue> meta_after(const Inspection& debug_request) {
+    Result<JsonValue> meta_after(const DebugRequest& debug_request) {
         if (!agent.client) return fail(Errc::not_found, "No local Node and node_id not provided");
-        if (debug_request.kind == Inspection::Kind::change_meta) {
+        if (debug_request.kind == DebugRequest::Kind::change_meta) {
             const auto changed = agent.client->change_meta(debug_request.subject);
             if (!changed) return tl::unexpected{changed.error()};
         }
@@ -222,7 +222,7 @@ struct Agent::Impl::Inspecting : Inspector {
 
     // ---- the agent's metrics and statistics
 
-    bool tell_metrics(MetricsForm form, std::function<void(std::string)> then) override {
+    bool render_metrics(MetricsForm form, std::function<void(std::string)> then) override {
         return exporter.scrape(form, std::move(then));
     }
 
@@ -304,12 +304,13 @@ struct Agent::Impl::Inspecting : Inspector {
             if (!whole) return tl::unexpected{whole.error()};
             address = std::move(*whole);
         }
-        auto contact = Contact::start(addresses, agent.probe_handshake(), std::chrono::seconds{1},
-                                      agent.options_for(AgentPort::rpc));
+        auto contact =
+            JoinDialer::start(addresses, agent.probe_handshake(), std::chrono::seconds{1},
+                              agent.options_for(AgentPort::rpc));
         if (!contact) return tl::unexpected{contact.error()};
         std::vector<std::string> reached;
         std::string reasons;
-        for (Contact::Meeting& meeting : (*contact)->meet_each()) {
+        for (JoinDialer::DialResult& meeting : (*contact)->dial_each()) {
             if (meeting.failure.empty() && !may_turn_to(meeting.node))
                 meeting.failure = "it is not in the cluster of this agent's own server";
             if (meeting.failure.empty()) reached.push_back(meeting.address);

@@ -47,8 +47,8 @@ Result<void> Agent::Impl::start_dns() {
         return ask(std::make_shared<const schema::Request>(std::move(request)),
                    std::move(on_response));
     };
-    auto started = dns::DnsServer::start(config_.dns, *addresses,
-                                         {ask_catalog, [this](Asked asked) { abandon(asked); }});
+    auto started = dns::DnsServer::start(
+        config_.dns, *addresses, {ask_catalog, [this](RequestHandle asked) { abandon(asked); }});
     if (!started) return tl::unexpected{started.error()};
     dns_server = std::move(*started);
     for (const io::Ip& address : *addresses) {

@@ -27,14 +27,14 @@ void log_request(const io::HttpRequest& request) {
 
 Result<void> Agent::Impl::start_http() {
     api = std::make_unique<Api>(*this);
-    const SecuritySettings& protection = config_.protection;
+    const SecuritySettings& security = config_.security;
     for (const auto& where : addressing().http.listen) {
         io::HttpServerOptions options;
         options.listen = where;
-        if (protection.tls.http) options.tls = certificate->credentials();
-        options.asks_for_certificates = protection.tls.verify_https_client;
-        options.handshake_timeout = timeout_of(protection.limits.https_handshake_timeout);
-        options.connections_per_address_max = protection.limits.http_max_conns_per_client;
+        if (security.tls.http) options.tls = certificate->credentials();
+        options.asks_for_certificates = security.tls.verify_https_client;
+        options.handshake_timeout = timeout_of(security.limits.https_handshake_timeout);
+        options.connections_per_address_max = security.limits.http_max_conns_per_client;
         options.defers_bodies = true;
         auto started = io::HttpServer::start(
             std::move(options), [this](io::HttpRequest request, io::HttpResponder responder) {

@@ -38,10 +38,11 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
         addresses.push_back(std::move(*complete));
     }
     const bool was_member = server->leader() != 0;
-    auto contact = Contact::start(addresses, probe_handshake(), config_.server.join.retry_interval,
-                                  options_for(AgentPort::serf));
+    auto contact =
+        JoinDialer::start(addresses, probe_handshake(), config_.server.join.retry_interval,
+                          options_for(AgentPort::serf));
     if (!contact) return tl::unexpected{contact.error()};
-    const auto meetings = (*contact)->meet_each();
+    const auto meetings = (*contact)->dial_each();
     JoinOutcome joined;
     std::vector<std::string> answering;
     for (const auto& meeting : meetings) {
@@ -59,7 +60,8 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
 
 // Returns a warning about the servers that responded but did not become members of this cluster.
 // They may belong to another cluster.
-std::string Agent::Impl::non_member_warning(const std::vector<Contact::Meeting>& meetings) const {
+std::string Agent::Impl::non_member_warning(
+    const std::vector<JoinDialer::DialResult>& meetings) const {
     std::string named;
     for (Duration waited{}; waited <= admission_timeout; waited += admission_poll_interval) {
         const auto members = server->servers();

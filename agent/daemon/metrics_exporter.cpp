@@ -201,10 +201,10 @@ struct Exporter::Impl {
     std::shared_ptr<const Report> shared;
     Instant shared_at;
     io::WorkerPool worker{{.threads = 1, .queue_bytes_max = waiting_scrapes_max * scrape_bytes}};
-    std::unique_ptr<Rounds::Turn> pushing;
+    std::unique_ptr<Poller::Handle> pushing;
 };
 
-Exporter::Exporter(const Config& config, Rounds& rounds, Sources sources)
+Exporter::Exporter(const Config& config, Poller& rounds, Sources sources)
     : impl_{std::make_unique<Impl>(config, std::move(sources))} {
     const Telemetry& configured = impl_->telemetry;
     if (impl_->sources.client != nullptr)

@@ -27,23 +27,23 @@ io::TransportKey transport_key_of(const std::shared_ptr<GossipKeyring>& keyring)
 }  // namespace
 
 Result<void> Agent::Impl::load_secrets() {
-    const SecuritySettings& protection = config_.protection;
-    if (protection.tls.http || protection.tls.rpc) {
-        auto loaded = OwnCertificate::load(config_, rights, rounds);
+    const SecuritySettings& security = config_.security;
+    if (security.tls.http || security.tls.rpc) {
+        auto loaded = AgentCertificate::load(config_, rights, rounds);
         if (!loaded) return tl::unexpected{loaded.error()};
         certificate = std::move(*loaded);
     }
     if (!config_.server.enabled) return {};
     const std::string file = config_.server_dir() + "/serf.keyring";
-    auto opened = GossipKeyring::open(file, protection.gossip_key);
+    auto opened = GossipKeyring::open(file, security.gossip_key);
     if (!opened) return tl::unexpected{opened.error()};
     gossip_keyring = std::move(*opened);
     if (!gossip_keyring) return {};
-    if (protection.gossip_key.empty()) {
+    if (security.gossip_key.empty()) {
         log(LogLevel::info, "server.join",
             "the serf port is encrypted with the keys in " + file +
                 "; delete that file to turn encryption off");
-    } else if (gossip_keyring->contents().keys.front() != protection.gossip_key) {
+    } else if (gossip_keyring->contents().keys.front() != security.gossip_key) {
         log(LogLevel::warn, "server.join",
             "server.encrypt has no effect: the keys in " + file +
                 " take precedence. Change them with `drover operator gossip keyring`, or delete "
@@ -53,16 +53,16 @@ Result<void> Agent::Impl::load_secrets() {
 }
 
 io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
-    const SecuritySettings& protection = config_.protection;
+    const SecuritySettings& security = config_.security;
     io::TransportOptions options;
-    options.handshake_timeout = timeout_of(protection.limits.rpc_handshake_timeout);
+    options.handshake_timeout = timeout_of(security.limits.rpc_handshake_timeout);
     // A node's templates may hold HubLimits::lookups_max blocking queries open, and its heartbeats
     // must still get through.
     if (port == AgentPort::rpc) options.incoming_requests_max = 12288;
-    options.connections_per_address_max = protection.limits.rpc_max_conns_per_client;
+    options.connections_per_address_max = security.limits.rpc_max_conns_per_client;
     // The serf port also needs TLS, because any peer on it can add a server to the cluster.
-    if (protection.tls.rpc) {
-        options.tls = io::TransportTls{certificate->credentials(), protection.tls.rpc_upgrade_mode,
+    if (security.tls.rpc) {
+        options.tls = io::TransportTls{certificate->credentials(), security.tls.rpc_upgrade_mode,
                                        [this, port](const io::Peer& peer, bool dialled) {
                                            return rights.admit(peer, port, dialled);
                                        }};
@@ -71,20 +71,20 @@ io::TransportOptions Agent::Impl::options_for(AgentPort port) const {
     return options;
 }
 
-bool Agent::Impl::allows(const io::Peer& peer, PeerAct act) {
+bool Agent::Impl::allows(const io::Peer& peer, PeerAction act) {
     const auto allowed = rights.check(peer, act);
     if (!allowed) rejection_log.warn(allowed.error().message);
     return allowed.has_value();
 }
 
-Result<KeyringReport> Agent::Impl::order_keyring(const KeyringOrder& key_request) {
+Result<GossipKeyReport> Agent::Impl::apply_key_request(const GossipKeyRequest& key_request) {
     if (!gossip_keyring) {
         return fail(Errc::unsupported,
                     "this server has no gossip keyring, because its serf port is not encrypted; "
                     "set server.encrypt on every server and restart them");
     }
     const auto own = self();
-    std::vector<KeyringHolder> holders{{own->name(), ""}};
+    std::vector<KeyringServer> holders{{own->name(), ""}};
     const schema::MemberList list = server->members();
     for (const auto& member : list.members()) {
         const schema::ServerInfo& other = member.server();
@@ -95,7 +95,7 @@ Result<KeyringReport> Agent::Impl::order_keyring(const KeyringOrder& key_request
         }
         holders.push_back({other.name(), other.serf_address()});
     }
-    return order_keyrings(
+    return apply_to_all_keyrings(
         *gossip_keyring, key_request, holders,
         [this](const std::string& address, std::string bytes, io::RequestCallback callback) {
             join->ask(address, std::move(bytes), std::move(callback));

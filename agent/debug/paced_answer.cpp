@@ -15,9 +15,9 @@ constexpr Duration full_receiver_pause = std::chrono::milliseconds{20};
 constexpr Duration monitor_pause = std::chrono::milliseconds{100};
 constexpr Duration monitor_heartbeat = std::chrono::seconds{1};
 
-class ProducedReading : public Reading {
+class ProducedReading : public FileStream {
 public:
-    ProducedReading(Rounds& rounds, Producer producer, FileReceiver receiver)
+    ProducedReading(Poller& rounds, Producer producer, FileReceiver receiver)
         : producer_{std::move(producer)},
           receiver_{std::move(receiver)},
           turn_{rounds.begin([this] { return poll_once(); })} {}
@@ -36,9 +36,9 @@ private:
         while (step_.bytes) {
             FileChunk chunk;
             chunk.bytes = next_chunk();
-            const Taken taken = receiver_.on_chunk(chunk);
-            if (taken == Taken::later) return full_receiver_pause;
-            if (taken == Taken::never) return std::nullopt;
+            const ChunkResult taken = receiver_.on_chunk(chunk);
+            if (taken == ChunkResult::later) return full_receiver_pause;
+            if (taken == ChunkResult::never) return std::nullopt;
             sent_ += chunk.bytes.size();
             if (sent_ == step_.bytes->size()) step_.bytes.reset();
         }
@@ -59,19 +59,20 @@ private:
     const FileReceiver receiver_;
     Produced step_;
     std::size_t sent_{};
-    const std::unique_ptr<Rounds::Turn> turn_;
+    const std::unique_ptr<Poller::Handle> turn_;
 };
 
 }  // namespace
 
-std::unique_ptr<Reading> read_produced(Rounds& rounds, Producer producer, FileReceiver receiver) {
+std::unique_ptr<FileStream> read_produced(Poller& rounds, Producer producer,
+                                          FileReceiver receiver) {
     return std::make_unique<ProducedReading>(rounds, std::move(producer), std::move(receiver));
 }
 
 Result<Producer> log_monitor(const std::string& level, bool as_json) {
     const auto parsed_level = parse_log_level(level);
     if (!parsed_level) return fail(Errc::invalid_argument, "Unknown log level: " + level);
-    const auto watch = std::make_shared<LogWatch>(*parsed_level, as_json);
+    const auto watch = std::make_shared<LogSubscription>(*parsed_level, as_json);
     log(LogLevel::debug, "monitor", "a monitor has subscribed to this log");
     return Producer{[watch, heartbeat_at = Instant{}]() mutable -> Result<Produced> {
         std::string lines = watch->take();

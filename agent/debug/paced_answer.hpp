@@ -20,8 +20,8 @@ struct Produced {
 // Produces the next step of a response, and must not block.
 using Producer = std::function<Result<Produced>()>;
 
-[[nodiscard]] std::unique_ptr<Reading> read_produced(Rounds& rounds, Producer producer,
-                                                     FileReceiver receiver);
+[[nodiscard]] std::unique_ptr<FileStream> read_produced(Poller& rounds, Producer producer,
+                                                        FileReceiver receiver);
 
 // ---- the agent's producers
 

@@ -19,7 +19,7 @@ struct DnsServer::Parts {
     // A DNS query that waits for the servers' first response about its service.
     struct Waiting {
         Question question;
-        Carrier protocol;
+        IpProtocol protocol;
         Listeners::Respond respond;
         SocketLoop::Timer timer{};
     };
@@ -34,7 +34,7 @@ struct DnsServer::Parts {
         pending.respond(write_reply(pending.question, reply, ttl, pending.protocol));
     }
 
-    void on_query(std::string_view bytes, Carrier protocol, Listeners::Respond respond) {
+    void on_query(std::string_view bytes, IpProtocol protocol, Listeners::Respond respond) {
         auto question = read_question(bytes);
         if (!question) return respond({});
         Waiting pending{std::move(*question), protocol, std::move(respond)};
@@ -62,7 +62,7 @@ struct DnsServer::Parts {
 
     const std::uint32_t ttl;
     const std::shared_ptr<SocketLoop> loop = std::make_shared<SocketLoop>();
-    Listeners listeners{*loop, [this](std::string_view bytes, Carrier protocol, auto respond) {
+    Listeners listeners{*loop, [this](std::string_view bytes, IpProtocol protocol, auto respond) {
                             on_query(bytes, protocol, std::move(respond));
                         }};
     std::optional<ServiceCache> cache;  // cache and zone are created on the loop's thread

@@ -102,7 +102,7 @@ void Listeners::receive(int socket) {
         forget_interface(header);
         sender.address.size = header.msg_namelen;
         sender.arrival_size = header.msg_controllen;
-        on_query_({buffer.data(), static_cast<std::size_t>(count)}, Carrier::udp,
+        on_query_({buffer.data(), static_cast<std::size_t>(count)}, IpProtocol::udp,
                   [socket, sender](std::string bytes) mutable {
                       iovec all{bytes.data(), bytes.size()};
                       const msghdr answer = sender.header(all);
@@ -176,7 +176,7 @@ void Listeners::advance(std::uint64_t number) {
         if (size > query_bytes_max) return close(number);
         if (in.size() < length_bytes + size) break;
         connection.awaits_answer = connection.is_advancing = true;
-        on_query_(std::string_view{in}.substr(length_bytes, size), Carrier::tcp,
+        on_query_(std::string_view{in}.substr(length_bytes, size), IpProtocol::tcp,
                   [this, number](const std::string& bytes) { take_answer(number, bytes); });
         connection.is_advancing = false;
         in.erase(0, length_bytes + size);

@@ -19,7 +19,7 @@ class Listeners {
 public:
     // Must be called exactly once, immediately or later. Empty `bytes` send no response.
     using Respond = std::function<void(const std::string& bytes)>;
-    using OnQuery = std::function<void(std::string_view bytes, Carrier, Respond)>;
+    using OnQuery = std::function<void(std::string_view bytes, IpProtocol, Respond)>;
 
     Listeners(SocketLoop& loop, OnQuery on_query) : loop_{loop}, on_query_{std::move(on_query)} {}
 

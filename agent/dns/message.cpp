@@ -138,8 +138,8 @@ std::optional<Question> read_question(std::string_view bytes) {
 }
 
 std::string write_reply(const Question& question, const Reply& reply, std::uint32_t ttl_seconds,
-                        Carrier protocol) {
-    const std::size_t size_limit = protocol == Carrier::tcp
+                        IpProtocol protocol) {
+    const std::size_t size_limit = protocol == IpProtocol::tcp
                                        ? tcp_bytes
                                        : std::clamp<std::size_t>(question.edns_bytes.value_or(0),
                                                                  plain_udp_bytes, query_bytes_max);

@@ -66,10 +66,10 @@ struct Reply {
 // response.
 [[nodiscard]] std::optional<Question> read_question(std::string_view bytes);
 
-enum class Carrier : std::uint8_t { udp, tcp };
+enum class IpProtocol : std::uint8_t { udp, tcp };
 // If the reply is too large, additional records are dropped first. If answers must be dropped too,
 // the reply has the truncation flag.
 [[nodiscard]] std::string write_reply(const Question& question, const Reply& reply,
-                                      std::uint32_t ttl_seconds, Carrier protocol);
+                                      std::uint32_t ttl_seconds, IpProtocol protocol);
 
 }  // namespace drover::agent::dns

@@ -190,14 +190,16 @@ Result<void> configure_log(std::string_view level, bool json,
     return {};
 }
 
-bool is_logged(LogLevel level) { return level >= own_level.load() || LogWatch::any_wants(level); }
+bool is_logged(LogLevel level) {
+    return level >= own_level.load() || LogSubscription::any_wants(level);
+}
 
 void log(LogLevel level, std::string_view part, const std::string& text,
          const std::source_location& where) {
     if (!is_logged(level)) return;
     const LogLine line{std::chrono::system_clock::now(), level, part, text,
                        with_location ? place_text(where) : std::string{}};
-    if (LogWatch::any_wants(level)) LogWatch::publish_to_all(line);
+    if (LogSubscription::any_wants(level)) LogSubscription::publish_to_all(line);
     if (level < own_level.load()) return;
     print(line);
     write_to_outputs(line);

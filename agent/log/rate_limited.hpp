@@ -14,9 +14,9 @@
 namespace drover::agent {
 
 // Thread-safe.
-class SeldomLog {
+class RateLimitedLog {
 public:
-    explicit SeldomLog(std::string_view part) : part_{part} {}
+    explicit RateLimitedLog(std::string_view part) : part_{part} {}
 
     void warn(const std::string& text) { say(text, text); }
     // `remote` is "host:port". The rate limit ignores the port, which changes with each attempt.

@@ -13,31 +13,31 @@ namespace drover::agent {
 namespace {
 
 std::mutex watches_mutex;
-std::vector<LogWatch*> watches;
+std::vector<LogSubscription*> watches;
 std::atomic<LogLevel> lowest_watched{LogLevel::off};
 
 }  // namespace
 
-LogWatch::LogWatch(LogLevel level, bool json, std::function<void()> on_lines)
+LogSubscription::LogSubscription(LogLevel level, bool json, std::function<void()> on_lines)
     : level_{level}, json_{json}, on_lines_{std::move(on_lines)} {
     const std::lock_guard lock{watches_mutex};
     watches.push_back(this);
     note_lowest_level();
 }
 
-LogWatch::~LogWatch() {
+LogSubscription::~LogSubscription() {
     const std::lock_guard lock{watches_mutex};
     std::erase(watches, this);
     note_lowest_level();
 }
 
-void LogWatch::note_lowest_level() {
+void LogSubscription::note_lowest_level() {
     LogLevel lowest = LogLevel::off;
-    for (const LogWatch* watch : watches) lowest = std::min(lowest, watch->level_);
+    for (const LogSubscription* watch : watches) lowest = std::min(lowest, watch->level_);
     lowest_watched = lowest;
 }
 
-std::string LogWatch::take() {
+std::string LogSubscription::take() {
     const std::lock_guard lock{watches_mutex};
     if (dropped_ != 0) {
         const std::string text = "Monitor dropped " + std::to_string(std::exchange(dropped_, 0)) +
@@ -48,13 +48,13 @@ std::string LogWatch::take() {
     return std::exchange(lines_, {});
 }
 
-bool LogWatch::any_wants(LogLevel level) { return level >= lowest_watched.load(); }
+bool LogSubscription::any_wants(LogLevel level) { return level >= lowest_watched.load(); }
 
-void LogWatch::publish_to_all(const LogLine& line) {
+void LogSubscription::publish_to_all(const LogLine& line) {
     std::string text;
     std::string json;
     const std::lock_guard lock{watches_mutex};
-    for (LogWatch* watch : watches) {
+    for (LogSubscription* watch : watches) {
         if (line.level < watch->level_) continue;
         std::string& form = watch->json_ ? json : text;
         if (form.empty()) form = (watch->json_ ? json_of(line) : text_of(line)) + "\n";

@@ -12,18 +12,18 @@ namespace drover::agent {
 
 struct LogLine;
 
-class LogWatch {
+class LogSubscription {
 public:
     static constexpr std::size_t bytes_max = std::size_t{256} << 10;  // the size of the buffer
 
     // `level` may be more verbose than the agent's own. The optional `on_lines` is called when the
     // first line arrives after a take(), on the logging thread and with a lock held. It may only
     // wake the reader: it must not block, log or use a subscription.
-    LogWatch(LogLevel level, bool json, std::function<void()> on_lines = {});
+    LogSubscription(LogLevel level, bool json, std::function<void()> on_lines = {});
     // Once the destructor returns, `on_lines` is not running and will not be called again.
-    ~LogWatch();
-    LogWatch(const LogWatch&) = delete;
-    LogWatch& operator=(const LogWatch&) = delete;
+    ~LogSubscription();
+    LogSubscription(const LogSubscription&) = delete;
+    LogSubscription& operator=(const LogSubscription&) = delete;
 
     // Returns the lines since the last call, each with its newline. If lines were dropped, a final
     // warning gives their number. Thread-safe.

@@ -13,7 +13,7 @@ int main(int argc, char** argv) {
     const std::string_view command = argc > 1 ? argv[1] : "";
     // _Exit skips the exit handlers, because the leak sanitizer's handler hangs inside a task's PID
     // namespace.
-    if (command == "entrance") std::_Exit(drover::drivers::entrance_main(argc - 1, argv + 1));
+    if (command == "entrance") std::_Exit(drover::drivers::exec_helper_main(argc - 1, argv + 1));
     const int left_out = command == "executor" ? 1 : 0;
     return drover::drivers::executor_main(argc - left_out, argv + left_out);
 }

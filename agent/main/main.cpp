@@ -32,7 +32,8 @@ int main(int argc, char** argv) {
         return drover::agent::fetch::fetch_main();
     // Hidden: what lets a further command into a task.
     if (argc > 1 && std::string{argv[1]} == "entrance") {
-        std::_Exit(drover::drivers::entrance_main(argc - 1, argv + 1));  // see executor_program.cpp
+        std::_Exit(
+            drover::drivers::exec_helper_main(argc - 1, argv + 1));  // see executor_program.cpp
     }
     google::protobuf::SetLogHandler(log_for_protobuf);
     return drover::agent::cli::run_command_line({argv + 1, argv + argc});

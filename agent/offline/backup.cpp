@@ -51,7 +51,7 @@ Result<fs::path> back_up(const fs::path& directory) {
     fs::remove_all(partial, error);  // of an attempt that was interrupted
     if (!error) fs::copy(directory, partial, fs::copy_options::recursive, error);
     if (error) return failed(partial, error.message());
-    if (auto closed = io::close_to_others(partial); !closed) {
+    if (auto closed = io::make_tree_private(partial); !closed) {
         return failed(partial, closed.error().message);
     }
     if (auto synced = sync_all(partial); !synced) return tl::unexpected{synced.error()};

@@ -19,7 +19,7 @@ using RequestPtr = std::shared_ptr<const schema::Request>;
 using ResponsePtr = std::shared_ptr<const schema::Response>;
 
 // Identifies a pending request, so that the caller can cancel it.
-using Asked = std::uint64_t;
+using RequestHandle = std::uint64_t;
 using OnResponse = std::function<void(ResponsePtr)>;
 
 // Receives a response, or null and the reason why there is no response.

@@ -25,7 +25,7 @@ bool has_use(const io::Certificate& certificate, const std::string& use) {
 // The chain is checked only for RPC between agents. HTTPS callers may trust a different CA than
 // this agent does.
 std::string chain_warning(const TlsBlock& tls, const io::Credentials& credentials) {
-    const std::string why = tls.rpc ? io::own_chain_trouble(credentials) : "";
+    const std::string why = tls.rpc ? io::verify_own_chain(credentials) : "";
     if (why.empty()) return {};
     return "tls.cert_file " + tls.cert_file + " does not chain to a CA in tls.ca_file " +
            tls.ca_file + " (" + why +
@@ -35,7 +35,7 @@ std::string chain_warning(const TlsBlock& tls, const io::Credentials& credential
 
 }  // namespace
 
-std::optional<std::string> validity_trouble(const io::Certificate& certificate, WallTime now) {
+std::optional<std::string> validity_warning(const io::Certificate& certificate, WallTime now) {
     if (now.value() < certificate.begins.value()) {
         return "is not valid before " + schema::rfc3339_text(certificate.begins.value()) +
                "; check this machine's clock";
@@ -48,22 +48,22 @@ std::optional<std::string> validity_trouble(const io::Certificate& certificate, 
     return "expires at " + end;
 }
 
-Result<std::unique_ptr<OwnCertificate>> OwnCertificate::load(const Config& config,
-                                                             const PeerRights& rights,
-                                                             Rounds& rounds) {
-    std::unique_ptr<OwnCertificate> own{new OwnCertificate{config, rights}};
+Result<std::unique_ptr<AgentCertificate>> AgentCertificate::load(const Config& config,
+                                                                 const PeerRights& rights,
+                                                                 Poller& rounds) {
+    std::unique_ptr<AgentCertificate> own{new AgentCertificate{config, rights}};
     auto credentials = own->read();
     if (!credentials) return tl::unexpected{credentials.error()};
     own->credentials_ = std::move(*credentials);
-    if (const auto warning = chain_warning(config.protection.tls, *own->credentials_);
+    if (const auto warning = chain_warning(config.security.tls, *own->credentials_);
         !warning.empty())
         log(LogLevel::warn, "tls", warning);
     own->watch_ = rounds.begin([raw = own.get()] { return std::optional{raw->warn_of_expiry()}; });
     return own;
 }
 
-Result<std::shared_ptr<io::Credentials>> OwnCertificate::read() const {
-    const TlsBlock& tls = config_.protection.tls;
+Result<std::shared_ptr<io::Credentials>> AgentCertificate::read() const {
+    const TlsBlock& tls = config_.security.tls;
     auto loaded =
         io::Credentials::load({tls.ca_file, "", tls.cert_file, tls.key_file}, rules_of(tls));
     if (!loaded) return fail(Errc::invalid_argument, "tls: " + loaded.error().message);
@@ -77,7 +77,8 @@ Result<std::shared_ptr<io::Credentials>> OwnCertificate::read() const {
     io::Peer self;
     self.certificate = (*loaded)->certificates().front();
     if (tls.rpc) {
-        const auto named = rights_.check(self, is_server ? PeerAct::answer_dial : PeerAct::connect);
+        const auto named =
+            rights_.check(self, is_server ? PeerAction::answer_dial : PeerAction::connect);
         if (!named) return unfit(named.error().message);
         if (!has_use(*self.certificate, "TLS Web Client Authentication"))
             return unfit("its extended key usage lacks clientAuth");
@@ -88,23 +89,23 @@ Result<std::shared_ptr<io::Credentials>> OwnCertificate::read() const {
 }
 
 // The files are read twice: once to validate them, and once to put them into use.
-Result<void> OwnCertificate::replace() {
+Result<void> AgentCertificate::replace() {
     const auto candidate = read();
     if (!candidate) return tl::unexpected{candidate.error()};
     const io::Certificate next = (*candidate)->certificates().front();
     const WallTime now = io::wall_now();
     if (!is_valid_at(next, now) && is_valid_at(credentials_->certificates().front(), now)) {
-        return fail(Errc::invalid_argument, "tls.cert_file " + config_.protection.tls.cert_file +
-                                                " " + validity_trouble(next, now).value_or(""));
+        return fail(Errc::invalid_argument, "tls.cert_file " + config_.security.tls.cert_file +
+                                                " " + validity_warning(next, now).value_or(""));
     }
-    const TlsBlock& tls = config_.protection.tls;
+    const TlsBlock& tls = config_.security.tls;
     const std::string warning = chain_warning(tls, **candidate);
     if (!warning.empty() && chain_warning(tls, *credentials_).empty())
         return fail(Errc::invalid_argument, warning);
     return credentials_->reload();
 }
 
-void OwnCertificate::reload() {
+void AgentCertificate::reload() {
     if (const auto replaced = replace(); !replaced) {
         return log(LogLevel::error, "tls",
                    "the earlier certificates stay in use: " + replaced.error().message);
@@ -116,15 +117,15 @@ void OwnCertificate::reload() {
     watch_->soon();
 }
 
-Duration OwnCertificate::warn_of_expiry() const {
+Duration AgentCertificate::warn_of_expiry() const {
     constexpr Duration hour = std::chrono::hours{1}, day = std::chrono::days{1};
-    const TlsBlock& tls = config_.protection.tls;
+    const TlsBlock& tls = config_.security.tls;
     const std::vector<io::Certificate> all = credentials_->certificates();
     const WallTime now = io::wall_now();
     Duration pause = day;
     for (const io::Certificate& one : all) {
         if (one.ends - now < 3 * day) pause = hour;
-        const auto problem = validity_trouble(one, now);
+        const auto problem = validity_warning(one, now);
         if (!problem) continue;
         log(is_valid_at(one, now) ? LogLevel::warn : LogLevel::error, "tls",
             "the certificate of \"" + one.name + "\" in " +

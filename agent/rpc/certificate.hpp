@@ -13,14 +13,14 @@
 
 namespace drover::agent {
 
-class OwnCertificate {
+class AgentCertificate {
 public:
     // The arguments must outlive the result. Loading fails if other agents would reject the
     // certificate's name. An expired certificate is only logged, because a node must still start
     // and supervise its tasks.
-    [[nodiscard]] static Result<std::unique_ptr<OwnCertificate>> load(const Config& config,
-                                                                      const PeerRights& rights,
-                                                                      Rounds& rounds);
+    [[nodiscard]] static Result<std::unique_ptr<AgentCertificate>> load(const Config& config,
+                                                                        const PeerRights& rights,
+                                                                        Poller& rounds);
 
     [[nodiscard]] std::shared_ptr<const io::Credentials> credentials() const {
         return credentials_;
@@ -29,7 +29,7 @@ public:
     void reload();
 
 private:
-    OwnCertificate(const Config& config, const PeerRights& rights)
+    AgentCertificate(const Config& config, const PeerRights& rights)
         : config_{config}, rights_{rights} {}
     [[nodiscard]] Result<std::shared_ptr<io::Credentials>> read() const;
     [[nodiscard]] Result<void> replace();
@@ -39,13 +39,13 @@ private:
     const Config& config_;
     const PeerRights& rights_;
     std::shared_ptr<io::Credentials> credentials_;
-    std::unique_ptr<Rounds::Turn> watch_;  // destroyed first, because it uses the members above
+    std::unique_ptr<Poller::Handle> watch_;  // destroyed first, because it uses the members above
 };
 
 // Returns a warning if the certificate is not valid now or expires soon. "Soon" is 30 days or the
 // last third of its lifetime, whichever is shorter. The text continues a sentence whose subject is
 // the certificate.
-[[nodiscard]] std::optional<std::string> validity_trouble(const io::Certificate& certificate,
+[[nodiscard]] std::optional<std::string> validity_warning(const io::Certificate& certificate,
                                                           WallTime now);
 
 }  // namespace drover::agent

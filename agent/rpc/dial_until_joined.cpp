@@ -5,10 +5,10 @@
 
 namespace drover::agent {
 
-Result<std::unique_ptr<Contact>> Contact::start(const std::vector<std::string>& addresses,
-                                                io::Handshake self, Duration interval,
-                                                io::TransportOptions options) {
-    std::unique_ptr<Contact> contact{new Contact};
+Result<std::unique_ptr<JoinDialer>> JoinDialer::start(const std::vector<std::string>& addresses,
+                                                      io::Handshake self, Duration interval,
+                                                      io::TransportOptions options) {
+    std::unique_ptr<JoinDialer> contact{new JoinDialer};
     options.self = std::move(self);
     options.redial_min = options.redial_max = interval;
     io::TransportHandlers handlers;
@@ -21,9 +21,9 @@ Result<std::unique_ptr<Contact>> Contact::start(const std::vector<std::string>& 
     return contact;
 }
 
-Contact::~Contact() { transport_.reset(); }
+JoinDialer::~JoinDialer() { transport_.reset(); }
 
-void Contact::on_peer(const io::PeerEvent& event) {
+void JoinDialer::on_peer(const io::PeerEvent& event) {
     const std::lock_guard lock{mutex_};
     if (const auto* met = std::get_if<io::PeerConnected>(&event)) {
         answers_.emplace(met->address, met->peer);
@@ -37,14 +37,14 @@ void Contact::on_peer(const io::PeerEvent& event) {
     changed_.notify_all();
 }
 
-std::string Contact::reasons() const {
+std::string JoinDialer::reasons() const {
     std::string text;
     for (const auto& [address, failures] : failures_)
         text += (text.empty() ? "" : "; ") + address + ": " + failures.reason;
     return text;
 }
 
-Result<void> Contact::wait(std::uint32_t rounds) {
+Result<void> JoinDialer::wait(std::uint32_t rounds) {
     Result<void> met;
     {
         std::unique_lock lock{mutex_};
@@ -59,8 +59,8 @@ Result<void> Contact::wait(std::uint32_t rounds) {
     return met;
 }
 
-std::vector<Contact::Meeting> Contact::meet_each() {
-    std::vector<Meeting> results;
+std::vector<JoinDialer::DialResult> JoinDialer::dial_each() {
+    std::vector<DialResult> results;
     {
         std::unique_lock lock{mutex_};
         changed_.wait(lock, [&] {
@@ -70,22 +70,23 @@ std::vector<Contact::Meeting> Contact::meet_each() {
         });
         for (const auto& [address, failures] : failures_) {
             const auto answer = answers_.find(address);
-            results.push_back(answer != answers_.end()
-                                  ? Meeting{address, answer->second.node, {}, answer->second.region}
-                                  : Meeting{address, {}, failures.reason});
+            results.push_back(
+                answer != answers_.end()
+                    ? DialResult{address, answer->second.node, {}, answer->second.region}
+                    : DialResult{address, {}, failures.reason});
         }
     }
     transport_.reset();  // done without the lock, as in wait()
     return results;
 }
 
-void Contact::give_up() {
+void JoinDialer::give_up() {
     const std::lock_guard lock{mutex_};
     over_ = true;
     changed_.notify_all();
 }
 
-JoinLimit::JoinLimit(std::unique_ptr<Contact> contact, std::uint32_t rounds,
+JoinLimit::JoinLimit(std::unique_ptr<JoinDialer> contact, std::uint32_t rounds,
                      std::function<void(const std::string& reasons)> on_exhausted)
     : contact_{std::move(contact)} {
     thread_ = std::thread{[this, rounds, on_exhausted = std::move(on_exhausted)] {

@@ -18,33 +18,33 @@
 
 namespace drover::agent {
 
-class Contact {
+class JoinDialer {
 public:
     // `self` is this agent's handshake. `interval` is the time between two dials of one address.
     // `options` supply the TLS settings and the gossip key.
-    [[nodiscard]] static Result<std::unique_ptr<Contact>> start(
+    [[nodiscard]] static Result<std::unique_ptr<JoinDialer>> start(
         const std::vector<std::string>& addresses, io::Handshake self, Duration interval,
         io::TransportOptions options = {});
-    ~Contact();
-    Contact(const Contact&) = delete;
-    Contact& operator=(const Contact&) = delete;
+    ~JoinDialer();
+    JoinDialer(const JoinDialer&) = delete;
+    JoinDialer& operator=(const JoinDialer&) = delete;
 
     // Blocks until a server has answered or give_up() is called. Fails once every address has
     // failed `rounds` times, with the reason for each address. It may be called only once.
     [[nodiscard]] Result<void> wait(std::uint32_t rounds);
 
-    struct Meeting {
+    struct DialResult {
         std::string address;
         std::string node;      // the id of the server that answered
         std::string failure;   // why the dial failed; empty on success
         std::string region{};  // the region of the server that answered
     };
     // Called once, instead of wait(): dials each address once and returns all results.
-    [[nodiscard]] std::vector<Meeting> meet_each();
+    [[nodiscard]] std::vector<DialResult> dial_each();
     void give_up();
 
 private:
-    Contact() = default;
+    JoinDialer() = default;
     void on_peer(const io::PeerEvent& event);
     [[nodiscard]] std::string reasons() const;
 
@@ -64,14 +64,14 @@ private:
 class JoinLimit {
 public:
     // `on_exhausted` is called at most once, on a separate thread, with the dial errors.
-    JoinLimit(std::unique_ptr<Contact> contact, std::uint32_t rounds,
+    JoinLimit(std::unique_ptr<JoinDialer> contact, std::uint32_t rounds,
               std::function<void(const std::string& reasons)> on_exhausted);
     ~JoinLimit();
     JoinLimit(const JoinLimit&) = delete;
     JoinLimit& operator=(const JoinLimit&) = delete;
 
 private:
-    std::unique_ptr<Contact> contact_;
+    std::unique_ptr<JoinDialer> contact_;
     std::thread thread_;
 };
 

@@ -10,29 +10,30 @@
 
 namespace drover::agent {
 
-struct KeyringOrder {
+struct GossipKeyRequest {
     enum class Verb : std::uint8_t { list, install, use, remove };
     Verb verb{};
     std::string key{};  // in base64
 };
 
-struct KeyringReport {
+struct GossipKeyReport {
     std::uint32_t servers{};
     // For `list`: the number of servers that have each key, and that use it as their primary key.
     std::map<std::string, std::uint32_t> keys{}, primary_keys{};
     std::map<std::string, std::string> troubles{};  // errors, by server name
 };
 
-class GossipKeeper {
+class GossipKeyManager {
 public:
-    GossipKeeper() = default;
-    GossipKeeper(const GossipKeeper&) = delete;
-    GossipKeeper& operator=(const GossipKeeper&) = delete;
-    virtual ~GossipKeeper() = default;
+    GossipKeyManager() = default;
+    GossipKeyManager(const GossipKeyManager&) = delete;
+    GossipKeyManager& operator=(const GossipKeyManager&) = delete;
+    virtual ~GossipKeyManager() = default;
 
     // Requires an agent in server mode. The call blocks for several seconds if another server does
     // not answer.
-    [[nodiscard]] virtual Result<KeyringReport> order_keyring(const KeyringOrder& order) = 0;
+    [[nodiscard]] virtual Result<GossipKeyReport> apply_key_request(
+        const GossipKeyRequest& order) = 0;
     // Runs `work`, which may block on the serf ports of other servers, on a dedicated thread.
     // Returns false if too much work is already queued.
     [[nodiscard]] virtual bool offer_serf_work(std::function<void()> work) = 0;

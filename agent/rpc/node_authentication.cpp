@@ -15,7 +15,7 @@ namespace drover::agent {
 
 // A connection's claimed node id is checked repeatedly until it is confirmed or the connection
 // closes. A new node connects before it registers, and this server's state may lag.
-struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
+struct NodeAuthenticator::Claims : std::enable_shared_from_this<Claims> {
     static constexpr Duration pause_min = std::chrono::milliseconds{50};
     static constexpr Duration pause_max = std::chrono::seconds{2};
     struct Claim {
@@ -76,14 +76,14 @@ struct NodeProofs::Claims : std::enable_shared_from_this<Claims> {
     io::Transport* transport;           // null after stop()
     std::map<std::string, Claim> open;  // unconfirmed claims, by remote address
     const Ask ask;
-    SeldomLog refusals{"rpc"};
+    RateLimitedLog refusals{"rpc"};
 };
 
-NodeProofs::NodeProofs(Rounds& rounds, io::Transport& transport, Ask ask)
+NodeAuthenticator::NodeAuthenticator(Poller& rounds, io::Transport& transport, Ask ask)
     : claims_{std::make_shared<Claims>(transport, std::move(ask))},
       turn_{rounds.begin([claims = claims_] { return std::optional{claims->look()}; })} {}
 
-void NodeProofs::peer_event(const io::PeerEvent& event) {
+void NodeAuthenticator::peer_event(const io::PeerEvent& event) {
     if (const auto* gone = std::get_if<io::PeerDisconnected>(&event)) {
         const std::lock_guard lock{claims_->mutex};
         claims_->open.erase(gone->remote);
@@ -99,7 +99,7 @@ void NodeProofs::peer_event(const io::PeerEvent& event) {
     turn_->soon();
 }
 
-void NodeProofs::stop() {
+void NodeAuthenticator::stop() {
     const std::lock_guard lock{claims_->mutex};
     claims_->transport = nullptr;
 }

@@ -13,13 +13,13 @@
 
 namespace drover::agent {
 
-class NodeProofs {
+class NodeAuthenticator {
 public:
     // Sends a request to this agent's server, and calls back exactly once, on any thread.
     using Ask = std::function<void(server::RequestPtr, std::function<void(server::ResponsePtr)>)>;
 
     // `transport` must stay valid until stop() is called.
-    NodeProofs(Rounds& rounds, io::Transport& transport, Ask ask);
+    NodeAuthenticator(Poller& rounds, io::Transport& transport, Ask ask);
 
     void peer_event(const io::PeerEvent& event);
     void stop();
@@ -27,7 +27,7 @@ public:
 private:
     struct Claims;
     std::shared_ptr<Claims> claims_;  // shared, because responses may outlive this object
-    std::unique_ptr<Rounds::Turn> turn_;
+    std::unique_ptr<Poller::Handle> turn_;
 };
 
 }  // namespace drover::agent

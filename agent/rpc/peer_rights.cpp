@@ -11,23 +11,23 @@ struct PeerRule {
     const char* doing;
 };
 
-PeerRule rule_for(PeerAct act) {
+PeerRule rule_for(PeerAction act) {
     switch (act) {
-        case PeerAct::connect:
+        case PeerAction::connect:
             return {true, "connect to the RPC port"};
-        case PeerAct::send_request:
+        case PeerAction::send_request:
             return {true, "send requests"};
-        case PeerAct::open_stream:
+        case PeerAction::open_stream:
             return {true, "open streams"};
-        case PeerAct::answer_dial:
+        case PeerAction::answer_dial:
             return {false, "answer as a server"};
-        case PeerAct::connect_as_server:
+        case PeerAction::connect_as_server:
             return {false, "connect as a server"};
-        case PeerAct::send_peer_message:
+        case PeerAction::send_peer_message:
             return {false, "send Raft messages"};
-        case PeerAct::name_servers:
+        case PeerAction::name_servers:
             return {false, "send server addresses"};
-        case PeerAct::join:
+        case PeerAction::join:
             break;
     }
     return {false, "use the serf port"};
@@ -60,7 +60,7 @@ PeerRights::PeerRights(const std::string& region, bool checks_names)
       node_name_{"client." + region + ".nomad"},
       checks_names_{checks_names} {}
 
-Result<void> PeerRights::check(const io::Peer& peer, PeerAct act) const {
+Result<void> PeerRights::check(const io::Peer& peer, PeerAction act) const {
     if (!checks_names_ || !peer.certificate) return {};
     const io::Certificate& shown = *peer.certificate;
     const PeerRule rule = rule_for(act);
@@ -77,11 +77,11 @@ Result<void> PeerRights::admit(const io::Peer& peer, AgentPort port, bool dialle
     // requires PeerAction::join.
     if (port == AgentPort::serf && peer.certificate && is_server_of_a_region(*peer.certificate))
         return {};
-    if (dialled) return check(peer, PeerAct::answer_dial);  // only servers listen
-    if (port == AgentPort::serf) return check(peer, PeerAct::join);
+    if (dialled) return check(peer, PeerAction::answer_dial);  // only servers listen
+    if (port == AgentPort::serf) return check(peer, PeerAction::join);
     // A peer that advertises an address is treated as a server (agent/server/host_peers.cpp).
     const bool poses = !peer.address.empty() || peer.lane == io::Lane::raft;
-    return check(peer, poses ? PeerAct::connect_as_server : PeerAct::connect);
+    return check(peer, poses ? PeerAction::connect_as_server : PeerAction::connect);
 }
 
 }  // namespace drover::agent

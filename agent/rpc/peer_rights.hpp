@@ -13,7 +13,7 @@ namespace drover::agent {
 
 enum class AgentPort : std::uint8_t { rpc, serf };
 
-enum class PeerAct : std::uint8_t {
+enum class PeerAction : std::uint8_t {
     // Clients and servers may perform these actions.
     connect,
     send_request,
@@ -34,7 +34,7 @@ public:
 
     // A peer without a certificate may perform every action. The transport admits such a peer only
     // if TLS is off or tls.rpc_upgrade_mode is on.
-    [[nodiscard]] Result<void> check(const io::Peer& peer, PeerAct act) const;
+    [[nodiscard]] Result<void> check(const io::Peer& peer, PeerAction act) const;
     // Checks at the handshake that the peer's certificate permits the role that the peer claims.
     [[nodiscard]] Result<void> admit(const io::Peer& peer, AgentPort port, bool dialled) const;
 

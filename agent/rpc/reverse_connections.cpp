@@ -5,8 +5,8 @@
 
 namespace drover::agent {
 
-Result<std::unique_ptr<NodeLines>> NodeLines::start(io::TransportOptions options,
-                                                    OnStream on_stream) {
+Result<std::unique_ptr<ReverseConnections>> ReverseConnections::start(io::TransportOptions options,
+                                                                      OnStream on_stream) {
     io::TransportHandlers handlers;
     handlers.on_stream = std::move(on_stream);
     // Servers push the server list to connected nodes. This node ignores the list, because it sends
@@ -16,12 +16,12 @@ Result<std::unique_ptr<NodeLines>> NodeLines::start(io::TransportOptions options
     };
     auto started = io::Transport::start(std::move(options), std::move(handlers));
     if (!started) return tl::unexpected{started.error()};
-    std::unique_ptr<NodeLines> lines{new NodeLines};
+    std::unique_ptr<ReverseConnections> lines{new ReverseConnections};
     lines->transport_ = std::move(*started);
     return lines;
 }
 
-void NodeLines::peer_event(const io::PeerEvent& event) {
+void ReverseConnections::peer_event(const io::PeerEvent& event) {
     const std::lock_guard lock{mutex_};
     if (!transport_) return;
     if (const auto* come = std::get_if<io::PeerConnected>(&event); come && come->dialled) {
@@ -37,7 +37,7 @@ void NodeLines::peer_event(const io::PeerEvent& event) {
 
 // The transport's destructor joins its thread, so the transport is destroyed after the lock is
 // released.
-void NodeLines::stop() {
+void ReverseConnections::stop() {
     std::unique_ptr<io::Transport> ending;
     const std::lock_guard lock{mutex_};
     ending = std::move(transport_);

@@ -13,13 +13,13 @@
 
 namespace drover::agent {
 
-class NodeLines {
+class ReverseConnections {
 public:
     using OnStream = std::function<void(const io::Peer&, std::string opening, io::Stream)>;
 
     // `options` must describe a node, which dials and does not listen.
-    [[nodiscard]] static Result<std::unique_ptr<NodeLines>> start(io::TransportOptions options,
-                                                                  OnStream on_stream);
+    [[nodiscard]] static Result<std::unique_ptr<ReverseConnections>> start(
+        io::TransportOptions options, OnStream on_stream);
 
     // Receives the events of the server's transport. The node connects to every address that the
     // server has dialled.
@@ -28,7 +28,7 @@ public:
     void stop();
 
 private:
-    NodeLines() = default;
+    ReverseConnections() = default;
 
     std::mutex mutex_;                          // guards the members below
     std::unique_ptr<io::Transport> transport_;  // null after stop()

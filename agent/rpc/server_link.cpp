@@ -72,8 +72,8 @@ void ServerLink::turn_to(const std::vector<std::string>& servers) {
     tidy();
 }
 
-Asked ServerLink::ask(server::RequestPtr request, Duration timeout, Reply reply) {
-    Asked asked = 0;
+RequestHandle ServerLink::ask(server::RequestPtr request, Duration timeout, Reply reply) {
+    RequestHandle asked = 0;
     {
         const std::lock_guard lock{mutex_};
         asked = ++last_asked_;
@@ -86,7 +86,7 @@ Asked ServerLink::ask(server::RequestPtr request, Duration timeout, Reply reply)
     return asked;
 }
 
-void ServerLink::abandon(Asked asked) {
+void ServerLink::abandon(RequestHandle asked) {
     const std::lock_guard lock{mutex_};
     const auto found = questions_.find(asked);
     if (found == questions_.end()) return;
@@ -95,7 +95,7 @@ void ServerLink::abandon(Asked asked) {
     tidy();
 }
 
-void ServerLink::try_next(Asked asked) {
+void ServerLink::try_next(RequestHandle asked) {
     Question over;
     {
         const std::lock_guard lock{mutex_};
@@ -121,7 +121,7 @@ void ServerLink::try_next(Asked asked) {
     over.reply(nullptr, "no server answers: " + over.trouble, true);
 }
 
-void ServerLink::heard(Asked asked, const std::string& server, io::RequestOutcome outcome) {
+void ServerLink::heard(RequestHandle asked, const std::string& server, io::RequestOutcome outcome) {
     if (!outcome) return not_heard(asked, server, outcome.error());
     auto response = std::make_shared<schema::Response>();
     const bool readable = schema::parse_repairing(*outcome, *response);
@@ -148,7 +148,7 @@ void ServerLink::heard(Asked asked, const std::string& server, io::RequestOutcom
     reply(nullptr, "the answer of " + server + " cannot be decoded", false);
 }
 
-void ServerLink::not_heard(Asked asked, const std::string& server,
+void ServerLink::not_heard(RequestHandle asked, const std::string& server,
                            const io::RequestFailure& failure) {
     bool again = false;
     Question over;

@@ -32,9 +32,9 @@ public:
                std::vector<std::string> remembered = {}, OnNamed on_named = {});
 
     // Each server that is asked gets the whole timeout. The reply comes once, from any thread.
-    Asked ask(server::RequestPtr request, Duration timeout, Reply reply);
+    RequestHandle ask(server::RequestPtr request, Duration timeout, Reply reply);
     // The asker has gone: no reply, and nothing of the request is kept, here or on the server.
-    void abandon(Asked asked);
+    void abandon(RequestHandle asked);
     // A server says unasked where all of them are now.
     void told(const std::string& bytes);
     // From the transport: which servers cannot be reached.
@@ -57,9 +57,10 @@ private:
         std::string trouble;  // with the last one that did not answer
     };
 
-    void try_next(Asked asked);
-    void heard(Asked asked, const std::string& server, io::RequestOutcome outcome);
-    void not_heard(Asked asked, const std::string& server, const io::RequestFailure& failure);
+    void try_next(RequestHandle asked);
+    void heard(RequestHandle asked, const std::string& server, io::RequestOutcome outcome);
+    void not_heard(RequestHandle asked, const std::string& server,
+                   const io::RequestFailure& failure);
     void turn_from(const std::string& server, const std::string& trouble,
                    bool (*turns)(const schema::Request&));
     void learn(const schema::Response& response);
@@ -69,8 +70,8 @@ private:
     mutable std::mutex mutex_;  // held while the transport is told what to do: it takes notes only
     ServerChoice choice_;
     OnNamed on_named_;
-    std::map<Asked, Question> questions_;
-    Asked last_asked_{0};
+    std::map<RequestHandle, Question> questions_;
+    RequestHandle last_asked_{0};
     std::set<std::string> kept_;     // of which the transport keeps a connection open
     std::set<std::string> dialled_;  // these, and others that were asked
 };

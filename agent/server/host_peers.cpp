@@ -19,7 +19,9 @@ namespace {
 constexpr Duration address_query_interval = std::chrono::seconds{1};
 constexpr Duration peer_request_timeout = std::chrono::seconds{2};
 
-io::Address address_of(const membership::Place& place) { return {place.address, place.node}; }
+io::Address address_of(const membership::PeerEndpoint& place) {
+    return {place.address, place.node};
+}
 
 // Returns the peer's Raft id, or nullopt if the peer is a client node, which has no listen address.
 std::optional<std::uint64_t> server_of(const io::Handshake& peer, const std::string& dialled) {
@@ -43,7 +45,7 @@ server::ServerInfoPtr ServerHost::self() const {
 // ---- events about other servers
 
 void ServerHost::learn(const std::function<void(membership::AddressBook&, Instant)>& change) {
-    std::vector<membership::AddressBook::News> events;
+    std::vector<membership::AddressBook::LogMessage> events;
     {
         const std::lock_guard lock{mutex_};
         const Instant now = io::now();
@@ -59,12 +61,12 @@ void ServerHost::learn(const std::function<void(membership::AddressBook&, Instan
 
 void ServerHost::sync_connections() {
     if (transport_ == nullptr) return;
-    std::set<membership::Place> desired;
-    for (membership::Place& place : book_.places()) desired.insert(std::move(place));
-    for (const membership::Place& place : kept_) {
+    std::set<membership::PeerEndpoint> desired;
+    for (membership::PeerEndpoint& place : book_.places()) desired.insert(std::move(place));
+    for (const membership::PeerEndpoint& place : kept_) {
         if (!desired.contains(place)) transport_->drop(address_of(place));
     }
-    for (const membership::Place& place : desired) {
+    for (const membership::PeerEndpoint& place : desired) {
         if (!kept_.contains(place)) transport_->keep(address_of(place));
     }
     kept_ = std::move(desired);
@@ -111,13 +113,13 @@ void ServerHost::update_peers(const server::UpdatePeers& effect) {
 // Asks the reachable servers for the addresses of the missing ones. Two servers that changed their
 // addresses at the same time cannot dial each other, but a third server knows both.
 void ServerHost::query_peer_addresses(Instant now) {
-    if (transport_ == nullptr || !book_.misses_somebody()) return;
+    if (transport_ == nullptr || !book_.has_unconnected_member()) return;
     if (now - last_address_query_ < address_query_interval) return;
     last_address_query_ = now;
     schema::Request request;
     request.mutable_query()->mutable_members();
     const std::string bytes = request.SerializeAsString();
-    for (const membership::Place& place : book_.reached()) {
+    for (const membership::PeerEndpoint& place : book_.reached()) {
         transport_->request(address_of(place), bytes, peer_request_timeout,
                             [this](const io::RequestOutcome& outcome) {
                                 schema::Response response;
@@ -135,7 +137,7 @@ void ServerHost::query_peer_addresses(Instant now) {
 
 std::optional<io::Address> ServerHost::destination(std::uint64_t raft_id) const {
     const std::lock_guard lock{mutex_};
-    const membership::Place* const place = book_.place(raft_id);
+    const membership::PeerEndpoint* const place = book_.place(raft_id);
     return place == nullptr ? std::nullopt : std::optional{address_of(*place)};
 }
 

@@ -27,19 +27,19 @@ Result<std::string> outcome_of(const schema::Response& response) {
 }
 
 // Runs the engine's access check with the node's own credentials.
-void ask_as_node(Reception& front_end, const schema::Node& node, const Uuid& allocation,
+void ask_as_node(FrontEnd& front_end, const schema::Node& node, const Uuid& allocation,
                  const std::string& request_id, const Reply& reply) {
     auto request = std::make_shared<schema::Request>();
     request->set_request_id(request_id);
     request->mutable_authentication()->set_node_id(node.id());
     request->mutable_authentication()->set_node_secret(node.secret_id());
-    request->mutable_query()->mutable_check_access()->set_need(need_for_kept_data);
+    request->mutable_query()->mutable_check_access()->set_need(migration_capability);
     request->mutable_query()->mutable_check_access()->set_allocation_id(allocation.raw());
     front_end.ask(std::move(request),
                   [reply](const server::ResponsePtr& response) { reply(outcome_of(*response)); });
 }
 
-void answer(Reception& front_end, const server::RequestPtr& call, const Reply& reply) {
+void answer(FrontEnd& front_end, const server::RequestPtr& call, const Reply& reply) {
     const std::string& payload = call->host_call().payload();
     if (payload.size() != id_size + proof_size + id_size) return reply(not_proven());
     const Uuid allocation = Uuid::from_raw(payload.substr(0, id_size)).value_or(Uuid{});
@@ -50,7 +50,7 @@ void answer(Reception& front_end, const server::RequestPtr& call, const Reply& r
                                                  reply](const server::ResponsePtr& response) {
         if (response->has_failure()) return reply(outcome_of(*response));
         const schema::Node& node = response->node();
-        const std::string right = data_proof(node.secret_id(), allocation);
+        const std::string right = migration_token(node.secret_id(), allocation);
         const char* const shown = call->host_call().payload().data() + id_size;
         if (node.secret_id().empty() || CRYPTO_memcmp(right.data(), shown, proof_size) != 0)
             return reply(not_proven());
@@ -61,9 +61,9 @@ void answer(Reception& front_end, const server::RequestPtr& call, const Reply& r
 }  // namespace
 }  // namespace data_proofs
 
-void serve_migration_token_checks(Reception& front_end) {
-    front_end.on_call(data_proof_call, [&front_end](const server::RequestPtr& call,
-                                                    const data_proofs::Reply& reply) {
+void serve_migration_token_checks(FrontEnd& front_end) {
+    front_end.on_call(migration_token_call, [&front_end](const server::RequestPtr& call,
+                                                         const data_proofs::Reply& reply) {
         data_proofs::answer(front_end, call, reply);
     });
 }

@@ -5,6 +5,6 @@
 
 namespace drover::agent {
 
-void serve_migration_token_checks(Reception& front_end);
+void serve_migration_token_checks(FrontEnd& front_end);
 
 }  // namespace drover::agent

@@ -94,7 +94,7 @@ Result<void> guard_raft_version(const Config& config) {
 
 Result<std::unique_ptr<ServerHost>> ServerHost::open(const Config& config,
                                                      server::ServerInfoPtr self, OnHalt on_halt) {
-    if (const std::string& file = config.protection.keyring.key_file; !file.empty()) {
+    if (const std::string& file = config.security.keyring.key_file; !file.empty()) {
         if (const auto key = secrets::read_key_file(file); !key) return tl::unexpected{key.error()};
     }
     const std::string raft_dir = config.server_dir() + "/raft";
@@ -214,7 +214,7 @@ server::Config ServerHost::engine_config(std::vector<server::ServerInfoPtr> boot
     engine.job_max_count = told.job_max_count;
     engine.tracked_job_versions = told.job_tracked_versions;
     engine.finalize_upgrades = told.finalize_upgrades;
-    engine.acl = config_.protection.acl;
+    engine.acl = config_.security.acl;
     return engine;
 }
 
@@ -269,7 +269,7 @@ std::uint64_t ServerHost::ask_engine(server::RequestPtr request, OnResponse on_r
     {
         const std::lock_guard lock{mutex_};
         ticket = next_ticket_++;
-        asked_.emplace(ticket, Asked{std::move(on_response), timer, now});
+        asked_.emplace(ticket, RequestHandle{std::move(on_response), timer, now});
     }
     const std::size_t bytes = request->ByteSizeLong();
     if (!engine_->offer(server::RequestReceived{server::Ticket{ticket}, request}, bytes, wake)) {
@@ -311,7 +311,7 @@ void ServerHost::abandon_in_engine(std::uint64_t asked) {
 }
 
 void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
-    Asked waiting;
+    RequestHandle waiting;
     {
         const std::lock_guard lock{mutex_};
         const auto asked = asked_.find(ticket.value());
@@ -352,7 +352,7 @@ void ServerHost::request(const io::Peer& from, std::string bytes, const io::Resp
     };
     // The engine never sees a question about members, so it is asked for the caller's right first.
     // Only a server tells an address when it connects (peer_rights.cpp), and it needs no token.
-    if (request->query().has_members() && config_.protection.acl.enabled && from.address.empty()) {
+    if (request->query().has_members() && config_.security.acl.enabled && from.address.empty()) {
         auto check = std::make_shared<schema::Request>(*request);
         check->set_consistency(schema::STALE);
         check->clear_query();
@@ -443,7 +443,7 @@ void ServerHost::halted(const std::string& reason) {
     stopped.mutable_failure()->set_message(
         "this server had to stop before it knew the outcome of the request; ask another one");
     const auto response = std::make_shared<const schema::Response>(std::move(stopped));
-    std::map<std::uint64_t, Asked> asked;
+    std::map<std::uint64_t, RequestHandle> asked;
     {
         const std::lock_guard lock{mutex_};
         asked.swap(asked_);

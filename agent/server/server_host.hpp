@@ -84,7 +84,7 @@ public:
                       io::Wake wake = io::Wake::now);
     void abandon(std::uint64_t asked);
     // Every ask() passes it. This agent's own work asks it as a server.
-    [[nodiscard]] Reception& front_end() { return front_end_; }
+    [[nodiscard]] FrontEnd& front_end() { return front_end_; }
 
     // ---- from the transport, on its thread
 
@@ -175,16 +175,17 @@ private:
     const std::uint64_t raft_id_;
     io::Transport* transport_{};  // from start() on
     membership::AddressBook book_;
-    std::set<membership::Place> kept_;  // where connections are kept or tried, as the book says
+    std::set<membership::PeerEndpoint>
+        kept_;  // where connections are kept or tried, as the book says
     Instant last_address_query_;
     std::map<std::string, int> nodes_;  // agents without a server, and how often each is connected
     std::vector<std::string> notified_addresses_;
-    struct Asked {
+    struct RequestHandle {
         OnResponse on_response;
         metrics::Series* timer{};
         Instant at;
     };
-    std::map<std::uint64_t, Asked> asked_;
+    std::map<std::uint64_t, RequestHandle> asked_;
     std::uint64_t next_ticket_{1};
     std::mutex member_mutex_;     // guards the two below
     std::optional<bool> member_;  // none: neither of the two yet
@@ -201,7 +202,7 @@ private:
     std::vector<std::unique_ptr<SchedulingWorker>> schedulers_;
     io::WorkerPool snapshotting_{{.threads = 1}};
     std::unique_ptr<Engine> engine_;
-    Reception front_end_{
+    FrontEnd front_end_{
         config_,
         {[this](server::RequestPtr request, OnResponse on_response, io::Wake wake) {
              return ask_engine(std::move(request), std::move(on_response), wake);

@@ -22,12 +22,12 @@ constexpr Duration watch_pause = std::chrono::milliseconds{500};
 constexpr Duration watch_wait = std::chrono::seconds{10};
 constexpr Duration until_next_watch = std::chrono::hours{1};
 
-std::shared_ptr<schema::Request> check_of(const Credential& who, const std::string& need,
+std::shared_ptr<schema::Request> check_of(const Credential& credential, const std::string& need,
                                           const std::string& allocation_id) {
     auto request = std::make_shared<schema::Request>();
     schema::Authentication& authentication = *request->mutable_authentication();
-    authentication.set_token(who.token);
-    authentication.set_node_id(who.node_id);  // no secret is sent, so a node is denied
+    authentication.set_token(credential.token);
+    authentication.set_node_id(credential.node_id);  // no secret is sent, so a node is denied
     request->mutable_query()->mutable_check_access()->set_need(need);
     request->mutable_query()->mutable_check_access()->set_allocation_id(allocation_id);
     return request;
@@ -39,11 +39,12 @@ Error error_in(const schema::Response& response) {
 
 std::shared_ptr<schema::Request> first_check_of(const NodeRequest& request) {
     if (request.file)
-        return check_of(request.who, need_for(*request.file), request.file->allocation.raw());
+        return check_of(request.credential, required_capability(*request.file),
+                        request.file->allocation.raw());
     if (request.command)
-        return check_of(request.who, need_for_commands, request.command->allocation.raw());
-    const TaskWish& operation = *request.operation;
-    return check_of(request.who, need_for(operation),
+        return check_of(request.credential, exec_capability, request.command->allocation.raw());
+    const TaskRequest& operation = *request.operation;
+    return check_of(request.credential, required_capability(operation),
                     is_about_node(operation) ? "" : operation.allocation.raw());
 }
 
@@ -57,22 +58,22 @@ bool names_no_log(const FileRequest& request, const schema::Allocation& allocati
 
 }  // namespace
 
-Grant grant_for(const FileRequest& request, Credential who) {
-    Grant grant{std::move(who), request.allocation, {}};
-    if (request.follow) grant.needs.emplace_back(need_for(request));
+Grant grant_for(const FileRequest& request, Credential credential) {
+    Grant grant{std::move(credential), request.allocation, {}};
+    if (request.follow) grant.needs.emplace_back(required_capability(request));
     return grant;
 }
 
-Grant grant_for(const CommandWish& operation, Credential who) {
-    Grant grant{std::move(who), operation.allocation, {need_for_commands}};
-    if (operation.sees_node) grant.needs.emplace_back(need_for_node_commands);
+Grant grant_for(const ExecRequest& operation, Credential credential) {
+    Grant grant{std::move(credential), operation.allocation, {exec_capability}};
+    if (operation.sees_node) grant.needs.emplace_back(node_exec_capability);
     return grant;
 }
 
-Grant grant_for(const Inspection& inspection) {
+Grant grant_for(const DebugRequest& inspection) {
     Grant grant{{inspection.token}, {}, {}};
-    if (inspection.kind == Inspection::Kind::monitor)
-        grant.needs.emplace_back(need_for(inspection));
+    if (inspection.kind == DebugRequest::Kind::monitor)
+        grant.needs.emplace_back(required_capability(inspection));
     return grant;
 }
 
@@ -105,8 +106,8 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
 
     // Operators need logs and profiles to repair a cluster. Without a leader, the check therefore
     // falls back to a stale read on one server.
-    void check_inspection(const Inspection& inspection, const OnDecision& then) {
-        const auto check = check_of({inspection.token}, need_for(inspection), "");
+    void check_inspection(const DebugRequest& inspection, const OnDecision& then) {
+        const auto check = check_of({inspection.token}, required_capability(inspection), "");
         const auto allow = [then, grant = grant_for(inspection)](const schema::Response&) {
             then(grant);
         };
@@ -127,14 +128,14 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
         if (request.operation) return then(Grant{});
         if (request.file) {
             if (!names_no_log(*request.file, response.allocation()))
-                return then(grant_for(*request.file, request.who));
+                return then(grant_for(*request.file, request.credential));
             return then(fail(Errc::invalid_argument, "the allocation has no such task or log"));
         }
-        CommandWish& command = *request.command;
+        ExecRequest& command = *request.command;
         command.sees_node = sees_node(response.allocation(), command.task, runs_here);
-        const Grant grant = grant_for(command, request.who);
+        const Grant grant = grant_for(command, request.credential);
         if (!command.sees_node) return then(grant);
-        ask(check_of(request.who, need_for_node_commands, command.allocation.raw()), then,
+        ask(check_of(request.credential, node_exec_capability, command.allocation.raw()), then,
             [then, grant](const schema::Response&) { then(grant); });
     }
 
@@ -142,7 +143,7 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
     // queries by stopping this timer.
     Duration tick() {
         std::vector<std::pair<std::uint64_t, std::shared_ptr<schema::Request>>> due;
-        std::vector<Asked> unwanted;
+        std::vector<RequestHandle> unwanted;
         bool is_idle = false;
         {
             const std::lock_guard lock{mutex};
@@ -160,7 +161,7 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
             });
             is_idle = watched.empty();
         }
-        for (const Asked asked : unwanted) servers.abandon(asked);
+        for (const RequestHandle asked : unwanted) servers.abandon(asked);
         for (auto& [id, request] : due) {
             pending[id] = servers.ask(std::move(request), [self = shared_from_this(), watch = id](
                                                               const server::ResponsePtr& response) {
@@ -198,14 +199,15 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
     const Servers servers;
     std::recursive_mutex shutdown_guard;  // guards is_closed; held while a decision is delivered
     bool is_closed{};
-    std::map<std::uint64_t, Asked> pending;  // latest query of each watch; only tick() uses it
-    std::mutex mutex;                        // guards the members below
+    std::map<std::uint64_t, RequestHandle>
+        pending;       // latest query of each watch; only tick() uses it
+    std::mutex mutex;  // guards the members below
     std::map<std::uint64_t, Watched> watched;
     std::uint64_t next_id{};
-    const Rounds::Turn* turn{};
+    const Poller::Handle* turn{};
 };
 
-StreamAuthorizer::StreamAuthorizer(Rounds& rounds, Servers servers, bool is_enabled)
+StreamAuthorizer::StreamAuthorizer(Poller& rounds, Servers servers, bool is_enabled)
     : is_enabled_{is_enabled}, impl_{std::make_shared<Impl>(std::move(servers))} {
     turn_ = rounds.begin([impl = impl_] { return std::optional{impl->look()}; });
     const std::lock_guard lock{impl_->mutex};
@@ -238,9 +240,11 @@ void StreamAuthorizer::check(const NodeRequest& request, bool runs_here, OnDecis
     if (request.inspection) return impl_->check_inspection(*request.inspection, then);
     if (!request.file && !request.operation && !request.command)
         return then(fail(Errc::invalid_argument, "the request names no allocation"));
-    const Credential& who = request.who;
-    if (!who.node_id.empty() && request.file && request.file->wanted == FileRequest::Wanted::kept) {
-        return impl_->ask(data_proof_check(who.node_id, request.file->allocation, who.data_proof),
+    const Credential& credential = request.credential;
+    if (!credential.node_id.empty() && request.file &&
+        request.file->wanted == FileRequest::Wanted::kept) {
+        return impl_->ask(migration_token_check(credential.node_id, request.file->allocation,
+                                                credential.data_proof),
                           then, [then](const schema::Response&) { then(Grant{}); });
     }
     impl_->ask(first_check_of(request), then,
@@ -257,7 +261,7 @@ StreamAuthorizer::Watch StreamAuthorizer::watch(const Grant& grant,
     if (impl_->watched.empty() && impl_->turn != nullptr) impl_->turn->soon();
     const std::string allocation = grant.allocation == Uuid{} ? "" : grant.allocation.raw();
     for (const std::string& need : grant.needs)
-        impl_->watched[impl_->next_id++] = {check_of(grant.who, need, allocation), on_lost};
+        impl_->watched[impl_->next_id++] = {check_of(grant.credential, need, allocation), on_lost};
     return Watch{nullptr,
                  [impl = impl_, first, end = impl_->next_id](void*) { impl->forget(first, end); }};
 }

@@ -18,22 +18,22 @@ namespace drover::agent {
 
 // The caller of a stream, and the capabilities that the caller must keep while the stream is open.
 struct Grant {
-    Credential who;
+    Credential credential;
     Uuid allocation;                 // zero if the stream is about an agent
     std::vector<std::string> needs;  // empty for short streams, which are not watched
 };
-[[nodiscard]] Grant grant_for(const FileRequest& request, Credential who);
-[[nodiscard]] Grant grant_for(const CommandWish& operation, Credential who);
-[[nodiscard]] Grant grant_for(const Inspection& inspection);
+[[nodiscard]] Grant grant_for(const FileRequest& request, Credential credential);
+[[nodiscard]] Grant grant_for(const ExecRequest& operation, Credential credential);
+[[nodiscard]] Grant grant_for(const DebugRequest& inspection);
 
 // This class is thread-safe. With ACLs disabled, it allows every request immediately.
 class StreamAuthorizer {
 public:
     struct Servers {
-        std::function<Asked(server::RequestPtr, OnResponse)> ask;
-        std::function<void(Asked)> abandon;
+        std::function<RequestHandle(server::RequestPtr, OnResponse)> ask;
+        std::function<void(RequestHandle)> abandon;
     };
-    StreamAuthorizer(Rounds& rounds, Servers servers, bool is_enabled);
+    StreamAuthorizer(Poller& rounds, Servers servers, bool is_enabled);
     ~StreamAuthorizer();
     StreamAuthorizer(const StreamAuthorizer&) = delete;
     StreamAuthorizer& operator=(const StreamAuthorizer&) = delete;
@@ -54,18 +54,18 @@ public:
 
     // read() and run() open a stream that ends with a permission error when the caller loses a
     // required capability.
-    using OpenFileStream = std::function<std::unique_ptr<Reading>(FileReceiver)>;
-    [[nodiscard]] std::unique_ptr<Reading> read(const Grant& grant, FileReceiver receiver,
-                                                const OpenFileStream& begin);
-    using OpenExecStream = std::function<std::unique_ptr<RunningCommand>(CommandReceiver)>;
-    [[nodiscard]] std::unique_ptr<RunningCommand> run(const Grant& grant, CommandReceiver receiver,
-                                                      const OpenExecStream& begin);
+    using OpenFileStream = std::function<std::unique_ptr<FileStream>(FileReceiver)>;
+    [[nodiscard]] std::unique_ptr<FileStream> read(const Grant& grant, FileReceiver receiver,
+                                                   const OpenFileStream& begin);
+    using OpenExecStream = std::function<std::unique_ptr<ExecStream>(CommandReceiver)>;
+    [[nodiscard]] std::unique_ptr<ExecStream> run(const Grant& grant, CommandReceiver receiver,
+                                                  const OpenExecStream& begin);
 
 private:
     struct Impl;
     std::atomic<bool> is_enabled_;
     const std::shared_ptr<Impl> impl_;
-    std::unique_ptr<Rounds::Turn> turn_;
+    std::unique_ptr<Poller::Handle> turn_;
 };
 
 }  // namespace drover::agent

@@ -10,7 +10,7 @@
 
 namespace drover::agent {
 
-struct Inspection {
+struct DebugRequest {
     // The values match those in node_request.proto.
     enum class Kind : std::uint8_t { monitor, log_file, host, profile, read_meta, change_meta };
 
@@ -31,8 +31,8 @@ constexpr std::uint32_t profile_seconds_max = 600;
 constexpr const char* unknown_server_text = "unknown Nomad server ";
 
 // Returns the required capability, spelled as schema::AccessCheck expects it.
-[[nodiscard]] inline const char* need_for(const Inspection& inspection) {
-    using Kind = Inspection::Kind;
+[[nodiscard]] inline const char* required_capability(const DebugRequest& inspection) {
+    using Kind = DebugRequest::Kind;
     if (inspection.kind == Kind::read_meta) return "node:read";
     if (inspection.kind == Kind::change_meta) return "node:write";
     return inspection.kind == Kind::profile ? "agent:write" : "agent:read";

@@ -14,7 +14,7 @@
 
 namespace drover::agent {
 
-struct CommandWish {
+struct ExecRequest {
     Uuid allocation;
     std::string task;
     std::vector<std::string> arguments;  // the program, then its arguments
@@ -38,7 +38,7 @@ struct CommandOutput {
     // The last output of a session has either an exit code or a failure.
     std::optional<int> exit_code{};
     std::optional<Error> failure{};
-    std::size_t charge{};  // flow-control credit that the receiver returns with consumed()
+    std::size_t credit{};  // flow-control credit that the receiver returns with consumed()
 
     [[nodiscard]] bool is_last() const { return exit_code || failure; }
 };
@@ -50,17 +50,17 @@ struct CommandReceiver {
 };
 
 // The methods may be called from any thread, including from a receiver's callback.
-class RunningCommand {
+class ExecStream {
 public:
-    RunningCommand() = default;
-    RunningCommand(const RunningCommand&) = delete;
-    RunningCommand& operator=(const RunningCommand&) = delete;
+    ExecStream() = default;
+    ExecStream(const ExecStream&) = delete;
+    ExecStream& operator=(const ExecStream&) = delete;
     // Ends the command. The receiver may still be called shortly afterwards.
-    virtual ~RunningCommand() = default;
+    virtual ~ExecStream() = default;
 
     // Returns Errc::overloaded if the input buffer is full. The caller then retries the same input.
     [[nodiscard]] virtual Result<void> write(const CommandInput& input) = 0;
-    virtual void consumed(std::size_t charge) = 0;
+    virtual void consumed(std::size_t credit) = 0;
 };
 
 }  // namespace drover::agent

@@ -36,16 +36,16 @@ struct FileRequest {
 };
 // `later` means that the receiver is full and must be offered the same chunk again. `never` means
 // that the receiver is gone.
-enum class Taken : std::uint8_t { yes, later, never };
+enum class ChunkResult : std::uint8_t { yes, later, never };
 // on_chunk is called for each chunk in order, and then on_end once, with an error if the stream
 // failed. Both run on any thread. They must not block or destroy the FileStream.
 struct FileReceiver {
-    std::function<Taken(const FileChunk&)> on_chunk;
+    std::function<ChunkResult(const FileChunk&)> on_chunk;
     std::function<void(std::optional<Error>)> on_end;
 };
-class Reading {
+class FileStream {
 public:
-    virtual ~Reading() = default;  // closes the stream
+    virtual ~FileStream() = default;  // closes the stream
 };
 
 // Returns true once a task has ended and will not restart. It may be called often, from any thread.

@@ -22,9 +22,9 @@ constexpr Duration retry_interval = milliseconds{10};
 constexpr Duration idle_interval = std::chrono::hours{1};
 constexpr std::string_view file_deleted = "file deleted";
 
-class LocalFileStream : public Reading {
+class LocalFileStream : public FileStream {
 public:
-    LocalFileStream(Rounds& rounds, LocalFiles files, FileRequest request, FileReceiver receiver)
+    LocalFileStream(Poller& rounds, LocalFiles files, FileRequest request, FileReceiver receiver)
         : files_{std::move(files)},
           request_{std::move(request)},
           receiver_{std::move(receiver)},
@@ -51,9 +51,9 @@ private:
                 if (!*next) return follows ? std::optional{poll_interval} : over({});
                 chunk_ = std::move(*next);
             }
-            const Taken taken = receiver_.on_chunk(*chunk_);
-            if (taken == Taken::later) return retry_interval;
-            if (taken == Taken::never) return std::nullopt;
+            const ChunkResult taken = receiver_.on_chunk(*chunk_);
+            if (taken == ChunkResult::later) return retry_interval;
+            if (taken == ChunkResult::never) return std::nullopt;
             if (chunk_->event == file_deleted) return over({});
             chunk_.reset();
         }
@@ -74,14 +74,14 @@ private:
     const FileReceiver receiver_;
     FileSource source_;               // opened by the first tick
     std::optional<FileChunk> chunk_;  // held back because the receiver was full
-    const std::unique_ptr<Rounds::Turn> turn_;
+    const std::unique_ptr<Poller::Handle> turn_;
 };
 
 using FrameReader = DelimitedReader<schema::LogStreamPiece>;
 
-class RemoteFileStream : public Reading {
+class RemoteFileStream : public FileStream {
 public:
-    RemoteFileStream(Rounds& rounds, io::Transport& transport, const io::Target& target,
+    RemoteFileStream(Poller& rounds, io::Transport& transport, const io::Target& target,
                      const std::string& opening, FileReceiver receiver)
         : receiver_{std::move(receiver)}, inbox_{std::make_shared<Inbox>()} {
         io::StreamHandlers handlers;
@@ -117,7 +117,7 @@ private:
         FrameReader frames;
         std::optional<Error> end;        // set if the stream failed
         std::atomic<bool> ended{false};  // set after the last frame has arrived
-        const Rounds::Turn* turn{nullptr};
+        const Poller::Handle* turn{nullptr};
 
         Result<std::optional<FrameReader::Frame>> next() {
             const std::lock_guard lock{mutex};
@@ -137,10 +137,10 @@ private:
             const schema::LogStreamPiece& message = frame_->message;
             if (!message.failure().empty())
                 return over(Error{static_cast<Errc>(message.failure_code()), message.failure()});
-            const Taken taken = receiver_.on_chunk(
+            const ChunkResult taken = receiver_.on_chunk(
                 {message.file(), message.offset(), message.bytes(), message.event()});
-            if (taken == Taken::later) return retry_interval;
-            if (taken == Taken::never) return std::nullopt;
+            if (taken == ChunkResult::later) return retry_interval;
+            if (taken == ChunkResult::never) return std::nullopt;
             stream_->consumed(frame_->size);
             frame_.reset();
         }
@@ -156,20 +156,20 @@ private:
     const std::shared_ptr<Inbox> inbox_;
     std::optional<FrameReader::Frame> frame_;  // held back because the receiver was full
     std::optional<io::Stream> stream_;
-    std::unique_ptr<Rounds::Turn> turn_;
+    std::unique_ptr<Poller::Handle> turn_;
 };
 
 }  // namespace
 
-std::unique_ptr<Reading> read_local_files(Rounds& rounds, LocalFiles files, FileRequest request,
-                                          FileReceiver receiver) {
+std::unique_ptr<FileStream> read_local_files(Poller& rounds, LocalFiles files, FileRequest request,
+                                             FileReceiver receiver) {
     return std::make_unique<LocalFileStream>(rounds, std::move(files), std::move(request),
                                              std::move(receiver));
 }
 
-std::unique_ptr<Reading> ask_remotely(Rounds& rounds, io::Transport& transport,
-                                      const io::Target& target, const std::string& opening,
-                                      FileReceiver receiver) {
+std::unique_ptr<FileStream> open_remote_stream(Poller& rounds, io::Transport& transport,
+                                               const io::Target& target, const std::string& opening,
+                                               FileReceiver receiver) {
     return std::make_unique<RemoteFileStream>(rounds, transport, target, opening,
                                               std::move(receiver));
 }

@@ -16,12 +16,14 @@ struct LocalFiles {
     HasEnded has_ended;     // set if the request follows a task's log
 };
 // A stream that follows a task's log ends once the task has ended and will not restart.
-[[nodiscard]] std::unique_ptr<Reading> read_local_files(Rounds& rounds, LocalFiles files,
-                                                        FileRequest request, FileReceiver receiver);
+[[nodiscard]] std::unique_ptr<FileStream> read_local_files(Poller& rounds, LocalFiles files,
+                                                           FileRequest request,
+                                                           FileReceiver receiver);
 // Opens a stream to `target`. `opening` is the encoded request (see node_request.hpp).
-[[nodiscard]] std::unique_ptr<Reading> ask_remotely(Rounds& rounds, io::Transport& transport,
-                                                    const io::Target& target,
-                                                    const std::string& opening,
-                                                    FileReceiver receiver);
+[[nodiscard]] std::unique_ptr<FileStream> open_remote_stream(Poller& rounds,
+                                                             io::Transport& transport,
+                                                             const io::Target& target,
+                                                             const std::string& opening,
+                                                             FileReceiver receiver);
 
 }  // namespace drover::agent

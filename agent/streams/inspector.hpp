@@ -42,14 +42,14 @@ public:
     virtual ~Inspector() = default;
 
     // The caller must have authorized the request. An empty chunk is a keep-alive.
-    virtual std::unique_ptr<Reading> inspect(Inspection inspection, FileReceiver receiver) = 0;
+    virtual std::unique_ptr<FileStream> inspect(DebugRequest inspection, FileReceiver receiver) = 0;
     // Returns the agent to forward the request to, or nullopt if this agent is the target. A server
     // name in the request is replaced with the server's id.
-    [[nodiscard]] virtual Result<std::optional<io::Target>> find_way(Inspection& inspection) = 0;
+    [[nodiscard]] virtual Result<std::optional<io::Target>> next_hop(DebugRequest& inspection) = 0;
 
     // Returns false if too many requests are already waiting.
-    [[nodiscard]] virtual bool tell_metrics(MetricsForm form,
-                                            std::function<void(std::string)> then) = 0;
+    [[nodiscard]] virtual bool render_metrics(MetricsForm form,
+                                              std::function<void(std::string)> then) = 0;
     // Returns the `stats` object of /v1/agent/self.
     [[nodiscard]] virtual schema::JsonValue stats() const = 0;
     // Returns the agent's bind addresses (`Addresses`) and advertised addresses (`AdvertiseAddrs`).

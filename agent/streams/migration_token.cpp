@@ -10,11 +10,11 @@ std::string migration_token(const std::string& node_secret, const Uuid& allocati
     return login::hmac_of(EVP_sha256(), node_secret, "the data of " + allocation.text());
 }
 
-std::shared_ptr<schema::Request> data_proof_check(const std::string& node_id,
-                                                  const Uuid& allocation,
-                                                  const std::string& proof) {
+std::shared_ptr<schema::Request> migration_token_check(const std::string& node_id,
+                                                       const Uuid& allocation,
+                                                       const std::string& proof) {
     auto request = std::make_shared<schema::Request>();
-    request->mutable_host_call()->set_name(data_proof_call);
+    request->mutable_host_call()->set_name(migration_token_call);
     request->mutable_host_call()->set_payload(allocation.raw() + proof + node_id);
     return request;
 }

@@ -12,14 +12,14 @@
 
 namespace drover::agent {
 
-constexpr const char* data_proof_call = "data-proof";  // the name of the host call
+constexpr const char* migration_token_call = "data-proof";  // the name of the host call
 
 [[nodiscard]] std::string migration_token(const std::string& node_secret, const Uuid& allocation);
 
 // Builds the request that verifies a token. A server accepts it if the token belongs to the node
 // and the node has an allocation that replaces `allocation`. `node_id` is 16 raw bytes.
-[[nodiscard]] std::shared_ptr<schema::Request> data_proof_check(const std::string& node_id,
-                                                                const Uuid& allocation,
-                                                                const std::string& proof);
+[[nodiscard]] std::shared_ptr<schema::Request> migration_token_check(const std::string& node_id,
+                                                                     const Uuid& allocation,
+                                                                     const std::string& proof);
 
 }  // namespace drover::agent

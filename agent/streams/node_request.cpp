@@ -12,12 +12,12 @@ namespace {
 
 // These bytes are appended to a request. Protobuf parses concatenated messages as one message, and
 // earlier releases ignore the unknown field.
-std::string caller_bytes(const Credential& who) {
-    if (who.token.empty() && who.node_id.empty()) return {};
+std::string caller_bytes(const Credential& credential) {
+    if (credential.token.empty() && credential.node_id.empty()) return {};
     wire::NodeRequest opening;
-    opening.mutable_caller()->set_token(who.token);
-    opening.mutable_caller()->set_node_id(who.node_id);
-    opening.mutable_caller()->set_data_proof(who.data_proof);
+    opening.mutable_caller()->set_token(credential.token);
+    opening.mutable_caller()->set_node_id(credential.node_id);
+    opening.mutable_caller()->set_data_proof(credential.data_proof);
     return opening.SerializeAsString();
 }
 
@@ -46,37 +46,38 @@ FileRequest read(const wire::ReadFile& message) {
 
 // Decodes a request that reads or changes a task's schedule state. Returns nullopt for any other
 // request.
-std::optional<TaskWish> read_schedule_request(const Uuid& allocation,
-                                              const wire::NodeRequest& message) {
+std::optional<TaskRequest> read_schedule_request(const Uuid& allocation,
+                                                 const wire::NodeRequest& message) {
     if (message.has_tell_hours())
-        return TaskWish{allocation, TaskWish::Kind::tell_hours, message.tell_hours().task()};
+        return TaskRequest{allocation, TaskRequest::Kind::tell_hours, message.tell_hours().task()};
     if (!message.has_change_hours()) return std::nullopt;
-    TaskWish operation{allocation, TaskWish::Kind::change_hours, message.change_hours().task()};
+    TaskRequest operation{allocation, TaskRequest::Kind::change_hours,
+                          message.change_hours().task()};
     switch (message.change_hours().wish()) {
         case wire::ChangeHours::PAUSE:
-            operation.hours = TaskWish::Hours::pause;
+            operation.hours = TaskRequest::ScheduleOverride::pause;
             return operation;
         case wire::ChangeHours::RUN:
-            operation.hours = TaskWish::Hours::run;
+            operation.hours = TaskRequest::ScheduleOverride::run;
             return operation;
         case wire::ChangeHours::SCHEDULED:
-            operation.hours = TaskWish::Hours::scheduled;
+            operation.hours = TaskRequest::ScheduleOverride::scheduled;
             return operation;
         default:  // a value from a later release
             return std::nullopt;
     }
 }
 
-std::optional<Inspection> read_inspection(const wire::NodeRequest& opening) {
+std::optional<DebugRequest> read_inspection(const wire::NodeRequest& opening) {
     const wire::Inspect& message = opening.inspect();
     if (!opening.has_inspect() || !wire::Inspect::Kind_IsValid(message.kind())) return std::nullopt;
-    return Inspection{static_cast<Inspection::Kind>(message.kind()),
-                      Uuid::from_raw(opening.node_id()),
-                      message.server(),
-                      message.subject(),
-                      message.other_form(),
-                      message.seconds(),
-                      opening.caller().token()};
+    return DebugRequest{static_cast<DebugRequest::Kind>(message.kind()),
+                        Uuid::from_raw(opening.node_id()),
+                        message.server(),
+                        message.subject(),
+                        message.other_form(),
+                        message.seconds(),
+                        opening.caller().token()};
 }
 
 }  // namespace
@@ -88,8 +89,8 @@ Credential node_credential(const Config& config, const Uuid& node) {
     return {.node_id = node.raw(), .node_secret = secret->text()};
 }
 
-std::string opening_for_data(const Uuid& node, const Uuid& allocation,
-                             const Credential& replacement) {
+std::string opening_for_migration(const Uuid& node, const Uuid& allocation,
+                                  const Credential& replacement) {
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
     opening.set_allocation_id(allocation.raw());
@@ -103,7 +104,7 @@ std::string opening_for_data(const Uuid& node, const Uuid& allocation,
 std::string opening_for(const Uuid& node, const FileRequest& request) {
     if (request.wanted == FileRequest::Wanted::output) return opening_for_output(node, request);
     if (request.wanted == FileRequest::Wanted::kept)
-        return opening_for_data(node, request.allocation, {request.token});
+        return opening_for_migration(node, request.allocation, {request.token});
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
     opening.set_allocation_id(request.allocation.raw());
@@ -117,31 +118,31 @@ std::string opening_for(const Uuid& node, const FileRequest& request) {
     return opening.SerializeAsString() + caller_bytes({request.token});
 }
 
-std::string opening_for(const Uuid& node, const TaskWish& operation) {
+std::string opening_for(const Uuid& node, const TaskRequest& operation) {
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
     opening.set_allocation_id(operation.allocation.raw());
-    const bool of_node = operation.kind == TaskWish::Kind::measure_node;
-    if (of_node || operation.kind == TaskWish::Kind::measure_allocation) {
+    const bool of_node = operation.kind == TaskRequest::Kind::measure_node;
+    if (of_node || operation.kind == TaskRequest::Kind::measure_allocation) {
         opening.mutable_measure_use()->set_of_node(of_node);
         opening.mutable_measure_use()->set_task(operation.task);
-    } else if (operation.kind == TaskWish::Kind::collect_node ||
-               operation.kind == TaskWish::Kind::collect_allocation) {
+    } else if (operation.kind == TaskRequest::Kind::collect_node ||
+               operation.kind == TaskRequest::Kind::collect_allocation) {
         opening.mutable_collect_garbage()->set_of_node(operation.kind ==
-                                                       TaskWish::Kind::collect_node);
-    } else if (operation.kind == TaskWish::Kind::change_hours) {
+                                                       TaskRequest::Kind::collect_node);
+    } else if (operation.kind == TaskRequest::Kind::change_hours) {
         opening.mutable_change_hours()->set_task(operation.task);
         opening.mutable_change_hours()->set_wish(
             static_cast<wire::ChangeHours::Wish>(operation.hours));
-    } else if (operation.kind == TaskWish::Kind::tell_checks) {
+    } else if (operation.kind == TaskRequest::Kind::tell_checks) {
         opening.mutable_tell_checks();
-    } else if (operation.kind == TaskWish::Kind::tell_hours) {
+    } else if (operation.kind == TaskRequest::Kind::tell_hours) {
         opening.mutable_tell_hours()->set_task(operation.task);
-    } else if (operation.kind == TaskWish::Kind::tell_identity ||
-               operation.kind == TaskWish::Kind::renew_identity) {
+    } else if (operation.kind == TaskRequest::Kind::tell_identity ||
+               operation.kind == TaskRequest::Kind::renew_identity) {
         opening.mutable_tell_identity()->set_renews(operation.kind ==
-                                                    TaskWish::Kind::renew_identity);
-    } else if (operation.kind == TaskWish::Kind::restart) {
+                                                    TaskRequest::Kind::renew_identity);
+    } else if (operation.kind == TaskRequest::Kind::restart) {
         opening.mutable_restart_tasks()->set_task(operation.task);
         opening.mutable_restart_tasks()->set_all_tasks(operation.all_tasks);
     } else {
@@ -151,7 +152,7 @@ std::string opening_for(const Uuid& node, const TaskWish& operation) {
     return opening.SerializeAsString() + caller_bytes({operation.token});
 }
 
-std::string opening_for(const Uuid& node, const CommandWish& operation) {
+std::string opening_for(const Uuid& node, const ExecRequest& operation) {
     wire::NodeRequest opening;
     opening.set_node_id(node.raw());
     opening.set_allocation_id(operation.allocation.raw());
@@ -162,7 +163,7 @@ std::string opening_for(const Uuid& node, const CommandWish& operation) {
     return opening.SerializeAsString() + caller_bytes({operation.token});
 }
 
-std::string opening_for(const Inspection& inspection) {
+std::string opening_for(const DebugRequest& inspection) {
     wire::NodeRequest opening;
     if (inspection.node) opening.set_node_id(inspection.node->raw());
     wire::Inspect& message = *opening.mutable_inspect();
@@ -179,22 +180,22 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
     wire::NodeRequest other;
     if (!output.ParseFromString(bytes) || !other.ParseFromString(bytes)) return std::nullopt;
     NodeRequest request{Uuid::from_raw(output.node_id()), {}, {}, {}};
-    request.who = {.token = other.caller().token(),
-                   .node_id = other.caller().node_id(),
-                   .data_proof = other.caller().data_proof()};
+    request.credential = {.token = other.caller().token(),
+                          .node_id = other.caller().node_id(),
+                          .data_proof = other.caller().data_proof()};
     const auto allocation = Uuid::from_raw(output.allocation_id());
     request.inspection = read_inspection(other);
     if (!allocation || request.inspection) return request;
     if (other.has_restart_tasks()) {
         const auto& message = other.restart_tasks();
-        request.operation =
-            TaskWish{*allocation, TaskWish::Kind::restart, message.task(), message.all_tasks(), {}};
+        request.operation = TaskRequest{
+            *allocation, TaskRequest::Kind::restart, message.task(), message.all_tasks(), {}};
         return request;
     }
     if (other.has_signal_tasks()) {
         const auto& message = other.signal_tasks();
-        request.operation =
-            TaskWish{*allocation, TaskWish::Kind::signal, message.task(), false, message.signal()};
+        request.operation = TaskRequest{*allocation, TaskRequest::Kind::signal, message.task(),
+                                        false, message.signal()};
         return request;
     }
     if (auto hours = read_schedule_request(*allocation, other)) {
@@ -202,32 +203,33 @@ std::optional<NodeRequest> read_opening(const std::string& bytes) {
         return request;
     }
     if (other.has_tell_checks()) {
-        request.operation = TaskWish{*allocation, TaskWish::Kind::tell_checks};
+        request.operation = TaskRequest{*allocation, TaskRequest::Kind::tell_checks};
         return request;
     }
     if (other.has_measure_use()) {
         const auto& message = other.measure_use();
-        request.operation = TaskWish{
-            *allocation,
-            message.of_node() ? TaskWish::Kind::measure_node : TaskWish::Kind::measure_allocation,
-            message.task()};
+        request.operation = TaskRequest{*allocation,
+                                        message.of_node() ? TaskRequest::Kind::measure_node
+                                                          : TaskRequest::Kind::measure_allocation,
+                                        message.task()};
         return request;
     }
     if (other.has_collect_garbage()) {
         const bool of_node = other.collect_garbage().of_node();
-        request.operation = TaskWish{*allocation, of_node ? TaskWish::Kind::collect_node
-                                                          : TaskWish::Kind::collect_allocation};
+        request.operation =
+            TaskRequest{*allocation, of_node ? TaskRequest::Kind::collect_node
+                                             : TaskRequest::Kind::collect_allocation};
         return request;
     }
     if (other.has_tell_identity()) {
         const bool renews = other.tell_identity().renews();
-        request.operation = TaskWish{
-            *allocation, renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
+        request.operation = TaskRequest{*allocation, renews ? TaskRequest::Kind::renew_identity
+                                                            : TaskRequest::Kind::tell_identity};
         return request;
     }
     if (other.has_run_command()) {
         const auto& message = other.run_command();
-        request.command = CommandWish{*allocation,
+        request.command = ExecRequest{*allocation,
                                       message.task(),
                                       {message.arguments().begin(), message.arguments().end()},
                                       message.tty()};

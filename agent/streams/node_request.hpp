@@ -26,21 +26,21 @@ struct Credential {
 [[nodiscard]] Credential node_credential(const Config& config, const Uuid& node);
 
 // Encodes the request with which one node fetches an allocation's data from another node.
-[[nodiscard]] std::string opening_for_data(const Uuid& node, const Uuid& allocation,
-                                           const Credential& replacement);
+[[nodiscard]] std::string opening_for_migration(const Uuid& node, const Uuid& allocation,
+                                                const Credential& replacement);
 [[nodiscard]] std::string opening_for(const Uuid& node, const FileRequest& request);
-[[nodiscard]] std::string opening_for(const Uuid& node, const TaskWish& operation);
-[[nodiscard]] std::string opening_for(const Uuid& node, const CommandWish& operation);
-[[nodiscard]] std::string opening_for(const Inspection& inspection);
+[[nodiscard]] std::string opening_for(const Uuid& node, const TaskRequest& operation);
+[[nodiscard]] std::string opening_for(const Uuid& node, const ExecRequest& operation);
+[[nodiscard]] std::string opening_for(const DebugRequest& inspection);
 
 struct NodeRequest {
     std::optional<Uuid> node;  // empty if the id is missing or malformed
     std::optional<FileRequest> file;
-    std::optional<TaskWish> operation;   // set instead of `file`
-    std::optional<CommandWish> command;  // set instead of `file`
-    Credential who{};
+    std::optional<TaskRequest> operation;  // set instead of `file`
+    std::optional<ExecRequest> command;    // set instead of `file`
+    Credential credential{};
     // This is set instead of `file`. A debug request may name a server rather than a node.
-    std::optional<Inspection> inspection{};
+    std::optional<DebugRequest> inspection{};
 };
 // Returns nullopt if the bytes cannot be decoded.
 [[nodiscard]] std::optional<NodeRequest> read_opening(const std::string& bytes);

@@ -18,7 +18,7 @@
 namespace drover::agent {
 
 struct NodeService::Impl {
-    Impl(Rounds& looks, std::string node, Local local, bool is_server)
+    Impl(Poller& looks, std::string node, Local local, bool is_server)
         : rounds{looks},
           local_node{std::move(node)},
           here{std::move(local)},
@@ -30,7 +30,7 @@ struct NodeService::Impl {
         explicit Served(io::Stream opened) : stream{std::move(opened)} {}
         io::Stream stream;
         std::atomic<bool> over{false};
-        std::unique_ptr<Reading> reading;  // destroyed first, because it uses the members above
+        std::unique_ptr<FileStream> reading;  // destroyed first, because it uses the members above
     };
     struct AllServed {
         std::mutex ending;  // held while streams are closed; locked before `mutex`
@@ -40,17 +40,17 @@ struct NodeService::Impl {
     };
     static void sweep_soon(const std::shared_ptr<AllServed>& served);
 
-    using Begin = std::function<std::unique_ptr<Reading>(FileReceiver receiver)>;
+    using Begin = std::function<std::unique_ptr<FileStream>(FileReceiver receiver)>;
     void serve_here(const io::Stream& stream, const Begin& begin);
     void serve_file(FileRequest request, const Grant& grant, const io::Stream& stream);
-    void execute_locally(const TaskWish& operation, const io::Stream& stream);
+    void execute_locally(const TaskRequest& operation, const io::Stream& stream);
     void serve_allowed(const NodeRequest& request, const Grant& grant, const io::Stream& stream);
-    void serve_inspection(io::Transport& transport, Inspection inspection, const Grant& grant,
+    void serve_inspection(io::Transport& transport, DebugRequest inspection, const Grant& grant,
                           const io::Stream& stream);
     void proxy_to(io::Transport& transport, const io::Target& next, const std::string& opening,
                   const Grant& grant, const io::Stream& stream);
 
-    Rounds& rounds;
+    Poller& rounds;
     std::string local_node;
     Local here;
     bool forwards{};
@@ -189,8 +189,8 @@ void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin)
         frame.set_bytes(chunk.bytes);
         frame.set_event(chunk.event);
         const auto written = raw->stream.write(delimited(frame));
-        if (written) return Taken::yes;
-        return written.error().code == Errc::overloaded ? Taken::later : Taken::never;
+        if (written) return ChunkResult::yes;
+        return written.error().code == Errc::overloaded ? ChunkResult::later : ChunkResult::never;
     };
     receiver.on_end = [raw = one.get()](const std::optional<Error>& error) {
         end_with(raw->stream, error);
@@ -204,13 +204,14 @@ void NodeService::Impl::serve_here(const io::Stream& stream, const Begin& begin)
     if (one->over) sweep_soon(served);
 }
 
-void NodeService::Impl::execute_locally(const TaskWish& operation, const io::Stream& stream) {
+void NodeService::Impl::execute_locally(const TaskRequest& operation, const io::Stream& stream) {
     stream.start({[](const std::string&) {}, [](std::optional<Error>) {}, [] {}});
-    here.fulfil(operation,
-                {[stream](const FileChunk& chunk) {
-                     return stream.write(in_frames(chunk.bytes)) ? Taken::yes : Taken::never;
-                 },
-                 [stream](const std::optional<Error>& error) { end_with(stream, error); }});
+    here.execute(operation,
+                 {[stream](const FileChunk& chunk) {
+                      return stream.write(in_frames(chunk.bytes)) ? ChunkResult::yes
+                                                                  : ChunkResult::never;
+                  },
+                  [stream](const std::optional<Error>& error) { end_with(stream, error); }});
 }
 
 void NodeService::Impl::serve_allowed(const NodeRequest& request, const Grant& grant,
@@ -230,12 +231,12 @@ void NodeService::Impl::serve_allowed(const NodeRequest& request, const Grant& g
     }
 }
 
-void NodeService::Impl::serve_inspection(io::Transport& transport, Inspection inspection,
+void NodeService::Impl::serve_inspection(io::Transport& transport, DebugRequest inspection,
                                          const Grant& grant, const io::Stream& stream) {
     Inspector* const inspector = here.inspector->load();
     if (inspector == nullptr)
         return refuse(stream, Errc::overloaded, "this agent is still starting; try again");
-    const auto way = inspector->find_way(inspection);
+    const auto way = inspector->next_hop(inspection);
     if (!way) return refuse(stream, way.error().code, way.error().message);
     if (*way && !forwards) return refuse(stream, Errc::not_found, "this agent is not a server");
     if (*way) return proxy_to(transport, **way, opening_for(inspection), grant, stream);
@@ -274,7 +275,7 @@ void NodeService::Impl::proxy_to(io::Transport& transport, const io::Target& nex
     });
 }
 
-NodeService::NodeService(Rounds& rounds, std::string local_node, Local here, bool forwards)
+NodeService::NodeService(Poller& rounds, std::string local_node, Local here, bool forwards)
     : impl_{std::make_unique<Impl>(rounds, std::move(local_node), std::move(here), forwards)} {}
 
 NodeService::~NodeService() { close(); }

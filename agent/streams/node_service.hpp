@@ -26,20 +26,19 @@ public:
     // The callbacks that serve a request on this agent's node.
     struct Local {
         std::function<LocalFiles(const FileRequest& request)> find_files;
-        std::function<void(const TaskWish& operation, FileReceiver receiver)> fulfil;
-        std::function<std::unique_ptr<RunningCommand>(CommandWish operation,
-                                                      CommandReceiver receiver)>
+        std::function<void(const TaskRequest& operation, FileReceiver receiver)> execute;
+        std::function<std::unique_ptr<ExecStream>(ExecRequest operation, CommandReceiver receiver)>
             run;
         // ask and abandon work as in Backend. They send the ACL queries to the servers.
-        std::function<Asked(server::RequestPtr, OnResponse)> ask;
-        std::function<void(Asked)> abandon;
+        std::function<RequestHandle(server::RequestPtr, OnResponse)> ask;
+        std::function<void(RequestHandle)> abandon;
         bool checks_access{};
         const std::atomic<Inspector*>* inspector{};  // holds null while the agent starts
     };
 
     // `local_node` is this agent's node id, if the agent is a client. If `forwards` is set, streams
     // for other nodes are forwarded over the connections that those nodes have dialled.
-    NodeService(Rounds& rounds, std::string local_node, Local here, bool forwards);
+    NodeService(Poller& rounds, std::string local_node, Local here, bool forwards);
     ~NodeService();
     NodeService(const NodeService&) = delete;
     NodeService& operator=(const NodeService&) = delete;

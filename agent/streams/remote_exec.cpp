@@ -46,7 +46,7 @@ std::string bytes_of(const CommandInput& input) {
     return delimited(message);
 }
 
-class RemoteExecStream : public RunningCommand {
+class RemoteExecStream : public ExecStream {
 public:
     explicit RemoteExecStream(io::Stream stream) : stream_{std::move(stream)} {}
     ~RemoteExecStream() override { stream_.reset("the caller has closed the exec session"); }
@@ -54,7 +54,7 @@ public:
     Result<void> write(const CommandInput& input) override {
         return stream_.write(bytes_of(input));
     }
-    void consumed(std::size_t charge) override { stream_.consumed(charge); }
+    void consumed(std::size_t credit) override { stream_.consumed(credit); }
 
 private:
     io::Stream stream_;
@@ -100,18 +100,18 @@ public:
         const auto self = shared_from_this();  // the handlers keep this object alive
         stream_.start({[self](const std::string& bytes) { self->on_input(bytes); },
                        [self](const std::optional<Error>&) { self->leave(); },
-                       [self] { self->output_.go_on(); }});
+                       [self] { self->output_.resume(); }});
         CommandReceiver receiver;
         receiver.on_output = [self](CommandOutput output) { self->output_.add(std::move(output)); };
-        receiver.on_writable = [self] { self->input_.go_on(); };
+        receiver.on_writable = [self] { self->input_.resume(); };
         auto command = run(std::move(receiver));
         {
             const std::lock_guard lock{mutex_};
             if (!has_left_) command_ = std::move(command);
             has_begun_ = true;
         }
-        input_.go_on();
-        output_.go_on();
+        input_.resume();
+        output_.resume();
     }
 
 private:
@@ -126,7 +126,7 @@ private:
     }
 
     void leave() {
-        std::unique_ptr<RunningCommand> ended;
+        std::unique_ptr<ExecStream> ended;
         const std::lock_guard lock{mutex_};
         has_left_ = true;
         ended = std::move(command_);
@@ -151,24 +151,24 @@ private:
         const auto written = stream_.write(bytes_of(one));
         if (!written && written.error().code == Errc::overloaded) return false;
         if (one.is_last()) stream_.end();
-        if (command_) command_->consumed(one.charge);
+        if (command_) command_->consumed(one.credit);
         return true;
     }
 
     const io::Stream stream_;
     DelimitedReader<wire::CommandInput> frames_;
-    QueueOf<Input> input_{[this](const Input& one) { return give_input(one); }};
-    QueueOf<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
+    SendQueue<Input> input_{[this](const Input& one) { return give_input(one); }};
+    SendQueue<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
     std::mutex mutex_;
-    std::unique_ptr<RunningCommand> command_;
+    std::unique_ptr<ExecStream> command_;
     bool has_begun_ = false;
     bool has_left_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<RunningCommand> run_remotely(io::Transport& transport, const io::Target& target,
-                                             const std::string& opening, CommandReceiver receiver) {
+std::unique_ptr<ExecStream> run_remotely(io::Transport& transport, const io::Target& target,
+                                         const std::string& opening, CommandReceiver receiver) {
     const auto arriving = std::make_shared<OutputDecoder>(std::move(receiver));
     return std::make_unique<RemoteExecStream>(transport.open_stream(
         target, opening,

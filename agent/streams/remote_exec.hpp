@@ -10,13 +10,13 @@
 namespace drover::agent {
 
 // Opens the caller's end of a session. `opening` is the encoded request (see node_request.hpp).
-[[nodiscard]] std::unique_ptr<RunningCommand> run_remotely(io::Transport& transport,
-                                                           const io::Target& target,
-                                                           const std::string& opening,
-                                                           CommandReceiver receiver);
+[[nodiscard]] std::unique_ptr<ExecStream> run_remotely(io::Transport& transport,
+                                                       const io::Target& target,
+                                                       const std::string& opening,
+                                                       CommandReceiver receiver);
 
 // serve_exec() is the node's end of a session. It calls `run` to start the command locally.
-using RunHere = std::function<std::unique_ptr<RunningCommand>(CommandReceiver receiver)>;
+using RunHere = std::function<std::unique_ptr<ExecStream>(CommandReceiver receiver)>;
 void serve_exec(const io::Stream& stream, const RunHere& run);
 
 }  // namespace drover::agent

@@ -6,41 +6,41 @@
 
 namespace drover::agent {
 
-const char* need_for(const FileRequest& request) {
+const char* required_capability(const FileRequest& request) {
     if (request.wanted == FileRequest::Wanted::output) return "read-logs";
-    return request.wanted == FileRequest::Wanted::kept ? need_for_kept_data : "read-fs";
+    return request.wanted == FileRequest::Wanted::kept ? migration_capability : "read-fs";
 }
 
-const char* need_for(const TaskWish& operation) {
+const char* required_capability(const TaskRequest& operation) {
     switch (operation.kind) {
-        case TaskWish::Kind::restart:
-        case TaskWish::Kind::signal:
+        case TaskRequest::Kind::restart:
+        case TaskRequest::Kind::signal:
             return "alloc-lifecycle";
-        case TaskWish::Kind::change_hours:
+        case TaskRequest::Kind::change_hours:
             return "pause-allocation";
-        case TaskWish::Kind::tell_hours:
-        case TaskWish::Kind::tell_checks:
-        case TaskWish::Kind::measure_allocation:
+        case TaskRequest::Kind::tell_hours:
+        case TaskRequest::Kind::tell_checks:
+        case TaskRequest::Kind::measure_allocation:
             return "read-job";
-        case TaskWish::Kind::collect_allocation:
+        case TaskRequest::Kind::collect_allocation:
             return "gc-allocation";
-        case TaskWish::Kind::measure_node:
-        case TaskWish::Kind::tell_identity:
+        case TaskRequest::Kind::measure_node:
+        case TaskRequest::Kind::tell_identity:
             return "node:read";
-        case TaskWish::Kind::collect_node:
-        case TaskWish::Kind::renew_identity:
-        case TaskWish::Kind::abandon_cluster:
+        case TaskRequest::Kind::collect_node:
+        case TaskRequest::Kind::renew_identity:
+        case TaskRequest::Kind::abandon_cluster:
             return "node:write";
     }
     return "management";
 }
 
-bool is_about_node(const TaskWish& operation) {
-    return operation.kind == TaskWish::Kind::measure_node ||
-           operation.kind == TaskWish::Kind::collect_node ||
-           operation.kind == TaskWish::Kind::tell_identity ||
-           operation.kind == TaskWish::Kind::renew_identity ||
-           operation.kind == TaskWish::Kind::abandon_cluster;
+bool is_about_node(const TaskRequest& operation) {
+    return operation.kind == TaskRequest::Kind::measure_node ||
+           operation.kind == TaskRequest::Kind::collect_node ||
+           operation.kind == TaskRequest::Kind::tell_identity ||
+           operation.kind == TaskRequest::Kind::renew_identity ||
+           operation.kind == TaskRequest::Kind::abandon_cluster;
 }
 
 const schema::Task* task_in(const schema::Allocation& allocation, const std::string& name) {

@@ -14,15 +14,15 @@ class Task;
 
 namespace drover::agent {
 
-constexpr const char* need_for_commands = "alloc-exec";
+constexpr const char* exec_capability = "alloc-exec";
 // required in addition to alloc-exec
-constexpr const char* need_for_node_commands = "alloc-node-exec";
-constexpr const char* need_for_kept_data = "take-data";
+constexpr const char* node_exec_capability = "alloc-node-exec";
+constexpr const char* migration_capability = "take-data";
 
-[[nodiscard]] const char* need_for(const FileRequest& request);
-[[nodiscard]] const char* need_for(const TaskWish& operation);
+[[nodiscard]] const char* required_capability(const FileRequest& request);
+[[nodiscard]] const char* required_capability(const TaskRequest& operation);
 // Returns true if the request applies to the whole node. Its allocation id is then ignored.
-[[nodiscard]] bool is_about_node(const TaskWish& operation);
+[[nodiscard]] bool is_about_node(const TaskRequest& operation);
 
 // Returns null if the allocation's group has no such task.
 [[nodiscard]] const schema::Task* task_in(const schema::Allocation& allocation,

@@ -15,9 +15,9 @@ class EndOnceReceiver {
 public:
     explicit EndOnceReceiver(FileReceiver receiver) : receiver_{std::move(receiver)} {}
 
-    Taken chunk(const FileChunk& data) {
+    ChunkResult chunk(const FileChunk& data) {
         const std::lock_guard lock{mutex_};
-        return is_over_ ? Taken::never : receiver_.on_chunk(data);
+        return is_over_ ? ChunkResult::never : receiver_.on_chunk(data);
     }
     void end(std::optional<Error> error) {
         const std::lock_guard lock{mutex_};
@@ -34,25 +34,25 @@ private:
     bool is_over_{};
 };
 
-struct RevocableFileStream : Reading {
+struct RevocableFileStream : FileStream {
     ~RevocableFileStream() override { receiver->mute(); }
 
     std::shared_ptr<EndOnceReceiver> receiver;
-    std::unique_ptr<Reading> reading;
+    std::unique_ptr<FileStream> reading;
     StreamAuthorizer::Watch watch;
 };
 
 class HeldCommand {
 public:
-    explicit HeldCommand(std::shared_ptr<RunningCommand> command) : command_{std::move(command)} {}
+    explicit HeldCommand(std::shared_ptr<ExecStream> command) : command_{std::move(command)} {}
 
-    std::shared_ptr<RunningCommand> get() {
+    std::shared_ptr<ExecStream> get() {
         const std::lock_guard lock{mutex_};
         return command_;
     }
     // Returns false if the command had already ended.
     bool end() {
-        std::shared_ptr<RunningCommand> ended;
+        std::shared_ptr<ExecStream> ended;
         const std::lock_guard lock{mutex_};
         ended.swap(command_);
         return ended != nullptr;
@@ -60,10 +60,10 @@ public:
 
 private:
     std::mutex mutex_;
-    std::shared_ptr<RunningCommand> command_;
+    std::shared_ptr<ExecStream> command_;
 };
 
-class RevocableExecStream : public RunningCommand {
+class RevocableExecStream : public ExecStream {
 public:
     RevocableExecStream(std::shared_ptr<HeldCommand> held, StreamAuthorizer::Watch watch)
         : held_{std::move(held)}, watch_{std::move(watch)} {}
@@ -74,8 +74,8 @@ public:
         if (!command) return fail(Errc::not_found, "the command has ended");
         return command->write(input);
     }
-    void consumed(std::size_t charge) override {
-        if (const auto command = held_->get()) command->consumed(charge);
+    void consumed(std::size_t credit) override {
+        if (const auto command = held_->get()) command->consumed(credit);
     }
 
 private:
@@ -85,8 +85,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<Reading> StreamAuthorizer::read(const Grant& grant, FileReceiver receiver,
-                                                const OpenFileStream& begin) {
+std::unique_ptr<FileStream> StreamAuthorizer::read(const Grant& grant, FileReceiver receiver,
+                                                   const OpenFileStream& begin) {
     if (!is_enabled_ || grant.needs.empty()) return begin(std::move(receiver));
     auto watched = std::make_unique<RevocableFileStream>();
     const auto to = watched->receiver = std::make_shared<EndOnceReceiver>(std::move(receiver));
@@ -98,8 +98,8 @@ std::unique_ptr<Reading> StreamAuthorizer::read(const Grant& grant, FileReceiver
 
 // The command is ended before the error is sent. Otherwise a caller that reads no output would
 // never reach the error and could keep sending input.
-std::unique_ptr<RunningCommand> StreamAuthorizer::run(const Grant& grant, CommandReceiver receiver,
-                                                      const OpenExecStream& begin) {
+std::unique_ptr<ExecStream> StreamAuthorizer::run(const Grant& grant, CommandReceiver receiver,
+                                                  const OpenExecStream& begin) {
     if (!is_enabled_) return begin(std::move(receiver));
     const auto on_output = receiver.on_output;
     const auto is_lost = std::make_shared<std::atomic<bool>>(false);

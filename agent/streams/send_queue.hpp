@@ -10,19 +10,19 @@
 namespace drover::agent {
 
 template <class Item>
-class QueueOf {
+class SendQueue {
 public:
     // Returns false if the consumer is full; the consumer calls resume() once it has capacity. The
     // function must not call back into the queue.
     using Give = std::function<bool(Item&)>;
-    explicit QueueOf(Give give) : give_{std::move(give)} {}
+    explicit SendQueue(Give give) : give_{std::move(give)} {}
 
     void add(Item item) {
         const std::lock_guard lock{mutex_};
         items_.push_back(std::move(item));
         flush();
     }
-    void go_on() {
+    void resume() {
         const std::lock_guard lock{mutex_};
         flush();
     }

@@ -11,7 +11,7 @@
 
 namespace drover::agent {
 
-struct TaskWish {
+struct TaskRequest {
     enum class Kind : std::uint8_t {
         restart,
         signal,
@@ -29,31 +29,31 @@ struct TaskWish {
 
     // For change_hours: `pause` and `run` override the task's schedule, and `scheduled` returns to
     // it.
-    enum class Hours : std::uint8_t { pause, run, scheduled };
+    enum class ScheduleOverride : std::uint8_t { pause, run, scheduled };
 
     Uuid allocation;
     Kind kind{};
     std::string task{};  // empty means all running tasks
     bool all_tasks{};    // a restart includes tasks that have ended
     std::string signal{};
-    Hours hours{};
+    ScheduleOverride hours{};
     std::string token{};  // the caller's ACL token
 };
 
 // The part of the backend that sends task requests and exec sessions to any node of the cluster.
-class TaskKeeper {
+class TaskOperations {
 public:
-    TaskKeeper() = default;
-    TaskKeeper(const TaskKeeper&) = delete;
-    TaskKeeper& operator=(const TaskKeeper&) = delete;
-    virtual ~TaskKeeper() = default;
+    TaskOperations() = default;
+    TaskOperations(const TaskOperations&) = delete;
+    TaskOperations& operator=(const TaskOperations&) = delete;
+    virtual ~TaskOperations() = default;
 
     // Executes the request on `node`, which holds the allocation and may be this agent. The
     // receiver gets the JSON result, if the request has one, and then on_end.
-    virtual std::unique_ptr<Reading> fulfil(const Uuid& node, TaskWish request,
-                                            FileReceiver receiver) = 0;
-    virtual std::unique_ptr<RunningCommand> run(const Uuid& node, CommandWish request,
-                                                CommandReceiver receiver) = 0;
+    virtual std::unique_ptr<FileStream> execute(const Uuid& node, TaskRequest request,
+                                                FileReceiver receiver) = 0;
+    virtual std::unique_ptr<ExecStream> run(const Uuid& node, ExecRequest request,
+                                            CommandReceiver receiver) = 0;
 };
 
 }  // namespace drover::agent

@@ -29,7 +29,7 @@ DriverKind exec::kind() {
                         {"allow_caps", Form::texts},
                         {"denied_host_uids", Form::text},
                         {"denied_host_gids", Form::text}},
-            .shows_host_paths = true,
+            .uses_chroot_env = true,
             .check = [](const Config& options) -> Result<void> {
                 return exec_options_of(options).map([](const ExecOptions&) {});
             },

@@ -40,8 +40,8 @@ DriverKind java::kind() {
             .options = {{"default_pid_mode", Form::text},
                         {"default_ipc_mode", Form::text},
                         {"allow_caps", Form::texts}},
-            .shows_host_paths = true,
-            .runs_to_tell = true,
+            .uses_chroot_env = true,
+            .has_slow_fingerprint = true,
             .check = [](const Config& options) -> Result<void> {
                 return java_options_of(options).map([](const JavaOptions&) {});
             },

@@ -82,7 +82,7 @@ DriverKind qemu::kind() {
             .options = {{"image_paths", Form::texts},
                         {"args_allowlist", Form::texts},
                         {"emulators_allowlist", Form::texts}},
-            .runs_to_tell = true,
+            .has_slow_fingerprint = true,
             .check = [](const Config& options) -> Result<void> {
                 return qemu_options_of(options).map([](const QemuOptions&) {});
             },

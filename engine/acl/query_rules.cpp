@@ -1,4 +1,4 @@
-// What each read needs. Lists are then cut down to what the caller may see (state::Sight).
+// What each read needs. Lists are then cut down to what the caller may see (state::AclFilter).
 #include <algorithm>
 #include <array>
 

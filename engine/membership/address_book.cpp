@@ -109,7 +109,7 @@ void AddressBook::closed(Instant now, std::uint64_t id, const PeerConnection& co
     evict_non_members();
 }
 
-void AddressBook::dial_failed(Instant now, const Place& place, const std::string& reason) {
+void AddressBook::dial_failed(Instant now, const PeerEndpoint& place, const std::string& reason) {
     for (auto& [id, peer] : peers_) {
         if (peer.best.node != place.node) continue;
         const std::vector<std::string> known = candidate_addresses(peer);
@@ -180,14 +180,14 @@ void AddressBook::choose(Peer& peer) {
     peer.best.address = all.empty() ? std::string{} : all.front();
 }
 
-const Place* AddressBook::place(std::uint64_t id) const {
+const PeerEndpoint* AddressBook::place(std::uint64_t id) const {
     const auto known = peers_.find(id);
     if (known == peers_.end() || known->second.best.address.empty()) return nullptr;
     return &known->second.best;
 }
 
-std::vector<Place> AddressBook::places() const {
-    std::vector<Place> all;
+std::vector<PeerEndpoint> AddressBook::places() const {
+    std::vector<PeerEndpoint> all;
     for (const auto& [id, peer] : peers_) {
         if (id == self_->raft_id() || !stays(peer.row)) continue;
         for (std::string& address : addresses_to_dial(peer))
@@ -197,8 +197,8 @@ std::vector<Place> AddressBook::places() const {
     return all;
 }
 
-std::vector<Place> AddressBook::reached() const {
-    std::vector<Place> all;
+std::vector<PeerEndpoint> AddressBook::reached() const {
+    std::vector<PeerEndpoint> all;
     for (const auto& [id, peer] : peers_) {
         if (!stays(peer.row)) continue;
         if (std::string there = reached_at(peer); !there.empty())
@@ -207,7 +207,7 @@ std::vector<Place> AddressBook::reached() const {
     return all;
 }
 
-bool AddressBook::misses_somebody() const {
+bool AddressBook::has_unconnected_member() const {
     return std::ranges::any_of(peers_, [this](const auto& entry) {
         return entry.first != self_->raft_id() && stays(entry.second.row) &&
                entry.second.connections.empty();
@@ -280,8 +280,8 @@ schema::MemberList AddressBook::members(Instant now, std::uint64_t leader) const
     return list;
 }
 
-std::vector<AddressBook::News> AddressBook::news(Instant now) {
-    std::vector<News> all;
+std::vector<AddressBook::LogMessage> AddressBook::news(Instant now) {
+    std::vector<LogMessage> all;
     for (auto& [id, peer] : peers_) {
         const std::string wrong = one_way(now, peer);
         if (!wrong.empty() && !std::exchange(peer.reported, true)) {

@@ -32,10 +32,10 @@ struct PeerConnection {
 };
 
 // An address to dial, and the server expected there. An address can pass to another server.
-struct Place {
+struct PeerEndpoint {
     std::string address;
     std::string node;
-    friend auto operator<=>(const Place&, const Place&) = default;
+    friend auto operator<=>(const PeerEndpoint&, const PeerEndpoint&) = default;
 };
 
 class AddressBook {
@@ -60,19 +60,19 @@ public:
     void heard_of(const schema::MemberList& others);
     void opened(Instant now, std::uint64_t peer, const PeerConnection& connection);
     void closed(Instant now, std::uint64_t peer, const PeerConnection& connection);
-    void dial_failed(Instant now, const Place& place, const std::string& reason);
+    void dial_failed(Instant now, const PeerEndpoint& place, const std::string& reason);
 
     // ---- queries
 
     // Returns where to send to the peer, or null if no address is known. The pointer is valid until
     // the next input.
-    [[nodiscard]] const Place* place(std::uint64_t peer) const;
+    [[nodiscard]] const PeerEndpoint* place(std::uint64_t peer) const;
     // Returns the endpoints to stay connected to or to dial, for all members, sorted.
-    [[nodiscard]] std::vector<Place> places() const;
+    [[nodiscard]] std::vector<PeerEndpoint> places() const;
     // Returns the members that this server has dialled successfully.
-    [[nodiscard]] std::vector<Place> reached() const;
+    [[nodiscard]] std::vector<PeerEndpoint> reached() const;
     // Whether some member has no connection. Other servers may know its address.
-    [[nodiscard]] bool misses_somebody() const;
+    [[nodiscard]] bool has_unconnected_member() const;
     [[nodiscard]] std::vector<ServerInfoPtr> servers() const;
 
     struct PeerStatus {
@@ -85,11 +85,11 @@ public:
 
     // A log line. One is produced when a connected server cannot be dialled, and one when it can be
     // dialled again.
-    struct News {
+    struct LogMessage {
         bool good{};
         std::string text;
     };
-    [[nodiscard]] std::vector<News> news(Instant now);
+    [[nodiscard]] std::vector<LogMessage> news(Instant now);
 
 private:
     struct Failure {
@@ -107,7 +107,7 @@ private:
         Instant since;
         std::optional<Failure> failure;  // last failure to dial the advertised address
         bool reported{};
-        Place best;  // where to send; the preferred address to dial
+        PeerEndpoint best;  // where to send; the preferred address to dial
     };
 
     [[nodiscard]] static std::string connected_address(const Peer& peer);

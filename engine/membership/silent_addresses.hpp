@@ -10,14 +10,14 @@
 namespace drover::membership {
 
 // A failure is logged only after this long, so that servers that start together stay quiet.
-inline constexpr Duration worth_telling = std::chrono::seconds{10};
+inline constexpr Duration log_delay = std::chrono::seconds{10};
 
 class SilentAddresses {
 public:
     // Records a failure. Returns true if it should be logged now.
     [[nodiscard]] bool failed(const std::string& address, Instant now) {
         Silence& silence = silent_.try_emplace(address, Silence{now}).first->second;
-        if (silence.reported || now - silence.since < worth_telling) return false;
+        if (silence.reported || now - silence.since < log_delay) return false;
         return silence.reported = true;
     }
     [[nodiscard]] bool answered(const std::string& address) {

@@ -62,7 +62,7 @@ void Membership::report_waiting() {
         waits_for_ = std::move(reason);
         waits_since_ = now_;
         waits_told_ = false;
-    } else if (!waits_told_ && now_ - waits_since_ >= worth_telling) {
+    } else if (!waits_told_ && now_ - waits_since_ >= log_delay) {
         waits_told_ = true;
         report(Severity::warning, "this server belongs to no cluster: " + waits_for_);
     }

@@ -59,7 +59,7 @@ Result<Draft> draft_restore_snapshot(const DraftContext& context) {
         return tl::unexpected{fits.error()};
     }
     auto entry = entry_for(context);
-    auto whole = RestorationCutter{*reader, {}, file.size() + 1}.next();
+    auto whole = SnapshotChunker{*reader, {}, file.size() + 1}.next();
     *entry->mutable_restore_state() = std::move(*whole->mutable_part());
     return Draft{sealed(std::move(entry))};
 }

@@ -40,8 +40,8 @@ std::shared_ptr<const std::vector<state::SnapshotSection>> rewritten_sections(
 
 }  // namespace
 
-RestorationCutter::RestorationCutter(const storage::SnapshotReader& reader,
-                                     std::string restoration_id, std::size_t piece_bytes)
+SnapshotChunker::SnapshotChunker(const storage::SnapshotReader& reader, std::string restoration_id,
+                                 std::size_t piece_bytes)
     : sections_{reader.sections()},
       restoration_id_{std::move(restoration_id)},
       piece_bytes_{piece_bytes} {
@@ -59,7 +59,7 @@ RestorationCutter::RestorationCutter(const storage::SnapshotReader& reader,
     repaired_ = repaired;
 }
 
-std::optional<schema::RestorationPiece> RestorationCutter::next() {
+std::optional<schema::RestorationPiece> SnapshotChunker::next() {
     const auto& sections = sections_;
     if (section_ == sections.size()) return std::nullopt;
     const auto known = state::snapshot_section_names();

@@ -16,13 +16,13 @@ namespace drover::server {
 
 constexpr std::size_t restoration_piece_bytes = std::size_t{1} << 20;
 
-class RestorationCutter {
+class SnapshotChunker {
 public:
     // The reader and its bytes must outlive this object. A record larger than `piece_bytes` gets
     // its own chunk. Invalid UTF-8 is repaired before splitting, so that servers of every release
     // can apply the chunks.
-    RestorationCutter(const storage::SnapshotReader& reader, std::string restoration_id,
-                      std::size_t piece_bytes = restoration_piece_bytes);
+    SnapshotChunker(const storage::SnapshotReader& reader, std::string restoration_id,
+                    std::size_t piece_bytes = restoration_piece_bytes);
 
     // Returns nullopt after the last chunk.
     [[nodiscard]] std::optional<schema::RestorationPiece> next();

@@ -53,7 +53,7 @@ void prepare_private(const std::filesystem::path& file) {
     }
 }
 
-Result<void> close_to_others(const std::filesystem::path& directory) {
+Result<void> make_tree_private(const std::filesystem::path& directory) {
     namespace fs = std::filesystem;
     if (auto closed = make_path_private(directory, true); !closed) return closed;
     std::error_code error;

@@ -20,6 +20,6 @@ namespace drover::io {
 void prepare_private(const std::filesystem::path& file);
 // Recursively removes the permissions of group and others, which earlier releases or other programs
 // may have left. Symlinks are neither followed nor changed.
-[[nodiscard]] Result<void> close_to_others(const std::filesystem::path& directory);
+[[nodiscard]] Result<void> make_tree_private(const std::filesystem::path& directory);
 
 }  // namespace drover::io

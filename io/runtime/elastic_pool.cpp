@@ -6,22 +6,22 @@
 
 namespace drover::agent {
 
-DriverThreads::DriverThreads(std::size_t regular, Duration moment, Limits limits)
+ElasticPool::ElasticPool(std::size_t regular, Duration moment, Limits limits)
     : regular_{std::max<std::size_t>(regular, 1)}, stall_timeout_{moment}, limits_{limits} {
     const std::lock_guard lock{mutex_};
     for (std::size_t i = 0; i < regular_; ++i) add_thread();
     monitor_ = std::thread{[this] { oversee(); }};
 }
 
-DriverThreads::~DriverThreads() { stop(); }
+ElasticPool::~ElasticPool() { stop(); }
 
-void DriverThreads::add_thread() {
+void ElasticPool::add_thread() {
     std::thread thread{[this] { run(); }};
     const auto id = thread.get_id();
     threads_.emplace(id, std::move(thread));
 }
 
-void DriverThreads::deliver(Lane lane, std::string owner, Work work, std::stop_token given_up) {
+void ElasticPool::deliver(Lane lane, std::string owner, Work work, std::stop_token given_up) {
     {
         const std::lock_guard lock{mutex_};
         if (stopping_) return;
@@ -36,12 +36,12 @@ void DriverThreads::deliver(Lane lane, std::string owner, Work work, std::stop_t
     queue_filled_.notify_one();
 }
 
-std::size_t& DriverThreads::running_in(Lane lane) {
+std::size_t& ElasticPool::running_in(Lane lane) {
     return running_.at(static_cast<std::size_t>(lane));
 }
 
 // Prefers urgent work, then the owner with the fewest running items, then the oldest item.
-DriverThreads::Queues::iterator DriverThreads::next_queue() {
+ElasticPool::Queues::iterator ElasticPool::next_queue() {
     const auto rank = [](Queues::iterator one) {
         return std::tuple{one->first.first != Lane::urgent, one->second.running,
                           one->second.waiting.front().number};
@@ -58,7 +58,7 @@ DriverThreads::Queues::iterator DriverThreads::next_queue() {
     return best;
 }
 
-void DriverThreads::promote_canceled() {
+void ElasticPool::promote_canceled() {
     std::deque<Waiting> hurried;
     for (auto& [key, queue] : queues_) {
         for (Waiting& one : queue.waiting) {
@@ -76,12 +76,12 @@ void DriverThreads::promote_canceled() {
     work_available_.notify_all();
 }
 
-std::size_t DriverThreads::threads() const {
+std::size_t ElasticPool::threads() const {
     const std::lock_guard lock{mutex_};
     return threads_.size();
 }
 
-void DriverThreads::run() {
+void ElasticPool::run() {
     std::unique_lock lock{mutex_};
     while (true) {
         auto queue = queues_.end();
@@ -112,7 +112,7 @@ void DriverThreads::run() {
 
 // Adds a thread when the pool stalls. Threads are added only for work that is within its lane's
 // limits, so those limits also bound the number of threads.
-void DriverThreads::oversee() {
+void ElasticPool::oversee() {
     std::unique_lock lock{mutex_};
     while (!stopping_) {
         queue_filled_.wait(
@@ -130,13 +130,13 @@ void DriverThreads::oversee() {
     }
 }
 
-void DriverThreads::join(std::vector<std::thread> threads) const {
+void ElasticPool::join(std::vector<std::thread> threads) const {
     for (std::thread& thread : threads) {
         if (thread.joinable()) thread.join();
     }
 }
 
-void DriverThreads::stop() {
+void ElasticPool::stop() {
     {
         const std::lock_guard lock{mutex_};
         stopping_ = true;

@@ -25,7 +25,7 @@
 
 namespace drover::agent {
 
-class DriverThreads {
+class ElasticPool {
 public:
     using Work = std::function<void()>;
     enum class Lane : std::uint8_t {
@@ -40,11 +40,11 @@ public:
     using Limits = std::array<Limit, 3>;  // indexed by Lane
     static constexpr Limits default_limits{{{32, 16}, {32, 16}, {128, 16}}};
 
-    explicit DriverThreads(std::size_t regular = 4, Duration moment = std::chrono::milliseconds{50},
-                           Limits limits = default_limits);
-    ~DriverThreads();
-    DriverThreads(const DriverThreads&) = delete;
-    DriverThreads& operator=(const DriverThreads&) = delete;
+    explicit ElasticPool(std::size_t regular = 4, Duration moment = std::chrono::milliseconds{50},
+                         Limits limits = default_limits);
+    ~ElasticPool();
+    ElasticPool(const ElasticPool&) = delete;
+    ElasticPool& operator=(const ElasticPool&) = delete;
 
     // Queues work. Items of one owner start in order. An item whose stop token is triggered while
     // it is queued moves to the urgent lane and still runs, so it must check the token first.

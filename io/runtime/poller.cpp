@@ -12,7 +12,7 @@ using Clock = std::chrono::steady_clock;
 
 }  // namespace
 
-struct Rounds::Turn::Item {
+struct Poller::Handle::Item {
     Callback look;
     Clock::time_point due;  // the item's key in Queue::waiting
     bool over{false};
@@ -20,7 +20,7 @@ struct Rounds::Turn::Item {
     std::optional<std::thread::id> running_on{};  // the thread that is running the callback
 };
 
-struct Rounds::Turn::Queue {
+struct Poller::Handle::Queue {
     std::mutex mutex;
     std::condition_variable wakeup;  // signaled when an item is queued, and on shutdown
     std::condition_variable done;    // signaled when a callback returns
@@ -68,10 +68,10 @@ struct Rounds::Turn::Queue {
     }
 };
 
-Rounds::Turn::Turn(std::shared_ptr<Queue> queue, std::shared_ptr<Item> item)
+Poller::Handle::Handle(std::shared_ptr<Queue> queue, std::shared_ptr<Item> item)
     : queue_{std::move(queue)}, item_{std::move(item)} {}
 
-Rounds::Turn::~Turn() {
+Poller::Handle::~Handle() {
     std::unique_lock lock{queue_->mutex};
     item_->over = true;
     queue_->take_out(item_);
@@ -79,7 +79,7 @@ Rounds::Turn::~Turn() {
     queue_->done.wait(lock, [this] { return !item_->running_on; });
 }
 
-void Rounds::Turn::soon() const {
+void Poller::Handle::soon() const {
     const std::lock_guard lock{queue_->mutex};
     if (item_->running_on) {
         item_->again = true;
@@ -88,12 +88,12 @@ void Rounds::Turn::soon() const {
     }
 }
 
-Rounds::Rounds(unsigned threads) : queue_{std::make_shared<Turn::Queue>()} {
+Poller::Poller(unsigned threads) : queue_{std::make_shared<Handle::Queue>()} {
     for (unsigned i = 0; i < threads; ++i)
         threads_.emplace_back([queue = queue_] { queue->run(); });
 }
 
-Rounds::~Rounds() {
+Poller::~Poller() {
     {
         const std::lock_guard lock{queue_->mutex};
         queue_->stopping = true;
@@ -102,12 +102,12 @@ Rounds::~Rounds() {
     for (std::thread& thread : threads_) thread.join();
 }
 
-std::unique_ptr<Rounds::Turn> Rounds::begin(Callback look) {
-    auto item = std::make_shared<Turn::Item>();
+std::unique_ptr<Poller::Handle> Poller::begin(Callback look) {
+    auto item = std::make_shared<Handle::Item>();
     item->look = std::move(look);
     const std::lock_guard lock{queue_->mutex};
     queue_->put(item, Clock::now());
-    return std::unique_ptr<Turn>{new Turn{queue_, std::move(item)}};
+    return std::unique_ptr<Handle>{new Handle{queue_, std::move(item)}};
 }
 
 }  // namespace drover::agent

@@ -13,41 +13,41 @@
 
 namespace drover::agent {
 
-class Rounds {
+class Poller {
 public:
     // Must not block. Returns the delay until the next call, or nullopt to stop polling.
     using Callback = std::function<std::optional<Duration>()>;
 
     // A handle for one polled function. The destructor cancels polling and waits for a running
     // call, unless that call itself destroys the handle. A handle may outlive the Poller.
-    class Turn {
+    class Handle {
     public:
-        ~Turn();
-        Turn(const Turn&) = delete;
-        Turn& operator=(const Turn&) = delete;
+        ~Handle();
+        Handle(const Handle&) = delete;
+        Handle& operator=(const Handle&) = delete;
         // Calls the function as soon as possible. If it is running, it is called again when it
         // returns.
         void soon() const;
 
     private:
-        friend class Rounds;
+        friend class Poller;
         struct Item;
         struct Queue;
-        Turn(std::shared_ptr<Queue> queue, std::shared_ptr<Item> item);
+        Handle(std::shared_ptr<Queue> queue, std::shared_ptr<Item> item);
         std::shared_ptr<Queue> queue_;
         std::shared_ptr<Item> item_;
     };
 
-    explicit Rounds(unsigned threads = 2);
-    ~Rounds();
-    Rounds(const Rounds&) = delete;
-    Rounds& operator=(const Rounds&) = delete;
+    explicit Poller(unsigned threads = 2);
+    ~Poller();
+    Poller(const Poller&) = delete;
+    Poller& operator=(const Poller&) = delete;
 
     // Starts polling. The first call is scheduled immediately.
-    [[nodiscard]] std::unique_ptr<Turn> begin(Callback look);
+    [[nodiscard]] std::unique_ptr<Handle> begin(Callback look);
 
 private:
-    std::shared_ptr<Turn::Queue> queue_;
+    std::shared_ptr<Handle::Queue> queue_;
     std::vector<std::thread> threads_;
 };
 

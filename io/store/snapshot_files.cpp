@@ -65,7 +65,7 @@ Result<SnapshotFiles> SnapshotFiles::open(std::filesystem::path directory) {
         return fail(Errc::internal, "snapshots " + directory.string() +
                                         ": cannot create the directory: " + made.error().message);
     }
-    (void)close_to_others(directory);  // who may not do that can work in it all the same
+    (void)make_tree_private(directory);  // who may not do that can work in it all the same
     std::error_code error;
     std::filesystem::directory_iterator entries{directory, error};
     if (error) return directory_error(directory, "list the directory", error);

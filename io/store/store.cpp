@@ -252,7 +252,7 @@ Result<std::unique_ptr<RocksStore>> RocksStore::open(const std::filesystem::path
         return fail(Errc::internal, "store " + directory.string() +
                                         ": cannot create the directory: " + made.error().message);
     }
-    (void)close_to_others(directory);  // who may not do that can work in it all the same
+    (void)make_tree_private(directory);  // who may not do that can work in it all the same
     auto impl = std::make_unique<Impl>(directory, options);
     rocksdb::Options tuned = rocksdb_options(options);
     const auto told = std::make_shared<StoreLog>(directory / "LOG");

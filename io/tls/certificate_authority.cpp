@@ -88,7 +88,7 @@ bool extend(X509* certificate, X509* issuer, int what, const std::string& value)
 
 // Adds the subject alternative names. They are user input, so they are added as raw values and
 // never pass through OpenSSL's configuration syntax.
-Result<void> add_alt_names(X509* certificate, const CertificateWish& wish) {
+Result<void> add_alt_names(X509* certificate, const CertificateSpec& spec) {
     const std::unique_ptr<GENERAL_NAMES, openssl::Free<::GENERAL_NAMES_free>> names{
         sk_GENERAL_NAME_new_null()};
     const auto add = [&](int type, ASN1_STRING* value, const void* bytes, std::size_t size) {
@@ -97,13 +97,13 @@ Result<void> add_alt_names(X509* certificate, const CertificateWish& wish) {
         ::GENERAL_NAME_set0_value(name, type, value);
         sk_GENERAL_NAME_push(names.get(), name);
     };
-    for (const auto& one : wish.dns_names) {
+    for (const auto& one : spec.dns_names) {
         const bool is_usable = !one.empty() && one.find_first_of(" \t\r\n,/:") == std::string::npos;
         if (!is_usable)
             return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid DNS name");
         add(GEN_DNS, ::ASN1_IA5STRING_new(), one.data(), one.size());
     }
-    for (const auto& one : wish.addresses) {
+    for (const auto& one : spec.addresses) {
         std::array<unsigned char, 16> bytes{};
         const bool is_v4 = ::inet_pton(AF_INET, one.c_str(), bytes.data()) == 1;
         if (!is_v4 && ::inet_pton(AF_INET6, one.c_str(), bytes.data()) != 1)
@@ -117,10 +117,10 @@ Result<void> add_alt_names(X509* certificate, const CertificateWish& wish) {
 
 }  // namespace
 
-Result<KeyPair> make_authority(const AuthoritySpec& wish, WallTime now) {
+Result<KeyPair> make_authority(const AuthoritySpec& spec, WallTime now) {
     const KeyPtr key{::EVP_EC_gen("P-256")};
     if (!key) return failed("making a key");
-    const X509Ptr made = begin(wish.subject, key.get(), now, wish.valid);
+    const X509Ptr made = begin(spec.subject, key.get(), now, spec.valid);
     if (!made) return failed("making a CA");
     ::X509_set_issuer_name(made.get(), ::X509_get_subject_name(made.get()));
     bool extended = extend(made.get(), made.get(), NID_basic_constraints, "critical,CA:TRUE") &&
@@ -129,7 +129,7 @@ Result<KeyPair> make_authority(const AuthoritySpec& wish, WallTime now) {
                     extend(made.get(), made.get(), NID_subject_key_identifier, "hash") &&
                     extend(made.get(), made.get(), NID_authority_key_identifier, "keyid:always");
     std::string domains;
-    for (const auto& one : wish.domains) {
+    for (const auto& one : spec.domains) {
         if (one.find_first_of(" ,;:\n") != std::string::npos)
             return fail(Errc::invalid_argument, "\"" + one + "\" is not a valid domain");
         domains += (domains.empty() ? "critical,permitted;DNS:" : ",permitted;DNS:") + one;
@@ -159,7 +159,7 @@ std::vector<std::string> permitted_domains(const std::string& pem) {
     return domains;
 }
 
-Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateWish& wish,
+Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateSpec& spec,
                                  WallTime now) {
     const auto issuers = openssl::certificates_in(authority.certificate);
     if (issuers.empty()) return fail(Errc::invalid_argument, "the CA's file holds no certificate");
@@ -172,18 +172,18 @@ Result<KeyPair> sign_certificate(const KeyPair& authority, const CertificateWish
     }
     const KeyPtr key{::EVP_EC_gen("P-256")};
     if (!key) return failed("making a key");
-    const X509Ptr made = begin({.common_name = wish.common_name}, key.get(), now, wish.valid);
+    const X509Ptr made = begin({.common_name = spec.common_name}, key.get(), now, spec.valid);
     if (!made) return failed("making a certificate");
     ::X509_set_issuer_name(made.get(), ::X509_get_subject_name(issuer));
     const bool extended =
         extend(made.get(), issuer, NID_basic_constraints, "critical,CA:FALSE") &&
         extend(made.get(), issuer, NID_key_usage, "critical,digitalSignature,keyEncipherment") &&
         extend(made.get(), issuer, NID_ext_key_usage,
-               wish.for_listening ? "serverAuth,clientAuth" : "clientAuth") &&
+               spec.for_listening ? "serverAuth,clientAuth" : "clientAuth") &&
         extend(made.get(), issuer, NID_subject_key_identifier, "hash") &&
         extend(made.get(), issuer, NID_authority_key_identifier, "keyid");
     if (!extended) return failed("making a certificate");
-    if (auto named = add_alt_names(made.get(), wish); !named) return tl::unexpected{named.error()};
+    if (auto named = add_alt_names(made.get(), spec); !named) return tl::unexpected{named.error()};
     // Ed25519 and Ed448 signatures take no separate digest.
     const int kind = ::EVP_PKEY_get_base_id(issuer_key.get());
     const bool is_edwards = kind == EVP_PKEY_ED25519 || kind == EVP_PKEY_ED448;

@@ -28,12 +28,12 @@ struct AuthoritySpec {
     // Name constraints: the CA may sign only for these domains. Empty means any domain.
     std::vector<std::string> domains{};
 };
-[[nodiscard]] Result<KeyPair> make_authority(const AuthoritySpec& wish, WallTime now);
+[[nodiscard]] Result<KeyPair> make_authority(const AuthoritySpec& spec, WallTime now);
 // Returns the domains that the name constraints of the first certificate in `pem` permit. Empty
 // means any domain.
 [[nodiscard]] std::vector<std::string> permitted_domains(const std::string& pem);
 
-struct CertificateWish {
+struct CertificateSpec {
     std::string common_name{};
     std::vector<std::string> dns_names{};
     std::vector<std::string> addresses{};  // IP addresses
@@ -42,6 +42,6 @@ struct CertificateWish {
 };
 // Generates a key and a certificate that `authority` signs. An error names the invalid input.
 [[nodiscard]] Result<KeyPair> sign_certificate(const KeyPair& authority,
-                                               const CertificateWish& wish, WallTime now);
+                                               const CertificateSpec& spec, WallTime now);
 
 }  // namespace drover::io

@@ -58,7 +58,7 @@ bool has_name(const SSL_CIPHER* suite, const std::string& name) {
 }
 
 Result<void> choose_suites(const Context& context, const TlsRules& rules) {
-    if (rules.prefers_own_order)
+    if (rules.prefers_server_ciphers)
         ::SSL_CTX_set_options(context.get(), SSL_OP_CIPHER_SERVER_PREFERENCE);
     if (rules.cipher_suites.empty()) return {};
     ::SSL_CTX_set_cipher_list(context.get(), "ALL");
@@ -224,7 +224,7 @@ std::shared_ptr<ssl_ctx_st> Credentials::context() const {
     return loaded_.context;
 }
 
-std::string own_chain_trouble(const Credentials& credentials) {
+std::string verify_own_chain(const Credentials& credentials) {
     const Context context = credentials.context();
     X509* const own = ::SSL_CTX_get0_certificate(context.get());
     STACK_OF(X509)* intermediates = nullptr;

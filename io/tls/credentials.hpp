@@ -28,7 +28,7 @@ struct TlsRules {
     Version oldest{Version::tls12};
     // TLS 1.2 cipher suites by IANA name, in order of preference. Empty means the system default.
     std::vector<std::string> cipher_suites{};
-    bool prefers_own_order{};  // the server's cipher suite order overrides the client's
+    bool prefers_server_ciphers{};  // the server's cipher suite order overrides the client's
 };
 
 class Credentials {

@@ -10,6 +10,6 @@ namespace drover::io {
 
 // Returns an empty string if our certificate chains to a trusted CA, and OpenSSL's reason
 // otherwise. Validity periods and revocation are ignored.
-[[nodiscard]] std::string own_chain_trouble(const Credentials& credentials);
+[[nodiscard]] std::string verify_own_chain(const Credentials& credentials);
 
 }  // namespace drover::io

@@ -76,16 +76,16 @@ void Connections::close(World& world, End& end) {
 }
 
 void Connections::dial(World& world, ServerProcess& server) {
-    const std::vector<membership::Place> places = server.book().places();
+    const std::vector<membership::PeerEndpoint> places = server.book().places();
     const auto is_mine = [&](const End& end) {
         return end.open && end.server == server.number() && !end.other.dialled.empty();
     };
     for (Connection& one : open_) {
         if (!is_mine(one.dialling)) continue;
-        const membership::Place place{one.dialling.other.dialled, one.dialling.other.node};
+        const membership::PeerEndpoint place{one.dialling.other.dialled, one.dialling.other.node};
         if (std::ranges::find(places, place) == places.end()) close(world, one.dialling);
     }
-    for (const membership::Place& place : places) {
+    for (const membership::PeerEndpoint& place : places) {
         const bool is_up = std::ranges::any_of(open_, [&](const Connection& one) {
             return is_mine(one.dialling) && one.dialling.other.dialled == place.address &&
                    one.dialling.other.node == place.node;
@@ -103,7 +103,7 @@ void Connections::dial(World& world, ServerProcess& server) {
 }
 
 void Connections::connect(World& world, ServerProcess& from, ServerProcess& to,
-                          const membership::Place& place) {
+                          const membership::PeerEndpoint& place) {
     const std::string number = std::to_string(next_++);
     Connection connection;
     connection.dialling = {from.number(),
@@ -119,8 +119,8 @@ void Connections::connect(World& world, ServerProcess& from, ServerProcess& to,
 }
 
 void Connections::discover_peers(World& world, ServerProcess& server) const {
-    if (!server.book().misses_somebody()) return;
-    for (const membership::Place& place : server.book().reached()) {
+    if (!server.book().has_unconnected_member()) return;
+    for (const membership::PeerEndpoint& place : server.book().reached()) {
         ServerProcess* const there = world.listener(place.address);
         if (there == nullptr || cut(world, server.number(), there->number())) continue;
         server.book().heard_of(there->book().members(world.now(), 0));

@@ -40,7 +40,7 @@ private:
     static void close(World& world, End& end);
     void dial(World& world, ServerProcess& server);
     void connect(World& world, ServerProcess& from, ServerProcess& to,
-                 const membership::Place& place);
+                 const membership::PeerEndpoint& place);
     void discover_peers(World& world, ServerProcess& server) const;
 
     std::vector<Connection> open_;

@@ -414,7 +414,7 @@ void ServerProcess::send(World& world, server::SendMessage& effect) {
     const auto to = static_cast<std::uint32_t>(effect.to.value() % raft_id_stride - 1);
     ENSURE(to < world.servers.size());
     world.notify(&Observer::message_sent, *this, effect.message);
-    const membership::Place* const place = book_.place(effect.to.value());
+    const membership::PeerEndpoint* const place = book_.place(effect.to.value());
     if (place == nullptr || place->address != world.servers[to].address()) {
         return world.marks.add("network.sent_to_an_old_address");
     }

@@ -116,7 +116,7 @@ Result<Schema> read_schema(const std::filesystem::path& file) {
     return schema;
 }
 
-Schema todays_schema() {
+Schema current_schema() {
     Schema all;
     std::set<std::string> added;
     // The list has one message from each .proto file that no other file imports.

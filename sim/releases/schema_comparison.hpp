@@ -17,7 +17,7 @@ namespace drover::sim {
 using Schema = google::protobuf::FileDescriptorSet;
 
 [[nodiscard]] Result<Schema> read_schema(const std::filesystem::path& file);
-[[nodiscard]] Schema todays_schema();
+[[nodiscard]] Schema current_schema();
 
 // Returns one sentence for each field or enum value of `older` that `newer` has removed, renumbered
 // or given another type. Renaming is allowed, because names are not serialized.

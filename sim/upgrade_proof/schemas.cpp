@@ -8,7 +8,7 @@ namespace drover::sim {
 namespace {
 
 Result<Schema> schema_of_release(const std::string& release) {
-    if (release == "HEAD") return todays_schema();
+    if (release == "HEAD") return current_schema();
     return Releases::all().schema_of(release).and_then(read_schema);
 }
 

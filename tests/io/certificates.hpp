@@ -30,13 +30,13 @@ public:
     }
 
     // Writes NAME.pem and NAME-key.pem, valid for NAME, localhost and any names in the spec.
-    CredentialFiles issue(const std::string& name, CertificateWish wish = {},
+    CredentialFiles issue(const std::string& name, CertificateSpec spec = {},
                           WallTime since = wall_now()) const {
-        if (wish.common_name.empty()) wish.common_name = name;
-        wish.dns_names.push_back(name);
-        wish.dns_names.emplace_back("localhost");
-        wish.addresses.emplace_back("127.0.0.1");
-        const auto pair = sign_certificate(authority_, wish, since);
+        if (spec.common_name.empty()) spec.common_name = name;
+        spec.dns_names.push_back(name);
+        spec.dns_names.emplace_back("localhost");
+        spec.addresses.emplace_back("127.0.0.1");
+        const auto pair = sign_certificate(authority_, spec, since);
         EXPECT_TRUE(pair) << pair.error().message;
         if (!pair) return {};
         write(name + ".pem", pair->certificate);

@@ -78,8 +78,10 @@ TEST(ServiceAlone, works_although_its_manager_cannot_be_told) {
     LoneServer server{""};
     ::unsetenv("NOTIFY_SOCKET");
     const auto log = [&] { return content_of(server.machine().log()); };
-    EXPECT_TRUE(eventually(
-        [&] { return log().find("cannot be told: /nowhere/notify") != std::string::npos; }));
+    EXPECT_TRUE(eventually([&] {
+        return log().find("cannot notify the service manager: /nowhere/notify") !=
+               std::string::npos;
+    }));
     EXPECT_TRUE(
         eventually([&] { return server.machine().api().get("/v1/status/leader").has_value(); }));
 }

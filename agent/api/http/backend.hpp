@@ -53,9 +53,9 @@ public:
     // Asks this agent's server, or, on an agent without one, a server that it knows. The callback
     // is called exactly once, from any thread, also when nobody could be reached (the response then
     // carries the failure).
-    virtual Asked ask(server::RequestPtr request, OnResponse on_response) = 0;
+    virtual RequestHandle ask(server::RequestPtr request, OnResponse on_response) = 0;
     // The asker has gone; the callback is still called, and nobody minds.
-    virtual void abandon(Asked asked) = 0;
+    virtual void abandon(RequestHandle asked) = 0;
 
     [[nodiscard]] virtual const Config& config() const = 0;
     [[nodiscard]] virtual AgentFacts facts() const = 0;
@@ -76,14 +76,14 @@ public:
 
     // Files of an allocation: here, or on the node that holds it. `node` is that node. A listing
     // and the facts about a file come as JSON.
-    virtual std::unique_ptr<Reading> read_files(const Uuid& node, FileRequest request,
+    virtual std::unique_ptr<FileStream> read_files(const Uuid& node, FileRequest request,
                                                 FileReceiver receiver) = 0;
 
     // Null where this agent keeps no audit log.
     [[nodiscard]] const std::shared_ptr<AuditLog>& audit_log() const { return audit_log_; }
     // An agent without access control of its own follows servers that have it.
     [[nodiscard]] bool checks_access() const {
-        return config().protection.acl.enabled || servers_check_access_;
+        return config().security.acl.enabled || servers_check_access_;
     }
 
 protected:

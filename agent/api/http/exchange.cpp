@@ -94,7 +94,7 @@ Exchange::Exchange(Backend& backend, std::shared_ptr<ListCache> list_cache,
       open_streams_{std::move(open_streams)},
       request_{std::move(request)},
       token_{token_of(request_)},
-      gate_{std::move(responder), !backend.config().protection.acl.enabled || is_public(request_),
+      gate_{std::move(responder), !backend.config().security.acl.enabled || is_public(request_),
             record_for(backend, request_, token_)} {
     // The first header of a name wins, so an operator can narrow the origins.
     for (const auto& [name, value] : backend.config().http_api_response_headers)

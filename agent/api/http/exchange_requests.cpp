@@ -125,7 +125,7 @@ void Exchange::send_request(std::shared_ptr<schema::Request> request, Then then)
     // response identifies the caller.
     const bool awaits_outcome = gate_.record_ && !request->has_query() && !request->has_plan_job();
     const auto waiting = std::make_shared<Waiting>(Waiting::Kept{self, std::move(then)});
-    const Asked ticket =
+    const RequestHandle ticket =
         backend_.ask(std::move(request), [waiting](const server::ResponsePtr& response) {
             const auto [exchange, callback] = waiting->take();
             if (!exchange) return;

@@ -122,33 +122,33 @@ private:
     }
 
     void find() {
-        ask(exchange_->allocation_request(allocation_, need_for_commands), &CommandAnswer::found);
+        ask(exchange_->allocation_request(allocation_, exec_capability), &CommandAnswer::found);
     }
 
     void found(const schema::Response& response) {
         auto exec_target = find_(response);
         if (!exec_target) return refuse(exec_target.error());
-        CommandWish& exec_request = exec_target->exec_request;
+        ExecRequest& exec_request = exec_target->exec_request;
         exec_request.token = exchange_->token();
         const bool runs_here = exec_target->node.text() == exchange_->backend().facts().node_id;
         exec_request.sees_node = exchange_->checks_access() &&
                                  sees_node(response.allocation(), exec_request.task, runs_here);
         if (!exec_request.sees_node) return run(std::move(*exec_target));
-        ask(exchange_->access_check(need_for_node_commands, allocation_.raw()),
+        ask(exchange_->access_check(node_exec_capability, allocation_.raw()),
             [allowed = std::move(*exec_target)](CommandAnswer& self, const schema::Response&) {
                 self.run(allowed);
             });
     }
 
     void run(ExecTarget exec_target) {
-        auto* const operations = dynamic_cast<TaskKeeper*>(&exchange_->backend());
+        auto* const operations = dynamic_cast<TaskOperations*>(&exchange_->backend());
         if (operations == nullptr)
             return refuse({Errc::unsupported, "this agent cannot reach any task"});
         CommandReceiver receiver;
         receiver.on_output = [self = shared_from_this()](CommandOutput output) {
             self->output_.add(std::move(output));
         };
-        receiver.on_writable = [self = shared_from_this()] { self->input_.go_on(); };
+        receiver.on_writable = [self = shared_from_this()] { self->input_.resume(); };
         auto command = operations->run(exec_target.node, std::move(exec_target.exec_request),
                                        std::move(receiver));
         {
@@ -156,15 +156,15 @@ private:
             if (!has_left_) command_ = std::move(command);
             has_begun_ = true;
         }
-        output_.go_on();
-        input_.go_on();
+        output_.resume();
+        input_.resume();
     }
 
     void open() {
         const auto self = shared_from_this();  // stays alive until the web socket closes
         io::WebSocketHandlers handlers{
             [self](const std::string& message) { self->on_message(message); },
-            [self] { self->output_.go_on(); }, [self](const io::WebSocketEnd&) { self->leave(); }};
+            [self] { self->output_.resume(); }, [self](const io::WebSocketEnd&) { self->leave(); }};
         const Gate& gate = exchange_->responder();
         web_socket_.emplace(expects_token_ ? gate.upgrade_for_token(std::move(handlers))
                                            : gate.upgrade(std::move(handlers)));
@@ -219,7 +219,7 @@ private:
             const auto written = web_socket_->write(json_of(output));
             if (!written && written.error().code == Errc::overloaded) return false;
         }
-        if (command_) command_->consumed(output.charge);
+        if (command_) command_->consumed(output.credit);
         if (!output.exit_code) return true;
         web_socket_->close(normal_end, "");
         command_.reset();
@@ -234,7 +234,7 @@ private:
     }
 
     void leave() {
-        std::unique_ptr<RunningCommand> ended;
+        std::unique_ptr<ExecStream> ended;
         const std::lock_guard lock{mutex_};
         has_left_ = true;
         ended = std::move(command_);
@@ -245,10 +245,10 @@ private:
     const FindCommand find_;
     bool expects_token_ = false;
     std::optional<io::WebSocket> web_socket_;
-    QueueOf<CommandInput> input_{[this](const CommandInput& one) { return give_input(one); }};
-    QueueOf<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
+    SendQueue<CommandInput> input_{[this](const CommandInput& one) { return give_input(one); }};
+    SendQueue<CommandOutput> output_{[this](const CommandOutput& one) { return give_output(one); }};
     std::mutex mutex_;  // guards the members below
-    std::unique_ptr<RunningCommand> command_;
+    std::unique_ptr<ExecStream> command_;
     bool has_begun_ = false;
     bool has_left_ = false;
 };

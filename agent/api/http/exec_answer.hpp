@@ -12,7 +12,7 @@ namespace drover::agent {
 
 struct ExecTarget {
     Uuid node;  // the node that runs the task
-    CommandWish exec_request;
+    ExecRequest exec_request;
 };
 
 // Derives the node and the command from the allocation in a server's response. An error is returned

@@ -46,7 +46,7 @@ class FileAnswer : public std::enable_shared_from_this<FileAnswer> {
 public:
     FileAnswer(ExchangePtr exchange, FileForm form) : exchange_{std::move(exchange)}, form_{form} {}
 
-    using Begin = std::function<std::unique_ptr<Reading>(FileReceiver)>;
+    using Begin = std::function<std::unique_ptr<FileStream>(FileReceiver)>;
 
     void start(const Begin& begin, bool waits_for_content) {
         FileReceiver receiver;
@@ -68,18 +68,18 @@ public:
     }
 
 private:
-    Taken chunk(const FileChunk& chunk) {
+    ChunkResult chunk(const FileChunk& chunk) {
         if (form_ == FileForm::result) {
             result_ += chunk.bytes;
-            return Taken::yes;
+            return ChunkResult::yes;
         }
         open();
-        if (gone_) return Taken::never;
+        if (gone_) return ChunkResult::never;
         const bool framed = form_ == FileForm::frames;
-        if (chunk.bytes.empty() && (!framed || chunk.event.empty())) return Taken::yes;
+        if (chunk.bytes.empty() && (!framed || chunk.event.empty())) return ChunkResult::yes;
         const auto written = body_->write(framed ? frame(chunk) : chunk.bytes);
-        if (written) return Taken::yes;
-        return written.error().code == Errc::overloaded ? Taken::later : Taken::never;
+        if (written) return ChunkResult::yes;
+        return written.error().code == Errc::overloaded ? ChunkResult::later : ChunkResult::never;
     }
 
     void end(const std::optional<Error>& error) {
@@ -132,7 +132,7 @@ private:
     // and this thread must not wait for it.
     void reap() {
         if (reading_)
-            std::thread{[reading = std::shared_ptr<Reading>{std::move(reading_)}] {}}.detach();
+            std::thread{[reading = std::shared_ptr<FileStream>{std::move(reading_)}] {}}.detach();
     }
 
     [[nodiscard]] const char* content_type() const {
@@ -153,7 +153,7 @@ private:
     std::optional<io::HttpBody> body_;
     std::atomic<bool> gone_{false};
     std::string result_;
-    std::unique_ptr<Reading> reading_;
+    std::unique_ptr<FileStream> reading_;
 };
 
 }  // namespace
@@ -175,29 +175,29 @@ void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileReques
 
 namespace {
 
-void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request,
+void forward_task_request(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request,
                           FileForm form) {
-    auto* const operations = dynamic_cast<TaskKeeper*>(&exchange->backend());
+    auto* const operations = dynamic_cast<TaskOperations*>(&exchange->backend());
     if (operations == nullptr) return exchange->fail(500, "this agent cannot reach any task");
     task_request.token = exchange->token();
     std::make_shared<FileAnswer>(exchange, form)
         ->start(
             [&](FileReceiver receiver) {
-                return operations->fulfil(node, std::move(task_request), std::move(receiver));
+                return operations->execute(node, std::move(task_request), std::move(receiver));
             },
             false);
 }
 
 }  // namespace
 
-void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request) {
-    const bool is_silent = task_request.kind == TaskWish::Kind::collect_node ||
-                           task_request.kind == TaskWish::Kind::collect_allocation;
+void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request) {
+    const bool is_silent = task_request.kind == TaskRequest::Kind::collect_node ||
+                           task_request.kind == TaskRequest::Kind::collect_allocation;
     forward_task_request(exchange, node, std::move(task_request),
                          is_silent ? FileForm::empty : FileForm::done);
 }
 
-void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request) {
+void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request) {
     forward_task_request(exchange, node, std::move(task_request), FileForm::result);
 }
 

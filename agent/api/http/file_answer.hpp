@@ -18,10 +18,10 @@ enum class FileForm : std::uint8_t {
 };
 
 // Sends the request to the node, and responds when the node has completed it.
-void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request);
+void answer_when_done(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request);
 
 // Sends the request to the node, and responds with the JSON value that the node returns.
-void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskWish task_request);
+void answer_with_result(const ExchangePtr& exchange, const Uuid& node, TaskRequest task_request);
 
 void answer_with_files(const ExchangePtr& exchange, const Uuid& node, FileRequest request,
                        FileForm form);

@@ -55,7 +55,7 @@ private:
     std::string file_;
     storage::SnapshotReader reader_;  // points into file_
     std::string id_;
-    server::RestorationCutter chunks_;
+    server::SnapshotChunker chunks_;
 };
 
 }  // namespace

@@ -55,8 +55,8 @@ JsonValue host_json(const drivers::HostUse& use, const drivers::DiskUse& of_allo
 
 // Without a cgroup, the cgroup-only figures are 0 and are not listed under "Measured".
 JsonValue usage_json(const drivers::ProcessUse& use,
-                     const std::optional<drivers::GroupUse>& grouped = {}) {
-    const drivers::GroupUse group = grouped.value_or(drivers::GroupUse{});
+                     const std::optional<drivers::CgroupUsage>& grouped = {}) {
+    const drivers::CgroupUsage group = grouped.value_or(drivers::CgroupUsage{});
     JsonValue::Array memory{"RSS"};
     JsonValue::Array cpu{"System Mode", "User Mode", "Percent"};
     if (grouped) {
@@ -85,7 +85,7 @@ JsonValue usage_json(const drivers::ProcessUse& use,
 void add(const drivers::TaskUse& use, drivers::TaskUse& sum) {
     sum.sum += use.sum;
     if (!use.group) return;
-    drivers::GroupUse& group = sum.group ? *sum.group : sum.group.emplace();
+    drivers::CgroupUsage& group = sum.group ? *sum.group : sum.group.emplace();
     group.cache += use.group->cache;
     group.swap += use.group->swap;
     group.memory += use.group->memory;

@@ -49,7 +49,7 @@ void show_own_acl_token(const ExchangePtr& exchange) {
     if (!exchange->is_get()) return exchange->invalid_method();
     auto request = exchange->envelope();
     request->mutable_query()->mutable_own_acl_token();
-    if (exchange->backend().config().protection.acl.enabled)
+    if (exchange->backend().config().security.acl.enabled)
         return exchange->query(std::move(request), answer_acl_token);
     // Ask the servers anyway, because they may have ACLs enabled although this agent does not.
     (void)exchange->backend().ask(std::move(request), [exchange](const server::ResponsePtr& reply) {

@@ -9,10 +9,10 @@
 namespace drover::agent {
 namespace {
 
-using Kind = TaskWish::Kind;
+using Kind = TaskRequest::Kind;
 
 // What is asked has a result; collecting garbage only ends.
-void answer(const ExchangePtr& exchange, const Uuid& node, const TaskWish& wish) {
+void answer(const ExchangePtr& exchange, const Uuid& node, const TaskRequest& wish) {
     const bool collects = wish.kind == Kind::collect_node || wish.kind == Kind::collect_allocation;
     if (collects) return answer_when_done(exchange, node, wish);
     answer_with_result(exchange, node, wish);
@@ -26,8 +26,8 @@ void ask_node(const ExchangePtr& exchange, Kind kind) {
         return exchange->fail(400, "No local Node and node_id not provided");
     const auto node = Uuid::from_text(named.empty() ? own : named);
     if (!node) return exchange->fail(404, "Unknown node \"" + named + "\"");
-    const TaskWish wish{{}, kind};
-    exchange->require(need_for(wish), [exchange, id = *node, wish](Exchange&) {
+    const TaskRequest wish{{}, kind};
+    exchange->require(required_capability(wish), [exchange, id = *node, wish](Exchange&) {
         unless_node_is_unknown(exchange, id, "Unknown node " + id.text(),
                                [exchange, id, wish] { answer(exchange, id, wish); });
     });
@@ -42,8 +42,8 @@ void abandon_cluster(const ExchangePtr& exchange) {
     const std::string named = exchange->text("node_id");
     if (!named.empty() && named != node->text())
         return exchange->fail(400, "node_id names another node; ask that node's own agent");
-    const TaskWish wish{{}, Kind::abandon_cluster};
-    exchange->require(need_for(wish), [exchange, id = *node, wish](Exchange&) {
+    const TaskRequest wish{{}, Kind::abandon_cluster};
+    exchange->require(required_capability(wish), [exchange, id = *node, wish](Exchange&) {
         answer_when_done(exchange, id, wish);
     });
 }
@@ -51,10 +51,10 @@ void abandon_cluster(const ExchangePtr& exchange) {
 void ask_allocation(const ExchangePtr& exchange, const std::string& text, Kind kind) {
     const auto id = Uuid::from_text(text);
     if (!id) return exchange->fail(404, "Unknown allocation \"" + text + "\"");
-    TaskWish wish{*id, kind};
+    TaskRequest wish{*id, kind};
     if (kind != Kind::collect_allocation && kind != Kind::tell_checks)
         wish.task = exchange->text("task");
-    exchange->ask(exchange->allocation_request(*id, need_for(wish)),
+    exchange->ask(exchange->allocation_request(*id, required_capability(wish)),
                   [exchange, wish](Exchange&, const schema::Response& response) {
                       const auto node = Uuid::from_raw(response.allocation().node_id());
                       if (node) return answer(exchange, *node, wish);

@@ -63,7 +63,7 @@ std::vector<std::string> action_of(const schema::Task& task, const std::string& 
 
 // Looks the action up in the allocation's own job version, because a later version may have changed
 // it.
-Result<ExecTarget> find_action(const schema::Response& response, CommandWish exec_request,
+Result<ExecTarget> find_action(const schema::Response& response, ExecRequest exec_request,
                                const std::string& job, const std::string& in_group,
                                const std::string& action) {
     const schema::Allocation& allocation = response.allocation();
@@ -104,7 +104,7 @@ void route_job_action(const ExchangePtr& exchange, const std::string& job) {
     if (!id) return exchange->fail(400, "must provide a valid allocID");
     answer_with_command(exchange, *id,
                         [job, group = exchange->text("group"), action,
-                         exec_request = CommandWish{*id, exchange->text("task"), {}, *tty}](
+                         exec_request = ExecRequest{*id, exchange->text("task"), {}, *tty}](
                             const schema::Response& response) {
                             return find_action(response, exec_request, job, group, action);
                         });
@@ -138,7 +138,7 @@ void route_client_exec(const ExchangePtr& exchange, const std::string& allocatio
     if (!tty) return;
     auto arguments = arguments_of(exchange->text("command"));
     if (!arguments) return exchange->fail(400, arguments.error().message);
-    CommandWish exec_request{*id, exchange->text("task"), std::move(*arguments), *tty};
+    ExecRequest exec_request{*id, exchange->text("task"), std::move(*arguments), *tty};
     answer_with_command(exchange, *id,
                         [exec_request = std::move(exec_request)](
                             const schema::Response& response) -> Result<ExecTarget> {

@@ -135,7 +135,7 @@ private:
     // Ends the stream because the reader disconnected or the agent is stopping. Only whole lines
     // have been written.
     void end() {
-        std::optional<Asked> ticket;
+        std::optional<RequestHandle> ticket;
         {
             const std::lock_guard lock{mutex_};
             kept_alive_.reset();
@@ -153,7 +153,7 @@ private:
             const std::lock_guard lock{mutex_};
             if (!body_) return;
         }
-        const Asked ticket = exchange_->backend().ask(
+        const RequestHandle ticket = exchange_->backend().ask(
             blocking_query(after_, std::max(heartbeat_at_ - io::now(), shortest_event_wait)),
             [weak = weak_from_this()](const server::ResponsePtr& response) {
                 if (const auto self = weak.lock()) self->on_response(*response);
@@ -173,7 +173,7 @@ private:
     std::mutex mutex_;  // guards the members below
     std::optional<io::HttpBody> body_;
     std::shared_ptr<EventStream> kept_alive_;
-    std::optional<Asked> ticket_;
+    std::optional<RequestHandle> ticket_;
     std::string waiting_;
 };
 

@@ -44,7 +44,7 @@ void read_logs(const ExchangePtr& exchange, const std::string& allocation) {
     if (!read_origin(exchange, file_spec)) return;
     file_spec.follow = *follow;
     file_spec.offset = *offset;
-    auto request = exchange->allocation_request(*id, need_for(file_spec));
+    auto request = exchange->allocation_request(*id, required_capability(file_spec));
     exchange->ask(std::move(request), [exchange, file_spec, plain = *plain](
                                           Exchange&, const schema::Response& response) {
         const auto node = Uuid::from_raw(response.allocation().node_id());
@@ -82,7 +82,8 @@ std::optional<FileRequest> file_request(const ExchangePtr& exchange, const std::
 }
 
 void read_file(const ExchangePtr& exchange, const FileRequest& file_spec, FileForm form) {
-    auto request = exchange->allocation_request(file_spec.allocation, need_for(file_spec));
+    auto request =
+        exchange->allocation_request(file_spec.allocation, required_capability(file_spec));
     exchange->ask(std::move(request), [exchange, file_spec, form](
                                           Exchange&, const schema::Response& response) {
         const auto node = Uuid::from_raw(response.allocation().node_id());

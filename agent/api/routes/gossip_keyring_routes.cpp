@@ -25,9 +25,9 @@ std::string gossip_key_in(const schema::JsonValue& body) {
     return {};
 }
 
-void answer_gossip_key_request(const Exchange& exchange, GossipKeeper& manager,
-                               const KeyringOrder& key_request) {
-    const auto report = manager.order_keyring(key_request);
+void answer_gossip_key_request(const Exchange& exchange, GossipKeyManager& manager,
+                               const GossipKeyRequest& key_request) {
+    const auto report = manager.apply_key_request(key_request);
     if (!report) {
         return exchange.fail(report.error().code == Errc::invalid_argument ? 400 : 500,
                              report.error().message);
@@ -39,15 +39,15 @@ void answer_gossip_key_request(const Exchange& exchange, GossipKeeper& manager,
         {"NumNodes", std::int64_t{report->servers}}});
 }
 
-void accept_gossip_key_request(Exchange& exchange, KeyringOrder::Verb verb) {
-    auto* const manager = dynamic_cast<GossipKeeper*>(&exchange.backend());
+void accept_gossip_key_request(Exchange& exchange, GossipKeyRequest::Verb verb) {
+    auto* const manager = dynamic_cast<GossipKeyManager*>(&exchange.backend());
     if (manager == nullptr || !exchange.backend().config().server.enabled) {
         return exchange.fail(501,
                              "this agent is not a server, and only servers have gossip keys: send "
                              "the request to a server");
     }
-    KeyringOrder key_request{.verb = verb};
-    if (verb != KeyringOrder::Verb::list) {
+    GossipKeyRequest key_request{.verb = verb};
+    if (verb != GossipKeyRequest::Verb::list) {
         const auto body = exchange.body();
         if (!body) return;
         key_request.key = gossip_key_in(*body);
@@ -63,7 +63,7 @@ void accept_gossip_key_request(Exchange& exchange, KeyringOrder::Verb verb) {
 }  // namespace
 
 void route_gossip_keyring(const ExchangePtr& exchange, const Rest& rest) {
-    using Verb = KeyringOrder::Verb;
+    using Verb = GossipKeyRequest::Verb;
     static const std::map<std::string, Verb> verbs{{"list", Verb::list},
                                                    {"install", Verb::install},
                                                    {"use", Verb::use},

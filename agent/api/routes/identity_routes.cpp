@@ -110,16 +110,17 @@ void route_node_identity(const ExchangePtr& exchange, const Rest& rest) {
         if (requested_node.empty() && id != nullptr && id->text() != nullptr)
             requested_node = *id->text();
     }
-    const TaskWish task_request{
-        {}, renews ? TaskWish::Kind::renew_identity : TaskWish::Kind::tell_identity};
-    exchange->require(need_for(task_request), [requested_node, task_request](Exchange& one) {
-        const std::string named =
-            requested_node.empty() ? one.backend().facts().node_id : requested_node;
-        if (named.empty()) return one.fail(400, "No local Node and node_id not provided");
-        const auto node = Uuid::from_text(named);
-        if (!node) return one.fail(404, "Unknown node " + drover::quoted(named));
-        answer_with_result(one.shared_from_this(), *node, task_request);
-    });
+    const TaskRequest task_request{
+        {}, renews ? TaskRequest::Kind::renew_identity : TaskRequest::Kind::tell_identity};
+    exchange->require(
+        required_capability(task_request), [requested_node, task_request](Exchange& one) {
+            const std::string named =
+                requested_node.empty() ? one.backend().facts().node_id : requested_node;
+            if (named.empty()) return one.fail(400, "No local Node and node_id not provided");
+            const auto node = Uuid::from_text(named);
+            if (!node) return one.fail(404, "Unknown node " + drover::quoted(named));
+            answer_with_result(one.shared_from_this(), *node, task_request);
+        });
 }
 
 }  // namespace drover::agent

@@ -30,12 +30,12 @@ io::HttpFields without_sniffing(io::HttpFields headers) {
     return headers;
 }
 
-bool is_of_log(const Inspection& debug_request) {
-    return debug_request.kind == Inspection::Kind::monitor ||
-           debug_request.kind == Inspection::Kind::log_file;
+bool is_of_log(const DebugRequest& debug_request) {
+    return debug_request.kind == DebugRequest::Kind::monitor ||
+           debug_request.kind == DebugRequest::Kind::log_file;
 }
 
-void fail_inspection(const Exchange& exchange, const Inspection& debug_request,
+void fail_inspection(const Exchange& exchange, const DebugRequest& debug_request,
                      const Error& error) {
     if (error.message.starts_with(unknown_server_text))
         return exchange.fail(is_of_log(debug_request) ? 400 : 500, error.message);
@@ -56,7 +56,7 @@ void fail_inspection(const Exchange& exchange, const Inspection& debug_request,
 // the log, so a caller that has received the headers misses no line.
 class InspectionAnswer : public std::enable_shared_from_this<InspectionAnswer> {
 public:
-    InspectionAnswer(ExchangePtr exchange, Inspection debug_request, InspectionForm form)
+    InspectionAnswer(ExchangePtr exchange, DebugRequest debug_request, InspectionForm form)
         : exchange_{std::move(exchange)}, debug_request_{std::move(debug_request)}, form_{form} {}
 
     void start() {
@@ -78,15 +78,15 @@ public:
     }
 
 private:
-    Taken take(const std::string& bytes) {
+    ChunkResult take(const std::string& bytes) {
         const std::lock_guard lock{mutex_};
-        if (is_over_) return Taken::never;
+        if (is_over_) return ChunkResult::never;
         if (form_ == InspectionForm::json || form_ == InspectionForm::bytes) {
             whole_ += bytes;
-            if (whole_.size() <= whole_answer_bytes_max) return Taken::yes;
+            if (whole_.size() <= whole_answer_bytes_max) return ChunkResult::yes;
             exchange_->fail(500, "the other agent's response is larger than 32 MiB");
             close();
-            return Taken::never;
+            return ChunkResult::never;
         }
         const bool is_framed = form_ == InspectionForm::frames;
         if (!body_) {
@@ -94,12 +94,12 @@ private:
             body_.emplace(
                 exchange_->responder().stream(200, without_sniffing({{"Content-Type", type}})));
         }
-        if (bytes.empty() && !is_framed) return Taken::yes;
+        if (bytes.empty() && !is_framed) return ChunkResult::yes;
         const auto written = body_->write(!is_framed      ? bytes
                                           : bytes.empty() ? "{}"
                                                           : frame_of(bytes));
-        if (written) return Taken::yes;
-        return written.error().code == Errc::overloaded ? Taken::later : Taken::never;
+        if (written) return ChunkResult::yes;
+        return written.error().code == Errc::overloaded ? ChunkResult::later : ChunkResult::never;
     }
 
     static std::string frame_of(const std::string& bytes) {
@@ -137,27 +137,27 @@ private:
         is_over_ = true;
         body_.reset();
         if (reading_)
-            std::thread{[reading = std::shared_ptr<Reading>{std::move(reading_)}] {}}.detach();
+            std::thread{[reading = std::shared_ptr<FileStream>{std::move(reading_)}] {}}.detach();
     }
 
     const ExchangePtr exchange_;
-    const Inspection debug_request_;
+    const DebugRequest debug_request_;
     const InspectionForm form_;
     std::mutex mutex_;  // guards the members below
     bool is_over_{};
     std::optional<io::HttpBody> body_;
     std::string whole_;
-    std::unique_ptr<Reading> reading_;
+    std::unique_ptr<FileStream> reading_;
 };
 
-void inspect_agent(const ExchangePtr& exchange, Inspection debug_request, InspectionForm form,
+void inspect_agent(const ExchangePtr& exchange, DebugRequest debug_request, InspectionForm form,
                    const std::string& node) {
-    const bool is_of_meta = debug_request.kind == Inspection::Kind::read_meta ||
-                            debug_request.kind == Inspection::Kind::change_meta;
+    const bool is_of_meta = debug_request.kind == DebugRequest::Kind::read_meta ||
+                            debug_request.kind == DebugRequest::Kind::change_meta;
     if (!is_of_meta)
         debug_request.server = clean_text(exchange->text("server_id"), inspected_name_max);
     if (!node.empty() && !debug_request.server.empty()) {
-        return exchange->fail(400, debug_request.kind == Inspection::Kind::host
+        return exchange->fail(400, debug_request.kind == DebugRequest::Kind::host
                                        ? "Can only forward to either client node or server"
                                        : "Cannot target node and server simultaneously");
     }
@@ -168,7 +168,7 @@ void inspect_agent(const ExchangePtr& exchange, Inspection debug_request, Inspec
     debug_request.node = Uuid::from_text(node);
     const std::string unknown = "Unknown node " + (is_of_meta ? node : "\"" + node + "\"");
     const bool is_named = !node.empty();
-    exchange->require_even_without_leader(need_for(debug_request), [=](Exchange& one) {
+    exchange->require_even_without_leader(required_capability(debug_request), [=](Exchange& one) {
         const auto begin = [exchange, debug_request, form] {
             std::make_shared<InspectionAnswer>(exchange, debug_request, form)->start();
         };
@@ -251,7 +251,7 @@ void route_metrics(const ExchangePtr& exchange, const Rest& rest) {
         exchange->responder().respond(
             {200, without_sniffing({{"Content-Type", type}}), std::move(text)});
     };
-    if (!inspector_of(*exchange).tell_metrics(form, answer))
+    if (!inspector_of(*exchange).render_metrics(form, answer))
         exchange->fail(429,
                        "too many requests for metrics are queued on this agent; try again later");
 }
@@ -261,7 +261,8 @@ void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
     if (!exports && !rest.empty()) return exchange->fail(404, "");
     const auto is_plain = option_of(*exchange, "plain", "option for plain");
     if (!is_plain) return;
-    Inspection debug_request{exports ? Inspection::Kind::log_file : Inspection::Kind::monitor};
+    DebugRequest debug_request{exports ? DebugRequest::Kind::log_file
+                                       : DebugRequest::Kind::monitor};
     if (exports) {
         const auto on_disk = option_of(*exchange, "on_disk", "value for on-disk");
         const auto follows = option_of(*exchange, "follow", "option for follow");
@@ -283,7 +284,7 @@ void route_monitor(const ExchangePtr& exchange, const Rest& rest) {
 void route_host(const ExchangePtr& exchange, const Rest& rest) {
     if (!rest.empty()) return exchange->fail(404, "");
     if (!exchange->is_get()) return exchange->invalid_method();
-    inspect_agent(exchange, {Inspection::Kind::host}, InspectionForm::json,
+    inspect_agent(exchange, {DebugRequest::Kind::host}, InspectionForm::json,
                   exchange->text("node_id"));
 }
 
@@ -297,7 +298,7 @@ void route_profile(const ExchangePtr& exchange, const Rest& rest) {
     if (seconds > profile_seconds_max)
         return exchange->fail(
             400, "seconds: the limit for one profile is 600; request several profiles");
-    Inspection debug_request{Inspection::Kind::profile};
+    DebugRequest debug_request{DebugRequest::Kind::profile};
     debug_request.subject = clean_text(rest[0], inspected_name_max);
     debug_request.seconds = static_cast<std::uint32_t>(seconds);
     debug_request.other_form = number("debug") != 0;
@@ -309,13 +310,13 @@ void route_node_meta(const ExchangePtr& exchange, const Rest& rest) {
     if (!rest.empty()) return exchange->fail(404, "");
     std::string node = exchange->text("node_id");
     if (exchange->is_get())
-        return inspect_agent(exchange, {Inspection::Kind::read_meta}, InspectionForm::json, node);
+        return inspect_agent(exchange, {DebugRequest::Kind::read_meta}, InspectionForm::json, node);
     if (exchange->request().method != "POST") return exchange->invalid_method();
     const auto body = exchange->body();
     if (!body) return;
     const JsonValue* const id = member_in_any_case(*body, "NodeID");
     if (node.empty() && id != nullptr && id->text() != nullptr) node = *id->text();
-    Inspection debug_request{Inspection::Kind::change_meta};
+    DebugRequest debug_request{DebugRequest::Kind::change_meta};
     if (const JsonValue* const meta = member_in_any_case(*body, "Meta"))
         debug_request.subject = schema::print_json(*meta);
     if (debug_request.subject.size() > meta_changes_bytes_max)

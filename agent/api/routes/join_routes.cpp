@@ -11,7 +11,7 @@ constexpr std::size_t addresses_max = 64;
 
 void route_join(const ExchangePtr& exchange) {
     if (!exchange->is_write()) return exchange->invalid_method();
-    auto* const manager = dynamic_cast<GossipKeeper*>(&exchange->backend());
+    auto* const manager = dynamic_cast<GossipKeyManager*>(&exchange->backend());
     if (manager == nullptr || !exchange->backend().config().server.enabled)
         return exchange->fail(501,
                               "this agent is not a server, and only servers join others: send the "

@@ -21,7 +21,8 @@ std::optional<std::string> text_of(const ExchangePtr& exchange, const JsonValue&
     return std::nullopt;
 }
 
-std::optional<TaskWish> parse_restart_request(const ExchangePtr& exchange, const JsonValue& body) {
+std::optional<TaskRequest> parse_restart_request(const ExchangePtr& exchange,
+                                                 const JsonValue& body) {
     const auto task = text_of(exchange, body, "TaskName");
     if (!task) return std::nullopt;
     const JsonValue* const all = body.find("AllTasks");
@@ -35,10 +36,11 @@ std::optional<TaskWish> parse_restart_request(const ExchangePtr& exchange, const
         exchange->fail(400, "TaskName and AllTasks exclude each other: set one of them");
         return std::nullopt;
     }
-    return TaskWish{{}, TaskWish::Kind::restart, *task, all_tasks, {}};
+    return TaskRequest{{}, TaskRequest::Kind::restart, *task, all_tasks, {}};
 }
 
-std::optional<TaskWish> parse_signal_request(const ExchangePtr& exchange, const JsonValue& body) {
+std::optional<TaskRequest> parse_signal_request(const ExchangePtr& exchange,
+                                                const JsonValue& body) {
     const auto task = text_of(exchange, body, "Task");
     const auto signal = task ? text_of(exchange, body, "Signal") : std::nullopt;
     if (!signal) return std::nullopt;
@@ -51,18 +53,18 @@ std::optional<TaskWish> parse_signal_request(const ExchangePtr& exchange, const 
                                 "; use a name such as SIGTERM or a number");
         return std::nullopt;
     }
-    return TaskWish{{}, TaskWish::Kind::signal, *task, false, *signal};
+    return TaskRequest{{}, TaskRequest::Kind::signal, *task, false, *signal};
 }
 
-std::optional<TaskWish> parse_pause_request(const ExchangePtr& exchange, const JsonValue& body) {
+std::optional<TaskRequest> parse_pause_request(const ExchangePtr& exchange, const JsonValue& body) {
     const auto task = text_of(exchange, body, "Task");
     const auto state = task ? text_of(exchange, body, "ScheduleState") : std::nullopt;
     if (!state) return std::nullopt;
-    TaskWish task_request{{}, TaskWish::Kind::change_hours, *task};
+    TaskRequest task_request{{}, TaskRequest::Kind::change_hours, *task};
     if (*state == "run") {
-        task_request.hours = TaskWish::Hours::run;
+        task_request.hours = TaskRequest::ScheduleOverride::run;
     } else if (*state == "scheduled") {
-        task_request.hours = TaskWish::Hours::scheduled;
+        task_request.hours = TaskRequest::ScheduleOverride::scheduled;
     } else if (*state != "pause") {
         exchange->fail(400, "Not a valid task schedule state: ScheduleState is \"" + *state +
                                 "\"; write pause, run or scheduled");
@@ -71,8 +73,8 @@ std::optional<TaskWish> parse_pause_request(const ExchangePtr& exchange, const J
     return task_request;
 }
 
-std::optional<TaskWish> parse_task_request(const ExchangePtr& exchange, const std::string& what,
-                                           const JsonValue& body) {
+std::optional<TaskRequest> parse_task_request(const ExchangePtr& exchange, const std::string& what,
+                                              const JsonValue& body) {
     if (what == "signal") return parse_signal_request(exchange, body);
     return what == "pause" ? parse_pause_request(exchange, body)
                            : parse_restart_request(exchange, body);
@@ -93,7 +95,7 @@ void route_client_tasks(const ExchangePtr& exchange, const std::string& allocati
     if (!task_request) return;
     task_request->allocation = *id;
     exchange->ask(
-        exchange->allocation_request(*id, need_for(*task_request)),
+        exchange->allocation_request(*id, required_capability(*task_request)),
         [exchange, task_request = *task_request](Exchange&, const schema::Response& response) {
             const auto node = Uuid::from_raw(response.allocation().node_id());
             if (node) return answer_when_done(exchange, *node, task_request);

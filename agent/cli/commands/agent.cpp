@@ -107,9 +107,9 @@ Result<void> apply_flags(Config& config, const Flags& flags) {
     take_text(flags, "preferred-address-family", config.client.preferred_address_family);
     take_text(flags, "alloc-dir", config.client.alloc_dir);
     take_text(flags, "state-dir", config.client.state_dir);
-    take_text(flags, "encrypt", config.protection.gossip_key);
-    take_text(flags, "client-intro-token", config.protection.identity.introduction_token);
-    config.protection.acl.enabled = flags.on("acl-enabled", config.protection.acl.enabled);
+    take_text(flags, "encrypt", config.security.gossip_key);
+    take_text(flags, "client-intro-token", config.security.identity.introduction_token);
+    config.security.acl.enabled = flags.on("acl-enabled", config.security.acl.enabled);
     config.log_json = flags.on("log-json", config.log_json);
     config.log_outputs.include_location =
         flags.on("log-include-location", config.log_outputs.include_location);
@@ -168,7 +168,7 @@ void print_banner(const Agent& agent) {
                       {"                   Version", std::string{release}}})
               << "\n";
     const auto node = agent.node();
-    if (config.dev_mode && config.protection.tls.http) {
+    if (config.dev_mode && config.security.tls.http) {
         std::cout << "==> The API speaks HTTPS. In another terminal:\n\n"
                   << "    export NOMAD_ADDR=https://" << agent.http_address() << "\n\n";
     } else if (config.dev_mode && node) {

@@ -139,7 +139,7 @@ Result<void> create_authority(const Flags& flags) {
 
 // Fails if agents would reject the requested certificate when this CA signs it.
 Result<void> check_authority(const std::string& file, const std::string& pem,
-                             const io::CertificateWish& wish) {
+                             const io::CertificateSpec& spec) {
     const auto authority = first_in(file, pem);
     if (!authority) return tl::unexpected{authority.error()};
     const auto refuse = [&](const std::string& why) {
@@ -149,7 +149,7 @@ Result<void> check_authority(const std::string& file, const std::string& pem,
     if (!authority->is_authority) return refuse("is not the certificate of a CA");
     if (left <= Duration::zero()) return refuse("has expired; `drover tls ca create` makes a CA");
     const Names domains = io::permitted_domains(pem);
-    for (const auto& name : wish.dns_names) {
+    for (const auto& name : spec.dns_names) {
         const auto covers = [&](const std::string& domain) {
             return name == domain ||
                    name.ends_with(domain.starts_with('.') ? domain : "." + domain);
@@ -157,7 +157,7 @@ Result<void> check_authority(const std::string& file, const std::string& pem,
         if (!domains.empty() && std::ranges::none_of(domains, covers))
             return refuse("may not sign for " + name + "; `drover tls ca info` lists its domains");
     }
-    if (left < wish.valid) {
+    if (left < spec.valid) {
         std::cerr << "Warning: the CA expires at " << time_text(authority->ends.value())
                   << ", after which the new certificate is invalid too\n";
     }
@@ -165,7 +165,7 @@ Result<void> check_authority(const std::string& file, const std::string& pem,
 }
 
 Result<io::KeyPair> sign(const Flags& flags, const std::string& domain,
-                         const io::CertificateWish& wish) {
+                         const io::CertificateSpec& spec) {
     const std::string ca_file = flag_or(flags, "ca", domain + "-agent-ca.pem");
     const std::string key_file = flag_or(flags, "key", domain + "-agent-ca-key.pem");
     const auto ca = read_pem(ca_file), key = read_pem(key_file);
@@ -174,9 +174,9 @@ Result<io::KeyPair> sign(const Flags& flags, const std::string& domain,
                     (ca ? key : ca).error().message +
                         "; name the CA with -ca and -key, or make one with `drover tls ca create`");
     }
-    if (auto fit = check_authority(ca_file, *ca, wish); !fit) return tl::unexpected{fit.error()};
+    if (auto fit = check_authority(ca_file, *ca, spec); !fit) return tl::unexpected{fit.error()};
     std::cout << "==> Using CA file " << ca_file << " and CA key " << key_file << "\n";
-    return io::sign_certificate({*ca, *key}, wish, io::wall_now());
+    return io::sign_certificate({*ca, *key}, spec, io::wall_now());
 }
 
 Result<void> create_certificate(const Flags& flags) {
@@ -190,16 +190,16 @@ Result<void> create_certificate(const Flags& flags) {
     if (!domain || !region) return tl::unexpected{(domain ? region : domain).error()};
     const auto valid = validity(flags, "365");
     if (!valid) return tl::unexpected{valid.error()};
-    io::CertificateWish wish{.common_name = role + "." + *region + "." + *domain,
+    io::CertificateSpec spec{.common_name = role + "." + *region + "." + *domain,
                              .dns_names = flags.values("additional-dnsname"),
                              .addresses = flags.values("additional-ipaddress"),
                              .valid = *valid,
                              .for_listening = role != "cli"};
     // Agents always verify the name in the domain "nomad", regardless of -domain.
-    for (const auto& name : Names{wish.common_name, role + "." + *region + ".nomad", "localhost"})
-        add_once(wish.dns_names, name);
-    if (wish.for_listening) add_once(wish.addresses, "127.0.0.1");
-    const auto made = sign(flags, *domain, wish);
+    for (const auto& name : Names{spec.common_name, role + "." + *region + ".nomad", "localhost"})
+        add_once(spec.dns_names, name);
+    if (spec.for_listening) add_once(spec.addresses, "127.0.0.1");
+    const auto made = sign(flags, *domain, spec);
     if (!made) return tl::unexpected{made.error()};
     const std::string stem = *region + "-" + role + "-" + *domain;
     if (auto written = write_pair(stem, *made); !written) return written;

@@ -30,15 +30,15 @@ std::string listing_error(const Answer& answer) {
 
 }  // namespace
 
-ConsulServices::ConsulServices(const Surroundings& around, Logins& logins,
-                               const ConsulCluster& cluster, std::string space)
+ConsulServices::ConsulServices(const Context& around, Logins& logins, const ConsulCluster& cluster,
+                               std::string space)
     : context_{around},
       logins_{logins},
       cluster_{cluster},
       space_{std::move(space)},
       records_{records_in(around)} {}
 
-Records ConsulServices::records_in(const Surroundings& around) {
+Records ConsulServices::records_in(const Context& around) {
     return Records{around.folder / "services"};
 }
 

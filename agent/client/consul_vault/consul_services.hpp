@@ -16,10 +16,10 @@ class ConsulServices {
 public:
     using OnResult = std::function<void(client::ProbeResult)>;
 
-    ConsulServices(const Surroundings& around, Logins& logins, const ConsulCluster& cluster,
+    ConsulServices(const Context& around, Logins& logins, const ConsulCluster& cluster,
                    std::string space);
 
-    [[nodiscard]] static Records records_in(const Surroundings& around);
+    [[nodiscard]] static Records records_in(const Context& around);
     // Restores a service that was registered before the agent restarted. The service stays
     // untouched until its allocation is announced.
     void restore(const Json& record);
@@ -70,7 +70,7 @@ private:
     void send_results(Entry& entry);
     void read_statuses();
 
-    const Surroundings& context_;
+    const Context& context_;
     Logins& logins_;
     const ConsulCluster& cluster_;
     const std::string space_;

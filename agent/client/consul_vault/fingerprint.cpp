@@ -71,7 +71,7 @@ std::string ClusterFingerprinter::Target::key() const {
            (cluster == "default" ? "" : cluster + ".");
 }
 
-ClusterFingerprinter::ClusterFingerprinter(const Surroundings& around)
+ClusterFingerprinter::ClusterFingerprinter(const Context& around)
     : context_{around}, records_{around.folder / "attributes"} {
     const auto begin = [&](const Target& sought) {
         if (!merge_attributes(records_.load(sought.key()), attributes_))

@@ -15,7 +15,7 @@ public:
     using Attributes = std::map<std::string, std::string>;
     using OnAttributes = std::function<void(Attributes)>;
 
-    explicit ClusterFingerprinter(const Surroundings& around);
+    explicit ClusterFingerprinter(const Context& around);
 
     // Calls `then` once, when every cluster has saved attributes or has been queried, or after
     // `timeout`.
@@ -34,7 +34,7 @@ private:
     void look(const Target& sought, unsigned failures);
     void report_initial();
 
-    const Surroundings& context_;
+    const Context& context_;
     Records records_;
     Attributes attributes_;
     std::set<std::string> unasked_;

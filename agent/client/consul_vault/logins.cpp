@@ -38,7 +38,7 @@ std::optional<Token> Token::of(const Json& record) {
                  truth_in(record, "Renewable")};
 }
 
-Logins::Logins(const Surroundings& around, SignIdentity sign)
+Logins::Logins(const Context& around, SignIdentity sign)
     : context_{around}, sign_{std::move(sign)}, retired_{around.folder / "retired"} {
     for (const Json& record : retired_.load_all()) {
         ++retiring_;

@@ -15,11 +15,11 @@ using SignIdentity =
     std::function<void(const Json& workload, std::function<void(Result<std::string>)> then)>;
 
 // The dependencies that all classes in this directory share.
-struct Surroundings {
+struct Context {
     HttpLoop& loop;
     const ExternalClusters& clusters;
     std::filesystem::path folder;  // the directory of the saved records
-    SeldomLog& warnings;
+    RateLimitedLog& warnings;
 };
 
 struct Token {
@@ -40,7 +40,7 @@ public:
     // Errc::permission_denied means that a retry would fail too.
     using OnToken = std::function<void(Result<Token>)>;
 
-    Logins(const Surroundings& around, SignIdentity sign);
+    Logins(const Context& around, SignIdentity sign);
 
     // `workload` must have "Declared": true if the job has an `identity` block for Consul.
     void log_in(const ConsulCluster& cluster, const std::string& space, const Json& workload,
@@ -58,7 +58,7 @@ private:
     void sign(const Json& workload, std::function<void(Result<std::string>)> then);
     void revoke(const Token& token, unsigned failures);
 
-    const Surroundings& context_;
+    const Context& context_;
     SignIdentity sign_;
     Records retired_;
     std::size_t retiring_{};

@@ -23,10 +23,10 @@ struct ConsulVault::Parts {
     const ExternalClusters clusters;
     const std::string alloc_dir;
     const TemplateRules templates;
-    SeldomLog warnings{"client.external"};
+    RateLimitedLog warnings{"client.external"};
     external::HttpLoop loop;
     // The members below are used only on the loop's thread.
-    const external::Surroundings around;
+    const external::Context around;
     external::Logins logins;
     external::ClusterFingerprinter finder{around};
     external::TaskTokens tokens{around, logins};

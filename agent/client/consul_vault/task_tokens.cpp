@@ -29,7 +29,7 @@ Duration last_part_of(const Token& token) {
 
 }  // namespace
 
-TaskTokens::TaskTokens(const Surroundings& around, Logins& logins)
+TaskTokens::TaskTokens(const Context& around, Logins& logins)
     : context_{around}, logins_{logins}, records_{around.folder / "tasks"} {
     for (const Json& record : records_.load_all()) {
         const TokenEntryPtr holder =

@@ -27,7 +27,7 @@ public:
     // Delivers a new Vault token to a running task.
     using HandOver = std::function<Result<void>(const Token&)>;
 
-    TaskTokens(const Surroundings& around, Logins& logins);
+    TaskTokens(const Context& around, Logins& logins);
 
     void begin(Hooks hooks);
     // Both functions return the task's existing token if it is still valid, and log in otherwise.
@@ -74,7 +74,7 @@ private:
     void renew(const TokenEntryPtr& holder, std::function<void(bool is_lost, std::string)> then);
     void log_in_to_vault(const TokenEntryPtr& holder, const Logins::OnToken& then);
 
-    const Surroundings& context_;
+    const Context& context_;
     Logins& logins_;
     Records records_;
     Hooks hooks_;

@@ -71,8 +71,7 @@ std::string SecretRequest::key() const {
     return schema::print_json(Json::Array{static_cast<int>(kind), path, query, data});
 }
 
-VaultSecrets::VaultSecrets(const Surroundings& around, const Logins& logins,
-                           const TaskTokens& tokens)
+VaultSecrets::VaultSecrets(const Context& around, const Logins& logins, const TaskTokens& tokens)
     : context_{around}, logins_{logins}, tokens_{tokens}, records_{around.folder / "leases"} {
     for (const Json& record : records_.load_all()) {
         const TaskName task{text_in(record, "Allocation"), text_in(record, "Task")};

@@ -20,7 +20,7 @@ struct SecretRequest {
 
 class VaultSecrets {
 public:
-    VaultSecrets(const Surroundings& around, const Logins& logins, const TaskTokens& tokens);
+    VaultSecrets(const Context& around, const Logins& logins, const TaskTokens& tokens);
 
     // The fetched value is Vault's complete response. `is_first` marks the first fetch of a lookup,
     // which reads a static secret again instead of using the cache.
@@ -50,7 +50,7 @@ private:
     void keep(const SecretFetch& pending, const CachedSecret& held);
     static void answer(const SecretFetch& pending, const CachedSecret& held);
 
-    const Surroundings& context_;
+    const Context& context_;
     const Logins& logins_;
     const TaskTokens& tokens_;
     Records records_;

@@ -208,7 +208,7 @@ Result<std::shared_ptr<schema::Node>> describe_node(const Config& config,
     node->set_node_class(config.client.node_class);
     node->set_node_pool(config.client.node_pool);
     node->set_http_addr(http_address);
-    node->set_tls_enabled(config.protection.tls.http);
+    node->set_tls_enabled(config.security.tls.http);
     node->set_status("initializing");
     node->set_scheduling_eligibility(config.client.default_ineligible ? "ineligible" : "eligible");
     node->set_node_max_allocs(config.client.node_max_allocs);

@@ -10,7 +10,7 @@ constexpr const char* left_out = "it is being looked at";
 
 bool is_slow(const std::string& driver) {
     const drivers::DriverKind* const kind = drivers::find_driver_kind(driver);
-    return kind != nullptr && kind->runs_to_tell;
+    return kind != nullptr && kind->has_slow_fingerprint;
 }
 
 drivers::DriverFingerprint not_asked() {

@@ -50,7 +50,7 @@ std::string introduction_in(const std::string& file) {
 
 // The interval is 1/20 of the TTL, so that a failed renewal is retried several times before the
 // identity expires.
-Duration poll_interval_of(const Result<HeldIdentity>& held) {
+Duration poll_interval_of(const Result<StoredJwt>& held) {
     if (!held || !held->lifetime) return node_identity_pause_max;
     return std::clamp(*held->lifetime / 20, node_identity_pause_min, node_identity_pause_max);
 }
@@ -86,7 +86,7 @@ CallServer calls_as_node(AskServer ask, const schema::Node& node, std::string re
 
 client::RequestPtr with_introduction(client::RequestPtr request, const Config& config) {
     if (!request->has_register_node()) return request;
-    std::string token = config.protection.identity.introduction_token;
+    std::string token = config.security.identity.introduction_token;
     if (const char* const received = std::getenv("NOMAD_CLIENT_INTRO_TOKEN");
         received && token.empty())
         token = received;
@@ -100,7 +100,7 @@ client::RequestPtr with_introduction(client::RequestPtr request, const Config& c
 
 NodeIdentity::NodeIdentity(std::filesystem::path file, CallServer call)
     : file_{std::move(file)}, call_{std::move(call)} {
-    if (HeldIdentity::load(file_)) thread_ = std::jthread{[this] { run(); }};
+    if (StoredJwt::load(file_)) thread_ = std::jthread{[this] { run(); }};
 }
 
 void NodeIdentity::ask(bool renews, OnIdentity then) {
@@ -125,10 +125,10 @@ void NodeIdentity::stop() {
     if (thread_.joinable()) thread_.join();
 }
 
-Result<HeldIdentity> NodeIdentity::fetch() const {
+Result<StoredJwt> NodeIdentity::fetch() const {
     auto token = call_(secrets::node_identity_call, {}, stopping_.get_token());
     if (!token) return tl::unexpected{token.error()};
-    auto fresh = HeldIdentity::of(std::move(*token), io::wall_now());
+    auto fresh = StoredJwt::of(std::move(*token), io::wall_now());
     if (!fresh) return fresh;
     if (auto saved = fresh->save(file_); !saved) return tl::unexpected{saved.error()};
     return fresh;
@@ -136,7 +136,7 @@ Result<HeldIdentity> NodeIdentity::fetch() const {
 
 void NodeIdentity::run() {
     const std::stop_token stop = stopping_.get_token();
-    Result<HeldIdentity> held = HeldIdentity::load(file_);
+    Result<StoredJwt> held = StoredJwt::load(file_);
     std::string last_error;
     for (Duration pause{}; !stop.stop_requested(); pause = poll_interval_of(held)) {
         std::vector<PendingRequest> asked;
@@ -147,7 +147,7 @@ void NodeIdentity::run() {
         }
         const bool is_due = held ? held->is_due(io::wall_now()) : !asked.empty();
         const bool renews = is_due || std::ranges::any_of(asked, &PendingRequest::renews);
-        const Result<HeldIdentity> fresh = renews ? fetch() : held;
+        const Result<StoredJwt> fresh = renews ? fetch() : held;
         if (stop.stop_requested()) return;
         if (fresh) {
             held = fresh;

@@ -22,7 +22,7 @@ namespace drover::agent {
 // fetched on demand, so that a cluster that uses no identities needs no root key.
 class NodeIdentity {
 public:
-    using OnIdentity = std::function<void(const Result<HeldIdentity>&)>;
+    using OnIdentity = std::function<void(const Result<StoredJwt>&)>;
 
     NodeIdentity(std::filesystem::path file, CallServer call);
     ~NodeIdentity() { stop(); }
@@ -37,7 +37,7 @@ private:
         OnIdentity then;
     };
     void run();
-    [[nodiscard]] Result<HeldIdentity> fetch() const;
+    [[nodiscard]] Result<StoredJwt> fetch() const;
 
     const std::filesystem::path file_;
     const CallServer call_;

@@ -12,7 +12,7 @@
 
 namespace drover::agent {
 
-Result<HeldIdentity> HeldIdentity::of(std::string token, WallTime received) {
+Result<StoredJwt> StoredJwt::of(std::string token, WallTime received) {
     constexpr std::int64_t lifetime_seconds_max = std::int64_t{1} << 32U;
     const std::size_t begin = token.find('.') + 1;
     std::string part = token.substr(begin, token.find('.', begin) - begin);
@@ -30,10 +30,10 @@ Result<HeldIdentity> HeldIdentity::of(std::string token, WallTime received) {
         lifetime = std::chrono::seconds{
             std::clamp<std::int64_t>(second("exp") - second("iat"), 1, lifetime_seconds_max)};
     }
-    return HeldIdentity{std::move(token), std::move(*claims), lifetime, received};
+    return StoredJwt{std::move(token), std::move(*claims), lifetime, received};
 }
 
-Result<HeldIdentity> HeldIdentity::load(const std::filesystem::path& file) {
+Result<StoredJwt> StoredJwt::load(const std::filesystem::path& file) {
     constexpr std::size_t token_bytes_max = std::size_t{1} << 20U;
     struct stat facts{};
     if (::stat(file.c_str(), &facts) != 0) return fail(Errc::not_found, "there is no identity yet");
@@ -43,7 +43,7 @@ Result<HeldIdentity> HeldIdentity::load(const std::filesystem::path& file) {
               WallTime{facts.st_mtim.tv_sec * 1'000'000'000 + facts.st_mtim.tv_nsec});
 }
 
-Result<void> HeldIdentity::save(const std::filesystem::path& file) const {
+Result<void> StoredJwt::save(const std::filesystem::path& file) const {
     if (auto made = io::make_directories(file.parent_path()); !made) return made;
     return io::write_file_durably(file, token);
 }

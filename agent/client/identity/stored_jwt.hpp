@@ -11,7 +11,7 @@
 
 namespace drover::agent {
 
-struct HeldIdentity {
+struct StoredJwt {
     std::string token;
     schema::JsonValue claims;
     std::optional<Duration> lifetime;  // empty if the token never expires
@@ -19,8 +19,8 @@ struct HeldIdentity {
     // renewals.
     WallTime received;
 
-    [[nodiscard]] static Result<HeldIdentity> of(std::string token, WallTime received);
-    [[nodiscard]] static Result<HeldIdentity> load(const std::filesystem::path& file);
+    [[nodiscard]] static Result<StoredJwt> of(std::string token, WallTime received);
+    [[nodiscard]] static Result<StoredJwt> load(const std::filesystem::path& file);
     [[nodiscard]] Result<void> save(const std::filesystem::path& file) const;
 
     [[nodiscard]] bool has_expired(WallTime now) const {

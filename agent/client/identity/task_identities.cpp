@@ -69,26 +69,26 @@ std::filesystem::path TaskIdentities::copy_of(const Identity& identity) const {
            (identity.block.name() + ".jwt");
 }
 
-Result<HeldIdentity> TaskIdentities::fetch(const Identity& identity,
-                                           const std::stop_token& stop) const {
+Result<StoredJwt> TaskIdentities::fetch(const Identity& identity,
+                                        const std::stop_token& stop) const {
     const schema::JsonValue requested =
         schema::JsonValue::Object{{"Allocation", identity.key.allocation.text()},
                                   {"Task", identity.key.task},
                                   {"Identity", identity.block.name()}};
     auto token = call_(secrets::workload_identity_call, schema::print_json(requested), stop);
     if (!token) return tl::unexpected{token.error()};
-    return HeldIdentity::of(std::move(*token), io::wall_now());
+    return StoredJwt::of(std::move(*token), io::wall_now());
 }
 
-Result<HeldIdentity> TaskIdentities::obtain(const Identity& identity,
-                                            const std::function<void(std::string)>& on_progress,
-                                            const std::stop_token& given_up) {
+Result<StoredJwt> TaskIdentities::obtain(const Identity& identity,
+                                         const std::function<void(std::string)>& on_progress,
+                                         const std::stop_token& given_up) {
     for (Duration pause = identity_retry_min;; pause = std::min(2 * pause, identity_retry_max)) {
         auto fresh = fetch(identity, given_up);
         if (fresh || given_up.stop_requested() || cluster_cannot_sign(fresh.error()) ||
             fresh.error().code == Errc::permission_denied || fresh.error().code == Errc::not_found)
             return fresh;
-        if (auto last = HeldIdentity::load(copy_of(identity));
+        if (auto last = StoredJwt::load(copy_of(identity));
             last && !last->has_expired(io::wall_now()))
             return last;
         if (pause == identity_retry_min) {
@@ -102,7 +102,7 @@ Result<HeldIdentity> TaskIdentities::obtain(const Identity& identity,
 
 // The task's file is written before the agent's copy. If the agent is killed in between, it merely
 // renews once more.
-Result<void> TaskIdentities::hand_over(const Identity& identity, const HeldIdentity& held) const {
+Result<void> TaskIdentities::hand_over(const Identity& identity, const StoredJwt& held) const {
     if (identity.block.file()) {
         const auto target =
             resolve_safe_path(drivers::AllocDir{alloc_dir_, identity.key.allocation.text()},
@@ -112,7 +112,7 @@ Result<void> TaskIdentities::hand_over(const Identity& identity, const HeldIdent
             return put;
     }
     // An unchanged token is not saved again, because the file's modification time records its age.
-    const auto kept = HeldIdentity::load(copy_of(identity));
+    const auto kept = StoredJwt::load(copy_of(identity));
     return kept && kept->token == held.token ? Result<void>{} : held.save(copy_of(identity));
 }
 
@@ -143,7 +143,7 @@ tl::expected<TaskIdentities::Environment, SetupFailure> TaskIdentities::prepare(
 TaskIdentities::Environment TaskIdentities::runs(const Task& task) {
     Environment environment;
     for (Identity& identity : identities_of(task)) {
-        const auto held = HeldIdentity::load(copy_of(identity));
+        const auto held = StoredJwt::load(copy_of(identity));
         if (!held) continue;
         if (identity.block.env()) environment[identity_variable(identity.block)] = held->token;
         if (!held->lifetime) continue;

@@ -61,12 +61,12 @@ private:
 
     [[nodiscard]] static std::vector<Identity> identities_of(const Task& task);
     [[nodiscard]] std::filesystem::path copy_of(const Identity& identity) const;
-    [[nodiscard]] Result<HeldIdentity> fetch(const Identity& identity,
-                                             const std::stop_token& stop) const;
-    [[nodiscard]] Result<HeldIdentity> obtain(const Identity& identity,
-                                              const std::function<void(std::string)>& on_progress,
-                                              const std::stop_token& given_up);
-    [[nodiscard]] Result<void> hand_over(const Identity& identity, const HeldIdentity& held) const;
+    [[nodiscard]] Result<StoredJwt> fetch(const Identity& identity,
+                                          const std::stop_token& stop) const;
+    [[nodiscard]] Result<StoredJwt> obtain(const Identity& identity,
+                                           const std::function<void(std::string)>& on_progress,
+                                           const std::stop_token& given_up);
+    [[nodiscard]] Result<void> hand_over(const Identity& identity, const StoredJwt& held) const;
     void run();
     // Returns the time at which the next renewal is due.
     [[nodiscard]] WallTime renew(const Identity& identity);

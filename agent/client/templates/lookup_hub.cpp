@@ -50,7 +50,7 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
 
     OnChanged on_changed;
     HubLimits limits;
-    SeldomLog warnings{"client.template"};
+    RateLimitedLog warnings{"client.template"};
 
     std::mutex mutex;  // guards the members below
     std::condition_variable woken;

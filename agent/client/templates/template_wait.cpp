@@ -22,7 +22,7 @@ TemplateWait wait_of(const schema::Template& block, const TemplateRules& rules) 
 }
 
 TemplateWait data_wait_of(const schema::Template& block, const TemplateRules& rules) {
-    if (block.has_wait() || rules.is_wait_told) return wait_of(block, rules);
+    if (block.has_wait() || rules.has_wait_block) return wait_of(block, rules);
     TemplateWait wait;
     wait.min = std::max<Duration>(std::chrono::milliseconds{100}, rules.wait_min_least);
     wait.max = std::max<Duration>(std::chrono::seconds{1}, wait.min);

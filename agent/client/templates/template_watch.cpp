@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t template_workers = 2;
 // Each rendering may use its whole memory budget, so only a few run concurrently, and one job gets
 // at most half of them. The urgent lane only completes starts that were cancelled.
-constexpr DriverThreads::Limits template_worker_limits{{{1, 1}, {4, 2}, {0, 0}}};
+constexpr ElasticPool::Limits template_worker_limits{{{1, 1}, {4, 2}, {0, 0}}};
 constexpr Duration template_worker_timeout = std::chrono::milliseconds{200};
 // After an update, a task pauses for as long as the update took, up to this limit. A template with
 // thousands of lookups is thus not rendered once per response.
@@ -62,8 +62,8 @@ TemplateWatch::EntryPtr TemplateWatch::add(TemplateTask task, Start start) {
     entries_.emplace(entry->number, entry);
     numbers_[entry->key] = entry->number;
     if (!workers_) {
-        workers_ = std::make_unique<DriverThreads>(template_workers, template_worker_timeout,
-                                                   template_worker_limits);
+        workers_ = std::make_unique<ElasticPool>(template_workers, template_worker_timeout,
+                                                 template_worker_limits);
         thread_ = std::thread{[this] { run(); }};
     }
     return entry;
@@ -165,7 +165,7 @@ void TemplateWatch::run() {
             entry.due.reset();
             entry.is_busy = true;
             workers_->deliver(
-                DriverThreads::Lane::general, entry.job,
+                ElasticPool::Lane::general, entry.job,
                 [this, number = first.second] { look(number); }, entry.start.given_up);
         }
     }

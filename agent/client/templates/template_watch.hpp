@@ -97,7 +97,7 @@ private:
     bool stopping_{};
     // The threads start with the first task that has a template. A slow template does not delay the
     // others.
-    std::unique_ptr<DriverThreads> workers_;
+    std::unique_ptr<ElasticPool> workers_;
     std::thread thread_;
 };
 

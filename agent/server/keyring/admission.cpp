@@ -27,14 +27,14 @@ bool has_failed_with(const schema::Response& response, Errc code) {
 
 // Checks the caller's permission to write the variable by renewing a lock with a random id. The
 // renewal needs write permission and changes nothing.
-Result<void> require_variable_write(Inquiries& inquiries, const schema::Request& request) {
+Result<void> require_variable_write(BlockingRequests& requests, const schema::Request& request) {
     schema::Request probe;
     probe.mutable_change_variable()->set_operation(schema::VariableChange::RENEW);
     schema::Variable& variable = *probe.mutable_change_variable()->mutable_variable();
     variable.set_namespace_(request.change_variable().variable().namespace_());
     variable.set_path(request.change_variable().variable().path());
     variable.mutable_lock()->set_id(random_id().text());
-    const auto answer = inquiries.on_behalf(request, std::move(probe));
+    const auto answer = requests.on_behalf(request, std::move(probe));
     // These errors pass: the real write would hit them again, and a 0.2.0 leader does not support
     // variables.
     if (answer || answer.error().code == Errc::not_found ||
@@ -55,10 +55,10 @@ server::ResponsePtr error_response(const std::string& request_id, const Error& e
 
 // JWTs are ignored while ACLs are disabled.
 bool Admission::verifies_jwt(const schema::Request& request) const {
-    if (!config_.protection.acl.enabled || !looks_like_jwt(request.authentication().token()))
+    if (!config_.security.acl.enabled || !looks_like_jwt(request.authentication().token()))
         return false;
     return !request.has_register_node() ||
-           config_.protection.identity.introduction_enforcement != "none";
+           config_.security.identity.introduction_enforcement != "none";
 }
 
 bool Admission::concerns(const schema::Request& request) const {
@@ -149,7 +149,7 @@ Result<void> Admission::prepare_auth_method(schema::Request& request) {
         method.mutable_config()->clear_sealed_pem_key();
     }
     // The engine rejects this request if ACLs are disabled.
-    if (!has_plain_secrets(method) || !config_.protection.acl.enabled) return {};
+    if (!has_plain_secrets(method) || !config_.security.acl.enabled) return {};
     if (auto may = requests_.require(request, "management"); !may) return may;
     const auto level = requests_.feature_level(schema::DEFAULT);
     if (!level) return tl::unexpected{level.error()};
@@ -234,12 +234,12 @@ void Admission::warn_of_missing_introduction(const schema::Request& request,
                                              const std::string& jwt_error) const {
     const schema::Authentication& who = request.authentication();
     const std::string node = "node " + drover::quoted(request.register_node().node().name());
-    if (!config_.protection.acl.enabled) {
+    if (!config_.security.acl.enabled) {
         if (who.token().empty()) return;
         return log(LogLevel::warn, "server.identity",
                    node + " has an introduction token, which has no effect without acl.enabled");
     }
-    if (config_.protection.identity.introduction_enforcement != "warn" ||
+    if (config_.security.identity.introduction_enforcement != "warn" ||
         who.vouched().has_introduction())
         return;
     log(LogLevel::warn, "server.identity",

@@ -12,8 +12,8 @@ namespace drover::agent::secrets {
 // block.
 class Admission {
 public:
-    Admission(const Config& config, Inquiries& inquiries, Keyring& keyring)
-        : config_{config}, requests_{inquiries}, keyring_{keyring} {}
+    Admission(const Config& config, BlockingRequests& requests, Keyring& keyring)
+        : config_{config}, requests_{requests}, keyring_{keyring} {}
 
     // Whether the request needs admit() and release(). Nearly all requests do not.
     [[nodiscard]] bool concerns(const schema::Request& request) const;
@@ -48,7 +48,7 @@ private:
                                       const std::string& jwt_error) const;
 
     const Config& config_;
-    Inquiries& requests_;
+    BlockingRequests& requests_;
     Keyring& keyring_;
 };
 

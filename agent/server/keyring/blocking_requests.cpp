@@ -7,17 +7,18 @@
 
 namespace drover::agent::secrets {
 
-Inquiries::Answer Inquiries::as_server(schema::Request outgoing) {
+BlockingRequests::Answer BlockingRequests::as_server(schema::Request outgoing) {
     outgoing.mutable_authentication()->mutable_vouched()->set_server(true);
     return await(std::move(outgoing));
 }
 
-Inquiries::Answer Inquiries::on_behalf(const schema::Request& received, schema::Request outgoing) {
+BlockingRequests::Answer BlockingRequests::on_behalf(const schema::Request& received,
+                                                     schema::Request outgoing) {
     *outgoing.mutable_authentication() = received.authentication();
     return await(std::move(outgoing));
 }
 
-Result<void> Inquiries::require(const schema::Request& received, const std::string& need) {
+Result<void> BlockingRequests::require(const schema::Request& received, const std::string& need) {
     schema::Request outgoing;
     outgoing.mutable_query()->mutable_check_access()->set_need(need);
     const auto answer = on_behalf(received, std::move(outgoing));
@@ -25,8 +26,8 @@ Result<void> Inquiries::require(const schema::Request& received, const std::stri
     return {};
 }
 
-std::vector<Inquiries::Answer> Inquiries::of_servers(const std::vector<std::uint64_t>& raft_ids,
-                                                     schema::Request outgoing) {
+std::vector<BlockingRequests::Answer> BlockingRequests::of_servers(
+    const std::vector<std::uint64_t>& raft_ids, schema::Request outgoing) {
     outgoing.set_request_id(random_id().raw());
     const auto request = std::make_shared<const schema::Request>(std::move(outgoing));
     std::vector<Slot> slots;
@@ -40,7 +41,7 @@ std::vector<Inquiries::Answer> Inquiries::of_servers(const std::vector<std::uint
     return answers;
 }
 
-Result<std::uint32_t> Inquiries::feature_level(schema::Consistency consistency) {
+Result<std::uint32_t> BlockingRequests::feature_level(schema::Consistency consistency) {
     schema::Request outgoing;
     outgoing.set_consistency(consistency);
     outgoing.mutable_query()->mutable_upgrade_status();
@@ -49,7 +50,7 @@ Result<std::uint32_t> Inquiries::feature_level(schema::Consistency consistency) 
     return (*answer)->upgrade_status().level();
 }
 
-Inquiries::Answer Inquiries::await(schema::Request outgoing) {
+BlockingRequests::Answer BlockingRequests::await(schema::Request outgoing) {
     outgoing.set_request_id(random_id().raw());
     const auto answer = std::make_shared<server::ResponsePtr>();
     if (sleep_unless_stopped(Duration{})) {
@@ -59,7 +60,7 @@ Inquiries::Answer Inquiries::await(schema::Request outgoing) {
     return await_response(answer);
 }
 
-OnResponse Inquiries::callback_for(const Slot& slot) const {
+OnResponse BlockingRequests::callback_for(const Slot& slot) const {
     return [shared = shared_, slot](server::ResponsePtr response) {
         const std::lock_guard lock{shared->mutex};
         *slot = std::move(response);
@@ -67,7 +68,7 @@ OnResponse Inquiries::callback_for(const Slot& slot) const {
     };
 }
 
-Inquiries::Answer Inquiries::await_response(const Slot& answer) {
+BlockingRequests::Answer BlockingRequests::await_response(const Slot& answer) {
     const Error stopped{Errc::no_leader, "this server is stopping; ask another one"};
     std::unique_lock lock{shared_->mutex};
     shared_->changed.wait(lock, [&] { return *answer != nullptr || shared_->is_stopped; });
@@ -77,13 +78,13 @@ Inquiries::Answer Inquiries::await_response(const Slot& answer) {
     return fail(static_cast<Errc>(failure.code()), failure.message());
 }
 
-bool Inquiries::sleep_unless_stopped(Duration time) {
+bool BlockingRequests::sleep_unless_stopped(Duration time) {
     std::unique_lock lock{shared_->mutex};
     if (time <= Duration{}) return !shared_->is_stopped;
     return !shared_->changed.wait_for(lock, time, [&] { return shared_->is_stopped; });
 }
 
-void Inquiries::stop() {
+void BlockingRequests::stop() {
     const std::lock_guard lock{shared_->mutex};
     shared_->is_stopped = true;
     shared_->changed.notify_all();

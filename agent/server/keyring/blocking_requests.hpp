@@ -10,9 +10,9 @@
 
 namespace drover::agent::secrets {
 
-class Inquiries {
+class BlockingRequests {
 public:
-    explicit Inquiries(const Reception::Engine& engine) : engine_{engine} {}
+    explicit BlockingRequests(const FrontEnd::Engine& engine) : engine_{engine} {}
 
     // A response that carries a failure is returned as an error.
     using Answer = Result<server::ResponsePtr>;
@@ -42,7 +42,7 @@ private:
         std::condition_variable changed;
         bool is_stopped{};
     };
-    const Reception::Engine& engine_;
+    const FrontEnd::Engine& engine_;
     // Shared with the callbacks, because a response may arrive after this object is destroyed.
     std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };

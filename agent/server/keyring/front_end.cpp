@@ -21,7 +21,7 @@ namespace {
 using Blocking = secrets::Admission::Blocking;
 
 // Marks the tickets of requests that wait for keys. The engine's tickets never reach this bit.
-constexpr Asked held_ticket_bit = Asked{1} << 63U;
+constexpr RequestHandle held_ticket_bit = RequestHandle{1} << 63U;
 constexpr unsigned key_work_threads = 4;
 // The bytes charged to a queued request on top of its size. This limits the queue to a few thousand
 // requests.
@@ -55,25 +55,25 @@ bool needs_fresh_secret(const schema::Request& request) {
 
 }  // namespace
 
-struct Reception::Impl {
+struct FrontEnd::Impl {
     using Received = std::shared_ptr<schema::Request>;
     struct Held {
-        Asked in_engine{};
+        RequestHandle in_engine{};
         bool is_abandoned{};
     };
 
     const Config& config;
     Engine engine;
-    secrets::Inquiries inquiries{engine};
-    secrets::Keyring keyring{inquiries, config.protection.keyring.key_file};
-    secrets::Admission admission{config, inquiries, keyring};
-    secrets::IdentityCalls identities{config, inquiries, keyring};
+    secrets::BlockingRequests requests{engine};
+    secrets::Keyring keyring{requests, config.security.keyring.key_file};
+    secrets::Admission admission{config, requests, keyring};
+    secrets::IdentityEndpoint identities{config, requests, keyring};
     std::unique_ptr<secrets::KeyRotator> rotator{};
 
     std::mutex mutex{};  // guards the members below
     std::map<std::string, CallHandler> calls{};
-    std::map<Asked, Held> held{};
-    Asked last_held{held_ticket_bit};
+    std::map<RequestHandle, Held> held{};
+    RequestHandle last_held{held_ticket_bit};
     std::unique_ptr<io::WorkerPool> key_work{};  // created on first use
     // A separate pool for requests that wait for a key. Unauthenticated callers can fill it, and
     // must not delay the signing of identities.
@@ -105,7 +105,7 @@ struct Reception::Impl {
         handler(request, std::move(reply));
     }
 
-    Asked pass_on(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+    RequestHandle pass_on(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
         if (!request->has_host_call())
             return engine.ask(std::move(request), std::move(on_response), wake);
         call(request, std::move(on_response));
@@ -113,8 +113,8 @@ struct Reception::Impl {
     }
 
     // Returns nullopt if the request would block and blocking is not allowed.
-    std::optional<Asked> admit(const Received& request, const OnResponse& on_response,
-                               io::Wake wake, Blocking blocking) {
+    std::optional<RequestHandle> admit(const Received& request, const OnResponse& on_response,
+                                       io::Wake wake, Blocking blocking) {
         const auto admitted = admission.admit(*request, blocking);
         if (!admitted) {
             on_response(secrets::error_response(request->request_id(), admitted.error()));
@@ -163,8 +163,8 @@ struct Reception::Impl {
         };
     }
 
-    Asked hold(const Received& request, OnResponse on_response) {
-        Asked ticket = 0;
+    RequestHandle hold(const Received& request, OnResponse on_response) {
+        RequestHandle ticket = 0;
         {
             const std::lock_guard lock{mutex};
             held.emplace(ticket = ++last_held, Held{});
@@ -178,7 +178,8 @@ struct Reception::Impl {
                 callback(std::move(response));
             };
         const auto work = [this, request, answer, ticket] {
-            const Asked asked = admit(request, answer, io::Wake::now, Blocking::waits).value_or(0);
+            const RequestHandle asked =
+                admit(request, answer, io::Wake::now, Blocking::waits).value_or(0);
             change_held(ticket, [asked](Held& one) { one.in_engine = asked; });
         };
         if (!offer(held_work, work, request->ByteSizeLong()))
@@ -188,7 +189,7 @@ struct Reception::Impl {
 
     // Updates a waiting request. The caller may abandon the request before or after it reaches the
     // engine.
-    void change_held(Asked ticket, const std::function<void(Held&)>& change) {
+    void change_held(RequestHandle ticket, const std::function<void(Held&)>& change) {
         Held now;
         {
             const std::lock_guard lock{mutex};
@@ -201,9 +202,9 @@ struct Reception::Impl {
     }
 };
 
-Reception::Reception(const Config& config, Engine engine)
+FrontEnd::FrontEnd(const Config& config, Engine engine)
     : impl_{new Impl{config, std::move(engine)}} {
-    for (const std::string& name : secrets::IdentityCalls::names()) {
+    for (const std::string& name : secrets::IdentityEndpoint::names()) {
         on_call(name, [this](const server::RequestPtr& call,
                              const std::function<void(Result<std::string>)>& reply) {
             if (!impl_->offer(
@@ -215,7 +216,7 @@ Reception::Reception(const Config& config, Engine engine)
     }
     on_call(secrets::key_file_call, [this](const server::RequestPtr&,
                                            const std::function<void(Result<std::string>)>& reply) {
-        const std::string& file = impl_->config.protection.keyring.key_file;
+        const std::string& file = impl_->config.security.keyring.key_file;
         if (file.empty()) return reply(std::string{});
         const auto work = [file, reply] {
             // The detailed error names a file, and this call needs no token, so it is not returned.
@@ -227,20 +228,20 @@ Reception::Reception(const Config& config, Engine engine)
     });
 }
 
-Reception::~Reception() { stop(); }
+FrontEnd::~FrontEnd() { stop(); }
 
-void Reception::start() {
-    const SecuritySettings& protection = impl_->config.protection;
-    KeyringBlock rules = protection.keyring;
+void FrontEnd::start() {
+    const SecuritySettings& security = impl_->config.security;
+    KeyringBlock rules = security.keyring;
     // A retired key must outlive the introduction tokens that it has signed.
-    if (protection.acl.enabled)
-        rules.gc_threshold = std::max(rules.gc_threshold, protection.identity.introduction_ttl_max);
-    impl_->rotator = std::make_unique<secrets::KeyRotator>(impl_->inquiries, impl_->keyring,
+    if (security.acl.enabled)
+        rules.gc_threshold = std::max(rules.gc_threshold, security.identity.introduction_ttl_max);
+    impl_->rotator = std::make_unique<secrets::KeyRotator>(impl_->requests, impl_->keyring,
                                                            std::move(rules), impl_->engine.leads);
 }
 
-void Reception::stop() {
-    impl_->inquiries.stop();
+void FrontEnd::stop() {
+    impl_->requests.stop();
     impl_->rotator.reset();
     std::unique_ptr<io::WorkerPool> key_work;
     std::unique_ptr<io::WorkerPool> held_work;
@@ -254,7 +255,7 @@ void Reception::stop() {
     if (key_work) key_work->stop();
 }
 
-Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
+RequestHandle FrontEnd::ask(server::RequestPtr request, OnResponse on_response, io::Wake wake) {
     if (request->has_register_server()) {
         on_response(response_to(*request, fail(Errc::permission_denied, "Permission denied")));
         return 0;
@@ -281,7 +282,7 @@ Asked Reception::ask(server::RequestPtr request, OnResponse on_response, io::Wak
     return impl_->hold(received, std::move(on_response));
 }
 
-Asked Reception::ask_as_server(schema::Request request, OnResponse on_response) {
+RequestHandle FrontEnd::ask_as_server(schema::Request request, OnResponse on_response) {
     schema::Vouched& vouched = *request.mutable_authentication()->mutable_vouched();
     vouched.set_server(true);
     if (needs_fresh_secret(request)) vouched.set_fresh_secret(secrets::random_id().text());
@@ -289,19 +290,19 @@ Asked Reception::ask_as_server(schema::Request request, OnResponse on_response) 
                              std::move(on_response), io::Wake::now);
 }
 
-Asked Reception::ask_on_behalf(const schema::Request& call, schema::Request outgoing,
-                               OnResponse on_response) {
+RequestHandle FrontEnd::ask_on_behalf(const schema::Request& call, schema::Request outgoing,
+                                      OnResponse on_response) {
     *outgoing.mutable_authentication() = call.authentication();
     return impl_->engine.ask(std::make_shared<const schema::Request>(std::move(outgoing)),
                              std::move(on_response), io::Wake::now);
 }
 
-void Reception::abandon(Asked asked) {
+void FrontEnd::abandon(RequestHandle asked) {
     if ((asked & held_ticket_bit) == 0) return impl_->engine.abandon(asked);
     impl_->change_held(asked, [](Impl::Held& one) { one.is_abandoned = true; });
 }
 
-void Reception::on_call(const std::string& name, CallHandler handler) {
+void FrontEnd::on_call(const std::string& name, CallHandler handler) {
     const std::lock_guard lock{impl_->mutex};
     impl_->calls[name] = std::move(handler);
 }

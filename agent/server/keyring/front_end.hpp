@@ -15,13 +15,13 @@
 
 namespace drover::agent {
 
-class Reception {
+class FrontEnd {
 public:
     // Every OnResponse here is called exactly once, on any thread. That may be the engine's thread,
     // so the callback must not block.
     struct Engine {
-        std::function<Asked(server::RequestPtr, OnResponse, io::Wake)> ask;
-        std::function<void(Asked)> abandon;
+        std::function<RequestHandle(server::RequestPtr, OnResponse, io::Wake)> ask;
+        std::function<void(RequestHandle)> abandon;
         std::function<bool()> leads;
         // Sends a request to the host of the server with this Raft id, which may be this one.
         std::function<void(std::uint64_t, server::RequestPtr, OnResponse)> ask_server{};
@@ -32,23 +32,24 @@ public:
         std::function<void(const server::RequestPtr&, std::function<void(Result<std::string>)>)>;
 
     // `config` must outlive this object.
-    Reception(const Config& config, Engine engine);
-    ~Reception();
-    Reception(const Reception&) = delete;
-    Reception& operator=(const Reception&) = delete;
+    FrontEnd(const Config& config, Engine engine);
+    ~FrontEnd();
+    FrontEnd(const FrontEnd&) = delete;
+    FrontEnd& operator=(const FrontEnd&) = delete;
 
     // The engine must be running from start() until stop().
     void start();
     void stop();
 
     // Submits an untrusted request, from the HTTP API, a node or any other peer on the RPC port.
-    Asked ask(server::RequestPtr request, OnResponse on_response, io::Wake wake = io::Wake::now);
+    RequestHandle ask(server::RequestPtr request, OnResponse on_response,
+                      io::Wake wake = io::Wake::now);
     // Submits an internal request with all permissions. Variables in the response stay encrypted.
-    Asked ask_as_server(schema::Request request, OnResponse on_response);
+    RequestHandle ask_as_server(schema::Request request, OnResponse on_response);
     // Submits a handler's request with the credentials of the host call that it is handling.
-    Asked ask_on_behalf(const schema::Request& call, schema::Request outgoing,
-                        OnResponse on_response);
-    void abandon(Asked asked);
+    RequestHandle ask_on_behalf(const schema::Request& call, schema::Request outgoing,
+                                OnResponse on_response);
+    void abandon(RequestHandle asked);
 
     // Registers the handler of a host call; an empty handler unregisters it. Thread-safe.
     void on_call(const std::string& name, CallHandler handler);

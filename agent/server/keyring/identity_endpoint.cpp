@@ -28,16 +28,16 @@ tl::unexpected<Error> only_for_its_node() {
 
 }  // namespace
 
-std::vector<std::string> IdentityCalls::names() {
+std::vector<std::string> IdentityEndpoint::names() {
     return {public_keys_call, issuer_call, workload_identity_call, node_identity_call,
             introduction_call};
 }
 
-Issuer IdentityCalls::issuer() const {
-    return {config_.region, config_.protection.identity.oidc_issuer, io::wall_now()};
+Issuer IdentityEndpoint::issuer() const {
+    return {config_.region, config_.security.identity.oidc_issuer, io::wall_now()};
 }
 
-Result<std::string> IdentityCalls::answer(const schema::Request& call) {
+Result<std::string> IdentityEndpoint::answer(const schema::Request& call) {
     const std::string& name = call.host_call().name();
     if (name == issuer_call) return issuer().url;
     Result<JsonValue> claims;
@@ -60,7 +60,7 @@ Result<std::string> IdentityCalls::answer(const schema::Request& call) {
     return schema::print_json(public_key_set(**keys));
 }
 
-Result<JsonValue> IdentityCalls::claims_for(const schema::Request& call) {
+Result<JsonValue> IdentityEndpoint::claims_for(const schema::Request& call) {
     const std::string& name = call.host_call().name();
     Result<JsonValue> payload;
     if (name != node_identity_call)
@@ -79,7 +79,7 @@ Result<JsonValue> IdentityCalls::claims_for(const schema::Request& call) {
 
 // Authenticates the calling node. With ACLs the engine compares the node's secret and hides it.
 // Without ACLs the engine does neither, so the secret is compared here.
-Result<schema::Node> IdentityCalls::calling_node(const schema::Request& call) {
+Result<schema::Node> IdentityEndpoint::calling_node(const schema::Request& call) {
     const schema::Authentication& who = call.authentication();
     if (!Uuid::from_raw(who.node_id()) || who.node_secret().empty()) return only_for_its_node();
     schema::Request request;
@@ -88,14 +88,15 @@ Result<schema::Node> IdentityCalls::calling_node(const schema::Request& call) {
     if (!answer) return tl::unexpected{answer.error()};
     const std::string& stored = (*answer)->node().secret_id();
     const bool is_proven =
-        config_.protection.acl.enabled ||
+        config_.security.acl.enabled ||
         (stored.size() == who.node_secret().size() &&
          CRYPTO_memcmp(stored.data(), who.node_secret().data(), stored.size()) == 0);
     if (!is_proven) return only_for_its_node();
     return (*answer)->node();
 }
 
-Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const JsonValue& payload) {
+Result<JsonValue> IdentityEndpoint::for_workload(const schema::Node& node,
+                                                 const JsonValue& payload) {
     schema::Request request;
     request.mutable_query()->set_allocation(
         Uuid::from_text(text_member(payload, "Allocation")).value_or(Uuid{}).raw());
@@ -108,7 +109,7 @@ Result<JsonValue> IdentityCalls::for_workload(const schema::Node& node, const Js
     return claims_for_workload(issuer(), config_.external.get(), node, allocation, payload);
 }
 
-Result<JsonValue> IdentityCalls::for_node(const schema::Node& node) {
+Result<JsonValue> IdentityEndpoint::for_node(const schema::Node& node) {
     schema::Request request;
     request.mutable_query()->set_node_pool(node.node_pool());
     const auto answer = requests_.as_server(std::move(request));
@@ -117,8 +118,8 @@ Result<JsonValue> IdentityCalls::for_node(const schema::Node& node) {
     return node_claims(issuer(), node, node_identity_ttl_in(pool));
 }
 
-Result<JsonValue> IdentityCalls::for_introduction(const JsonValue& payload) const {
-    const IdentityBlock& rules = config_.protection.identity;
+Result<JsonValue> IdentityEndpoint::for_introduction(const JsonValue& payload) const {
+    const IdentityBlock& rules = config_.security.identity;
     Duration ttl{integer_member(payload, "TTL").value_or(0)};
     if (ttl < Duration{}) return fail(Errc::invalid_argument, "TTL must not be negative");
     if (ttl == Duration{}) ttl = rules.introduction_ttl;

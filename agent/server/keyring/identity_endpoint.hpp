@@ -8,10 +8,10 @@
 
 namespace drover::agent::secrets {
 
-class IdentityCalls {
+class IdentityEndpoint {
 public:
-    IdentityCalls(const Config& config, Inquiries& inquiries, Keyring& keyring)
-        : config_{config}, requests_{inquiries}, keyring_{keyring} {}
+    IdentityEndpoint(const Config& config, BlockingRequests& requests, Keyring& keyring)
+        : config_{config}, requests_{requests}, keyring_{keyring} {}
 
     [[nodiscard]] static std::vector<std::string> names();
     [[nodiscard]] Result<std::string> answer(const schema::Request& call);
@@ -27,7 +27,7 @@ private:
     [[nodiscard]] Issuer issuer() const;
 
     const Config& config_;
-    Inquiries& requests_;
+    BlockingRequests& requests_;
     Keyring& keyring_;
 };
 

@@ -14,7 +14,7 @@ constexpr Duration slow_survey = std::chrono::seconds{1};
 constexpr Duration slow_survey_reuse = std::chrono::seconds{3};
 
 // Describes what is wrong with a server's key file. Returns "" if it matches this server's file.
-std::string key_file_problem(const Inquiries::Answer& answer, const std::string& own) {
+std::string key_file_problem(const BlockingRequests::Answer& answer, const std::string& own) {
     if (answer && (*answer)->host_answer().empty()) return "has no key_file";
     if (answer) return (*answer)->host_answer() == own ? "" : "has another key in its key_file";
     if (answer.error().code == Errc::internal) return "cannot read its key_file";

@@ -18,8 +18,8 @@ struct KeyFileReport {
 // Thread-safe.
 class KeyFileSurvey {
 public:
-    KeyFileSurvey(Inquiries& inquiries, const std::string& key_file)
-        : requests_{inquiries}, key_file_{key_file} {}
+    KeyFileSurvey(BlockingRequests& requests, const std::string& key_file)
+        : requests_{requests}, key_file_{key_file} {}
 
     // Blocks until all servers have responded. A slow survey that found problems is cached for a
     // few seconds, so that a server which is down does not delay every write.
@@ -28,7 +28,7 @@ public:
 private:
     [[nodiscard]] Result<KeyFileReport> ask_servers();
 
-    Inquiries& requests_;
+    BlockingRequests& requests_;
     const std::string& key_file_;
     std::mutex mutex_;  // guards the members below
     KeyFileReport last_;

@@ -39,8 +39,8 @@ using KeySetPtr = std::shared_ptr<const KeySet>;
 // Thread-safe. All functions except cached() block on the engine.
 class Keyring {
 public:
-    Keyring(Inquiries& inquiries, std::string key_file)
-        : requests_{inquiries}, key_file_{std::move(key_file)} {}
+    Keyring(BlockingRequests& requests, std::string key_file)
+        : requests_{requests}, key_file_{std::move(key_file)} {}
 
     // Returns the cached keys, which may briefly lag behind the cluster.
     [[nodiscard]] KeySetPtr cached() const;
@@ -75,7 +75,7 @@ private:
     [[nodiscard]] Result<void> check_feature_level();
     [[nodiscard]] Result<void> check_key_file();
 
-    Inquiries& requests_;
+    BlockingRequests& requests_;
     const std::string key_file_;
     KeyFileSurvey survey_{requests_, key_file_};
     mutable std::mutex mutex_;  // guards the next two members

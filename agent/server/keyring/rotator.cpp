@@ -25,12 +25,12 @@ std::string key_name(const std::string& raw_id) {
 }
 
 // Pages through a list across all namespaces until `take` returns false.
-Result<void> for_each_page(Inquiries& inquiries, schema::Request query,
+Result<void> for_each_page(BlockingRequests& requests, schema::Request query,
                            const std::function<bool(const schema::Response&)>& take) {
     query.set_namespace_("*");
     query.mutable_query()->set_per_page(rotator_page_size);
     while (true) {
-        const auto page = inquiries.as_server(query);
+        const auto page = requests.as_server(query);
         if (!page) return tl::unexpected{page.error()};
         if (!take(**page) || (*page)->next_token().empty()) return {};
         query.mutable_query()->set_next_token((*page)->next_token());
@@ -39,9 +39,9 @@ Result<void> for_each_page(Inquiries& inquiries, schema::Request query,
 
 }  // namespace
 
-KeyRotator::KeyRotator(Inquiries& inquiries, Keyring& keyring, KeyringBlock rules,
+KeyRotator::KeyRotator(BlockingRequests& requests, Keyring& keyring, KeyringBlock rules,
                        std::function<bool()> leads)
-    : requests_{inquiries},
+    : requests_{requests},
       keyring_{keyring},
       rules_{std::move(rules)},
       leads_{std::move(leads)},

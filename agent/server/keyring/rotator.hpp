@@ -17,7 +17,7 @@ namespace drover::agent::secrets {
 class KeyRotator {
 public:
     // The thread ends once `requests` is stopped. The destructor joins the thread.
-    KeyRotator(Inquiries& inquiries, Keyring& keyring, KeyringBlock rules,
+    KeyRotator(BlockingRequests& requests, Keyring& keyring, KeyringBlock rules,
                std::function<bool()> leads);
 
 private:
@@ -44,7 +44,7 @@ private:
     // Returns the longest node identity TTL of any node pool, or zero if there are no nodes.
     [[nodiscard]] Result<Duration> longest_node_identity();
 
-    Inquiries& requests_;
+    BlockingRequests& requests_;
     Keyring& keyring_;
     const KeyringBlock rules_;
     const std::function<bool()> leads_;

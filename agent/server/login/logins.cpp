@@ -48,7 +48,7 @@ private:
 
 class Workers {
 public:
-    Workers(Reception& front_end, std::string key_file)
+    Workers(FrontEnd& front_end, std::string key_file)
         : front_end_{front_end}, key_file_{std::move(key_file)} {}
 
     void take(const server::RequestPtr& call, PendingReply::Send send) {
@@ -132,7 +132,7 @@ private:
         return fail(static_cast<Errc>(response->failure().code()), response->failure().message());
     }
 
-    Reception& front_end_;
+    FrontEnd& front_end_;
     const std::string key_file_;
     std::atomic<bool> stopping_{false};
     std::atomic<bool> has_logged_sealed_secret_{false};
@@ -142,10 +142,10 @@ private:
 
 class Service final : public Logins {
 public:
-    Service(Reception& front_end, const Config& config)
+    Service(FrontEnd& front_end, const Config& config)
         : front_end_{front_end},
-          workers_{config.protection.acl.enabled
-                       ? std::make_shared<Workers>(front_end, config.protection.keyring.key_file)
+          workers_{config.security.acl.enabled
+                       ? std::make_shared<Workers>(front_end, config.security.keyring.key_file)
                        : nullptr} {
         // A handler may still be running after it is unregistered, so it shares ownership of the
         // workers.
@@ -162,14 +162,14 @@ public:
     }
 
 private:
-    Reception& front_end_;
+    FrontEnd& front_end_;
     std::shared_ptr<Workers> workers_;
 };
 
 }  // namespace
 }  // namespace login
 
-std::unique_ptr<Logins> Logins::start(Reception& front_end, const Config& config) {
+std::unique_ptr<Logins> Logins::start(FrontEnd& front_end, const Config& config) {
     return std::make_unique<login::Service>(front_end, config);
 }
 

@@ -7,12 +7,12 @@
 
 namespace drover::agent {
 
-class Reception;
+class FrontEnd;
 
 class Logins {
 public:
     // Both arguments must outlive the returned object.
-    [[nodiscard]] static std::unique_ptr<Logins> start(Reception& front_end, const Config& config);
+    [[nodiscard]] static std::unique_ptr<Logins> start(FrontEnd& front_end, const Config& config);
     Logins() = default;
     Logins(const Logins&) = delete;
     Logins& operator=(const Logins&) = delete;

@@ -90,19 +90,19 @@ std::vector<std::string> keys_in(const std::string& bytes) {
     return keys;
 }
 
-Result<void> apply(KeyringOrder::Verb verb, const std::string& key,
+Result<void> apply(GossipKeyRequest::Verb verb, const std::string& key,
                    std::vector<std::string>& keys) {
     const auto found = std::ranges::find(keys, key);
-    if (verb == KeyringOrder::Verb::install && found == keys.end()) {
+    if (verb == GossipKeyRequest::Verb::install && found == keys.end()) {
         if (keys.size() >= keys_max) {
             return fail(Errc::conflict, "the keyring is full with " + std::to_string(keys_max) +
                                             " keys; remove one");
         }
         keys.push_back(key);
-    } else if (verb == KeyringOrder::Verb::use) {
+    } else if (verb == GossipKeyRequest::Verb::use) {
         if (found == keys.end()) return fail(Errc::conflict, "the key is not installed");
         std::rotate(keys.begin(), found, found + 1);
-    } else if (verb == KeyringOrder::Verb::remove) {
+    } else if (verb == GossipKeyRequest::Verb::remove) {
         if (found == keys.begin()) return fail(Errc::conflict, "the key is the primary key");
         std::erase(keys, key);
     }
@@ -173,7 +173,8 @@ GossipKeyring::Contents GossipKeyring::contents() const {
     return result;
 }
 
-Result<void> GossipKeyring::change(const KeyringOrder& key_request, const std::string& challenge) {
+Result<void> GossipKeyring::change(const GossipKeyRequest& key_request,
+                                   const std::string& challenge) {
     const auto key = parse_gossip_key(key_request.key);
     if (!key) return tl::unexpected{key.error()};
     const std::lock_guard lock{mutex_};

@@ -41,7 +41,7 @@ public:
     [[nodiscard]] Contents contents() const;
     // Applies the change and makes it durable. `challenge` must be the current one, which prevents
     // the replay of a recorded request.
-    [[nodiscard]] Result<void> change(const KeyringOrder& key_request,
+    [[nodiscard]] Result<void> change(const GossipKeyRequest& key_request,
                                       const std::string& challenge);
 
 private:

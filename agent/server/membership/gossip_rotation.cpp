@@ -13,7 +13,7 @@ namespace key_orders {
 namespace {
 
 using Json = schema::JsonValue;
-using Verb = KeyringOrder::Verb;
+using Verb = GossipKeyRequest::Verb;
 using Answers = std::vector<Result<GossipKeyring::Contents>>;  // one per server, in order
 
 constexpr std::string_view request_purpose = "keyring request";
@@ -31,8 +31,8 @@ std::string field(const Json& json, std::string_view name) {
 Json carry_out(GossipKeyring& keyring, const Json& request) {
     const auto verb = std::ranges::find(verbs, field(request, "Verb"));
     if (verb == std::end(verbs)) return Json::Object{{"Error", "it does not support the request"}};
-    const KeyringOrder key_request{static_cast<Verb>(verb - std::begin(verbs)),
-                                   field(request, "Key")};
+    const GossipKeyRequest key_request{static_cast<Verb>(verb - std::begin(verbs)),
+                                       field(request, "Key")};
     if (key_request.verb != Verb::list) {
         const auto changed = keyring.change(key_request, field(request, "Challenge"));
         if (!changed) return Json::Object{{"Error", changed.error().message}};
@@ -59,8 +59,8 @@ Result<GossipKeyring::Contents> read_answer(const GossipKeyring& keyring,
 }
 
 // `before` holds each server's challenge. It is empty for a list request.
-Answers ask_all(GossipKeyring& keyring, const KeyringOrder& key_request, const Answers& before,
-                const std::vector<KeyringHolder>& servers, const AskKeyring& ask) {
+Answers ask_all(GossipKeyring& keyring, const GossipKeyRequest& key_request, const Answers& before,
+                const std::vector<KeyringServer>& servers, const AskKeyring& ask) {
     std::vector<std::pair<std::string, std::future<io::RequestOutcome>>> pending;
     for (std::size_t i = 0; i < servers.size(); ++i) {
         const Json request =
@@ -84,7 +84,8 @@ Answers ask_all(GossipKeyring& keyring, const KeyringOrder& key_request, const A
 }
 
 // Returns why the change must not be applied on this server, or "" if it is safe.
-std::string objection(const KeyringOrder& key_request, const Result<GossipKeyring::Contents>& has) {
+std::string objection(const GossipKeyRequest& key_request,
+                      const Result<GossipKeyring::Contents>& has) {
     if (!has) {
         return "did not answer (" + has.error().message +
                "): start it with the keyring of another server, or remove it with `drover server "
@@ -97,8 +98,8 @@ std::string objection(const KeyringOrder& key_request, const Result<GossipKeyrin
     return {};
 }
 
-KeyringReport tally(const std::vector<KeyringHolder>& servers, const Answers& answers) {
-    KeyringReport report{.servers = static_cast<std::uint32_t>(servers.size())};
+GossipKeyReport tally(const std::vector<KeyringServer>& servers, const Answers& answers) {
+    GossipKeyReport report{.servers = static_cast<std::uint32_t>(servers.size())};
     for (std::size_t i = 0; i < servers.size(); ++i) {
         if (!answers[i]) {
             report.troubles[servers[i].name] = answers[i].error().message;
@@ -122,24 +123,24 @@ std::optional<std::string> answer_keyring_request(GossipKeyring& keyring,
     return keyring.seal(answer, key_orders::answer_purpose(sealed));
 }
 
-Result<KeyringReport> order_keyrings(GossipKeyring& keyring, KeyringOrder key_request,
-                                     const std::vector<KeyringHolder>& servers,
-                                     const AskKeyring& ask) {
-    if (key_request.verb != KeyringOrder::Verb::list) {
+Result<GossipKeyReport> apply_to_all_keyrings(GossipKeyring& keyring, GossipKeyRequest key_request,
+                                              const std::vector<KeyringServer>& servers,
+                                              const AskKeyring& ask) {
+    if (key_request.verb != GossipKeyRequest::Verb::list) {
         const auto key = parse_gossip_key(key_request.key);
         if (!key) return tl::unexpected{key.error()};
         key_request.key = schema::base64(*key);  // the servers compare the canonical encoding
     }
     const key_orders::Answers before = key_orders::ask_all(keyring, {}, {}, servers, ask);
-    if (key_request.verb == KeyringOrder::Verb::list) return key_orders::tally(servers, before);
+    if (key_request.verb == GossipKeyRequest::Verb::list) return key_orders::tally(servers, before);
     for (std::size_t i = 0; i < servers.size(); ++i) {
         const std::string why = key_orders::objection(key_request, before[i]);
         if (!why.empty())
             return fail(Errc::conflict, "no keyring was changed: " + servers[i].name + " " + why);
     }
-    const KeyringReport after =
+    const GossipKeyReport after =
         key_orders::tally(servers, key_orders::ask_all(keyring, key_request, before, servers, ask));
-    if (after.troubles.empty()) return KeyringReport{.servers = after.servers};
+    if (after.troubles.empty()) return GossipKeyReport{.servers = after.servers};
     std::string failures;
     for (const auto& [name, error] : after.troubles) failures += name + ": " + error + "; ";
     return fail(Errc::unknown_outcome,

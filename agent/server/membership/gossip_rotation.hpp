@@ -20,7 +20,7 @@ namespace drover::agent {
 [[nodiscard]] std::optional<std::string> answer_keyring_request(GossipKeyring& keyring,
                                                                 const std::string& sealed);
 
-struct KeyringHolder {
+struct KeyringServer {
     std::string name;
     std::string address;  // the serf address; empty for this server
 };
@@ -30,8 +30,8 @@ using AskKeyring =
 
 // Blocks until every server has responded or failed. For a list request, the report names the
 // servers that failed.
-[[nodiscard]] Result<KeyringReport> order_keyrings(GossipKeyring& keyring, KeyringOrder key_request,
-                                                   const std::vector<KeyringHolder>& servers,
-                                                   const AskKeyring& ask);
+[[nodiscard]] Result<GossipKeyReport> apply_to_all_keyrings(
+    GossipKeyring& keyring, GossipKeyRequest key_request, const std::vector<KeyringServer>& servers,
+    const AskKeyring& ask);
 
 }  // namespace drover::agent

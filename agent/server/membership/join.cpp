@@ -129,7 +129,7 @@ struct Join::Impl {
     std::string promise_file, region;
     JoinHandlers handlers;
     std::shared_ptr<GossipKeyring> keyring;
-    SeldomLog refusals{"server.join"};
+    RateLimitedLog refusals{"server.join"};
     std::unique_ptr<Engine> engine;
     std::unique_ptr<io::Transport> transport;
 };

@@ -100,7 +100,7 @@ void report(const Result<int>& outcome) { (void)send_with(0, encode_outcome(outc
 
 }  // namespace
 
-int entrance_main(int argc, char** /*argv*/) {
+int exec_helper_main(int argc, char** /*argv*/) {
     if (argc != 1) {
         std::fputs("usage: entrance (started by the agent, not by hand)\n", stderr);
         return 2;

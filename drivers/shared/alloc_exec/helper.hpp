@@ -15,7 +15,7 @@ namespace drover::drivers {
 // Implements the hidden subcommand `entrance` and returns its exit code. Standard input is a packet
 // socket. The helper receives one request on it, replies with the start result and the command's
 // stream descriptors, and finally sends the command's exit status.
-int entrance_main(int argc, char** argv);
+int exec_helper_main(int argc, char** argv);
 
 struct ExecHelperRequest {
     ProcessId task;  // the task's main process

@@ -49,14 +49,14 @@ std::vector<std::string> with_inner(const std::string& folder) {
 
 }  // namespace
 
-std::string ControlGroup::file(const std::string& name) const {
+std::string Cgroup::file(const std::string& name) const {
     for (const auto& folder : folders_) {
         if (has(folder + "/" + name)) return folder + "/" + name;
     }
     return {};
 }
 
-Result<void> ControlGroup::take(pid_t process) const {
+Result<void> Cgroup::take(pid_t process) const {
     for (const auto& folder : folders_) {
         if (auto taken = write_value(folder, "cgroup.procs", std::to_string(process)); !taken) {
             return taken;
@@ -65,7 +65,7 @@ Result<void> ControlGroup::take(pid_t process) const {
     return {};
 }
 
-std::vector<pid_t> ControlGroup::processes() const {
+std::vector<pid_t> Cgroup::processes() const {
     std::vector<pid_t> found;
     const auto own = std::ranges::find_if_not(folders_, is_shared);
     if (own == folders_.end()) return found;
@@ -76,13 +76,13 @@ std::vector<pid_t> ControlGroup::processes() const {
     return found;
 }
 
-std::uint64_t ControlGroup::out_of_memory_kills() const {
+std::uint64_t Cgroup::out_of_memory_kills() const {
     const std::string events = file("memory.events");
     return number_after(events.empty() ? file("memory.oom_control") : events, "oom_kill");
 }
 
-GroupUse ControlGroup::use() const {
-    GroupUse use;
+CgroupUsage Cgroup::use() const {
+    CgroupUsage use;
     const std::string cpu = file("cpu.stat");
     const std::string memory = file("memory.stat");
     use.throttled_periods = number_after(cpu, "nr_throttled");
@@ -104,7 +104,7 @@ GroupUse ControlGroup::use() const {
     return use;
 }
 
-void ControlGroup::kill() const {
+void Cgroup::kill() const {
     const auto give_up = std::chrono::steady_clock::now() + kill_timeout;
     const std::string freezer = file("freezer.state");
     const std::string killer = file("cgroup.kill");
@@ -126,7 +126,7 @@ void ControlGroup::kill() const {
     }
 }
 
-void ControlGroup::remove() const {
+void Cgroup::remove() const {
     for (const auto& folder : folders_) {
         if (is_shared(folder)) continue;
         auto all = with_inner(folder);
@@ -142,7 +142,7 @@ void ControlGroup::remove() const {
     }
 }
 
-std::optional<ControlGroup> control_group_of(pid_t process) {
+std::optional<Cgroup> cgroup_of(pid_t process) {
     const auto lines_of = [](const std::string& who) {
         return read_file("/proc/" + who + "/cgroup", 65536).value_or("");
     };
@@ -159,7 +159,7 @@ std::optional<ControlGroup> control_group_of(pid_t process) {
         }
     }
     const bool own = !folders.empty() && text != lines_of("self");
-    return own ? std::optional{ControlGroup{std::move(folders)}} : std::nullopt;
+    return own ? std::optional{Cgroup{std::move(folders)}} : std::nullopt;
 }
 
 }  // namespace drover::drivers

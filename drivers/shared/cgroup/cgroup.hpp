@@ -24,7 +24,7 @@ struct CgroupLimits {
     std::vector<std::uint32_t> cores;  // cores reserved exclusively for the task
 };
 
-struct GroupUse {
+struct CgroupUsage {
     std::uint64_t cpu_nanoseconds = 0;
     std::uint64_t throttled_periods = 0;
     std::uint64_t throttled_nanoseconds = 0;
@@ -34,17 +34,17 @@ struct GroupUse {
     std::uint64_t swap = 0;
 };
 
-class ControlGroup {
+class Cgroup {
 public:
     // Refers to an existing cgroup by the directories that folders() returned.
-    explicit ControlGroup(std::vector<std::string> folders) : folders_{std::move(folders)} {}
+    explicit Cgroup(std::vector<std::string> folders) : folders_{std::move(folders)} {}
 
     [[nodiscard]] const std::vector<std::string>& folders() const { return folders_; }
     [[nodiscard]] Result<void> take(pid_t process) const;
     [[nodiscard]] std::vector<pid_t> processes() const;
     // Returns the number of OOM kills since the cgroup was created.
     [[nodiscard]] std::uint64_t out_of_memory_kills() const;
-    [[nodiscard]] GroupUse use() const;
+    [[nodiscard]] CgroupUsage use() const;
     // Kills all processes in the cgroup and waits up to 5 seconds for them to exit.
     void kill() const;
     // Removes the cgroup, which must be empty, and releases its reserved cores.
@@ -59,15 +59,14 @@ private:
 
 // Locates the host's cgroup hierarchies and creates task cgroups in them, under a parent cgroup
 // outside the agent's systemd unit.
-class ControlGroups {
+class CgroupTree {
 public:
     // `files` overrides the file system root, for tests.
-    explicit ControlGroups(std::string parent, std::string files = "");
+    explicit CgroupTree(std::string parent, std::string files = "");
 
     // Returns an error if the hierarchies are missing or the agent may not write to them.
     [[nodiscard]] Result<void> check() const;
-    [[nodiscard]] Result<ControlGroup> make(const std::string& name,
-                                            const CgroupLimits& limits) const;
+    [[nodiscard]] Result<Cgroup> make(const std::string& name, const CgroupLimits& limits) const;
 
 private:
     struct Hierarchy {
@@ -82,7 +81,7 @@ private:
 };
 
 // Returns the cgroup of a process, or nullopt if it is the same as the calling process's.
-[[nodiscard]] std::optional<ControlGroup> control_group_of(pid_t process);
+[[nodiscard]] std::optional<Cgroup> cgroup_of(pid_t process);
 
 // Parses /proc/<pid>/cgroup into (controller, path) pairs. Lines look like "4:memory:/path" in
 // cgroup v1 and "0::/path" in v2.

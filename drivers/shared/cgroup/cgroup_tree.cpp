@@ -163,8 +163,7 @@ std::string above_units(const std::string& group) {
     return above;
 }
 
-ControlGroups::ControlGroups(std::string parent, std::string files)
-    : root_{files + "/sys/fs/cgroup"} {
+CgroupTree::CgroupTree(std::string parent, std::string files) : root_{files + "/sys/fs/cgroup"} {
     unified_ = has(root_ + "/cgroup.controllers");
     constexpr std::array wanted{"cpu", "cpuacct", "memory", "pids", "cpuset", "freezer"};
     for (const auto& [controller, own] :
@@ -177,7 +176,7 @@ ControlGroups::ControlGroups(std::string parent, std::string files)
     }
 }
 
-Result<void> ControlGroups::make_parent(const Hierarchy& hierarchy) const {
+Result<void> CgroupTree::make_parent(const Hierarchy& hierarchy) const {
     if (auto made = make_directories(hierarchy.folder); !made) return made;
     if (!unified_) {
         return hierarchy.controller == "cpuset" ? inherit_cores(hierarchy.folder) : Result<void>{};
@@ -195,7 +194,7 @@ Result<void> ControlGroups::make_parent(const Hierarchy& hierarchy) const {
     return {};
 }
 
-Result<void> ControlGroups::check() const {
+Result<void> CgroupTree::check() const {
     if (hierarchies_.empty()) return fail(Errc::unsupported, "this host has no control groups");
     for (const auto& hierarchy : hierarchies_) {
         if (auto made = make_parent(hierarchy); !made) return made;
@@ -209,8 +208,7 @@ Result<void> ControlGroups::check() const {
     return {};
 }
 
-Result<ControlGroup> ControlGroups::make(const std::string& name,
-                                         const CgroupLimits& limits) const {
+Result<Cgroup> CgroupTree::make(const std::string& name, const CgroupLimits& limits) const {
     std::vector<std::string> folders;
     for (const auto& hierarchy : hierarchies_) {
         if (auto made = make_parent(hierarchy); !made) return tl::unexpected{made.error()};
@@ -227,7 +225,7 @@ Result<ControlGroup> ControlGroups::make(const std::string& name,
         if (auto made = make_directories(folder); !made) return tl::unexpected{made.error()};
         folders.push_back(std::move(folder));
     }
-    ControlGroup group{std::move(folders)};
+    Cgroup group{std::move(folders)};
     for (const auto& setting : settings_of(limits, unified_)) {
         const std::string path = group.file(setting.file);
         if (path.empty() && !setting.needed) continue;

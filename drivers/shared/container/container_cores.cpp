@@ -41,7 +41,7 @@ std::string join_core_partition(const TaskSpec& spec) {
 }
 
 void leave_core_partition(const std::string& folder) {
-    if (!folder.empty()) ControlGroup{{folder}}.remove();
+    if (!folder.empty()) Cgroup{{folder}}.remove();
 }
 
 std::optional<SharedCores> SharedCores::of(const std::string& folder, const std::string& container,

@@ -261,7 +261,7 @@ Result<void> end_run(const RunDirectory& run) {
     const auto task = run.task();
     if (task && !run.exit()) kill_orphans(run, *task);
     if (task) {
-        const ControlGroup group{task->control_group};
+        const Cgroup group{task->control_group};
         group.kill();
         group.remove();
     }

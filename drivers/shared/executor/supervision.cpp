@@ -87,10 +87,10 @@ Result<void> Supervision::open_logs() {
 
 // The main process waits to be released: all that it starts will be in its group.
 Result<void> Supervision::limit() {
-    if (!order_.joins.empty()) return ControlGroup{order_.joins}.take(main_);
+    if (!order_.joins.empty()) return Cgroup{order_.joins}.take(main_);
     if (order_.control_groups.empty()) return {};
     const auto attempt = run_.path().substr(run_.path().rfind('/') + 1);
-    auto made = ControlGroups{order_.control_groups}.make(
+    auto made = CgroupTree{order_.control_groups}.make(
         order_.alloc_id + "." + order_.task + "." + attempt + ".scope",
         {order_.cpu_mhz, order_.processors, order_.memory_mib, order_.memory_max_mib,
          order_.processes_max, order_.cores});

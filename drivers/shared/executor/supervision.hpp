@@ -66,7 +66,7 @@ private:
     UniqueFd told_;  // the connection by which the task was asked to end
     std::vector<Output> outputs_;
     std::vector<Connection> connections_;
-    ControlGroup group_{{}};
+    Cgroup group_{{}};
     pid_t main_ = 0;  // 0 before it starts and after it was reaped
     std::optional<TaskExit> exit_;
     bool childless_ = false;

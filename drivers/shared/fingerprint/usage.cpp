@@ -116,7 +116,7 @@ Resident resident_bytes(pid_t pid) {
 }
 
 // The anonymous memory of a control group, in version 1 or 2; 0 if the kernel has counted none yet.
-std::uint64_t anonymous_bytes(const ControlGroup& group) {
+std::uint64_t anonymous_bytes(const Cgroup& group) {
     std::uint64_t bytes = 0;
     each_line(read_file(group.file("memory.stat"), proc_file_max).value_or(""),
               [&](std::string_view line) {
@@ -263,7 +263,7 @@ std::map<std::string, TaskUse> measure_allocation(const std::string& alloc_id, D
             use.percent * part_in_kernel(ticks[pid], process_stat(pid).value_or(ticks[pid]));
         TaskUse& sum = uses[task];
         if (!sum.group) {
-            if (const auto group = control_group_of(pid)) {
+            if (const auto group = cgroup_of(pid)) {
                 sum.group = group->use();
                 residents[task].of_group = anonymous_bytes(*group);
             }

@@ -45,7 +45,7 @@ struct ProcessUse {
 struct TaskUse {
     ProcessUse sum;
     std::map<std::int64_t, ProcessUse> processes;  // by pid
-    std::optional<GroupUse> group;                 // where it has a control group
+    std::optional<CgroupUsage> group;                 // where it has a control group
 };
 
 // The file system that holds `path`, without the name of its device.

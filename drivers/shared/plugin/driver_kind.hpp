@@ -34,8 +34,8 @@ struct DriverKind {
     std::vector<DriverOption> options{};
     std::vector<ClientOption> client_options{};
     bool inherits_environment = false;  // tasks inherit the agent's environment variables
-    bool shows_host_paths = false;      // the driver also receives the client block's `chroot_env`
-    bool runs_to_tell = false;          // fingerprinting runs a host program, which is slow
+    bool uses_chroot_env = false;       // the driver also receives the client block's `chroot_env`
+    bool has_slow_fingerprint = false;  // fingerprinting runs a host program, which is slow
     // Validates the values of the options. Their types have already been checked.
     Result<void> (*check)(const Config& options);
     std::unique_ptr<Driver> (*make)(const Config& options);

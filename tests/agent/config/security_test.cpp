@@ -62,7 +62,7 @@ TEST(SecuritySettings, unusable_settings_are_rejected_by_name) {
 TEST(SecuritySettings, passes_version_and_cipher_suites_on_to_the_sockets) {
     const io::TlsRules rules = rules_of(
         protected_by("tls {\ntls_min_version = \"tls13\"\ntls_cipher_suites = \"A, B,C\"\n}")
-            .protection.tls);
+            .security.tls);
     EXPECT_EQ(rules.oldest, io::TlsRules::Version::tls13);
     EXPECT_EQ(rules.cipher_suites, (std::vector<std::string>{"A", "B", "C"}));
 }
@@ -99,7 +99,7 @@ TEST(SecuritySettings, warns_of_unprotected_ports_and_ignored_settings) {
 TEST(SecuritySettings, warns_30_days_or_a_third_of_its_life_before_a_certificate_expires) {
     const auto day = [](int number) { return WallTime{1} + std::chrono::days{number}; };
     const auto trouble = [&](int life, int today) {
-        return validity_trouble({.begins = day(1), .ends = day(1 + life)}, day(1 + today))
+        return validity_warning({.begins = day(1), .ends = day(1 + life)}, day(1 + today))
             .value_or("");
     };
     EXPECT_EQ(trouble(365, 334), "");

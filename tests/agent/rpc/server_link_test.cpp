@@ -95,7 +95,7 @@ protected:
 
     std::unique_ptr<ServerLink> link_;
     std::unique_ptr<io::Transport> transport_;
-    Asked asked_{};
+    RequestHandle asked_{};
 };
 
 TEST_F(ServerLinkTest, tries_the_next_server_if_a_connection_is_refused) {

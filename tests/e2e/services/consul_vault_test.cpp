@@ -368,9 +368,9 @@ TEST(Consul, TheAgentsTokenNeverStandsInForAnIdentityThatTheJobDeclares) {
     external::HttpLoop loop;
     const ExternalClusters clusters;
     const external::ConsulCluster cluster;
-    SeldomLog warnings{"test"};
-    const external::Surroundings around{loop, clusters, testing::TempDir() + "drover-no-records",
-                                        warnings};
+    RateLimitedLog warnings{"test"};
+    const external::Context around{loop, clusters, testing::TempDir() + "drover-no-records",
+                                   warnings};
     external::Logins logins{
         around, [](const Json&, const auto& then) { then(fail(Errc::unsupported, "not yet")); }};
     loop.start();

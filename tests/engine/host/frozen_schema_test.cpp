@@ -33,7 +33,7 @@ protected:
         }
         throw std::invalid_argument{name};
     }
-    [[nodiscard]] Lines broken() const { return sim::broken_fields(then, sim::todays_schema()); }
+    [[nodiscard]] Lines broken() const { return sim::broken_fields(then, sim::current_schema()); }
     [[nodiscard]] Lines ungated() const {
         return sim::ungated_entries(then, sim::level_of_release(GetParam().stem().string()));
     }

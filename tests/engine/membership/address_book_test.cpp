@@ -46,7 +46,7 @@ struct Book : testing::Test {
     std::string target() const { return book.place(2)->address; }
     std::vector<std::string> tried() const {
         std::vector<std::string> all;
-        for (const Place& place : book.places()) all.push_back(place.address);
+        for (const PeerEndpoint& place : book.places()) all.push_back(place.address);
         return all;
     }
     std::string status() const { return book.members(now, 0).members(1).status(); }
@@ -119,12 +119,12 @@ TEST_F(Book, LearnsANewAddressFromAThirdServer) {
     one.set_status("failed");
     book.heard_of(others);
     EXPECT_EQ(tried(), Addresses{"a2:4647"});
-    EXPECT_TRUE(book.misses_somebody());
+    EXPECT_TRUE(book.has_unconnected_member());
     one.set_status("alive");
     book.heard_of(others);
     EXPECT_EQ(tried(), (Addresses{"a2:4647", "b2:4647"}));
     book.opened(now, 2, inbound(2, "b2:4647"));
-    EXPECT_FALSE(book.misses_somebody());
+    EXPECT_FALSE(book.has_unconnected_member());
 }
 
 TEST_F(Book, AliveMeansThatThereIsAConnection) {
@@ -247,7 +247,7 @@ RC_GTEST_PROP(AddressBookProperty, TheAddressOfAnOpenConnectionAlwaysWins, ()) {
         // The configured address always remains a candidate.
         const auto places = book.places();
         const bool back = std::ranges::any_of(
-            places, [](const Place& place) { return place.address == "configured:1"; });
+            places, [](const PeerEndpoint& place) { return place.address == "configured:1"; });
         RC_ASSERT(back);
     }
 }

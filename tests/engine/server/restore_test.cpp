@@ -139,7 +139,7 @@ std::vector<schema::Request> in_pieces(const storage::SnapshotReader& file, std:
     Uuid restoration;
     restoration.bytes[0] = id;
     std::vector<schema::Request> requests;
-    RestorationCutter cutter{file, restoration.raw(), piece_bytes};
+    SnapshotChunker cutter{file, restoration.raw(), piece_bytes};
     while (auto piece = cutter.next()) {
         *requests.emplace_back().mutable_stage_restoration() = std::move(*piece);
     }

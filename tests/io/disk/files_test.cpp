@@ -69,7 +69,7 @@ TEST(PrivateFiles, what_was_open_is_closed_and_links_lead_nowhere) {
     write_plain(directory.path() / "foreign", "x");
     fs::permissions(directory.path() / "foreign", fs::perms{0644});
     fs::create_symlink(directory.path() / "foreign", inner / "link");
-    ASSERT_TRUE(close_to_others(directory.path() / "data"));
+    ASSERT_TRUE(make_tree_private(directory.path() / "data"));
     EXPECT_EQ(fs::status(inner).permissions(), fs::perms{0700});
     EXPECT_EQ(fs::status(inner / "file").permissions(), fs::perms{0600});
     EXPECT_EQ(fs::status(directory.path() / "foreign").permissions(), fs::perms{0644});

@@ -23,8 +23,8 @@ bool eventually(Condition condition) {
     return true;
 }
 
-TEST(DriverThreads, grows_when_all_threads_hang_and_shrinks_afterwards) {
-    DriverThreads threads{2, milliseconds{5}};
+TEST(ElasticPool, grows_when_all_threads_hang_and_shrinks_afterwards) {
+    ElasticPool threads{2, milliseconds{5}};
     std::promise<void> answer;
     const auto hangs = answer.get_future().share();
     std::atomic<int> hanging{0};
@@ -44,11 +44,11 @@ TEST(DriverThreads, grows_when_all_threads_hang_and_shrinks_afterwards) {
     EXPECT_TRUE(eventually([&] { return done == 101; }));
 }
 
-TEST(DriverThreads, starts_that_hang_take_few_threads_and_hold_up_no_other_lane_or_owner) {
-    using Lane = DriverThreads::Lane;
+TEST(ElasticPool, starts_that_hang_take_few_threads_and_hold_up_no_other_lane_or_owner) {
+    using Lane = ElasticPool::Lane;
     std::atomic<int> hanging{0};
     std::atomic<int> done{0};
-    DriverThreads threads{1, milliseconds{1}, {{{1, 1}, {1, 1}, {5, 3}}}};
+    ElasticPool threads{1, milliseconds{1}, {{{1, 1}, {1, 1}, {5, 3}}}};
     std::promise<void> answer;
     const auto hang = [&, hangs = answer.get_future().share()] {
         ++hanging;
@@ -84,11 +84,11 @@ TEST(StartingTasks, a_start_waits_for_the_cleanup_of_its_own_task_only) {
     EXPECT_EQ(started, "ba");
 }
 
-TEST(DriverThreads, stop_finishes_running_work_and_drops_queued_work) {
+TEST(ElasticPool, stop_finishes_running_work_and_drops_queued_work) {
     std::atomic<int> begun{0};
     std::atomic<int> done{0};
     {
-        DriverThreads threads{1, seconds{60}};
+        ElasticPool threads{1, seconds{60}};
         for (int i = 0; i < 3; ++i) {
             threads.deliver([&] {
                 ++begun;

@@ -15,8 +15,8 @@ bool eventually(Wanted wanted) {
     return wanted();
 }
 
-TEST(Rounds, repeats_until_the_callback_returns_nullopt) {
-    Rounds rounds;
+TEST(Poller, repeats_until_the_callback_returns_nullopt) {
+    Poller rounds;
     std::atomic<int> often = 0, once = 0;
     const auto first = rounds.begin([&]() -> std::optional<Duration> {
         ++often;
@@ -32,8 +32,8 @@ TEST(Rounds, repeats_until_the_callback_returns_nullopt) {
     EXPECT_EQ(once, 1);
 }
 
-TEST(Rounds, soon_triggers_an_immediate_call) {
-    Rounds rounds;
+TEST(Poller, soon_triggers_an_immediate_call) {
+    Poller rounds;
     std::atomic<int> looks = 0;
     const auto turn = rounds.begin([&]() -> std::optional<Duration> {
         ++looks;
@@ -45,8 +45,8 @@ TEST(Rounds, soon_triggers_an_immediate_call) {
     }
 }
 
-TEST(Rounds, destroying_a_handle_waits_for_the_running_call) {
-    Rounds rounds{3};
+TEST(Poller, destroying_a_handle_waits_for_the_running_call) {
+    Poller rounds{3};
     for (int i = 0; i < 20; ++i) {
         std::atomic<bool> runs = false;
         auto turn = rounds.begin([&runs]() -> std::optional<Duration> {
@@ -61,10 +61,10 @@ TEST(Rounds, destroying_a_handle_waits_for_the_running_call) {
     }
 }
 
-TEST(Rounds, a_handle_may_outlive_the_poller) {
-    std::unique_ptr<Rounds::Turn> turn;
+TEST(Poller, a_handle_may_outlive_the_poller) {
+    std::unique_ptr<Poller::Handle> turn;
     {
-        Rounds rounds;
+        Poller rounds;
         turn = rounds.begin([]() -> std::optional<Duration> { return 1ms; });
     }
     turn->soon();

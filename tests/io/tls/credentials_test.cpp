@@ -82,8 +82,8 @@ TEST(Credentials, are_kept_if_a_reload_fails) {
 
 TEST(Authority, rejects_invalid_names_and_a_wrong_key) {
     const auto authority = *make_authority({.subject = {.common_name = "CA"}}, wall_now());
-    const auto refusal = [&](CertificateWish wish) {
-        const auto made = sign_certificate(authority, wish, wall_now());
+    const auto refusal = [&](CertificateSpec spec) {
+        const auto made = sign_certificate(authority, spec, wall_now());
         return made ? "" : made.error().message;
     };
     EXPECT_EQ(refusal({.dns_names = {"a b"}}), "\"a b\" is not a valid DNS name");

@@ -102,7 +102,7 @@ TEST(UpgradeProof, a_renumbered_field_fails_the_first_row_in_both_directions) {
     const auto folder = std::filesystem::path{testing::TempDir()} / "drover-renumbered-release";
     std::filesystem::create_directories(folder);
     Releases::all().add("0.2.9", folder / "libdrover_engine.so");
-    Schema earlier = todays_schema();
+    Schema earlier = current_schema();
     for (auto& file : *earlier.mutable_file()) {
         for (auto& message : *file.mutable_message_type()) {
             if (message.name() == "JobDeregistration") message.mutable_field(1)->set_number(99);

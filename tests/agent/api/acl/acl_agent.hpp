@@ -38,7 +38,7 @@ public:
         Config config = dev_config();
         config.client.enabled = false;
         config.ports = {free_port(), free_port(), free_port()};
-        config.protection.acl.enabled = true;
+        config.security.acl.enabled = true;
         if (change) change(config);
         auto started = Agent::start(std::move(config), [](const std::string& reason) {
             ADD_FAILURE() << "the agent halted: " << reason;

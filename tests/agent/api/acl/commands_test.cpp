@@ -96,7 +96,7 @@ TEST_F(AclCommands, bootstrap_names_the_step_that_must_come_first) {
         EXPECT_EQ(refused.code, 1);
         EXPECT_TRUE(holds(refused.error, "operator upgrade finalize"));
     }
-    AclAgent open{[](Config& config) { config.protection.acl.enabled = false; }};
+    AclAgent open{[](Config& config) { config.security.acl.enabled = false; }};
     EXPECT_TRUE(holds(type_acl(open, {"bootstrap"}).error, "acl { enabled = true }"));
     EXPECT_TRUE(holds(type_acl(open, {"token", "self"}).error, "acl { enabled = true }"));
 }

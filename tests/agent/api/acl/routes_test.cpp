@@ -68,7 +68,7 @@ TEST(AclBootstrap, the_reset_file_allows_one_more_if_it_holds_the_reset_index) {
 }
 
 TEST(AclRoutes, report_that_acls_are_disabled) {
-    AclAgent agent{[](Config& config) { config.protection.acl.enabled = false; }};
+    AclAgent agent{[](Config& config) { config.security.acl.enabled = false; }};
     for (const std::string path : {"policies", "policy/a", "policy/self", "tokens", "roles",
                                    "role/name/a", "role/a", "token/a"})
         EXPECT_EQ(agent.send("GET", "/v1/acl/" + path).line(), "400 ACL support disabled") << path;
@@ -240,7 +240,7 @@ TEST(AclTokens, an_update_cannot_change_immutable_fields) {
 
 TEST(AclTokens, a_token_is_refused_once_it_has_expired) {
     AclAgent agent{[](Config& config) {
-        config.protection.acl.token_lifetime.shortest = std::chrono::milliseconds{1};
+        config.security.acl.token_lifetime.shortest = std::chrono::milliseconds{1};
     }};
     agent.bootstrap();
     const AclAnswer made =

@@ -148,7 +148,7 @@ TEST(DataWait, it_is_short_unless_the_job_or_the_node_says_otherwise) {
     EXPECT_EQ(data_wait_of(block, rules).max, seconds{1});
     rules.wait_min_least = seconds{2};
     EXPECT_EQ(data_wait_of(block, rules).min, seconds{2});
-    rules.is_wait_told = true;
+    rules.has_wait_block = true;
     EXPECT_EQ(data_wait_of(block, rules).min, seconds{5});
     block.mutable_wait()->set_min(Duration{seconds{3}}.count());
     EXPECT_EQ(data_wait_of(block, rules).min, seconds{3});

@@ -117,13 +117,13 @@ protected:
     schema::Variable committed;
     int refusals{};
     bool rotates_before_each_write{};
-    Reception front_end{
+    FrontEnd front_end{
         config,
         {[this](const server::RequestPtr& request, const OnResponse& reply, io::Wake) {
              reply(lead(*request));
-             return Asked{1};
+             return RequestHandle{1};
          },
-         [](Asked) {}, [] { return false; }}};
+         [](RequestHandle) {}, [] { return false; }}};
 };
 
 TEST_F(LaggingServer, ReencryptsARejectedWriteWithTheActiveKey) {

@@ -142,12 +142,12 @@ TEST(KeyRotationPolicy, CountsTheGcThresholdFromRetirement) {
 // never answers a member query.
 class HeldRequests : public testing::Test {
 protected:
-    static constexpr Asked waiting_ticket = 77;
+    static constexpr RequestHandle waiting_ticket = 77;
 
     static Config closed() {
         Config config{};
-        config.protection.acl.enabled = true;
-        config.protection.identity.oidc_issuer = "https://id.example.com";
+        config.security.acl.enabled = true;
+        config.security.identity.oidc_issuer = "https://id.example.com";
         return config;
     }
     ~HeldRequests() override {
@@ -157,7 +157,7 @@ protected:
         is_listing = true;
         may_list.set_value();
     }
-    Asked answer(const schema::Request& request, const OnResponse& reply) {
+    RequestHandle answer(const schema::Request& request, const OnResponse& reply) {
         if (request.query().has_members()) return waiting_ticket;
         if (request.query().has_list_root_keys()) listing.wait();
         if (request.query().has_node()) seen = request.authentication();
@@ -182,16 +182,16 @@ protected:
     const std::shared_future<void> listing = may_list.get_future();
     bool is_listing = false;
     schema::Authentication seen;
-    std::atomic<Asked> abandoned{0};
+    std::atomic<RequestHandle> abandoned{0};
     std::atomic<int> answered{0}, refused{0};
     const OnResponse count = [this](const server::ResponsePtr& response) {
         ++(response->failure().code() == static_cast<std::uint32_t>(Errc::overloaded) ? refused
                                                                                       : answered);
     };
-    Reception front_end{config,
-                        {[this](const server::RequestPtr& request, const OnResponse& reply,
-                                io::Wake) { return answer(*request, reply); },
-                         [this](Asked asked) { abandoned = asked; }, [] { return false; }}};
+    FrontEnd front_end{config,
+                       {[this](const server::RequestPtr& request, const OnResponse& reply,
+                               io::Wake) { return answer(*request, reply); },
+                        [this](RequestHandle asked) { abandoned = asked; }, [] { return false; }}};
 };
 
 TEST_F(HeldRequests, AreBoundedAndDoNotHoldUpTheCallsAboutIdentities) {

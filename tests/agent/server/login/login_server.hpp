@@ -23,7 +23,7 @@ public:
         configure_log(LogLevel::error, false);
         Config config = dev_config();
         config.client.enabled = false;
-        config.protection.acl.enabled = has_access_control;
+        config.security.acl.enabled = has_access_control;
         config.ports = {free_port(), free_port(), free_port()};
         agent_ = Agent::start(std::move(config), [](const std::string& reason) {
                      ADD_FAILURE() << "the agent halted: " << reason;

@@ -19,7 +19,7 @@ constexpr const char* parent = "drover-test";
 class CgroupTest : public testing::Test {
 protected:
     void SetUp() override {
-        const auto usable = ControlGroups{parent}.check();
+        const auto usable = CgroupTree{parent}.check();
         if (!usable) GTEST_SKIP() << "no control groups can be made: " << usable.error().message;
     }
 
@@ -126,7 +126,7 @@ TEST_F(CgroupTest, AKilledExecutorLeavesNoProcess) {
     const auto started = driver_.start(task.spec, exit_.callback());
     ASSERT_TRUE(started.has_value()) << started.error().message;
     handle_ = started->handle;
-    const ControlGroup group{folders()};
+    const Cgroup group{folders()};
     ASSERT_TRUE(eventually([&] { return group.processes().size() >= 3; }));
     signal_process(*RunDirectory{handle_.opaque}.executor(), SIGKILL);
     EXPECT_FALSE(exit_.wait().error.empty());
@@ -188,7 +188,7 @@ TEST_F(CgroupTest, GroupsThatATaskHasMadeEndWithIt) {
         inner.push_back(folder + "/a/b");
         ASSERT_TRUE(make_directories(inner.back()).has_value());
     }
-    ASSERT_TRUE(ControlGroup{inner}.take(stranger).has_value());
+    ASSERT_TRUE(Cgroup{inner}.take(stranger).has_value());
     ASSERT_TRUE(driver_.destroy(started->handle).has_value());
     int status = 0;
     EXPECT_TRUE(eventually([&] { return ::waitpid(stranger, &status, WNOHANG) == stranger; }));
@@ -225,7 +225,7 @@ protected:
 };
 
 TEST_F(CgroupV2, ControllersAreEnabledAtEveryLevel) {
-    ASSERT_TRUE(ControlGroups("a/b", root_.path()).check().has_value());
+    ASSERT_TRUE(CgroupTree("a/b", root_.path()).check().has_value());
     for (const char* folder : {"", "/pods", "/pods/one", "/pods/one/a", "/pods/one/a/b"}) {
         EXPECT_NE(value(std::string{folder} + "/cgroup.subtree_control"), "") << folder;
     }
@@ -235,7 +235,7 @@ TEST_F(CgroupV2, WeightsAreInProportion) {
     const auto weight_of = [&](std::int64_t mhz) {
         CgroupLimits limits;
         limits.cpu_mhz = mhz;
-        const auto made = ControlGroups("a/b", root_.path()).make("x", limits);
+        const auto made = CgroupTree("a/b", root_.path()).make("x", limits);
         EXPECT_TRUE(made.has_value()) << made.error().message;
         const double weight = std::atof(value("/pods/one/a/b/share/x/cpu.weight").c_str());
         put(groups + "/pods/one/a/b/share/x", "cpu.weight", "");

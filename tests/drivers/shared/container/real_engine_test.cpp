@@ -158,7 +158,7 @@ TEST_P(RealContainers, keep_off_the_cores_that_another_has_reserved) {
     cpu_set_t usable;
     ASSERT_EQ(::sched_getaffinity(0, sizeof usable, &usable), 0);
     if (!CPU_ISSET(0, &usable) || !CPU_ISSET(1, &usable)) GTEST_SKIP() << "needs cores 0 and 1";
-    if (!ControlGroups{groups}.check()) GTEST_SKIP() << "needs control groups";
+    if (!CgroupTree{groups}.check()) GTEST_SKIP() << "needs control groups";
     const auto shared = task("sleep 1000");
     const auto reserving = task("sleep 1000");
     shared->spec.control_groups = reserving->spec.control_groups = groups;

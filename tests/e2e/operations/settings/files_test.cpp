@@ -18,7 +18,7 @@ TEST(ConfigFile, one_above_the_limit_is_refused_and_not_cut) {
     Config config;
     std::ofstream{file} << std::string((4 << 20) - acl.size(), '#') << acl;
     ASSERT_TRUE(merge_path(config, file));
-    EXPECT_TRUE(config.protection.acl.enabled);
+    EXPECT_TRUE(config.security.acl.enabled);
 
     std::ofstream{file} << std::string(4 << 20, '#') << acl;
     const auto merged = merge_path(config, file);

@@ -73,8 +73,8 @@ TEST(Keys, with_a_wrong_value_are_refused_by_name) {
              {R"(syslog_facility = "LOCAL9")", "syslog_facility \"LOCAL9\""},
              {"server { job_default_priority = 101 }", "above job_max_priority"},
              {"server { job_max_priority = 99 }", "server.job_max_priority"},
-             {R"(server { job_max_source_size = "big" })", "\"big\" is no size"},
-             {R"(server { job_max_source_size = "1e300" })", "is no size"},
+             {R"(server { job_max_source_size = "big" })", "\"big\" is not a size"},
+             {R"(server { job_max_source_size = "1e300" })", "is not a size"},
              {"server { search { limit = 1 } }", "server.search.limit"}})
         EXPECT_TRUE(says(error_in(file), words));
 }
@@ -123,8 +123,8 @@ TEST(Folders, are_read_in_alphabetic_order_without_other_files) {
 TEST(Log, a_watch_gets_lines_below_the_agents_level_and_counts_those_it_missed) {
     configure_log(LogLevel::off, false);
     int wakes = 0;
-    LogWatch plain{LogLevel::debug, false, [&] { ++wakes; }};
-    LogWatch json{LogLevel::warn, true};
+    LogSubscription plain{LogLevel::debug, false, [&] { ++wakes; }};
+    LogSubscription json{LogLevel::warn, true};
     log(LogLevel::trace, "part", "unseen");
     log(LogLevel::debug, "part", "seen");
     log(LogLevel::warn, "part", "two\n\"lines\"");
@@ -163,16 +163,16 @@ TEST(Log, a_full_file_is_put_aside_and_the_oldest_go) {
 
 TEST(Log, a_monitor_that_takes_nothing_for_a_while_is_told_how_many_lines_it_missed) {
     configure_log(LogLevel::off, false);
-    Rounds rounds;
+    Poller rounds;
     std::atomic<bool> is_stalled{true}, has_refused{false};
     std::mutex mutex;
     std::string seen;
     const auto take = [&](const FileChunk& chunk) {
         has_refused = true;
-        if (is_stalled) return Taken::later;
+        if (is_stalled) return ChunkResult::later;
         const std::lock_guard lock{mutex};
         seen += chunk.bytes;
-        return Taken::yes;
+        return ChunkResult::yes;
     };
     const auto reading = read_produced(rounds, log_monitor("info", false).value(),
                                        {take, [](const std::optional<Error>&) {}});

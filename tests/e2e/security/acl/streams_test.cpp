@@ -114,7 +114,7 @@ std::vector<std::pair<std::string, std::string>> bad_tokens(ClosedCluster& clust
 std::vector<std::string> every_opening(const Uuid& node, const Uuid& allocation,
                                        const std::string& token) {
     std::vector<std::string> all{
-        opening_for(node, CommandWish{allocation, "main", {"/bin/true"}, false, token})};
+        opening_for(node, ExecRequest{allocation, "main", {"/bin/true"}, false, token})};
     using Wanted = FileRequest::Wanted;
     for (const auto wanted :
          {Wanted::output, Wanted::listing, Wanted::info, Wanted::content, Wanted::kept}) {
@@ -124,12 +124,12 @@ std::vector<std::string> every_opening(const Uuid& node, const Uuid& allocation,
                                                     .wanted = wanted,
                                                     .token = token}));
     }
-    using Kind = TaskWish::Kind;
+    using Kind = TaskRequest::Kind;
     for (const auto kind : {Kind::restart, Kind::signal, Kind::change_hours, Kind::tell_hours,
                             Kind::measure_allocation, Kind::collect_allocation, Kind::measure_node,
                             Kind::collect_node, Kind::tell_identity, Kind::renew_identity})
         all.push_back(
-            opening_for(node, TaskWish{.allocation = allocation, .kind = kind, .token = token}));
+            opening_for(node, TaskRequest{.allocation = allocation, .kind = kind, .token = token}));
     return all;
 }
 
@@ -142,9 +142,10 @@ void expect_guarded_streams(ClosedCluster& cluster, const Uuid& node, const Uuid
         for (const std::string& opening : every_opening(node, allocation, token))
             EXPECT_PRED2(holds, outcome(opening), refusal);
     }
-    EXPECT_PRED2(holds, outcome(opening_for_data(node, allocation, {"", node.raw(), "a guess"})),
+    EXPECT_PRED2(holds,
+                 outcome(opening_for_migration(node, allocation, {"", node.raw(), "a guess"})),
                  "Permission denied");
-    const CommandWish command{
+    const ExecRequest command{
         allocation, "main", {"/bin/true"}, false, cluster.token_that_may(R"("alloc-exec")").secret};
     EXPECT_PRED2(holds, outcome(opening_for(node, command)), "alloc-node-exec");
 
@@ -310,21 +311,22 @@ void expect_narrow_proof(ClosedCluster& cluster, const Machine& holder, const Js
     const Credential own{
         .node_id = id_in(heir, "NodeID").raw(),
         .node_secret = content_of(holder.directory() / "data/client/secret-id").substr(0, 36)};
-    const std::string opening = opening_for_data(id_in(first, "NodeID"), earlier, own);
+    const std::string opening = opening_for_migration(id_in(first, "NodeID"), earlier, own);
     EXPECT_FALSE(holds(opening, own.node_secret));
-    const std::string proof = read_opening(opening).value().who.data_proof;
+    const std::string proof = read_opening(opening).value().credential.data_proof;
     const auto verdict = [&](const std::string& node, const Uuid& allocation,
                              const std::string& shown) {
-        return cluster.call(*data_proof_check(node, allocation, shown)).failure().message();
+        return cluster.call(*migration_token_check(node, allocation, shown)).failure().message();
     };
     EXPECT_EQ(verdict(own.node_id, earlier, proof), "");
     const std::string denied = "Permission denied";
-    EXPECT_EQ(verdict(own.node_id, earlier, data_proof(own.node_secret, later)), denied);
-    EXPECT_EQ(verdict(own.node_id, earlier, data_proof("", earlier)), denied);
+    EXPECT_EQ(verdict(own.node_id, earlier, migration_token(own.node_secret, later)), denied);
+    EXPECT_EQ(verdict(own.node_id, earlier, migration_token("", earlier)), denied);
     EXPECT_EQ(verdict(own.node_id, earlier, ""), denied);
     EXPECT_EQ(verdict(id_in(first, "NodeID").raw(), earlier, proof), denied);
     EXPECT_EQ(verdict(later.raw(), earlier, proof), denied) << "no such node";
-    EXPECT_EQ(verdict(own.node_id, later, data_proof(own.node_secret, later)), denied) << "no heir";
+    EXPECT_EQ(verdict(own.node_id, later, migration_token(own.node_secret, later)), denied)
+        << "no heir";
 }
 
 TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
@@ -346,14 +348,14 @@ TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
         const auto holder = std::move(io::Transport::start(options, handlers).value());
         const io::TemporaryDirectory folder;
         io::Collected<bool> is_for_good;
-        DataArrivals arrivals{folder.path(),
-                              [&](const Uuid&, const Uuid&, io::StreamHandlers told) {
-                                  return heir->open_stream(io::Address{holder->address()}, "data",
-                                                           std::move(told));
-                              },
-                              [&](const client::Input& news) {
-                                  is_for_good.add(std::get<client::DataFetchFailed>(news).for_good);
-                              }};
+        Migrations arrivals{folder.path(),
+                            [&](const Uuid&, const Uuid&, io::StreamHandlers told) {
+                                return heir->open_stream(io::Address{holder->address()}, "data",
+                                                         std::move(told));
+                            },
+                            [&](const client::Input& news) {
+                                is_for_good.add(std::get<client::DataFetchFailed>(news).for_good);
+                            }};
         arrivals.begin({});
         ASSERT_TRUE(is_for_good.wait_for_count(1));
         EXPECT_EQ(is_for_good.values(), std::vector{code == Errc::not_found});

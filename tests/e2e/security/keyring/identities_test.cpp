@@ -278,7 +278,7 @@ TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocati
 
 // The engine is a stand-in that knows one node, and one allocation on another.
 TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
-    const Reception::Engine engine{
+    const FrontEnd::Engine engine{
         [](const server::RequestPtr& request, const OnResponse& reply, io::Wake) {
             auto response = std::make_shared<schema::Response>();
             if (request->query().has_node()) {
@@ -288,14 +288,14 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
                 response->mutable_allocation()->set_node_id(std::string(16, 'a'));
             }
             reply(response);
-            return Asked{};
+            return RequestHandle{};
         },
         {},
         {}};
     const Config config{};
-    secrets::Inquiries inquiries{engine};
-    secrets::Keyring keyring{inquiries, ""};
-    secrets::IdentityCalls calls{config, inquiries, keyring};
+    secrets::BlockingRequests requests{engine};
+    secrets::Keyring keyring{requests, ""};
+    secrets::IdentityEndpoint calls{config, requests, keyring};
     const auto refusal = [&](char node, const char* secret) {
         schema::Request call;
         call.mutable_host_call()->set_name("workload-identity");

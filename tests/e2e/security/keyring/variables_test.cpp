@@ -166,7 +166,8 @@ TEST(Keyring, RotatesAndCollectsByItselfAndKeepsWhatVariablesNeed) {
                    "root_key_gc_interval = \"1s\"")};
     ASSERT_TRUE(agent.await_leader());
     agent.json("PUT", "/v1/var/a", with_item("1"));
-    EXPECT_TRUE(eventually([&] { return mentions(agent.log(), "is removed: nothing needs it"); }));
+    EXPECT_TRUE(eventually(
+        [&] { return mentions(agent.log(), "was removed because it is no longer in use"); }));
     EXPECT_EQ(item_at(agent, "a"), "1");
 }
 

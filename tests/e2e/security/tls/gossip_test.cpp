@@ -48,11 +48,13 @@ TEST(GossipKeys, a_recorded_order_cannot_be_played_again) {
         recorded.push_back(bytes);
         callback(answer_keyring_request(*there, bytes).value());
     };
-    const std::vector<KeyringHolder> servers{{"here", ""}, {"there", "somewhere"}};
-    ASSERT_TRUE(order_keyrings(*here, {KeyringOrder::Verb::install, second}, servers, ask));
+    const std::vector<KeyringServer> servers{{"here", ""}, {"there", "somewhere"}};
+    ASSERT_TRUE(
+        apply_to_all_keyrings(*here, {GossipKeyRequest::Verb::install, second}, servers, ask));
     const std::string installing = recorded.back();
     EXPECT_EQ(there->contents().keys, (std::vector{first, second}));
-    ASSERT_TRUE(order_keyrings(*here, {KeyringOrder::Verb::remove, second}, servers, ask));
+    ASSERT_TRUE(
+        apply_to_all_keyrings(*here, {GossipKeyRequest::Verb::remove, second}, servers, ask));
     EXPECT_TRUE(answer_keyring_request(*there, installing));
     EXPECT_EQ(there->contents().keys, std::vector{first});
 }

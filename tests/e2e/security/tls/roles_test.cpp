@@ -164,15 +164,15 @@ TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_o
 
 // The handshake keeps a node from most of these, so no test above reaches their own check.
 TEST(PeerRights, every_act_names_who_may_do_it) {
-    const auto may = [](const std::string& name, PeerAct act, bool checks_names = true) {
+    const auto may = [](const std::string& name, PeerAction act, bool checks_names = true) {
         io::Peer peer;
         peer.certificate = io::Certificate{.name = "somebody", .dns_names = {"localhost", name}};
         return PeerRights{"global", checks_names}.check(peer, act).has_value();
     };
-    for (int number = 0; number <= static_cast<int>(PeerAct::join); ++number) {
-        const auto act = static_cast<PeerAct>(number);
-        const bool is_for_nodes =
-            act == PeerAct::connect || act == PeerAct::send_request || act == PeerAct::open_stream;
+    for (int number = 0; number <= static_cast<int>(PeerAction::join); ++number) {
+        const auto act = static_cast<PeerAction>(number);
+        const bool is_for_nodes = act == PeerAction::connect || act == PeerAction::send_request ||
+                                  act == PeerAction::open_stream;
         EXPECT_TRUE(may("Server.Global.nomad", act)) << number;
         EXPECT_EQ(may(node_name, act), is_for_nodes) << number;
         EXPECT_FALSE(may("cli.global.nomad", act)) << number;
