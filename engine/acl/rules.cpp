@@ -8,7 +8,7 @@
 #include "engine/acl/policy/vocabulary.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/state/features.hpp"
-#include "engine/state/query/sight.hpp"
+#include "engine/state/query/acl_filter.hpp"
 
 namespace drover::acl {
 namespace {

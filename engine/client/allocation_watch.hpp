@@ -6,8 +6,8 @@
 #include <optional>
 #include <variant>
 
-#include "engine/client/pace.hpp"
 #include "engine/client/post.hpp"
+#include "engine/client/rate_limiter.hpp"
 
 namespace drover::client {
 

@@ -20,8 +20,8 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/client/deadlines.hpp"
-#include "engine/client/pace.hpp"
 #include "engine/client/post.hpp"
+#include "engine/client/rate_limiter.hpp"
 
 namespace drover::client {
 

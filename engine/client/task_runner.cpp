@@ -7,7 +7,7 @@
 #include "engine/client/instants.hpp"
 #include "engine/client/records.hpp"
 #include "engine/client/task_events.hpp"
-#include "engine/client/task_hours.hpp"
+#include "engine/client/task_schedule.hpp"
 
 namespace drover::client {
 namespace {

@@ -14,8 +14,8 @@
 
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
-#include "engine/membership/acquaintances.hpp"
 #include "engine/membership/boundary.hpp"
+#include "engine/membership/member_table.hpp"
 #include "engine/membership/silent_addresses.hpp"
 
 namespace drover::membership {

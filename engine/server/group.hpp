@@ -8,7 +8,7 @@
 
 #include "engine/control/autopilot.hpp"
 #include "engine/raft/raft.hpp"
-#include "engine/server/group_news.hpp"
+#include "engine/server/cluster_logger.hpp"
 #include "engine/server/known_servers.hpp"
 #include "engine/state/view.hpp"
 

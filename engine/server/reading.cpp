@@ -7,7 +7,7 @@
 #include "engine/jobspec/bounds.hpp"
 #include "engine/server/core.hpp"
 #include "engine/server/draft.hpp"
-#include "engine/server/job_trial.hpp"
+#include "engine/server/job_dry_run.hpp"
 #include "engine/server/routing.hpp"
 #include "engine/state/query/query.hpp"
 

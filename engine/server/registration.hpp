@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "engine/server/belonging.hpp"
 #include "engine/server/draft.hpp"
 #include "engine/server/group.hpp"
+#include "engine/server/own_membership.hpp"
 
 namespace drover::server {
 

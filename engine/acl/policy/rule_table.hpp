@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "engine/acl/policy/beginnings.hpp"
 #include "engine/acl/policy/glob.hpp"
+#include "engine/acl/policy/prefix_index.hpp"
 
 namespace drover::acl {
 

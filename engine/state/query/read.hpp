@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "engine/schema/request.pb.h"
+#include "engine/state/query/acl_filter.hpp"
 #include "engine/state/query/filter.hpp"
 #include "engine/state/query/job_stub.hpp"
-#include "engine/state/query/sight.hpp"
 #include "engine/state/view.hpp"
 #include "engine/state/watch.hpp"
 

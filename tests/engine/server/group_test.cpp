@@ -6,8 +6,8 @@
 
 #include "engine/server/feature_level.hpp"
 #include "engine/server/group_answers.hpp"
+#include "engine/server/member_reconciler.hpp"
 #include "engine/server/removal.hpp"
-#include "engine/server/steering.hpp"
 #include "tests/engine/server/seen_group.hpp"
 
 namespace drover::server {

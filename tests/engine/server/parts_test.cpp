@@ -4,12 +4,12 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/server/applied_state.hpp"
-#include "engine/server/job_trial.hpp"
+#include "engine/server/job_dry_run.hpp"
 #include "engine/server/own_snapshots.hpp"
 #include "engine/server/parked_reads.hpp"
-#include "engine/server/plan_desk.hpp"
+#include "engine/server/plan_tracker.hpp"
+#include "engine/server/proposal_tracker.hpp"
 #include "engine/server/read_indexes.hpp"
-#include "engine/server/slots.hpp"
 #include "tests/engine/server/requests.hpp"
 
 namespace drover::server {

@@ -1,5 +1,5 @@
 // Tests the log messages that a server writes as its view of the cluster changes.
-#include "engine/server/group_news.hpp"
+#include "engine/server/cluster_logger.hpp"
 
 #include <gtest/gtest.h>
 

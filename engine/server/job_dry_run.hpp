@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "engine/control/mint.hpp"
-#include "engine/server/plan_desk.hpp"
+#include "engine/server/plan_tracker.hpp"
 #include "engine/server/server.hpp"
 #include "engine/state/state.hpp"
 

@@ -1,4 +1,4 @@
-#include "engine/client/level_watch.hpp"
+#include "engine/client/feature_level_watch.hpp"
 
 #include "engine/client/instants.hpp"
 

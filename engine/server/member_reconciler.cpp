@@ -1,5 +1,5 @@
 // See member_reconciler.hpp.
-#include "engine/server/steering.hpp"
+#include "engine/server/member_reconciler.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "engine/client/task_hours.hpp"
+#include "engine/client/task_schedule.hpp"
 
 #include "engine/cron/schedule.hpp"
 #include "engine/schema/job.pb.h"

@@ -1,4 +1,4 @@
-#include "engine/client/job_shelf.hpp"
+#include "engine/client/job_store.hpp"
 
 #include "engine/base/ensure.hpp"
 #include "engine/client/records.hpp"

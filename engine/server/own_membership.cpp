@@ -1,5 +1,5 @@
 // See own_membership.hpp.
-#include "engine/server/belonging.hpp"
+#include "engine/server/own_membership.hpp"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // See job_dry_run.hpp.
-#include "engine/server/job_trial.hpp"
+#include "engine/server/job_dry_run.hpp"
 
 #include <utility>
 

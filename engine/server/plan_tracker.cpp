@@ -1,5 +1,5 @@
 // Tracks the plans being computed. See plan_tracker.hpp.
-#include "engine/server/plan_desk.hpp"
+#include "engine/server/plan_tracker.hpp"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // See acl_filter.hpp.
-#include "engine/state/query/sight.hpp"
+#include "engine/state/query/acl_filter.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // See cluster_logger.hpp.
-#include "engine/server/group_news.hpp"
+#include "engine/server/cluster_logger.hpp"
 
 #include <algorithm>
 #include <utility>

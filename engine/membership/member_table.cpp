@@ -1,5 +1,5 @@
 // See member_table.hpp.
-#include "engine/membership/acquaintances.hpp"
+#include "engine/membership/member_table.hpp"
 
 #include <algorithm>
 

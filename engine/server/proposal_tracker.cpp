@@ -1,5 +1,5 @@
 // Resolves proposals as entries commit. See proposal_tracker.hpp.
-#include "engine/server/slots.hpp"
+#include "engine/server/proposal_tracker.hpp"
 
 #include <utility>
 

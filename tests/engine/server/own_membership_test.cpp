@@ -1,5 +1,5 @@
 // Unit tests for a server's own membership status and for its registration.
-#include "engine/server/belonging.hpp"
+#include "engine/server/own_membership.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/client/data_moves.hpp"
+#include "engine/client/data_migrations.hpp"
 
 #include <algorithm>
 #include <utility>
