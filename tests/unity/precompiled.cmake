@@ -9,7 +9,7 @@ find_package(rapidcheck CONFIG REQUIRED)
 function(drover_header name)
   cmake_parse_arguments(PARSE_ARGV 1 its "" PROTO "HEADERS;LINK")
   set(headers <algorithm> <array> <atomic> <charconv> <chrono> <compare> <condition_variable> <cstdint> <deque>
-      <filesystem> <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string>
+      <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string>
       <string_view> <thread> <utility> <variant> <vector> <tl/expected.hpp> ${its_HEADERS})
   # ccache does not read the precompiled header. It reads this sum of all that the header was made from.
   set(sum ${CMAKE_BINARY_DIR}/CMakeFiles/pch_${name}.dir/cmake_pch.hxx.gch.sum)
