@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/uuid.hpp"
+#include "engine/schema/request.pb.h"
 
 namespace drover::membership {
 namespace {

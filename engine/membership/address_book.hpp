@@ -15,8 +15,11 @@
 #include <vector>
 
 #include "engine/base/time.hpp"
-#include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
+
+namespace drover::schema {
+class MemberList;
+}  // namespace drover::schema
 
 namespace drover::membership {
 

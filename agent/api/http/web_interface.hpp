@@ -2,8 +2,8 @@
 // its Referer. Any client can set that header, so it must never affect permissions.
 #pragma once
 
+#include "engine/schema/evaluation.pb.h"
 #include "engine/schema/json_value.hpp"
-#include "engine/schema/request.pb.h"
 #include "io/http/http.hpp"
 
 namespace drover::agent {

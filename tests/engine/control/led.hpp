@@ -10,7 +10,6 @@
 #include "engine/control/leader.hpp"
 #include "engine/scheduler/plan.hpp"
 #include "engine/schema/entry.pb.h"
-#include "engine/schema/request.pb.h"
 #include "engine/state/state.hpp"
 
 namespace drover::control::testing {

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "engine/base/uuid.hpp"
+#include "engine/schema/request.pb.h"
 
 namespace drover::membership {
 namespace {
