@@ -1,4 +1,5 @@
 drover_test(repository_lint)
+target_sources(repository_lint PRIVATE layers.cpp)
 target_compile_definitions(repository_lint PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 # Every header compiles alone: `cmake --build --preset dev --target headers_alone`. No precompiled header

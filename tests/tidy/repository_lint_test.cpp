@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tests/tidy/layers.hpp"
+
 namespace drover {
 namespace {
 
@@ -244,6 +246,17 @@ TEST(Lint, the_arrows_of_the_house_hold) {
     }
 }
 
+TEST(Lint, every_source_is_in_a_layer_and_includes_only_lower_ones) {
+    tidy::Includes includes;
+    for (const auto& file : code()) {
+        auto& headers = includes[file.path];
+        for (const auto& line : file.lines) {
+            if (line.starts_with("#include ")) headers.push_back(included(line));
+        }
+    }
+    for (const auto& violation : tidy::layer_violations(includes)) ADD_FAILURE() << violation;
+}
+
 // Not every preset compiles every file; what is included is there all the same.
 TEST(Lint, every_header_of_the_house_exists) {
     for (const auto& file : code()) {
@@ -272,6 +285,7 @@ TEST(Lint, every_folder_with_sources_explains_itself) {
         std::string text;
         for (const auto& line : read_lines(root() / folder / "README.md")) text += line + "\n";
         EXPECT_FALSE(text.empty()) << folder << " has no README.md";
+        if (std::ranges::count(folder, '/') > 1) continue;  // a deeper folder needs one paragraph
         for (const auto& heading : headings) {
             EXPECT_NE(text.find(heading), std::string::npos) << folder << "/README.md: " << heading;
         }

@@ -1,0 +1,105 @@
+#include "tests/tidy/layers.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <sstream>
+#include <string_view>
+
+namespace drover::tidy {
+namespace {
+
+// `A > B` means that A may include B. Folders of one layer may not include each other. "." stands
+// for the files directly in the parent. docs/architecture.md shows the same layers.
+const std::map<std::string, std::string>& layers_by_parent() {
+    static const std::map<std::string, std::string> layers{
+        {"agent/",
+         "main > cli > daemon > api server client debug > streams > rpc dns metrics offline > "
+         "config go_template > log crypto job_functions"},
+        {"agent/api/", ". > routes > http > json"},
+        {"agent/cli/", "commands > ."},
+        {"agent/client/",
+         ". > consul_vault > templates identity artifacts fingerprint > task_dir network checks"},
+        {"agent/client/artifacts/", ". > getter"},
+        {"agent/server/", ". > login membership > keyring"},
+        {"drivers/", ". > docker podman exec raw_exec java qemu mock_driver nvidia > shared"},
+        {"drivers/shared/",
+         "process container > alloc_dir > executor alloc_exec fingerprint > "
+         "isolation cgroup logs > os plugin"},
+        {"engine/",
+         "host > server > control acl client jobspec membership storage > scheduler state/query > "
+         "state acl/policy > cron jobspec/hcl raft > schema > base"},
+        {"engine/scheduler/", ". > system > placement > reconcile > feasible"},
+        {"io/", "http transport store address_template > tls > net disk > runtime time_zones"},
+        {"sim/",
+         "cli > upgrade_proof > run > faults checkers > workloads > cluster > kernel > "
+         "scenario releases"},
+    };
+    return layers;
+}
+
+// The layer of a folder, counted from the top.
+struct Position {
+    std::string folder;  // ends in a slash
+    int depth = 0;
+};
+
+std::string folder_of(const std::string& path) { return path.substr(0, path.rfind('/') + 1); }
+
+// Returns the innermost of the parent's folders that holds `path`, if there is one.
+std::optional<Position> position_of(const std::string& path, const std::string& parent) {
+    std::optional<Position> found;
+    std::istringstream words{layers_by_parent().at(parent)};
+    int depth = 0;
+    for (std::string word; words >> word;) {
+        if (word == ">") {
+            ++depth;
+            continue;
+        }
+        const std::string folder = word == "." ? parent : parent + word + "/";
+        const bool holds = word == "." ? folder_of(path) == parent : path.starts_with(folder);
+        if (holds && (!found || folder.size() > found->folder.size())) found = {folder, depth};
+    }
+    return found;
+}
+
+// Returns the reason why no source file may lie at `path`, or an empty string.
+std::string_view why_misplaced(const std::string& path) {
+    const std::string folder = folder_of(path);
+    if (layers_by_parent().contains(folder)) {
+        const bool allowed = folder == "drivers/" ? path.starts_with("drivers/registry.")
+                                                  : position_of(path, folder).has_value();
+        return allowed ? "" : "is a loose source file; move it into a sub-folder";
+    }
+    const bool listed = std::ranges::any_of(layers_by_parent(), [&](const auto& row) {
+        const auto position = position_of(path, row.first);
+        return position && position->folder == folder;
+    });
+    return listed ? ""
+                  : "is in an unknown folder; give the folder a layer in tests/tidy/layers.cpp";
+}
+
+}  // namespace
+
+std::vector<std::string> layer_violations(const Includes& sources) {
+    std::vector<std::string> violations;
+    for (const auto& [path, headers] : sources) {
+        if (!layers_by_parent().contains(path.substr(0, path.find('/') + 1))) continue;
+        if (const std::string_view why = why_misplaced(path); !why.empty())
+            violations.push_back(path + " " + std::string{why});
+        for (const auto& [parent, layers] : layers_by_parent()) {
+            const auto from = position_of(path, parent);
+            if (!from) continue;
+            for (const std::string& header : headers) {
+                const auto to = position_of(header, parent);
+                if (!to || to->folder == from->folder || to->depth > from->depth) continue;
+                std::ostringstream line;
+                line << path << " includes " << header << ", but " << to->folder << " is not below "
+                     << from->folder;
+                violations.push_back(line.str());
+            }
+        }
+    }
+    return violations;
+}
+
+}  // namespace drover::tidy
