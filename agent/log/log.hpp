@@ -1,6 +1,6 @@
 // The agent's own log: one line an event, with time, level and the part of the agent that speaks.
-// It goes to standard output, and where that is configured to a file and to syslog; log_watch.hpp
-// subscribes to it. The engine's Report effects end here.
+// It goes to standard output, and where that is configured to a file and to syslog;
+// subscription.hpp subscribes to it. The engine's Report effects end here.
 #pragma once
 
 #include <cstdint>

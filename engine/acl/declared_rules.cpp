@@ -41,50 +41,51 @@ Scope declared_scope(const std::string& name) {
     return static_cast<Scope>(found - scope_words.begin());
 }
 
-Lack for_rule(const Case& asked, const Kind& kind, const Needs& needs) {
+Missing for_rule(const Access& access, const Kind& kind, const Needs& needs) {
     const auto capability = declared_capability<NamespaceCapability>;
     switch (needs.rule_case()) {
         case Needs::kInNamespace:
-            return asked.here(capability(needs.in_namespace()));
+            return access.here(capability(needs.in_namespace()));
         case Needs::kToList:
-            return asked.for_list(capability(needs.to_list()));
+            return access.for_list(capability(needs.to_list()));
         case Needs::kOnAllocation:
-            return asked.of_allocation(kind.value(), capability(needs.on_allocation()));
+            return access.of_allocation(kind.value(), capability(needs.on_allocation()));
         case Needs::kOnEvaluation:
-            return asked.of_evaluation(kind.value(), capability(needs.on_evaluation()));
+            return access.of_evaluation(kind.value(), capability(needs.on_evaluation()));
         case Needs::kOnDeployment:
-            return asked.of_deployment(kind.value(), capability(needs.on_deployment()));
+            return access.of_deployment(kind.value(), capability(needs.on_deployment()));
         case Needs::kOnNodePool:
-            return asked.of_pool(kind.value(),
-                                 declared_capability<NodePoolCapability>(needs.on_node_pool()));
+            return access.of_pool(kind.value(),
+                                  declared_capability<NodePoolCapability>(needs.on_node_pool()));
         case Needs::kAsOperator:
-            return asked.as_operator(declared_capability<OperatorCapability>(needs.as_operator()));
+            return access.as_operator(declared_capability<OperatorCapability>(needs.as_operator()));
         case Needs::kRead:
-            return asked.reading(declared_scope(needs.read()));
+            return access.reading(declared_scope(needs.read()));
         case Needs::kWrite:
-            return asked.writing(declared_scope(needs.write()));
+            return access.writing(declared_scope(needs.write()));
         case Needs::kByContent:
-            return asked.request.has_query() ? lack_for_query(asked) : lack_for_write(asked);
+            return access.request.has_query() ? missing_for_query(access)
+                                              : missing_for_write(access);
         case Needs::kCaller:
             if (needs.caller() == Needs::ANYONE) return {};
-            if (needs.caller() == Needs::ANY_TOKEN) return asked.known_caller();
+            if (needs.caller() == Needs::ANY_TOKEN) return access.known_caller();
             break;
         case Needs::RULE_NOT_SET:
             break;
     }
-    return Case::management();
+    return Access::management();
 }
 
 }  // namespace
 
-Lack lack_as_declared(const Case& asked) {
-    const Kind kind = kind_of(asked.request);
+Missing missing_as_declared(const Access& access) {
+    const Kind kind = kind_of(access.request);
     const Needs& needs = kind.field != nullptr ? kind.field->options().GetExtension(schema::needs)
                                                : Needs::default_instance();
     // Not even a management token may act as a server or as a node.
     if (needs.caller() == Needs::SERVER) return "a server";
     if (needs.caller() == Needs::OWN_NODE) return "the node's own secret";
-    return asked.caller.may_do_everything() ? Lack{} : for_rule(asked, kind, needs);
+    return access.caller.may_do_everything() ? Missing{} : for_rule(access, kind, needs);
 }
 
 }  // namespace drover::acl

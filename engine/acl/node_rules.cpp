@@ -1,4 +1,4 @@
-// What a node agent may ask: it speaks for itself and reads what it needs for its own work.
+// Authorizes the requests of a node. It may report on itself and read what its own work needs.
 #include <algorithm>
 
 #include "engine/acl/rules.hpp"
@@ -9,13 +9,13 @@ namespace {
 using Query = schema::Query;
 using Request = schema::Request;
 
-class NodeCase {
+class NodeAccess {
 public:
-    explicit NodeCase(const Case& asked)
-        : asked_{asked}, own_{asked.caller.id}, stored_{asked.view.node(own_)} {}
+    explicit NodeAccess(const Access& access)
+        : access_{access}, own_{access.caller.id}, stored_{access.view.node(own_)} {}
 
     [[nodiscard]] bool may_ask() const {
-        const Request& request = asked_.request;
+        const Request& request = access_.request;
         switch (request.body_case()) {
             case Request::kRegisterNode:
                 return is_itself(request.register_node().node().id());
@@ -34,13 +34,14 @@ public:
     }
 
     [[nodiscard]] bool lacks_introduction() const {
-        if (!asked_.request.has_register_node()) return false;
-        const schema::Node& node = asked_.request.register_node().node();
+        if (!access_.request.has_register_node()) return false;
+        const schema::Node& node = access_.request.register_node().node();
         const std::string pool = node.node_pool().empty() ? "default" : node.node_pool();
-        // Another pool brings other jobs, so a move needs an introduction as a newcomer does.
+        // A node that changes its pool would get other jobs, so it needs an introduction token
+        // again.
         if (stored_ && stored_->node_pool() == pool) return false;
-        const schema::Vouched& vouched = asked_.request.authentication().vouched();
-        if (!vouched.has_introduction()) return asked_.config.requires_introduction;
+        const schema::Vouched& vouched = access_.request.authentication().vouched();
+        if (!vouched.has_introduction()) return access_.config.requires_introduction;
         const auto& allowed = vouched.introduction();
         return pool != allowed.node_pool() ||
                (!allowed.node_name().empty() && allowed.node_name() != node.name());
@@ -73,38 +74,39 @@ private:
 
     [[nodiscard]] bool is_itself(const std::string& id) const { return Uuid::from_raw(id) == own_; }
 
-    // An allocation that was collected is nobody's: the node is then told that it is gone.
+    // A garbage-collected allocation is allowed, so that the node learns that it is gone.
     [[nodiscard]] bool holds(const std::string& allocation) const {
-        const state::AllocationPtr row = asked_.view.allocation(state::to_uuid(allocation));
+        const state::AllocationPtr row = access_.view.allocation(state::to_uuid(allocation));
         return !row || row->node_id == own_;
     }
 
     [[nodiscard]] bool inherits(const std::string& allocation) const {
         return stored_ && !allocation.empty() &&
-               std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
-                   return heir->body.previous_allocation() == allocation;
+               std::ranges::any_of(access_.view.allocations_on(own_), [&](const auto& replacement) {
+                   return replacement->body.previous_allocation() == allocation;
                });
     }
 
     [[nodiscard]] bool inherits_from_node(const Uuid& node) const {
         return stored_ &&
-               std::ranges::any_of(asked_.view.allocations_on(own_), [&](const auto& heir) {
-                   const auto before =
-                       asked_.view.allocation(state::to_uuid(heir->body.previous_allocation()));
+               std::ranges::any_of(access_.view.allocations_on(own_), [&](const auto& replacement) {
+                   const auto before = access_.view.allocation(
+                       state::to_uuid(replacement->body.previous_allocation()));
                    return before && before->node_id == node;
                });
     }
 
-    const Case& asked_;
+    const Access& access_;
     Uuid own_;
-    // Null: nobody has checked its secret. What a collected node left behind is not the caller's.
+    // Null if the node is not registered. Its secret is then unchecked, so it may not read the
+    // allocations of a garbage-collected node with the same ID.
     state::NodePtr stored_;
 };
 
 }  // namespace
 
-Lack lack_of_node(const Case& asked) {
-    const NodeCase node{asked};
+Missing missing_of_node(const Access& access) {
+    const NodeAccess node{access};
     if (!node.may_ask()) return "a token; a node may only speak for itself";
     if (!node.lacks_introduction()) return {};
     return "an introduction token for the node's name and pool; see `drover node intro create`";

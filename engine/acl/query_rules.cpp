@@ -1,4 +1,4 @@
-// What each read needs. Lists are then cut down to what the caller may see (state::AclFilter).
+// Authorizes the reads whose permission depends on their content. state::AclFilter filters lists.
 #include <algorithm>
 #include <array>
 
@@ -13,143 +13,144 @@ namespace {
 
 using Query = schema::Query;
 
-Lack for_check(const Case& asked, const schema::AccessCheck& check) {
+Missing for_check(const Access& access, const schema::AccessCheck& check) {
     const std::string& need = check.need();
-    if (need == "known") return asked.known_caller();
+    if (need == "known") return access.known_caller();
     for (const auto& [word, scope] :
          {std::pair{"agent", Scope::agent}, std::pair{"node", Scope::node},
           std::pair{"operator", Scope::operator_}, std::pair{"plugin", Scope::plugin}}) {
-        if (need == std::string{word} + ":read") return asked.reading(scope);
-        if (need == std::string{word} + ":write") return asked.writing(scope);
+        if (need == std::string{word} + ":read") return access.reading(scope);
+        if (need == std::string{word} + ":write") return access.writing(scope);
     }
     if (const auto capability = capability_called<NamespaceCapability>(need)) {
         return check.allocation_id().empty()
-                   ? asked.here(*capability)
-                   : asked.of_allocation(check.allocation_id(), *capability);
+                   ? access.here(*capability)
+                   : access.of_allocation(check.allocation_id(), *capability);
     }
     const auto capability = capability_called<OperatorCapability>(need);
-    return capability ? asked.as_operator(*capability) : Case::management();
+    return capability ? access.as_operator(*capability) : Access::management();
 }
 
-// An agent asks this before it reads a body, which may name the namespace.
-Lack for_one_of(const Case& asked, const schema::AccessCheck& check) {
-    Lack lack;
+// An agent makes this check before it reads a request body, so the namespace may be unknown.
+Missing for_one_of(const Access& access, const schema::AccessCheck& check) {
+    Missing missing;
     for (const std::string& need : check.one_of()) {
         const auto capability = capability_called<NamespaceCapability>(need);
         schema::AccessCheck single;
         single.set_need(need);
-        lack = capability ? asked.for_list(*capability) : for_check(asked, single);
-        if (lack.empty()) break;
+        missing = capability ? access.for_list(*capability) : for_check(access, single);
+        if (missing.empty()) break;
     }
-    return lack;
+    return missing;
 }
 
-Lack for_policy(const Case& asked, const std::string& name) {
-    const bool is_public = name == anonymous_policy && asked.known_caller().empty();
-    const bool has_it = std::ranges::binary_search(asked.caller.policies, name);
-    return is_public || has_it ? Lack{} : "a token with this policy, or a management token";
+Missing for_policy(const Access& access, const std::string& name) {
+    const bool is_public = name == anonymous_policy && access.known_caller().empty();
+    const bool has_it = std::ranges::binary_search(access.caller.policies, name);
+    return is_public || has_it ? Missing{} : "a token with this policy, or a management token";
 }
 
-Lack for_role(const Case& asked, const state::AclRoles::Pointer& role) {
-    const auto& own = asked.caller.roles;
+Missing for_role(const Access& access, const state::AclRoles::Pointer& role) {
+    const auto& own = access.caller.roles;
     const bool has_it = role && std::ranges::find(own, state::to_uuid(role->id())) != own.end();
-    return has_it ? Lack{} : "a token with this role, or a management token";
+    return has_it ? Missing{} : "a token with this role, or a management token";
 }
 
-Lack for_token(const Case& asked, const std::string& accessor) {
+Missing for_token(const Access& access, const std::string& accessor) {
     const bool is_own =
-        asked.caller.kind == Caller::Kind::token && asked.caller.id == state::to_uuid(accessor);
-    return is_own ? Lack{} : Case::management();
+        access.caller.kind == Caller::Kind::token && access.caller.id == state::to_uuid(accessor);
+    return is_own ? Missing{} : Access::management();
 }
 
-Lack for_namespace(const Case& asked, const std::string& name) {
-    if (asked.caller.permissions->allows_anything_in(name)) return {};
+Missing for_namespace(const Access& access, const std::string& name) {
+    if (access.caller.permissions->allows_anything_in(name)) return {};
     return "any capability in namespace " + quoted(name);
 }
 
-Lack for_pool_nodes(const Case& asked, const std::string& pool) {
-    Lack lack = asked.of_pool(pool, NodePoolCapability::read);
-    return lack.empty() ? asked.reading(Scope::node) : lack;
+Missing for_pool_nodes(const Access& access, const std::string& pool) {
+    Missing missing = access.of_pool(pool, NodePoolCapability::read);
+    return missing.empty() ? access.reading(Scope::node) : missing;
 }
 
-// A search of several contexts leaves out what the caller may not see.
-Lack for_search(const Case& asked, const schema::FuzzySearch& search) {
+// A search of several contexts omits the results that the caller may not read.
+Missing for_search(const Access& access, const schema::FuzzySearch& search) {
     constexpr std::array of_jobs{"jobs", "allocs", "evals", "deployment"};
     const std::string only = search.contexts_size() == 1 ? search.contexts(0) : "";
-    if (only == "nodes") return asked.reading(Scope::node);
+    if (only == "nodes") return access.reading(Scope::node);
     if (std::ranges::count(of_jobs, only) != 0)
-        return asked.for_list(NamespaceCapability::read_job);
-    return asked.known_caller();
+        return access.for_list(NamespaceCapability::read_job);
+    return access.known_caller();
 }
 
-// Each event is then shown to those who may see its object.
-Lack for_topic(const Case& asked, const std::string& topic) {
+// The event stream also filters each event by the caller's permission for its object.
+Missing for_topic(const Access& access, const std::string& topic) {
     constexpr std::array of_jobs{"Job",        "Evaluation", "Allocation",
                                  "Deployment", "Service",    "CSIPlugin"};
     if (std::ranges::count(of_jobs, topic) != 0)
-        return asked.for_list(NamespaceCapability::read_job);
-    if (topic == "HostVolume") return asked.for_list(NamespaceCapability::host_volume_read);
-    if (topic == "CSIVolume") return asked.for_list(NamespaceCapability::csi_read_volume);
-    if (topic == "Node") return asked.reading(Scope::node);
-    if (topic == "Operator") return asked.reading(Scope::operator_);
-    if (topic == "Variable" || topic == "NodePool") return asked.known_caller();
-    return Case::management();
+        return access.for_list(NamespaceCapability::read_job);
+    if (topic == "HostVolume") return access.for_list(NamespaceCapability::host_volume_read);
+    if (topic == "CSIVolume") return access.for_list(NamespaceCapability::csi_read_volume);
+    if (topic == "Node") return access.reading(Scope::node);
+    if (topic == "Operator") return access.reading(Scope::operator_);
+    if (topic == "Variable" || topic == "NodePool") return access.known_caller();
+    return Access::management();
 }
 
-Lack for_events(const Case& asked, const schema::EventSubscription& subscription) {
+Missing for_events(const Access& access, const schema::EventSubscription& subscription) {
     for (const auto& topic : subscription.topics()) {
-        if (Lack lack = for_topic(asked, topic.name()); !lack.empty()) return lack;
+        if (Missing missing = for_topic(access, topic.name()); !missing.empty()) return missing;
     }
-    return subscription.topics().empty() ? Case::management() : Lack{};
+    return subscription.topics().empty() ? Access::management() : Missing{};
 }
 
 // A task may look up services in every namespace that its policies do not deny. A list of all
 // namespaces leaves out the denied ones row by row.
-bool is_task_reading_services(const Case& asked) {
-    const std::string_view space = asked.own_namespace();
-    return asked.caller.kind == Caller::Kind::workload &&
-           (space == "*" || !asked.caller.permissions->denies(space));
+bool is_task_reading_services(const Access& access) {
+    const std::string_view space = access.own_namespace();
+    return access.caller.kind == Caller::Kind::workload &&
+           (space == "*" || !access.caller.permissions->denies(space));
 }
 
 }  // namespace
 
-Lack lack_for_query(const Case& asked) {
+Missing missing_for_query(const Access& access) {
     constexpr auto read_job = NamespaceCapability::read_job;
-    const Query& query = asked.request.query();
+    const Query& query = access.request.query();
     switch (query.kind_case()) {
         case Query::kFuzzySearch:
-            return for_search(asked, query.fuzzy_search());
+            return for_search(access, query.fuzzy_search());
         case Query::kScalingPolicy:
-            return asked.of_scaling_policy(query.scaling_policy());
+            return access.of_scaling_policy(query.scaling_policy());
         case Query::kListServices:
-            return is_task_reading_services(asked) ? Lack{} : asked.for_list(read_job);
+            return is_task_reading_services(access) ? Missing{} : access.for_list(read_job);
         case Query::kService:
-            return is_task_reading_services(asked) ? Lack{} : asked.here(read_job);
+            return is_task_reading_services(access) ? Missing{} : access.here(read_job);
         case Query::kNodePoolNodes:
-            return for_pool_nodes(asked, query.node_pool_nodes());
+            return for_pool_nodes(access, query.node_pool_nodes());
         case Query::kNamespace:
-            return for_namespace(asked, query.namespace_());
+            return for_namespace(access, query.namespace_());
         case Query::kVariable:
-            return asked.of_variable(asked.own_namespace(), query.variable(),
-                                     VariableCapability::read);
+            return access.of_variable(access.own_namespace(), query.variable(),
+                                      VariableCapability::read);
         case Query::kAclPolicy:
-            return for_policy(asked, query.acl_policy());
+            return for_policy(access, query.acl_policy());
         case Query::kAclRole:
-            return for_role(asked,
-                            asked.view.find<state::AclRoles>(state::to_uuid(query.acl_role())));
+            return for_role(access,
+                            access.view.find<state::AclRoles>(state::to_uuid(query.acl_role())));
         case Query::kAclRoleByName:
-            return for_role(asked, state::role_by_name(asked.view, query.acl_role_by_name()));
+            return for_role(access, state::role_by_name(access.view, query.acl_role_by_name()));
         case Query::kAclToken:
-            return for_token(asked, query.acl_token());
+            return for_token(access, query.acl_token());
         case Query::kCheckAccess:
-            if (Lack lack = for_check(asked, query.check_access()); !lack.empty()) return lack;
-            return for_one_of(asked, query.check_access());
+            if (Missing missing = for_check(access, query.check_access()); !missing.empty())
+                return missing;
+            return for_one_of(access, query.check_access());
         case Query::kUpgradeStatus:
-            return asked.precedes_tokens() ? Lack{} : asked.reading(Scope::operator_);
+            return access.precedes_tokens() ? Missing{} : access.reading(Scope::operator_);
         case Query::kEvents:
-            return for_events(asked, query.events());
+            return for_events(access, query.events());
         default:
-            return Case::management();
+            return Access::management();
     }
 }
 

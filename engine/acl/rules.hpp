@@ -28,11 +28,11 @@ template <class Capability>
     return std::nullopt;
 }
 
-// What the caller would need, in the words of policies. Empty: nothing, the request is allowed.
-using Lack = std::string;
+// The missing permission, in the words of ACL policies. It is empty if the request is allowed.
+using Missing = std::string;
 
-// One request before its judge. Each question returns what is lacking.
-struct Case {
+// A request that is being authorized. Each check returns the permission that is missing.
+struct Access {
     const Caller& caller;
     const schema::Request& request;
     const state::StateView& view;
@@ -40,37 +40,40 @@ struct Case {
 
     [[nodiscard]] std::string_view own_namespace() const;
 
-    [[nodiscard]] static Lack management();
-    // A valid token or workload identity, or an anonymous policy.
-    [[nodiscard]] Lack known_caller() const;
-    [[nodiscard]] Lack in(std::string_view namespace_, NamespaceCapability capability) const;
-    [[nodiscard]] Lack here(NamespaceCapability capability) const;
-    // In the request's namespace; in any, where the request lists all of them.
-    [[nodiscard]] Lack for_list(NamespaceCapability capability) const;
-    // In the namespace of an object that the request names by its id. Only a caller who has the
-    // capability somewhere learns that there is no such object. The namespace is not told.
-    [[nodiscard]] Lack of_allocation(const std::string& id, NamespaceCapability capability) const;
-    [[nodiscard]] Lack of_evaluation(const std::string& id, NamespaceCapability capability) const;
-    [[nodiscard]] Lack of_deployment(const std::string& id, NamespaceCapability capability) const;
-    [[nodiscard]] Lack of_scaling_policy(const std::string& id) const;
-    [[nodiscard]] Lack of_variable(std::string_view namespace_, std::string_view path,
-                                   VariableCapability capability) const;
-    [[nodiscard]] Lack of_pool(std::string_view pool, NodePoolCapability capability) const;
-    [[nodiscard]] Lack as_operator(OperatorCapability capability) const;
-    [[nodiscard]] Lack reading(Scope scope) const;
-    [[nodiscard]] Lack writing(Scope scope) const;
+    [[nodiscard]] static Missing management();
+    // Requires a valid token, a workload identity or an anonymous policy.
+    [[nodiscard]] Missing known_caller() const;
+    [[nodiscard]] Missing in(std::string_view namespace_, NamespaceCapability capability) const;
+    [[nodiscard]] Missing here(NamespaceCapability capability) const;
+    // Checks the request's namespace. For a list of all namespaces, any one namespace is enough.
+    [[nodiscard]] Missing for_list(NamespaceCapability capability) const;
+    // Checks the namespace of the object with this ID. Only a caller who has the capability in some
+    // namespace learns that the object does not exist. The error does not name the namespace.
+    [[nodiscard]] Missing of_allocation(const std::string& id,
+                                        NamespaceCapability capability) const;
+    [[nodiscard]] Missing of_evaluation(const std::string& id,
+                                        NamespaceCapability capability) const;
+    [[nodiscard]] Missing of_deployment(const std::string& id,
+                                        NamespaceCapability capability) const;
+    [[nodiscard]] Missing of_scaling_policy(const std::string& id) const;
+    [[nodiscard]] Missing of_variable(std::string_view namespace_, std::string_view path,
+                                      VariableCapability capability) const;
+    [[nodiscard]] Missing of_pool(std::string_view pool, NodePoolCapability capability) const;
+    [[nodiscard]] Missing as_operator(OperatorCapability capability) const;
+    [[nodiscard]] Missing reading(Scope scope) const;
+    [[nodiscard]] Missing writing(Scope scope) const;
     // No token can exist before the upgrade to access control is finalized.
     [[nodiscard]] bool precedes_tokens() const;
 };
 
-[[nodiscard]] Lack first_lack(const Case& asked);
+[[nodiscard]] Missing first_missing(const Access& access);
 
 // Applies the request's declaration.
-[[nodiscard]] Lack lack_as_declared(const Case& asked);
+[[nodiscard]] Missing missing_as_declared(const Access& access);
 // These two decide for the kinds that are declared `by_content`.
-[[nodiscard]] Lack lack_for_write(const Case& asked);
-[[nodiscard]] Lack lack_for_query(const Case& asked);
+[[nodiscard]] Missing missing_for_write(const Access& access);
+[[nodiscard]] Missing missing_for_query(const Access& access);
 // Decides for a caller that is a node.
-[[nodiscard]] Lack lack_of_node(const Case& asked);
+[[nodiscard]] Missing missing_of_node(const Access& access);
 
 }  // namespace drover::acl

@@ -1,4 +1,4 @@
-// What each write needs.
+// Authorizes the writes whose permission depends on their content.
 #include "engine/acl/rules.hpp"
 #include "engine/base/quoted.hpp"
 
@@ -7,23 +7,23 @@ namespace {
 
 using Request = schema::Request;
 
-// A job names its own namespace, and the request's counts only where it names none.
-std::string_view namespace_for_job(const Case& asked, const schema::Job& job) {
-    return job.namespace_().empty() ? asked.own_namespace() : job.namespace_();
+// The job's own namespace takes precedence over the request's.
+std::string_view namespace_for_job(const Access& access, const schema::Job& job) {
+    return job.namespace_().empty() ? access.own_namespace() : job.namespace_();
 }
 
-Lack for_job(const Case& asked, const schema::Job& job, NamespaceCapability capability) {
-    const std::string_view space = namespace_for_job(asked, job);
-    if (Lack lack = asked.in(space, capability); !lack.empty()) return lack;
+Missing for_job(const Access& access, const schema::Job& job, NamespaceCapability capability) {
+    const std::string_view space = namespace_for_job(access, job);
+    if (Missing missing = access.in(space, capability); !missing.empty()) return missing;
     for (const schema::TaskGroup& group : job.task_groups()) {
         for (const schema::VolumeRequest& volume : group.volumes()) {
             if (volume.type() == "csi") {
-                Lack lack = asked.in(space, NamespaceCapability::csi_mount_volume);
-                if (!lack.empty()) return lack;
+                Missing missing = access.in(space, NamespaceCapability::csi_mount_volume);
+                if (!missing.empty()) return missing;
                 continue;
             }
             const bool only_reads = volume.read_only();
-            if (asked.caller.permissions->allows_host_volume(
+            if (access.caller.permissions->allows_host_volume(
                     volume.source(), only_reads ? HostVolumeCapability::mount_readonly
                                                 : HostVolumeCapability::mount_readwrite))
                 continue;
@@ -36,25 +36,26 @@ Lack for_job(const Case& asked, const schema::Job& job, NamespaceCapability capa
 }
 
 // The earlier version may mount volumes that the present one does not.
-Lack for_revert(const Case& asked, const schema::RevertJobRequest& revert) {
+Missing for_revert(const Access& access, const schema::RevertJobRequest& revert) {
     constexpr auto capability = NamespaceCapability::revert_job;
-    const state::JobPtr earlier = asked.view.job_version(
-        {std::string{asked.own_namespace()}, revert.job_id()}, revert.version());
-    return earlier ? for_job(asked, *earlier, capability) : asked.here(capability);
+    const state::JobPtr earlier = access.view.job_version(
+        {std::string{access.own_namespace()}, revert.job_id()}, revert.version());
+    return earlier ? for_job(access, *earlier, capability) : access.here(capability);
 }
 
 // Only a caller who could rewrite a group's scaling policy may go beyond its limits.
-Lack for_scale(const Case& asked, const schema::ScaleJobRequest& scale) {
-    Lack lack = asked.here(NamespaceCapability::scale_job);
-    if (!lack.empty() || !scale.policy_override() || scale.only_note()) return lack;
-    const state::JobPtr job = asked.view.job({std::string{asked.own_namespace()}, scale.job_id()});
+Missing for_scale(const Access& access, const schema::ScaleJobRequest& scale) {
+    Missing missing = access.here(NamespaceCapability::scale_job);
+    if (!missing.empty() || !scale.policy_override() || scale.only_note()) return missing;
+    const state::JobPtr job =
+        access.view.job({std::string{access.own_namespace()}, scale.job_id()});
     if (!job) return {};
     for (const schema::TaskGroup& group : job->task_groups()) {
         const schema::ScalingPolicy& limits = group.scaling();
         const bool is_beyond = (limits.has_max() && scale.count() > limits.max()) ||
                                (limits.has_min() && scale.count() < limits.min());
         if (group.name() == scale.group() && is_beyond)
-            return asked.here(NamespaceCapability::register_job);
+            return access.here(NamespaceCapability::register_job);
     }
     return {};
 }
@@ -75,67 +76,67 @@ NamespaceCapability capability_for(schema::UpdateDeploymentRequest::Action actio
     }
 }
 
-Lack for_acl(const Case& asked, const schema::AclChange& change) {
-    // The first is allowed once, and the second brings a secret of its own.
+Missing for_acl(const Access& access, const schema::AclChange& change) {
+    // Bootstrapping succeeds only once, and a one-time token is its own credential.
     if (change.has_bootstrap() || change.has_exchange_one_time_token()) return {};
     const bool is_for_own_token =
-        change.has_put_one_time_token() && asked.caller.kind == Caller::Kind::token;
-    return is_for_own_token ? Lack{} : Case::management();
+        change.has_put_one_time_token() && access.caller.kind == Caller::Kind::token;
+    return is_for_own_token ? Missing{} : Access::management();
 }
 
-Lack for_variable(const Case& asked, const schema::VariableChange& change) {
-    if (change.operation() == schema::VariableChange::REKEY) return Case::management();
+Missing for_variable(const Access& access, const schema::VariableChange& change) {
+    if (change.operation() == schema::VariableChange::REKEY) return Access::management();
     const schema::Variable& variable = change.variable();
     const bool removes = change.operation() == schema::VariableChange::REMOVE;
-    return asked.of_variable(
-        variable.namespace_().empty() ? asked.own_namespace() : variable.namespace_(),
+    return access.of_variable(
+        variable.namespace_().empty() ? access.own_namespace() : variable.namespace_(),
         variable.path(), removes ? VariableCapability::destroy : VariableCapability::write);
 }
 
-Lack for_root_key(const Case& asked, const schema::RootKeyChange& change) {
-    if (change.has_add()) return asked.as_operator(OperatorCapability::keyring_rotate);
-    if (change.has_remove()) return asked.as_operator(OperatorCapability::keyring_delete);
-    return Case::management();
+Missing for_root_key(const Access& access, const schema::RootKeyChange& change) {
+    if (change.has_add()) return access.as_operator(OperatorCapability::keyring_rotate);
+    if (change.has_remove()) return access.as_operator(OperatorCapability::keyring_delete);
+    return Access::management();
 }
 
 }  // namespace
 
-Lack lack_for_write(const Case& asked) {
+Missing missing_for_write(const Access& access) {
     using enum NamespaceCapability;
-    const Request& request = asked.request;
+    const Request& request = access.request;
     switch (request.body_case()) {
         case Request::kRegisterJob:
-            return for_job(asked, request.register_job().job(), register_job);
+            return for_job(access, request.register_job().job(), register_job);
         case Request::kPlanJob:
             // A plan mounts nothing, so it needs no permission for the job's volumes.
-            return asked.in(namespace_for_job(asked, request.plan_job().job()), plan_job);
+            return access.in(namespace_for_job(access, request.plan_job().job()), plan_job);
         case Request::kRevertJob:
-            return for_revert(asked, request.revert_job());
+            return for_revert(access, request.revert_job());
         case Request::kDeregisterJob:
-            return asked.here(request.deregister_job().purge() ? purge_job : deregister_job);
+            return access.here(request.deregister_job().purge() ? purge_job : deregister_job);
         case Request::kScaleJob:
-            return for_scale(asked, request.scale_job());
+            return for_scale(access, request.scale_job());
         case Request::kStopAllocation:
-            return asked.of_allocation(request.stop_allocation().allocation_id(), alloc_lifecycle);
+            return access.of_allocation(request.stop_allocation().allocation_id(), alloc_lifecycle);
         case Request::kUpdateDeployment:
-            return asked.of_deployment(request.update_deployment().deployment_id(),
-                                       capability_for(request.update_deployment().action()));
+            return access.of_deployment(request.update_deployment().deployment_id(),
+                                        capability_for(request.update_deployment().action()));
         case Request::kUpsertNodePool:
-            return asked.of_pool(request.upsert_node_pool().name(), NodePoolCapability::write);
+            return access.of_pool(request.upsert_node_pool().name(), NodePoolCapability::write);
         case Request::kFinalizeUpgrade:
-            return asked.precedes_tokens() ? Lack{} : asked.writing(Scope::operator_);
+            return access.precedes_tokens() ? Missing{} : access.writing(Scope::operator_);
         case Request::kRemovePeer:
             // `server force-leave` gives a name; `raft remove-peer` gives an id or an address.
-            return request.remove_peer().name().empty() ? Case::management()
-                                                        : asked.writing(Scope::agent);
+            return request.remove_peer().name().empty() ? Access::management()
+                                                        : access.writing(Scope::agent);
         case Request::kChangeAcl:
-            return for_acl(asked, request.change_acl());
+            return for_acl(access, request.change_acl());
         case Request::kChangeVariable:
-            return for_variable(asked, request.change_variable());
+            return for_variable(access, request.change_variable());
         case Request::kChangeRootKey:
-            return for_root_key(asked, request.change_root_key());
+            return for_root_key(access, request.change_root_key());
         default:
-            return Case::management();
+            return Access::management();
     }
 }
 

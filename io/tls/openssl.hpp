@@ -1,4 +1,4 @@
-// Provides RAII wrappers and PEM helpers for OpenSSL. Only `io` may include this header.
+// Provides RAII wrappers and PEM helpers for OpenSSL.
 #pragma once
 
 #include <openssl/bio.h>

@@ -1,6 +1,5 @@
 // Encrypts a variable's items for the replicated state, and decrypts them. The ciphertext is bound
 // to the namespace and path, so it cannot be moved to a variable that another user may read.
-// namespace and path, so that they cannot be moved to a variable that somebody else may read.
 #pragma once
 
 #include "agent/server/keyring/keyring.hpp"

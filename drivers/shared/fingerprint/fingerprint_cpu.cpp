@@ -133,7 +133,7 @@ void describe_memory_nodes(NodeFacts& facts) {
         if (!there.empty()) facts.attributes[name + ".cores"] = ranges_text(there);
         const auto devices = topology.devices.find(node);
         if (devices == topology.devices.end()) continue;
-        // The scheduler reads it: see engine/scheduler/device_places.hpp.
+        // Read by engine/scheduler/feasible/device_places.hpp.
         std::string& list = facts.attributes["unique." + name + ".devices"];
         for (const auto& address : devices->second) list += (list.empty() ? "" : ",") + address;
     }

@@ -68,7 +68,7 @@ TEST(GoTemplate, names_the_action_that_is_wrong_and_what_there_is) {
              Row{"{{.ID.Name}}", ".Name cannot be found in a string"},
              Row{"{{.ID", "not closed by }}"},
              Row{"{{if .ID}}a", "{{if .ID}} has no {{end}}"},
-             Row{"a{{end}}", "{{end}} has no block that it belongs to"},
+             Row{"a{{end}}", "{{end}} does not belong to any block"},
              Row{"{{shout .ID}}", "\"shout\" is neither a value nor a function"},
              Row{"{{.ID .Count}}", "unexpected text after the value"},
              Row{"{{.ID | .Count}}", "only a function can follow a |"},

@@ -123,7 +123,7 @@ TEST(TemplateLanguage, mistakes_name_the_place) {
              {R"({{if .ID}}{{define "x"}}{{end}}{{end}})", "outside of all blocks"},
              {"{{eq .ID 3}}", "never equal"},
              {"{{/* open", "comment is not closed"},
-             {R"({{"\q"}})", "no escape"},
+             {R"({{"\q"}})", "not a valid escape"},
              {"{{index .L 7}}", "out of range"},
              {"{{indxe .L 7}}", "did you mean index?"},
          }) {

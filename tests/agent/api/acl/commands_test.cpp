@@ -192,7 +192,7 @@ TEST_F(AclCommands, a_token_is_created_used_changed_and_revoked) {
     EXPECT_EQ(type_acl(agent, {"token", "update", "-type=management", accessor}).code, 0);
     EXPECT_EQ(type_acl(agent, {"token", "list", as_ada}).code, 0);
 
-    EXPECT_TRUE(holds(type_acl(agent, {"token", "delete", "ada"}).error, "is no accessor ID"));
+    EXPECT_TRUE(holds(type_acl(agent, {"token", "delete", "ada"}).error, "is not an accessor ID"));
     EXPECT_EQ(type_acl(agent, {"token", "delete", accessor}).code, 0);
     EXPECT_EQ(type_acl(agent, {"token", "self", as_ada}).code, 1);
 }
