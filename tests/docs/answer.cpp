@@ -12,7 +12,8 @@ constexpr std::string_view anything = "...";
 
 bool is_digit(char one) { return one >= '0' && one <= '9'; }
 
-// Times, sizes, IDs and addresses differ from run to run; small numbers are counts, which do not.
+// Replaces times, sizes, IDs and addresses by "#", because they differ from run to run. Numbers
+// below 100 are usually counts, so they are kept.
 std::string comparable(const std::string& word) {
     const bool is_number = std::ranges::all_of(word, is_digit);
     if (is_number && word.size() <= 2) return word;
@@ -25,7 +26,7 @@ std::string comparable_line(const std::string& line) {
     std::istringstream words{line};
     std::string result;
     for (std::string word; words >> word;) {
-        // "..." may stand at either end of a word.
+        // The wildcard "..." may be at either end of a word.
         std::string plain = word;
         const bool open_begin = plain.starts_with(anything);
         if (open_begin) plain.erase(0, anything.size());
@@ -38,18 +39,18 @@ std::string comparable_line(const std::string& line) {
     return result;
 }
 
-// A page may show the part of a line that matters.
+// Returns true if `printed` contains the words of `shown`. A page may show only part of a line.
 bool fits(const std::string& shown, const std::string& printed) {
-    const std::string wanted = " " + shown + " ";
+    const std::string expected = " " + shown + " ";
     const std::string line = " " + printed + " ";
     std::size_t at = 0;
     std::size_t from = 0;
     while (from != std::string::npos) {
-        const auto next = wanted.find(anything, from);
-        const auto part = wanted.substr(from, next - from);
+        const auto next = expected.find(anything, from);
+        const auto part = expected.substr(from, next - from);
         at = line.find(part, at);
         if (at == std::string::npos) return false;
-        // The space that ends one part may begin the next.
+        // The space at the end of one part may also be the start of the next part.
         at += part.size() - (part.ends_with(' ') ? 1 : 0);
         from = next == std::string::npos ? next : next + anything.size();
     }
@@ -61,18 +62,18 @@ bool fits(const std::string& shown, const std::string& printed) {
 std::string missing_line(const std::vector<std::string>& shown, const std::string& printed) {
     std::istringstream lines{printed};
     for (const auto& line : shown) {
-        const std::string wanted = comparable_line(line);
-        if (wanted.empty() || wanted == anything) continue;
+        const std::string expected = comparable_line(line);
+        if (expected.empty() || expected == anything) continue;
         bool found = false;
         for (std::string one; !found && std::getline(lines, one);) {
-            found = fits(wanted, comparable_line(one));
+            found = fits(expected, comparable_line(one));
         }
         if (!found) return line;
     }
     return {};
 }
 
-bool only_looks(const std::string& command) {
+bool is_read_only(const std::string& command) {
     static const std::regex looks{
         R"(\b(status|list|list-peers|members|inspect|logs|stats|info|health|history|)"
         R"(curl|grep|^cat)\b)"};

@@ -1,4 +1,4 @@
-// Whether a program printed what a page shows, though times and IDs are never the same.
+// Compares a command's output with the output that a page shows, ignoring times and IDs.
 #pragma once
 
 #include <string>
@@ -6,11 +6,12 @@
 
 namespace drover::docs {
 
-// The first line shown that was not printed after those before it; empty where all were.
+// Returns the first line of `shown` that is missing from `printed` or out of order there. Returns
+// an empty string if all lines are found.
 [[nodiscard]] std::string missing_line(const std::vector<std::string>& shown,
                                        const std::string& printed);
 
-// Whether a command changes nothing, so that a reader may type it until it shows what he expects.
-[[nodiscard]] bool only_looks(const std::string& command);
+// Returns true if the command only reads state, so that the test may retry it.
+[[nodiscard]] bool is_read_only(const std::string& command);
 
 }  // namespace drover::docs

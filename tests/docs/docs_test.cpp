@@ -1,4 +1,4 @@
-// Works through each page of the manual as a reader would.
+// Runs the commands on each page of the manual and checks their output.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -24,14 +24,14 @@ namespace hosts = agent::hosts;
 using Clock = std::chrono::steady_clock;
 using std::chrono::seconds;
 
-constexpr seconds patience{300};  // for one command; an upgrade proof takes half a CPU minute
-constexpr seconds look_again{20};
+constexpr seconds command_timeout{300};  // per command; upgrade proofs are slow
+constexpr seconds retry_timeout{20};
 constexpr std::chrono::microseconds pause{50'000};
 
 std::vector<fs::path> pages() {
     std::vector<fs::path> found{DROVER_SOURCE "/README.md"};
     for (const auto& entry : fs::recursive_directory_iterator{DROVER_SOURCE "/docs"}) {
-        // The README of a folder with sources is no page.
+        // The READMEs below docs/ are an index and a description of sources, so they are skipped.
         const bool page = entry.path().extension() == ".md" && entry.path().stem() != "README";
         if (page) found.push_back(entry.path());
     }
@@ -39,14 +39,15 @@ std::vector<fs::path> pages() {
     return found;
 }
 
-// Where the machines look for programs.
+// Searches the directories that are on the PATH of the test machines.
 bool is_installed(const std::string& program) {
     constexpr std::array folders{"/usr/sbin/", "/usr/bin/", "/sbin/", "/bin/"};
     return std::ranges::any_of(folders,
                                [&](const char* folder) { return fs::exists(folder + program); });
 }
 
-// Empty where the machines have it. "drover-0.3.0" is the program of that release.
+// Returns the reason to skip a page that needs `program`, or an empty string if the program is
+// available. "drover-0.3.0" names the binary of that release.
 std::string why_missing(const std::string& program) {
     constexpr std::string_view earlier = "drover-";
     if (!program.starts_with(earlier)) {
@@ -86,12 +87,13 @@ protected:
         return *found;
     }
 
-    // Empty where the command did what the page shows.
+    // Runs the command once. Returns an error message, or an empty string if the exit code and the
+    // output match the page.
     std::string try_once(const Command& command) {
         const auto ends = command.stays ? Machine::Ends::no : Machine::Ends::yes;
         const auto typed = machine(command.machine).type(command.text, ends);
         const auto shown = [&] { return missing_line(command.output, typed.output()); };
-        const auto until = Clock::now() + patience;
+        const auto until = Clock::now() + command_timeout;
         while (command.stays ? !shown().empty() : !typed.ended()) {
             if (Clock::now() > until)
                 return "after five minutes \"" + shown() + "\" is not in:\n" + typed.output();
@@ -104,10 +106,10 @@ protected:
         return missing.empty() ? "" : "\"" + missing + "\" is not in:\n" + typed.output();
     }
 
-    std::string follow(const Command& command) {
-        const auto until = Clock::now() + look_again;
+    std::string run_with_retries(const Command& command) {
+        const auto until = Clock::now() + retry_timeout;
         std::string failure = try_once(command);
-        while (!failure.empty() && only_looks(command.text) && Clock::now() < until) {
+        while (!failure.empty() && is_read_only(command.text) && Clock::now() < until) {
             ::usleep(pause.count() * 5);
             failure = try_once(command);
         }
@@ -128,7 +130,7 @@ TEST_P(Page, does_what_it_shows) {
         if (const std::string why = why_missing(program); !why.empty()) GTEST_SKIP() << why;
     }
     const auto actions = actions_of(text);
-    // All at first, so that they are furnished at the same time.
+    // Create all machines first, so that they are set up in parallel.
     for (const auto& action : actions)
         std::visit([&](const auto& one) { machine(one.machine); }, action);
     for (const auto& action : actions) {
@@ -136,17 +138,17 @@ TEST_P(Page, does_what_it_shows) {
             machine(file->machine).write(file->path, file->content);
         } else {
             const auto& command = std::get<Command>(action);
-            const auto failure = follow(command);
+            const auto failure = run_with_retries(command);
             if (failure.empty()) continue;
-            // What follows rests on it.
+            // Stop at the first failure, because later commands depend on this one.
             FAIL() << GetParam().string() << ":" << command.line << ": " << command.text << "\n"
                    << failure;
         }
     }
 }
 
-// Hidden blocks set up the test's machines, and some delete data. A reader of plain text would see
-// them as steps to follow.
+// Hidden blocks set up the test machines, and some of them delete data. In a plain-text viewer they
+// would look like steps to follow, so the installed pages must not contain them.
 TEST(InstalledPages, hold_no_hidden_blocks) {
     const std::unique_ptr<FILE, int (*)(FILE*)> pipe{
         ::popen("dpkg-deb --fsys-tarfile '" DROVER_PACKAGE "' | tar -xO --wildcards '*/doc/*.md'",

@@ -1,4 +1,4 @@
-// Every link from one page of the manual to another, or to a heading, leads there.
+// Tests that every relative link in the manual points to an existing file and heading.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -18,7 +18,7 @@ std::string content_of(const fs::path& file) {
     return {std::istreambuf_iterator<char>{stream}, {}};
 }
 
-// As GitHub names headings.
+// Returns the anchor that GitHub generates for a heading.
 std::string anchor_of(const std::string& heading) {
     std::string anchor;
     for (const char one : heading) {

@@ -1,5 +1,5 @@
-// A machine on which a reader follows a page: a host with a root file system of its own, the
-// package of this build, and a shell.
+// A test machine that runs a page's commands. It has its own root file system, a shell, and the
+// Debian package of this build installed.
 #pragma once
 
 #include <sys/types.h>
@@ -19,10 +19,11 @@ public:
     Machine(const Machine&) = delete;
     Machine& operator=(const Machine&) = delete;
 
-    // In the shell's current folder.
+    // Writes a file on the machine. A relative path starts at the shell's working directory.
     void write(const std::string& path, const std::string& content);
 
-    // A command that was typed. Where it goes, its variables and folders stay for the next one.
+    // A command that was sent to the shell. All commands share one shell, so later commands see the
+    // variables and the working directory that a foreground command sets.
     class Typed {
     public:
         [[nodiscard]] std::string output() const;
@@ -32,13 +33,13 @@ public:
     private:
         friend class Machine;
         explicit Typed(std::filesystem::path files) : files_{std::move(files)} {}
-        std::filesystem::path files_;  // ".out" and ".code" follow
+        std::filesystem::path files_;  // common prefix of the ".out" and ".code" files
     };
     enum class Ends : bool { no, yes };
     [[nodiscard]] Typed type(const std::string& command, Ends ends);
 
 private:
-    std::filesystem::path folder_;  // the machine sees it as /run/exchange
+    std::filesystem::path folder_;  // mounted at /run/exchange on the machine
     agent::hosts::Host* host_;
     agent::hosts::Descriptor shell_;
     pid_t pid_{-1};

@@ -24,9 +24,9 @@ std::vector<std::string> words_of(const std::string& text) {
 }
 
 struct Block {
-    std::vector<std::string> words;  // after the fence
+    std::vector<std::string> words;  // the words after the opening fence
     std::vector<std::string> lines;
-    int line{};  // of the first of them
+    int line{};  // line number of the first content line
 };
 
 std::vector<Block> blocks_of(const std::string& markdown) {

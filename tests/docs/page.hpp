@@ -1,4 +1,4 @@
-// A page of the manual as what its reader does: files that are written and commands that are typed.
+// Parses a page of the manual into actions: files to write and commands to run.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 namespace drover::docs {
 
 struct File {
-    std::string machine;  // empty: the first one of the page
+    std::string machine;  // empty means the page's first machine
     std::string path;
     std::string content;
     int line{};
@@ -17,19 +17,19 @@ struct File {
 struct Command {
     std::string machine;
     std::string text;
-    std::vector<std::string> output;  // as the page shows it
+    std::vector<std::string> output;  // the expected output, as the page shows it
     int exit_code{};
-    bool stays{};  // goes on running
+    bool stays{};  // the command keeps running in the background
     int line{};
 };
 
 using Action = std::variant<File, Command>;
 
-// Throws std::runtime_error with the line of a fence that does not end, or whose words make no
-// sense.
+// Returns the page's actions in order. Throws std::runtime_error, with a line number, if a code
+// block is not closed or a `console` block does not start with a command.
 [[nodiscard]] std::vector<Action> actions_of(const std::string& markdown);
 
-// Programs that must be installed for the page: those in `<!-- needs dockerd busybox -->`.
+// Returns the programs that the page requires, as listed in `<!-- needs dockerd busybox -->`.
 [[nodiscard]] std::vector<std::string> needs_of(const std::string& markdown);
 
 }  // namespace drover::docs

@@ -1,4 +1,4 @@
-// How pages are read, and what counts as the output that they show.
+// Tests the page parser and the comparison of expected and actual output.
 #include "tests/docs/page.hpp"
 
 #include <gtest/gtest.h>
@@ -31,7 +31,7 @@ TEST(Actions, a_page_names_the_programs_that_it_needs) {
               (std::vector<std::string>{"dockerd", "busybox"}));
 }
 
-TEST(Actions, several_machines_get_the_same_one_after_the_other) {
+TEST(Actions, a_block_for_several_machines_runs_on_each_in_order) {
     const auto actions = actions_of(
         "```hcl a.hcl n1 n2\n```\n"
         "```console n1 n2\n$ a\n$ b\n```\n");
@@ -42,13 +42,13 @@ TEST(Actions, several_machines_get_the_same_one_after_the_other) {
     EXPECT_EQ(std::get<Command>(actions[4]).machine, "n2");
 }
 
-TEST(Actions, a_mistake_in_a_page_is_told_with_its_line) {
+TEST(Actions, a_malformed_block_is_an_error) {
     for (const char* page : {"```console\n$ a\n", "```console\nout\n```\n", "```console\n```\n"}) {
         EXPECT_THROW((void)actions_of(page), std::runtime_error) << page;
     }
 }
 
-TEST(Output, differs_only_where_every_run_differs) {
+TEST(Output, comparison_ignores_only_times_ids_and_wildcards) {
     struct Row {
         const char* shown;
         const char* printed;
