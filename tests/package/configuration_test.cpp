@@ -1,5 +1,5 @@
-// The configuration that comes with the package: it says nothing that has no effect, and neither do
-// the lines that its comments offer.
+// Tests that the packaged configuration, including its commented-out examples, is valid and causes
+// no warnings.
 #include <gtest/gtest.h>
 
 #include "agent/config/config.hpp"
@@ -14,7 +14,7 @@ std::string packaged() {
     return text.value_or("");
 }
 
-// Where the line or block that begins with `first` and ends with `last` stands, comes `instead`.
+// Replaces the text from `first` through `last` with `instead`.
 void replace(std::string& text, const std::string& first, const std::string& last,
              const std::string& instead) {
     const auto begin = text.find(first);
@@ -40,7 +40,7 @@ Config read(const std::string& text) {
     return config;
 }
 
-TEST(PackagedConfiguration, makes_a_machine_a_cluster_of_its_own) {
+TEST(PackagedConfiguration, configures_a_single_machine_cluster) {
     const Config config = read(packaged());
     EXPECT_TRUE(config.server.enabled && config.client.enabled);
     EXPECT_EQ(config.server.bootstrap_expect, 1U);
@@ -48,7 +48,7 @@ TEST(PackagedConfiguration, makes_a_machine_a_cluster_of_its_own) {
     EXPECT_EQ(config.data_dir, "/var/lib/drover");
 }
 
-TEST(PackagedConfiguration, says_what_one_of_three_servers_needs) {
+TEST(PackagedConfiguration, has_a_valid_example_for_three_servers) {
     std::string text = packaged();
     replace(text, "  bootstrap_expect = 1", "\n", "");
     replace(text, "client {", "\n}\n", "");
@@ -58,7 +58,7 @@ TEST(PackagedConfiguration, says_what_one_of_three_servers_needs) {
     EXPECT_EQ(config.server.join.retry.size(), 3U);
 }
 
-TEST(PackagedConfiguration, says_what_a_node_needs) {
+TEST(PackagedConfiguration, has_a_valid_example_for_a_client) {
     std::string text = packaged();
     replace(text, "server {", "\n}\n", "");
     uncomment(text);

@@ -1,4 +1,4 @@
-// What an agent tells systemd, heard on a socket that stands for systemd's own.
+// Tests the agent's systemd notifications, using a socket that stands in for systemd.
 #include <gtest/gtest.h>
 
 #include <poll.h>
@@ -19,7 +19,7 @@ namespace {
 
 class NotifySocket {
 public:
-    // As systemd writes it: a path, or @ and the name of an abstract socket.
+    // `name` has the format of NOTIFY_SOCKET: a path, or @ followed by an abstract socket name.
     explicit NotifySocket(const std::string& name) : socket_{::socket(AF_UNIX, SOCK_DGRAM, 0)} {
         sockaddr_un address{};
         address.sun_family = AF_UNIX;
@@ -37,12 +37,12 @@ public:
     NotifySocket(const NotifySocket&) = delete;
     NotifySocket& operator=(const NotifySocket&) = delete;
 
-    // The first line of the next message.
+    // Returns the first line of the next message.
     [[nodiscard]] std::string next() const {
-        constexpr int patience_ms = 60'000;
+        constexpr int timeout_ms = 60'000;
         pollfd waited{socket_, POLLIN, 0};
         std::array<char, 4096> buffer{};
-        if (::poll(&waited, 1, patience_ms) != 1) return "nothing";
+        if (::poll(&waited, 1, timeout_ms) != 1) return "nothing";
         const ssize_t count = ::recv(socket_, buffer.data(), buffer.size(), 0);
         const std::string message{buffer.data(),
                                   static_cast<std::size_t>(std::max<ssize_t>(count, 0))};
@@ -55,7 +55,7 @@ private:
 
 class Service : public testing::TestWithParam<bool> {};
 
-TEST_P(Service, says_when_it_serves_and_when_it_stops) {
+TEST_P(Service, notifies_systemd_of_ready_reloading_and_stopping) {
     const io::TemporaryDirectory directory;
     const std::string path = (directory.path() / "notify").string();
     const NotifySocket manager{GetParam() ? "@" + path : path};
@@ -73,7 +73,7 @@ TEST_P(Service, says_when_it_serves_and_when_it_stops) {
 INSTANTIATE_TEST_SUITE_P(Sockets, Service, testing::Bool(),
                          [](const auto& kind) { return kind.param ? "abstract" : "path"; });
 
-TEST(ServiceAlone, works_although_its_manager_cannot_be_told) {
+TEST(ServiceAlone, runs_even_if_the_notify_socket_is_missing) {
     ::setenv("NOTIFY_SOCKET", "/nowhere/notify", 1);
     LoneServer server{""};
     ::unsetenv("NOTIFY_SOCKET");

@@ -1,4 +1,4 @@
-// Sends awkward values to every route of a real cluster. See README.md.
+// Sends malformed and extreme values to every HTTP route of a real cluster. See README.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,8 +19,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::uint64_t usual_share = 40;
-constexpr std::size_t timeouts_max = 4;  // each is a failure; the walk goes on to find others
+constexpr std::uint64_t default_share = 40;
+// Each timeout fails the test, but the run continues up to this limit to find more.
+constexpr std::size_t timeouts_max = 4;
 constexpr std::size_t long_list = 3000, long_list_bytes_max = std::size_t{4} << 20;
 constexpr std::array headers{"X-Nomad-Token", "Authorization",   "Origin",
                              "Referer",       "User-Agent",      "Host",
@@ -36,7 +37,7 @@ void set_parameter(RawRequest& request, const std::string& name, const std::stri
     request.query.emplace_back(name, value);
 }
 
-// A task's file may have any name, so the path of a file route is no text.
+// A task's file name may contain any bytes, so the `path` of a file route need not be UTF-8.
 bool has_invalid_target(const RawRequest& request) {
     const bool names_file = request.segments.size() > 2 && request.segments[2] == "fs";
     const auto is_valid = [names_file](const auto& parameter) {
@@ -47,27 +48,27 @@ bool has_invalid_target(const RawRequest& request) {
            !std::ranges::all_of(request.query, is_valid);
 }
 
-class Walk {
+class RouteFuzzer {
 public:
-    Walk(Subject& subject, std::uint64_t seed, std::uint64_t share)
-        : subject_{subject}, prng_{seed}, share_{share} {}
+    RouteFuzzer(TargetCluster& subject, std::uint64_t seed, std::uint64_t share)
+        : target_{subject}, prng_{seed}, share_{share} {}
 
     void visit(const Sample& sample) {
         sample_ = &sample;
-        const RawAnswer answer = send("the good request", good_request());
+        const RawResponse answer = send("the good request", valid_request());
         if (sample.status != 0) {
             EXPECT_EQ(answer.status, sample.status) << sample.route() << ": " << answer.body;
         }
-        if (sample.method != "GET") subject_.prepare();
+        if (sample.method != "GET") target_.prepare();
         vary_path();
         vary_parameters();
         vary_headers();
         vary_body();
         if (sample.method == "GET") return;
-        // An awkward setting that was accepted must not last: each agent gets the good one again.
-        for (const cluster::Machine* to : subject_.cluster.machines())
-            (void)subject_.send(*to, good_request());
-        subject_.prepare();
+        // Send the valid request to every agent again, to undo any bad setting that was accepted.
+        for (const cluster::Machine* to : target_.cluster.machines())
+            (void)target_.send(*to, valid_request());
+        target_.prepare();
     }
 
     std::size_t requests{}, accepted{}, parameters{}, fields{};
@@ -75,22 +76,23 @@ public:
 private:
     using Change = std::function<void(RawRequest&, const std::string&)>;
 
-    RawRequest good_request() {
-        const std::string body = subject_.filled(sample_->body);  // first: it moves <slot> on
-        RawRequest request = RawRequest::of(sample_->method, subject_.filled(sample_->target));
+    RawRequest valid_request() {
+        // expand the body first: it advances <slot>
+        const std::string body = target_.expand(sample_->body);
+        RawRequest request = RawRequest::of(sample_->method, target_.expand(sample_->target));
         request.body = body;
-        request.query.emplace_back("wait", "5ms");  // for a blocking query with an awkward index
+        request.query.emplace_back("wait", "5ms");  // bounds a blocking query with an extreme index
         return request;
     }
 
-    RawAnswer send(const std::string& what, const RawRequest& request) {
-        const std::vector<cluster::Machine*> agents = subject_.cluster.machines();
+    RawResponse send(const std::string& what, const RawRequest& request) {
+        const std::vector<cluster::Machine*> agents = target_.cluster.machines();
         const cluster::Machine& to = *agents[prng_.below(agents.size())];
         const std::string report = sample_->route() + " at " + to.name() + ", " + what;
-        const RawAnswer answer = subject_.send(to, request, sample_->may_wait ? 20ms : 60'000ms);
+        const RawResponse answer = target_.send(to, request, sample_->may_wait ? 20ms : 60'000ms);
         ++requests;
         if (answer.status == 200 && request.method != "GET") follow_up(answer);
-        if (const std::string lost = subject_.lost_agent(); !lost.empty())
+        if (const std::string lost = target_.exited_agent(); !lost.empty())
             throw std::runtime_error{lost + " has ended, at or shortly before " + report};
         if (answer.timed_out && sample_->may_wait) return answer;
         if (answer.timed_out && ++timeouts_ > timeouts_max)
@@ -103,27 +105,28 @@ private:
         return answer;
     }
 
-    // The scheduler sees each accepted job before its next version replaces it.
-    void follow_up(const RawAnswer& answer) {
+    // Waits for the evaluation, so that the scheduler sees each accepted job before the next
+    // version replaces it.
+    void follow_up(const RawResponse& answer) {
         ++accepted;
         const auto json = schema::parse_json(answer.body);
         const std::string evaluation = json ? cluster::text(*json, {"EvalID"}) : "";
-        if (!evaluation.empty()) subject_.wait_for_evaluation(evaluation);
+        if (!evaluation.empty()) target_.wait_for_evaluation(evaluation);
     }
 
-    void vary(const std::string& place, const std::vector<Value>& values, bool is_known_risk,
+    void vary(const std::string& location, const std::vector<Value>& values, bool is_known_risk,
               const Change& change) {
         for (const Value& value : values) {
             if (prng_.below(share_) != 0 && !(is_known_risk && value.is_always_sent)) continue;
-            RawRequest request = good_request();
+            RawRequest request = valid_request();
             change(request, value.bytes);
-            (void)send(place + ": " + value.name, request);
+            (void)send(location + ": " + value.name, request);
         }
     }
 
-    void vary_text(const std::string& place, bool is_known_risk, const Change& change) {
-        vary(place, texts(), is_known_risk, change);
-        vary(place, numbers(), false, change);
+    void vary_text(const std::string& location, bool is_known_risk, const Change& change) {
+        vary(location, texts(), is_known_risk, change);
+        vary(location, numbers(), false, change);
     }
 
     void vary_path() {
@@ -135,18 +138,19 @@ private:
         }
     }
 
-    // A good answer warns of each parameter that the route did not read. An error does not, so
-    // there a parameter counts as read if it changes the answer.
+    // Returns whether the route reads the parameter. A successful response warns about each ignored
+    // parameter. An error response has no warnings, so there a parameter counts as read if it
+    // changes the response.
     bool reads(const std::string& name) {
-        RawRequest request = good_request();
+        RawRequest request = valid_request();
         set_parameter(request, name, "1");
         set_parameter(request, "unread", "1");
-        const RawAnswer answer = send("parameter " + name, request);
+        const RawResponse answer = send("parameter " + name, request);
         const auto warns_of = [&](const std::string& one) {
             return answer.head.find("parameter " + one + " has no effect") != std::string::npos;
         };
         if (warns_of("unread")) return !warns_of(name);
-        const RawAnswer plain = send("the good request", good_request());
+        const RawResponse plain = send("the good request", valid_request());
         return plain.status != answer.status || plain.body != answer.body;
     }
 
@@ -176,7 +180,7 @@ private:
         if (sample_->method == "GET") return;
         vary("the body", texts(), false,
              [](RawRequest& to, const std::string& value) { to.body = value; });
-        const auto body = schema::parse_json(subject_.filled(sample_->body));
+        const auto body = schema::parse_json(target_.expand(sample_->body));
         if (!body) return;
         for (const auto& [path, kind] : fields_of(*body, sample_->type)) {
             ++fields;
@@ -185,53 +189,54 @@ private:
     }
 
     void vary_field(const Path& path, Kind kind, const std::string& present) {
-        std::string place = "field ";
-        for (const std::string& step : path) place += "." + step;
+        std::string location = "field ";
+        for (const std::string& step : path) location += "." + step;
         const auto put = [&](const std::function<std::string(const std::string&)>& json_of) {
             return [&path, json_of](RawRequest& to, const std::string& value) {
                 to.body = with_field(schema::parse_json(to.body).value(), path, json_of(value));
             };
         };
         const Change as_it_is = put([](const std::string& value) { return value; });
-        vary(place, shapes(), false, as_it_is);
-        if (kind == Kind::number) vary(place, numbers(), true, as_it_is);
-        if (kind == Kind::text) vary(place, texts(), false, put(json_string));
+        vary(location, shapes(), false, as_it_is);
+        if (kind == Kind::number) vary(location, numbers(), true, as_it_is);
+        if (kind == Kind::text) vary(location, texts(), false, put(json_string));
         if (kind == Kind::map) {
-            vary(place + ", its key", texts(), false,
+            vary(location + ", its key", texts(), false,
                  put([](const std::string& key) { return "{" + json_string(key) + ":\"a\"}"; }));
         }
         if (kind != Kind::list) return;
         const std::string some =
             present.size() > 4 ? present.substr(1, present.size() - 2) : "\"a\"";
         const std::size_t times = std::min(long_list, long_list_bytes_max / some.size());
-        vary(place, {{"a long list", "[" + repeated(some + ",", times) + some + "]"}}, false,
+        vary(location, {{"a long list", "[" + repeated(some + ",", times) + some + "]"}}, false,
              as_it_is);
     }
 
-    Subject& subject_;
+    TargetCluster& target_;
     Prng prng_;
     std::uint64_t share_;
     std::size_t timeouts_{};
     const Sample* sample_{};
 };
 
-TEST(AwkwardValues, stop_no_agent_and_spoil_no_data) {
+TEST(AwkwardValues, crash_no_agent_and_corrupt_no_data) {
     if (const auto why = hosts::Site::refusal(); !why.empty()) GTEST_SKIP() << why;
     const std::uint64_t seed = std::stoull(setting("DROVER_AWKWARD_SEED", "1"));
     const std::uint64_t share =
-        std::stoull(setting("DROVER_AWKWARD_SHARE", std::to_string(usual_share)));
-    const std::string wanted = setting("DROVER_AWKWARD_ROUTE", "");
-    Subject subject;
-    Walk walk{subject, seed, share};
+        std::stoull(setting("DROVER_AWKWARD_SHARE", std::to_string(default_share)));
+    const std::string route_filter = setting("DROVER_AWKWARD_ROUTE", "");
+    TargetCluster subject;
+    RouteFuzzer fuzzer{subject, seed, share};
     std::size_t routes = 0;
-    // Caught here, so that the cluster still prints its logs.
+    // Catch exceptions here, so that the cluster still prints its logs on failure.
     try {
         subject.bootstrap();
         for (const Sample& sample : all_samples()) {
-            if (sample.route().find(wanted) == std::string::npos) continue;
-            walk.visit(sample);
+            if (sample.route().find(route_filter) == std::string::npos) continue;
+            fuzzer.visit(sample);
             ++routes;
-            if (share == 1) std::cout << walk.requests << " after " << sample.route() << std::endl;
+            if (share == 1)
+                std::cout << fuzzer.requests << " after " << sample.route() << std::endl;
         }
         subject.restart_every_agent();
         subject.save_and_restore_snapshot();
@@ -241,10 +246,10 @@ TEST(AwkwardValues, stop_no_agent_and_spoil_no_data) {
         FAIL() << error.what();
     }
     EXPECT_TRUE(cluster::eventually([&] { return subject.cluster.agrees(); }));
-    EXPECT_EQ(subject.lost_agent(), "");
-    EXPECT_GT(routes, wanted.empty() ? 200U : 0U);
-    std::cout << walk.requests << " requests (" << walk.accepted << " accepted writes), " << routes
-              << " routes, " << walk.parameters << " parameters, " << walk.fields
+    EXPECT_EQ(subject.exited_agent(), "");
+    EXPECT_GT(routes, route_filter.empty() ? 200U : 0U);
+    std::cout << fuzzer.requests << " requests (" << fuzzer.accepted << " accepted writes), "
+              << routes << " routes, " << fuzzer.parameters << " parameters, " << fuzzer.fields
               << " fields, seed " << seed << "\n";
 }
 

@@ -42,7 +42,8 @@ void add_declared(const Descriptor& type, const Path& path, Fields& fields);
 void add_declared(const FieldDescriptor& field, const Path& path, Fields& fields) {
     if (field.message_type() != nullptr) {
         fields.emplace(path, Kind::other);
-        // A free value of a driver's configuration holds itself; the sample gives its shape.
+        // Skip the free-form value type of driver configurations, because it is recursive. The
+        // sample request supplies its shape.
         if (field.message_type()->file() != schema::StringPair::descriptor()->file())
             add_declared(*field.message_type(), path, fields);
     } else if (field.cpp_type() != FieldDescriptor::CPPTYPE_BOOL) {
@@ -68,7 +69,7 @@ void add_declared(const Descriptor& type, const Path& path, Fields& fields) {
     }
 }
 
-JsonValue& made_child(JsonValue& parent, const std::string& step) {
+JsonValue& ensure_child(JsonValue& parent, const std::string& step) {
     if (is_position(step)) {
         if (parent.array() == nullptr || parent.array()->empty()) parent = JsonValue::Array(1);
         return parent.array()->front();
@@ -108,7 +109,7 @@ const JsonValue& value_at(const JsonValue& body, const Path& path) {
 std::string with_field(JsonValue body, const Path& path, const std::string& json) {
     const std::string marker = "the awkward value";
     JsonValue* value = &body;
-    for (const std::string& step : path) value = &made_child(*value, step);
+    for (const std::string& step : path) value = &ensure_child(*value, step);
     *value = marker;
     std::string text = schema::print_json(body);
     return text.replace(text.find(marker) - 1, marker.size() + 2, json);

@@ -1,4 +1,4 @@
-// The fields of a JSON body, and the body with one of them replaced.
+// Lists the fields of a JSON request body, and replaces one field's value.
 #pragma once
 
 #include <cstdint>
@@ -10,18 +10,19 @@
 
 namespace drover::agent::awkward {
 
-// Names of members, and positions in lists as digits.
+// A path into a JSON value: member names, and list indexes written as digits.
 using Path = std::vector<std::string>;
 enum class Kind : std::uint8_t { text, number, list, map, other };
 
-// All that the body holds. `type` adds the fields that it leaves out: "Job:Job" says that the
-// member Job is a schema::Job, and "Namespace" that the whole body is one.
+// Returns every field in the body, plus the omitted fields that the schema type declares. For
+// `type`, "Job:Job" means that the member Job is a schema::Job, and "Namespace" means that the
+// whole body is a schema::Namespace.
 [[nodiscard]] std::map<Path, Kind> fields_of(const schema::JsonValue& body,
                                              const std::string& type);
 
-// Null where the body has nothing there.
+// Returns null if the body has no value at the path.
 [[nodiscard]] const schema::JsonValue& value_at(const schema::JsonValue& body, const Path& path);
-// The body's text with `json` at the path, whose missing parents are made.
+// Returns the body as text with `json` inserted at the path. Missing parents are created.
 [[nodiscard]] std::string with_field(schema::JsonValue body, const Path& path,
                                      const std::string& json);
 

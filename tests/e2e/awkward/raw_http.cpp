@@ -35,7 +35,7 @@ class Connection {
 public:
     Connection(const std::string& address, std::chrono::milliseconds timeout) {
         const timeval limit{timeout.count() / 1000, timeout.count() % 1000 * 1000};
-        const linger reset{1, 0};  // a closed connection holds no port
+        const linger reset{1, 0};  // close with a reset, so that no port stays in TIME_WAIT
         ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
         ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
         ::setsockopt(socket_, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
@@ -43,14 +43,15 @@ public:
         to.sin_family = AF_INET;
         to.sin_port = htons(http_port);
         ::inet_pton(AF_INET, address.c_str(), &to.sin_addr);
-        // A failure shows at the first write.
+        // If the connect fails, the first write fails too.
         std::ignore = ::connect(socket_, reinterpret_cast<const sockaddr*>(&to), sizeof to);
     }
     ~Connection() { ::close(socket_); }
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
 
-    // An agent may answer and close before it has read everything.
+    // Ignores write errors, because an agent may respond and close before it has read the whole
+    // request.
     void write(std::string_view bytes) const {
         while (!bytes.empty()) {
             const ssize_t sent = ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
@@ -97,8 +98,8 @@ RawRequest RawRequest::of(std::string method, const std::string& target) {
     return request;
 }
 
-RawAnswer send_raw(const std::string& address, const RawRequest& request,
-                   std::chrono::milliseconds timeout) {
+RawResponse send_raw(const std::string& address, const RawRequest& request,
+                     std::chrono::milliseconds timeout) {
     constexpr std::string_view end_of_head = "\r\n\r\n", length_field = "\r\nContent-Length: ";
     Connection connection{address, timeout};
     connection.write(bytes_of(request));
@@ -106,7 +107,7 @@ RawAnswer send_raw(const std::string& address, const RawRequest& request,
     while (bytes.find(end_of_head) == std::string::npos) {
         if (!connection.read_more(bytes)) return {0, connection.timed_out};
     }
-    RawAnswer answer;
+    RawResponse answer;
     answer.head = bytes.substr(0, bytes.find(end_of_head));
     answer.status = static_cast<unsigned>(std::atoi(&answer.head[answer.head.find(' ')]));
     const std::size_t field = answer.head.find(length_field);

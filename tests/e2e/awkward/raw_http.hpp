@@ -1,4 +1,5 @@
-// An HTTP client that sends any bytes. The project's own client rejects what this test must send.
+// An HTTP client that sends arbitrary bytes. Drover's own client would reject the invalid requests
+// that this test sends.
 #pragma once
 
 #include <chrono>
@@ -12,27 +13,27 @@ using Pairs = std::vector<std::pair<std::string, std::string>>;
 
 struct RawRequest {
     std::string method;
-    std::vector<std::string> segments;  // of the path; they and the query are encoded when sent
+    std::vector<std::string> segments;  // path segments; percent-encoded on send, like the query
     Pairs query{};
     Pairs headers{};
     std::string body{};
 
-    // From a target such as "/v1/jobs?prefix=a", in which nothing is encoded.
+    // Builds a request from an unencoded target such as "/v1/jobs?prefix=a".
     [[nodiscard]] static RawRequest of(std::string method, const std::string& target);
 };
 
-struct RawAnswer {
-    unsigned status{};  // 0: none came
+struct RawResponse {
+    unsigned status{};  // 0 means that no response arrived
     bool timed_out{};
     std::string head{};
-    std::string body{};  // empty where the head states no length
+    std::string body{};  // empty if the response has no Content-Length
 };
 
-// One connection for one request, to port 4646 of an IPv4 address.
-[[nodiscard]] RawAnswer send_raw(const std::string& address, const RawRequest& request,
-                                 std::chrono::milliseconds timeout);
+// Sends one request on a new connection to port 4646 of an IPv4 address.
+[[nodiscard]] RawResponse send_raw(const std::string& address, const RawRequest& request,
+                                   std::chrono::milliseconds timeout);
 
-// The parts between separators; an empty text has one.
+// Splits the text at each separator. An empty text yields one empty part.
 [[nodiscard]] std::vector<std::string> split(const std::string& text, char separator);
 
 }  // namespace drover::agent::awkward

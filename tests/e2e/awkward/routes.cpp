@@ -23,7 +23,8 @@ std::vector<std::vector<std::string>> rows_of(const char* file) {
     return rows;
 }
 
-// Without a row of its own a route names the test's usual objects, and has no body.
+// The default request for a route without a row in samples.tsv. It refers to the test's standard
+// objects and has no body.
 Sample plain_sample(const std::string& method, const std::string& pattern) {
     Sample sample{method, pattern, pattern};
     RE2::GlobalReplace(&sample.target, ":(job|node|alloc|eval|deployment)", "<\\1>");
@@ -31,7 +32,7 @@ Sample plain_sample(const std::string& method, const std::string& pattern) {
     return sample;
 }
 
-// PUT and POST of one route do the same.
+// Skips POST if the route also has PUT, because the two methods share a handler.
 std::vector<Sample> plain_samples() {
     std::vector<Sample> samples;
     for (const auto& row : rows_of("tests/compatibility/surface.tsv")) {
@@ -65,7 +66,8 @@ std::vector<Sample> all_samples() {
 }
 
 std::set<std::string> all_parameters() {
-    // Any word in lower case may be one. An agent's answer says which of them a route ignores.
+    // Treat every lower-case string literal as a possible parameter name. The agent's warnings
+    // later show which names a route ignores.
     const RE2 word{R"re([({,] ?"([a-z][a-zA-Z_-]{1,24})"[),}])re"};
     std::set<std::string> names;
     for (const auto& file :

@@ -1,4 +1,4 @@
-// The routes of the HTTP API, each with a good request, and the parameters that the agent reads.
+// Lists the HTTP API routes, each with a valid sample request, and the candidate query parameters.
 #pragma once
 
 #include <set>
@@ -7,20 +7,21 @@
 
 namespace drover::agent::awkward {
 
-// Target and body may hold names such as <alloc>, which Subject fills in.
+// A valid request for one route. The target and body may contain placeholders such as <alloc>,
+// which TargetCluster expands.
 struct Sample {
     std::string method;
-    std::string pattern;  // as "/v1/job/:job/scale"
+    std::string pattern;  // for example "/v1/job/:job/scale"
     std::string target;
-    unsigned status{};   // that the good request gets; 0: any
-    bool may_wait{};     // its answer may take as long as a parameter says
+    unsigned status{};   // expected status of the valid request; 0 accepts any
+    bool may_wait{};     // a parameter controls how long the response takes
     std::string type{};  // see fields_of()
     std::string body{};
 
     [[nodiscard]] std::string route() const { return method + " " + pattern; }
 };
 
-// At least one for each route. Throws where samples.tsv names a route that does not exist.
+// Returns at least one sample per route. Throws if samples.tsv names an unknown route.
 [[nodiscard]] std::vector<Sample> all_samples();
 [[nodiscard]] std::set<std::string> all_parameters();
 

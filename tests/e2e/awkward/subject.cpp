@@ -17,7 +17,7 @@ using cluster::Json;
 using cluster::Machine;
 using cluster::text;
 
-constexpr std::uint64_t job_slots = 6;  // so many versions of awkward jobs live at once
+constexpr std::uint64_t job_slots = 6;  // the mutated jobs rotate through this many job IDs
 constexpr rlim_t agent_memory_max = rlim_t{4} << 30;
 
 constexpr const char* agent_settings = R"(
@@ -33,7 +33,7 @@ plugin "raw_exec" {
 }
 )";
 
-// The cluster's own checks send no token.
+// The harness's readiness checks send no token, so they need an anonymous read policy.
 constexpr const char* anonymous_policy = R"(
 namespace "*" { policy = "read" }
 node { policy = "read" }
@@ -57,9 +57,9 @@ std::string first_id(const Json& list) {
 
 }  // namespace
 
-Subject::Subject() : cluster{cluster::AsTheyCome{{}, agent_settings, 3, 1}} {}
+TargetCluster::TargetCluster() : cluster{cluster::AsTheyCome{{}, agent_settings, 3, 1}} {}
 
-void Subject::bootstrap() {
+void TargetCluster::bootstrap() {
     for (Machine* machine : cluster.machines()) start(*machine);
     token_ = text(call("PUT", "/v1/acl/bootstrap"), {"SecretID"});
     call("PUT", "/v1/acl/policy/anonymous",
@@ -69,7 +69,7 @@ void Subject::bootstrap() {
     names_["<unknown>"] = "0191e9b4-3df9-7000-8000-000000000000";
     names_["<server>"] = cluster.server(0).rpc();
     names_["<node>"] = first_id(call("GET", "/v1/nodes"));
-    // Each job is parsed before the names in it have values.
+    // Parse each job file first, then substitute the placeholders in the resulting JSON.
     const std::string service = parsed_job("service.nomad.hcl");
     const std::string periodic = parsed_job("periodic.nomad.hcl");
     names_["<a service>"] = replaced(service, "NAME", "service-<slot>");
@@ -80,15 +80,15 @@ void Subject::bootstrap() {
     prepare();
 }
 
-void Subject::start(Machine& machine) {
+void TargetCluster::start(Machine& machine) {
     machine.start();
-    // A sanitizer reserves terabytes.
+    // Do not limit the memory of a sanitized build, which reserves terabytes of address space.
     if (std::getenv("DROVER_PROGRAM_IS_SANITIZED") != nullptr) return;
     const rlimit limit{agent_memory_max, agent_memory_max};
     ::prlimit(machine.pid(), RLIMIT_DATA, &limit, nullptr);
 }
 
-std::string Subject::parsed_job(const std::string& file) {
+std::string TargetCluster::parsed_job(const std::string& file) {
     const std::string source =
         json_string(cluster::content_of(DROVER_SOURCE_DIR "/tests/e2e/awkward/" + file));
     names_.emplace("<source>", replaced(source, "SERIAL", "1"));
@@ -96,7 +96,7 @@ std::string Subject::parsed_job(const std::string& file) {
     return replaced(schema::print_json(job), "SERIAL", "<serial>");
 }
 
-std::string Subject::filled(std::string text) {
+std::string TargetCluster::expand(std::string text) {
     if (text.find('<') == std::string::npos) return text;
     for (const auto& [name, value] : names_) text = replaced(std::move(text), name, value);
     if (text.find("<serial>") != std::string::npos) ++serial_;
@@ -104,7 +104,8 @@ std::string Subject::filled(std::string text) {
     return replaced(std::move(text), "<slot>", std::to_string(serial_ % job_slots));
 }
 
-RawAnswer Subject::send(const Machine& to, RawRequest request, std::chrono::milliseconds timeout) {
+RawResponse TargetCluster::send(const Machine& to, RawRequest request,
+                                std::chrono::milliseconds timeout) {
     const auto add = [&](const char* name, const std::string& value) {
         if (std::ranges::count(request.headers, name, &Pairs::value_type::first) == 0)
             request.headers.emplace_back(name, value);
@@ -114,7 +115,8 @@ RawAnswer Subject::send(const Machine& to, RawRequest request, std::chrono::mill
     return send_raw(cluster.host_of(to).address(), request, timeout);
 }
 
-Json Subject::call(const std::string& method, const std::string& target, const std::string& body) {
+Json TargetCluster::call(const std::string& method, const std::string& target,
+                         const std::string& body) {
     io::HttpClientOptions options;
     options.address = cluster.server(0).url();
     options.silence_timeout = cluster::patience;
@@ -122,17 +124,17 @@ Json Subject::call(const std::string& method, const std::string& target, const s
     const auto client = io::HttpClient::create(options).value();
     io::HttpResponse last;
     const bool is_done = eventually([&] {
-        const auto response = client->request(method, filled(target), filled(body));
+        const auto response = client->request(method, expand(target), expand(body));
         last = response ? *response : io::HttpResponse{0, {}, response.error().message};
-        return last.status == 200 || !lost_agent().empty();
+        return last.status == 200 || !exited_agent().empty();
     });
-    require(lost_agent().empty(), lost_agent() + " has ended");
+    require(exited_agent().empty(), exited_agent() + " has ended");
     require(is_done, method + " " + target + ": " + std::to_string(last.status) + " " + last.body);
     return schema::parse_json(last.body).value_or(Json{});
 }
 
-void Subject::prepare() {
-    call("PUT", "/v1/system/gc");  // else thousands of replaced allocations slow every list down
+void TargetCluster::prepare() {
+    call("PUT", "/v1/system/gc");  // otherwise thousands of replaced allocations slow every list
     call("PUT", "/v1/namespace", R"({"Name":"spare"})");
     call("PUT", "/v1/node/pools", R"({"Name":"spare"})");
     call("PUT", "/v1/var/spare", R"({"Items":{"key":"value"}})");
@@ -142,7 +144,7 @@ void Subject::prepare() {
     prepare_jobs();
 }
 
-void Subject::prepare_access() {
+void TargetCluster::prepare_access() {
     call("PUT", "/v1/acl/policy/spare", R"({"Name":"spare","Rules":"node { policy = \"read\" }"})");
     call("PUT", "/v1/acl/auth-method",
          R"({"Name":"spare","Type":"JWT","TokenLocality":"local","MaxTokenTTL":"1h",
@@ -158,7 +160,7 @@ void Subject::prepare_access() {
              {"ID"});
 }
 
-void Subject::prepare_jobs() {
+void TargetCluster::prepare_jobs() {
     call("PUT", "/v1/jobs", R"({"Job":<nightly>})");
     call("PUT", "/v1/jobs",
          R"({"Job":{"ID":"encode","Type":"batch","ParameterizedJob":{"MetaOptional":["key"]},
@@ -182,24 +184,25 @@ void Subject::prepare_jobs() {
     names_["<version>"] = std::to_string(cluster::number(call("GET", "/v1/job/web"), {"Version"}));
 }
 
-// An evaluation may stay pending for a good reason, such as a time that it waits for.
-void Subject::wait_for_evaluation(const std::string& id) {
+// Gives up after 100 polls, because an evaluation may legitimately stay pending (if it is delayed,
+// for example).
+void TargetCluster::wait_for_evaluation(const std::string& id) {
     const RawRequest request = RawRequest::of("GET", "/v1/evaluation/" + id);
     for (int i = 0; i < 100; ++i) {
-        const RawAnswer answer = send(cluster.server(0), request);
+        const RawResponse answer = send(cluster.server(0), request);
         if (answer.body.find(R"("Status":"pending")") == std::string::npos) return;
         cluster::pause_for(std::chrono::milliseconds{2});
     }
 }
 
-std::string Subject::lost_agent() {
+std::string TargetCluster::exited_agent() {
     for (Machine* machine : cluster.machines()) {
         if (!machine->runs()) return machine->name();
     }
     return {};
 }
 
-void Subject::restart_every_agent() {
+void TargetCluster::restart_every_agent() {
     for (Machine* machine : cluster.machines())
         require(machine->stop() == 0, machine->name() + " does not stop in order");
     for (Machine* machine : cluster.machines()) {
@@ -212,7 +215,7 @@ void Subject::restart_every_agent() {
     require(eventually([&] { return cluster.is_ready(); }), "the cluster does not come back");
 }
 
-void Subject::save_and_restore_snapshot() {
+void TargetCluster::save_and_restore_snapshot() {
     const std::string file = cluster.server(0).directory() / "awkward.snap";
     for (const char* verb : {"save", "restore"}) {
         std::string output;
@@ -222,7 +225,7 @@ void Subject::save_and_restore_snapshot() {
     }
 }
 
-std::size_t Subject::purge_every_job() {
+std::size_t TargetCluster::purge_every_job() {
     const Json jobs = call("GET", "/v1/jobs?namespace=*");
     for (const Json& job : items(jobs)) {
         call("DELETE", "/v1/job/" + io::percent_encode(text(job, {"ID"})) +

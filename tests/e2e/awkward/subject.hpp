@@ -1,5 +1,5 @@
-// The cluster under test: three servers and a node with access control, and objects of every kind
-// for requests to name.
+// The cluster under test: three servers and one node with ACLs enabled, holding an object of every
+// kind for requests to refer to.
 #pragma once
 
 #include <map>
@@ -10,34 +10,35 @@
 
 namespace drover::agent::awkward {
 
-// Its functions throw where the cluster does not do what is asked.
-class Subject {
+// The methods throw if the cluster fails an operation.
+class TargetCluster {
 public:
-    Subject();
+    TargetCluster();
 
-    // Starts the agents, and makes the objects.
+    // Starts the agents and creates the standard objects.
     void bootstrap();
-    // Makes the objects again that requests have changed or deleted.
+    // Recreates the standard objects, which requests may have changed or deleted.
     void prepare();
-    // The text with each <name> replaced; <serial> and <slot> change with every call.
-    [[nodiscard]] std::string filled(std::string text);
-    // With the management token, unless the request has a token header of its own.
-    [[nodiscard]] RawAnswer send(const cluster::Machine& to, RawRequest request,
-                                 std::chrono::milliseconds timeout = cluster::patience);
+    // Replaces each <placeholder> in the text. <serial> and <slot> advance whenever the text
+    // contains <serial>.
+    [[nodiscard]] std::string expand(std::string text);
+    // Sends the request with the management token, unless the request already has a token header.
+    [[nodiscard]] RawResponse send(const cluster::Machine& to, RawRequest request,
+                                   std::chrono::milliseconds timeout = cluster::patience);
     void wait_for_evaluation(const std::string& id);
-    // The name of an agent that has ended; empty while all run.
-    [[nodiscard]] std::string lost_agent();
+    // Returns the name of an agent that has exited, or an empty string if all are running.
+    [[nodiscard]] std::string exited_agent();
 
     void restart_every_agent();
     void save_and_restore_snapshot();
-    // Returns their number.
+    // Returns the number of jobs purged.
     std::size_t purge_every_job();
 
     cluster::Cluster cluster;
 
 private:
     void start(cluster::Machine& machine);
-    // Retries until the answer is 200.
+    // Retries the request until the status is 200.
     cluster::Json call(const std::string& method, const std::string& target,
                        const std::string& body = {});
     void prepare_access();

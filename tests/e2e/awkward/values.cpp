@@ -15,7 +15,8 @@ std::string repeated(const std::string& part, std::size_t times) {
 }
 
 const std::vector<Value>& texts() {
-    // A cut at any byte splits a character of at least one of the two Japanese texts.
+    // The two Japanese strings are offset by one byte, so truncation at any length splits a
+    // character in at least one of them.
     static const std::vector<Value> all{
         {"Latin-1", "caf\xe9", true},
         {"half a character", "a\xe3\x82"},

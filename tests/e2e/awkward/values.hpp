@@ -1,4 +1,4 @@
-// The awkward values that the test puts into requests.
+// The malformed and extreme values that the test puts into requests.
 #pragma once
 
 #include <string>
@@ -7,18 +7,19 @@
 namespace drover::agent::awkward {
 
 struct Value {
-    std::string name;  // for reports
+    std::string name;  // shown in failure messages
     std::string bytes;
-    bool is_always_sent{};  // also in the short form: a value of this kind has stopped a cluster
+    // Sent even in a sampled run, because a value of this kind once brought a cluster down.
+    bool is_always_sent{};
 };
 
 [[nodiscard]] const std::vector<Value>& texts();
 [[nodiscard]] const std::vector<Value>& numbers();
-// Whole JSON values of a shape that no field expects.
+// Returns complete JSON values whose shape no field expects.
 [[nodiscard]] const std::vector<Value>& shapes();
 
 [[nodiscard]] std::string repeated(const std::string& part, std::size_t times);
-// A JSON string that holds these very bytes, valid or not.
+// Quotes the bytes as a JSON string, even if they are not valid UTF-8.
 [[nodiscard]] std::string json_string(const std::string& bytes);
 
 }  // namespace drover::agent::awkward

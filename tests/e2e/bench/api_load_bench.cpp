@@ -1,6 +1,6 @@
-// What readers cost a server that holds many allocations: the latency of 2,000 mixed requests a
-// second beside 200 blocking watchers, the median commit with and without that load (five runs in
-// turn), and how far one list of all allocations raises the server's memory.
+// Measures API load on a server with many allocations: the latency of 2,000 mixed requests per
+// second alongside 200 blocking queries, the median commit latency with and without that load (five
+// alternating runs), and the memory growth caused by listing all allocations.
 #include <benchmark/benchmark.h>
 #include <unistd.h>
 
@@ -16,10 +16,10 @@ namespace {
 
 using Milliseconds = std::chrono::duration<double, std::milli>;
 
-constexpr std::size_t allocations_of_a_job = 100, watchers = 200, askers = 20;
-constexpr std::chrono::milliseconds pace_of_an_asker{10};
+constexpr std::size_t allocations_per_job = 100, watchers = 200, load_clients = 20;
+constexpr std::chrono::milliseconds request_interval{10};
 
-// Nomad's Go client asks for gzip.
+// The default encoding is gzip because Nomad's Go client requests it.
 std::unique_ptr<io::HttpClient> reader_of(const Machine& server, const char* coding = "gzip") {
     io::HttpClientOptions options;
     options.address = server.url();
@@ -55,30 +55,34 @@ struct Measured {
     }
 };
 
-// A tenth of the watchers wait on jobs that the askers write, and so are woken.
+// Runs a blocking query in a loop. A tenth of the watchers watch jobs that the load clients write,
+// so their queries return early.
 void watch(const std::stop_token& stop, const Machine& server, const std::string& path,
            Measured& measured) {
     const auto http = reader_of(server);
     for (std::string index = "0"; !stop.stop_requested();) {
         const auto answer = http->request("GET", path + "?wait=2s&index=" + index);
         measured.note(answer, std::nullopt);
-        const auto* told = answer ? io::find_header(answer->headers, "X-Nomad-Index") : nullptr;
-        if (told == nullptr) return;
-        index = *told;
+        const auto* next_index =
+            answer ? io::find_header(answer->headers, "X-Nomad-Index") : nullptr;
+        if (next_index == nullptr) return;
+        index = *next_index;
     }
 }
 
-// An open loop: a request's time counts from when it was due. One in fifty is a write.
-void ask(const std::stop_token& stop, const Machine& server, std::size_t own,
-         const std::vector<std::string>& paths, Measured& measured) {
+// Generates open-loop load: latency is measured from each request's scheduled time. One request in
+// fifty is a write.
+void generate_load(const std::stop_token& stop, const Machine& server, std::size_t own,
+                   const std::vector<std::string>& paths, Measured& measured) {
     const auto http = reader_of(server);
     auto due = Clock::now() + std::chrono::microseconds{500} * static_cast<int>(own);
-    for (std::size_t turn = own * 997; !stop.stop_requested(); ++turn, due += pace_of_an_asker) {
+    for (std::size_t sequence = own * 997; !stop.stop_requested();
+         ++sequence, due += request_interval) {
         std::this_thread::sleep_until(due);
-        measured.note(turn % 50 == 0
+        measured.note(sequence % 50 == 0
                           ? http->request("PUT", "/v1/jobs",
-                                          placed_job("own-" + std::to_string(own), 0, turn))
-                          : http->request("GET", paths[turn % paths.size()]),
+                                          placed_job("own-" + std::to_string(own), 0, sequence))
+                          : http->request("GET", paths[sequence % paths.size()]),
                       due);
     }
 }
@@ -97,7 +101,8 @@ double median_commit(const Machine& server, std::chrono::seconds time, Measured&
     return quantile(commits, 50);
 }
 
-// Places the jobs, and returns what the askers ask for; nothing where a job is not placed in time.
+// Registers and places the jobs, and returns the paths that the load clients read. Returns an empty
+// list if a job is not placed in time.
 std::vector<std::string> fill(const Machine& server, std::size_t jobs) {
     Api api = server.api();
     const auto write = [&](const std::string& id, std::size_t count) {
@@ -105,14 +110,14 @@ std::vector<std::string> fill(const Machine& server, std::size_t jobs) {
                Written::Fate::done;
     };
     std::vector<std::string> paths;
-    for (std::size_t i = 0; i < askers; ++i) (void)write("own-" + std::to_string(i), 0);
+    for (std::size_t i = 0; i < load_clients; ++i) (void)write("own-" + std::to_string(i), 0);
     for (std::size_t i = 0; i < jobs; ++i) {
         Json placed;
         const auto is_placed = [&] {
             placed = api.get(job_path(i) + "/allocations").value_or(Json{});
-            return items(placed).size() == allocations_of_a_job;
+            return items(placed).size() == allocations_per_job;
         };
-        if (!write("job-" + std::to_string(i), allocations_of_a_job) || !eventually(is_placed))
+        if (!write("job-" + std::to_string(i), allocations_per_job) || !eventually(is_placed))
             return {};
         const std::string id = text(items(placed).front(), {"ID"});
         paths.insert(paths.end(),
@@ -125,7 +130,7 @@ std::vector<std::string> fill(const Machine& server, std::size_t jobs) {
     return paths;
 }
 
-// The server is the only child of this program.
+// Finds the server as the only child process of this benchmark.
 std::string status_file_of_server() {
     const std::string own = std::to_string(::getpid());
     return "/proc/" +
@@ -141,8 +146,8 @@ void measure_list(benchmark::State& state, const Machine& server) {
     const double before = resident_mib();
     double most = before, bytes = 0;
     const auto answer = reader_of(server, "identity")
-                            ->stream("GET", "/v1/allocations", "", [&](std::string_view piece) {
-                                bytes += static_cast<double>(piece.size());
+                            ->stream("GET", "/v1/allocations", "", [&](std::string_view chunk) {
+                                bytes += static_cast<double>(chunk.size());
                                 most = std::max(most, resident_mib());
                                 return true;
                             });
@@ -152,10 +157,10 @@ void measure_list(benchmark::State& state, const Machine& server) {
 }
 
 void api_load(benchmark::State& state) {
-    const auto jobs = static_cast<std::size_t>(state.range(0)) / allocations_of_a_job;
+    const auto jobs = static_cast<std::size_t>(state.range(0)) / allocations_per_job;
     const std::chrono::seconds time{state.range(1)};
     raise_open_files_limit();
-    // The server block is closed, and the block of limits opened in its place.
+    // These settings close the server block and open a limits block, which the harness then closes.
     Servers servers{1, "}\nlimits {\nhttp_max_conns_per_client = 0\n"};
     if (!servers.leader()) return state.SkipWithError("no server leads");
     const Machine& server = servers[0];
@@ -171,13 +176,14 @@ void api_load(benchmark::State& state) {
         std::vector<std::jthread> load;
         for (std::size_t i = 0; i < watchers; ++i) {
             load.emplace_back(watch, std::cref(server),
-                              i < askers ? "/v1/job/own-" + std::to_string(i)
-                                         : job_path(i % jobs) + "/allocations",
+                              i < load_clients ? "/v1/job/own-" + std::to_string(i)
+                                               : job_path(i % jobs) + "/allocations",
                               std::ref(measured));
         }
         pause_for(std::chrono::seconds{1});
-        for (std::size_t i = 0; i < askers; ++i)
-            load.emplace_back(ask, std::cref(server), i, std::cref(paths), std::ref(measured));
+        for (std::size_t i = 0; i < load_clients; ++i)
+            load.emplace_back(generate_load, std::cref(server), i, std::cref(paths),
+                              std::ref(measured));
         loaded.push_back(median_commit(server, time, measured));
         for (std::jthread& thread : load) thread.request_stop();
     }
@@ -189,7 +195,7 @@ void api_load(benchmark::State& state) {
     state.counters["commit_loaded_ms"] = quantile(loaded, 50);
 }
 
-// Arguments: allocations, seconds of each run.
+// Arguments: the number of allocations, and the duration of each run in seconds.
 BENCHMARK(api_load)->Args({1000, 1})->Args({100'000, 5})->Iterations(5)->Unit(benchmark::kSecond);
 
 }  // namespace

@@ -1,5 +1,6 @@
-// The share of a core that a whole agent, server and node in one, takes for 10,000 checks: half tcp
-// and half http, every 10 s. Kernel time counts; the targets run in the benchmark's own process.
+// Measures the CPU use of a combined server and client agent that runs 10,000 health checks every
+// 10 s, half tcp and half http. Kernel time is included. The check targets run in the benchmark's
+// process.
 #include <benchmark/benchmark.h>
 #include <unistd.h>
 
@@ -46,9 +47,9 @@ std::string job_with_checks(int allocations, const std::string& port) {
 
 void checks_of_allocations(benchmark::State& bench) {
     std::atomic<int> requests{0};
-    const auto target = io::HttpServer::start({}, [&](const auto&, const auto& asker) {
+    const auto target = io::HttpServer::start({}, [&](const auto&, const auto& responder) {
                             ++requests;
-                            asker.respond({200, {}, "ok"});
+                            responder.respond({200, {}, "ok"});
                         }).value();
     DevMachine agent{
         "client {\n memory_total_mb = 100000\n cpu_total_compute = 10000\n"

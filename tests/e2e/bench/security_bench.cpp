@@ -1,5 +1,6 @@
-// What protection costs: requests a second of a guarded server beside those of an open one. Both
-// run all the time and are measured in turn; each figure is the median of ten such pairs.
+// Measures the cost of ACLs, TLS and audit logging by comparing the request rates of a secured and
+// an unsecured server. Both servers stay up and are measured alternately. Each figure is the median
+// of ten pairs of runs.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -11,11 +12,11 @@
 namespace drover::agent::closing {
 namespace {
 
-constexpr std::size_t connections = 8;  // each is kept alive
+constexpr std::size_t connections = 8;  // keep-alive connections
 constexpr std::size_t pairs = 10;
-constexpr std::chrono::seconds turn{1};
+constexpr std::chrono::seconds run_time{1};
 
-bool ask_once(io::HttpClient& client, std::size_t connection, std::uint64_t number, bool writes) {
+bool send_once(io::HttpClient& client, std::size_t connection, std::uint64_t number, bool writes) {
     const std::string id = "job-" + std::to_string(connection);
     if (!writes) {
         const auto answer = client.request("GET", "/v1/job/" + id);
@@ -27,38 +28,38 @@ bool ask_once(io::HttpClient& client, std::size_t connection, std::uint64_t numb
     return answer && answer->status == 200;
 }
 
-double rate_of(const GuardedCluster& agents, bool writes) {
+double rate_of(const SecuredCluster& agents, bool writes) {
     static std::atomic<std::uint64_t> number{1};
     std::atomic<std::uint64_t> done{0};
-    // The handshakes come before the turn.
+    // Connect first, so that the handshakes are not measured.
     std::vector<std::unique_ptr<io::HttpClient>> clients(connections);
     for (auto& client : clients) {
         client = agents.connect(0);
         (void)client->request("GET", "/v1/regions");
     }
-    const auto until = cluster::Clock::now() + turn;
-    std::vector<std::jthread> askers;
-    askers.reserve(connections);
+    const auto until = cluster::Clock::now() + run_time;
+    std::vector<std::jthread> workers;
+    workers.reserve(connections);
     for (std::size_t i = 0; i < connections; ++i) {
-        askers.emplace_back([&, i] {
+        workers.emplace_back([&, i] {
             while (cluster::Clock::now() < until)
-                done += ask_once(*clients[i], i, ++number, writes) ? 1U : 0U;
+                done += send_once(*clients[i], i, ++number, writes) ? 1U : 0U;
         });
     }
-    askers.clear();
-    return static_cast<double>(done) / static_cast<double>(turn.count());
+    workers.clear();
+    return static_cast<double>(done) / static_cast<double>(run_time.count());
 }
 
-// It asks with a client token, so that a policy is looked at.
-bool prepare(GuardedCluster& agents, const Guards& guards) {
-    agents.run(0, guards);
-    if (guards.acl) {
+// With ACLs enabled, the benchmark uses a client token so that every request evaluates a policy.
+bool prepare(SecuredCluster& agents, const SecurityOptions& security) {
+    agents.run(0, security);
+    if (security.acl) {
         if (!cluster::eventually([&] { return agents.bootstrap(); })) return false;
-        (void)agents.ask(
+        (void)agents.send(
             0, "POST", "/v1/acl/policy/jobs",
             R"({"Name": "jobs", "Rules": "namespace \"default\" { policy = \"write\" }"})");
         const auto made =
-            agents.ask(0, "POST", "/v1/acl/token", R"({"Type": "client", "Policies": ["jobs"]})");
+            agents.send(0, "POST", "/v1/acl/token", R"({"Type": "client", "Policies": ["jobs"]})");
         agents.token =
             cluster::text(schema::parse_json(made.body).value_or(cluster::Json{}), {"SecretID"});
     }
@@ -70,18 +71,18 @@ double median_of(std::vector<double> values) {
     return (values[values.size() / 2] + values[(values.size() - 1) / 2]) / 2;
 }
 
-void cost(benchmark::State& bench, const Guards& guards, bool writes) {
-    GuardedCluster open{1, 0};
-    GuardedCluster guarded{1, 0};
-    if (!prepare(open, {}) || !prepare(guarded, guards))
+void cost(benchmark::State& bench, const SecurityOptions& security, bool writes) {
+    SecuredCluster open{1, 0};
+    SecuredCluster secured{1, 0};
+    if (!prepare(open, {}) || !prepare(secured, security))
         return bench.SkipWithError("a server takes no writes");
     std::vector<double> rates;
     std::vector<double> ratios;
     while (bench.KeepRunning()) {
-        // Which of them goes first changes from pair to pair.
+        // Alternate which server is measured first.
         const bool open_first = rates.size() % 2 == 0;
-        const double first = rate_of(open_first ? open : guarded, writes);
-        const double second = rate_of(open_first ? guarded : open, writes);
+        const double first = rate_of(open_first ? open : secured, writes);
+        const double second = rate_of(open_first ? secured : open, writes);
         rates.push_back(open_first ? first : second);
         ratios.push_back(open_first ? second / first : first / second);
     }
@@ -89,11 +90,11 @@ void cost(benchmark::State& bench, const Guards& guards, bool writes) {
     bench.counters["ratio"] = median_of(ratios);
 }
 
-BENCHMARK_CAPTURE(cost, reads_with_acl_and_tls, Guards{.acl = true, .tls = true}, false)
+BENCHMARK_CAPTURE(cost, reads_with_acl_and_tls, SecurityOptions{.acl = true, .tls = true}, false)
     ->Iterations(pairs);
-BENCHMARK_CAPTURE(cost, writes_with_acl_and_tls, Guards{.acl = true, .tls = true}, true)
+BENCHMARK_CAPTURE(cost, writes_with_acl_and_tls, SecurityOptions{.acl = true, .tls = true}, true)
     ->Iterations(pairs);
-BENCHMARK_CAPTURE(cost, writes_with_audit, Guards{.audit = true}, true)->Iterations(pairs);
+BENCHMARK_CAPTURE(cost, writes_with_audit, SecurityOptions{.audit = true}, true)->Iterations(pairs);
 
 }  // namespace
 }  // namespace drover::agent::closing

@@ -1,4 +1,5 @@
-// How soon scaling reaches a proxy, and what templates cost while nothing changes.
+// Measures how quickly a scaled job appears in a proxy's template, and the CPU cost of idle
+// templates.
 #include <benchmark/benchmark.h>
 #include <time.h>
 
@@ -27,7 +28,7 @@ void scaling_reaches_the_proxy(benchmark::State& state) {
 }
 BENCHMARK(scaling_reaches_the_proxy)->Iterations(1)->UseManualTime()->Unit(benchmark::kSecond);
 
-// Kernel time is included.
+// Returns the agent's CPU time, including kernel time.
 double processor_seconds(const Machine& machine) {
     clockid_t clock{};
     timespec used{};
@@ -36,7 +37,8 @@ double processor_seconds(const Machine& machine) {
     return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
-// Tasks of the mock driver have no processes, so that one machine holds thousands.
+// The job uses the mock driver, which starts no processes, so one machine can run thousands of
+// tasks.
 std::string watchers_job(int count, bool are_distinct) {
     const std::string own = are_distinct ? "(env `NOMAD_ALLOC_INDEX`)" : "0";
     return "job \"watchers\" {\n update {\n max_parallel = 0\n }\n group \"g\" {\n count = " +
@@ -48,8 +50,9 @@ std::string watchers_job(int count, bool are_distinct) {
            own + ")).k }}{{ nomadService (print `s-` " + own + ") }}\"\n }\n }\n }\n}\n";
 }
 
-// Arguments: the number of tasks, whether each follows a variable and a service of its own, and the
-// seconds before the minute. From 150 seconds on, the waits of blocking queries run out.
+// Arguments: the number of tasks, whether each task watches its own variable and service, and the
+// delay in seconds before the measured minute. After 150 seconds, blocking queries begin to time
+// out and are sent again.
 void quiet_minute(benchmark::State& state) {
     const int count = static_cast<int>(state.range(0));
     const bool are_distinct = state.range(1) != 0;
@@ -74,7 +77,7 @@ void quiet_minute(benchmark::State& state) {
         state.counters["server_percent"] = of_server / 0.6;
         state.counters["node_percent"] = of_node / 0.6;
 
-        // They were quiet, and not dead.
+        // Change a variable to confirm that the templates were idle but still watching.
         Json::Array changed = agents.allocations("watchers");
         std::erase_if(changed, [&](const Json& one) {
             return are_distinct && !text(one, {"Name"}).ends_with("[0]");

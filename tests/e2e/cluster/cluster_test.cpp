@@ -188,7 +188,7 @@ TEST(Cluster, leadership_goes_where_the_operator_sends_it) {
     const std::size_t next = (*leader + 1) % 3;
     const std::string peer = peer_id(cluster.server(next));
     for (const std::string expected :
-         {"Transferred leadership to ", "Leadership was there already: "}) {
+         {"Transferred leadership to ", "The server is already the leader: "}) {
         std::string output;
         EXPECT_EQ(cluster.server(*leader).command(
                       {"operator", "raft", "transfer-leadership", "-peer-id", peer}, output),

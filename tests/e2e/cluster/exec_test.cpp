@@ -1,5 +1,5 @@
-// Commands in tasks, asked for at every agent of a cluster: at the node's own, at the server, which
-// passes on, and at another node's, which asks the server.
+// Tests `alloc exec` and job actions through each agent of a cluster: the task's own node, the
+// server (which forwards to that node), and another node (which forwards to the server).
 #include <gtest/gtest.h>
 #include <poll.h>
 #include <pty.h>
@@ -44,10 +44,10 @@ std::string client_blocks(const std::string& server) {
            "\"]\n}\nplugin \"raw_exec\" {\n  config {\n    enabled = true\n  }\n}\n";
 }
 
-// A command under a terminal of its own, as a person has one.
-class Typist {
+// Runs a command on a pseudo-terminal, as an interactive user would.
+class TerminalSession {
 public:
-    explicit Typist(std::vector<std::string> command) {
+    explicit TerminalSession(std::vector<std::string> command) {
         std::vector<char*> arguments;
         for (auto& one : command) arguments.push_back(one.data());
         arguments.push_back(nullptr);
@@ -59,13 +59,13 @@ public:
         }
         ::tcgetattr(terminal_, &before_);
     }
-    ~Typist() {
+    ~TerminalSession() {
         ::kill(pid_, SIGKILL);
         ::waitpid(pid_, nullptr, WNOHANG);
         ::close(terminal_);
     }
-    Typist(const Typist&) = delete;
-    Typist& operator=(const Typist&) = delete;
+    TerminalSession(const TerminalSession&) = delete;
+    TerminalSession& operator=(const TerminalSession&) = delete;
 
     void type(const std::string& keys) const {
         (void)!::write(terminal_, keys.data(), keys.size());
@@ -88,7 +88,7 @@ public:
         const winsize size{rows, columns, 0, 0};
         ::ioctl(terminal_, TIOCSWINSZ, &size);
     }
-    [[nodiscard]] bool is_as_before() const {
+    [[nodiscard]] bool is_restored() const {
         termios now{};
         ::tcgetattr(terminal_, &now);
         return now.c_lflag == before_.c_lflag && now.c_iflag == before_.c_iflag &&
@@ -113,7 +113,7 @@ private:
     std::string seen_;
 };
 
-class CommandsInTasks : public testing::Test {
+class AllocExec : public testing::Test {
 protected:
     static void SetUpTestSuite() {
         if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
@@ -186,7 +186,7 @@ protected:
     static inline Site* site_ = nullptr;
 };
 
-TEST_F(CommandsInTasks, run_from_every_agent_and_end_with_their_own_exit_code) {
+TEST_F(AllocExec, works_through_every_agent_and_returns_the_exit_code) {
     for (const Machine& machine : site_->machines) {
         std::string output;
         EXPECT_EQ(
@@ -196,7 +196,7 @@ TEST_F(CommandsInTasks, run_from_every_agent_and_end_with_their_own_exit_code) {
     }
 }
 
-TEST_F(CommandsInTasks, much_input_and_output_arrives_unchanged) {
+TEST_F(AllocExec, large_input_and_output_arrive_unchanged) {
     for (const Machine& machine : site_->machines) {
         const fs::path input = site_->root / "input", back = site_->root / "back";
         std::string output;
@@ -214,30 +214,30 @@ TEST_F(CommandsInTasks, much_input_and_output_arrives_unchanged) {
     }
 }
 
-TEST_F(CommandsInTasks, have_the_terminal_of_the_person_who_asks) {
+TEST_F(AllocExec, uses_and_restores_the_callers_terminal) {
     for (const Machine& machine : site_->machines) {
-        Typist person{exec(machine, {"web", "sh"})};
-        person.type("stty size; tty\r");
-        EXPECT_TRUE(person.sees("31 97")) << person.seen();
-        EXPECT_TRUE(person.sees("/dev/pts/")) << person.seen();
-        EXPECT_FALSE(person.is_as_before()) << "every key is for the command";
-        person.resize(40, 120);
-        person.type("sleep 0.2; stty size\r");
-        EXPECT_TRUE(person.sees("40 120")) << person.seen();
-        person.type("exit 9\r");
-        EXPECT_EQ(person.exit_code(), 9) << person.seen();
-        EXPECT_TRUE(person.is_as_before());
+        TerminalSession session{exec(machine, {"web", "sh"})};
+        session.type("stty size; tty\r");
+        EXPECT_TRUE(session.sees("31 97")) << session.seen();
+        EXPECT_TRUE(session.sees("/dev/pts/")) << session.seen();
+        EXPECT_FALSE(session.is_restored()) << "every key is for the command";
+        session.resize(40, 120);
+        session.type("sleep 0.2; stty size\r");
+        EXPECT_TRUE(session.sees("40 120")) << session.seen();
+        session.type("exit 9\r");
+        EXPECT_EQ(session.exit_code(), 9) << session.seen();
+        EXPECT_TRUE(session.is_restored());
     }
 }
 
-TEST_F(CommandsInTasks, end_when_nobody_wants_them_any_more) {
+TEST_F(AllocExec, kills_the_command_when_the_caller_disconnects) {
     for (const Machine& machine : site_->machines) {
         {
-            Typist person{exec(machine, {"web", "sleep", "4711"})};
+            TerminalSession session{exec(machine, {"web", "sleep", "4711"})};
             ASSERT_TRUE(eventually([] { return processes_of("sleep 4711") == 1; }));
-            person.type("~.");
-            EXPECT_EQ(person.exit_code(), 1) << person.seen();
-            EXPECT_TRUE(person.is_as_before());
+            session.type("~.");
+            EXPECT_EQ(session.exit_code(), 1) << session.seen();
+            EXPECT_TRUE(session.is_restored());
         }
         EXPECT_TRUE(eventually([] { return processes_of("sleep 4711") == 0; })) << machine.name();
         {
@@ -248,22 +248,22 @@ TEST_F(CommandsInTasks, end_when_nobody_wants_them_any_more) {
     }
 }
 
-TEST_F(CommandsInTasks, that_cannot_run_are_refused_in_one_line) {
+TEST_F(AllocExec, reports_an_unknown_command_or_task_in_one_line) {
     struct Row {
         std::vector<std::string> arguments;
-        const char* told;
+        const char* expected;
     };
     for (const Row& row :
          {Row{{"web", "no-such-thing"}, "the task has no command \"no-such-thing\""},
           Row{{"-task=other", "web", "true"}, "unknown task name \"other\""}}) {
         std::string output;
         EXPECT_EQ(run_at(site_->machines.back(), row.arguments, output), 1);
-        EXPECT_NE(output.find(row.told), std::string::npos) << output;
+        EXPECT_NE(output.find(row.expected), std::string::npos) << output;
         EXPECT_EQ(std::count(output.begin(), output.end(), '\n'), 1) << output;
     }
 }
 
-TEST_F(CommandsInTasks, that_a_job_has_ready_are_its_actions) {
+TEST_F(AllocExec, lists_and_runs_job_actions) {
     for (const Machine& machine : site_->machines) {
         std::string output;
         EXPECT_EQ(machine.command({"job", "action", "-job=web"}, output), 0);
@@ -274,7 +274,7 @@ TEST_F(CommandsInTasks, that_a_job_has_ready_are_its_actions) {
     }
 }
 
-TEST_F(CommandsInTasks, and_what_they_use_is_told_by_every_agent) {
+TEST_F(AllocExec, every_agent_reports_resource_usage) {
     const auto allocation =
         site_->machines.front().api().get("/v1/allocation/" + site_->allocation);
     ASSERT_TRUE(allocation);
@@ -289,18 +289,18 @@ TEST_F(CommandsInTasks, and_what_they_use_is_told_by_every_agent) {
     }
 }
 
-// The last one: it takes the task away.
-TEST_F(CommandsInTasks, zz_end_with_their_task_and_say_so) {
+// This test must run last, because it stops the shared job.
+TEST_F(AllocExec, zz_ends_with_an_error_when_the_task_stops) {
     std::string output;
     Process follower{{DROVER_PROGRAM, "alloc", "logs", "-f", "-job",
                       "-address=" + site_->machines[1].url(), "web"},
                      site_->root / "followed"};
-    Typist person{exec(site_->machines.back(), {"web", "sleep", "4712"})};
+    TerminalSession session{exec(site_->machines.back(), {"web", "sleep", "4712"})};
     ASSERT_TRUE(eventually([] { return processes_of("sleep 4712") == 1; }));
     ASSERT_EQ(site_->machines.front().command({"job", "stop", "-detach", "web"}, output), 0);
-    EXPECT_EQ(person.exit_code(), 1);
-    EXPECT_TRUE(person.sees("the task has ended, and the command with it")) << person.seen();
-    EXPECT_TRUE(person.is_as_before());
+    EXPECT_EQ(session.exit_code(), 1);
+    EXPECT_TRUE(session.sees("the task has ended, and the command with it")) << session.seen();
+    EXPECT_TRUE(session.is_restored());
     EXPECT_TRUE(eventually([&] { return !follower.runs(); })) << "its output has an end, too";
     EXPECT_EQ(follower.exit_code(), 0);
     EXPECT_EQ(content_of(site_->root / "followed"), "ready\n");

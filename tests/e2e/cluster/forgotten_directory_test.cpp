@@ -1,4 +1,5 @@
-// Folders of allocations that an agent has forgotten: it was killed before they were gone.
+// Tests the cleanup of allocation directories left behind by an agent that was killed before it
+// deleted them.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -10,7 +11,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// How often the agent has started and registered its node, by its log.
+// Counts the node registrations in the agent's log, one per start.
 int registrations(const Machine& machine) {
     std::ifstream log{machine.log()};
     int count = 0;
@@ -20,7 +21,7 @@ int registrations(const Machine& machine) {
     return count;
 }
 
-TEST(ForgottenDirectory, GoesWhenTheAgentStartsAgain) {
+TEST(ForgottenDirectory, IsRemovedWhenTheAgentRestarts) {
     LoneServer agent{"}\nclient {\n  enabled = true\n"};
     Machine& machine = agent.machine();
     const fs::path allocations = machine.directory() / "data" / "alloc";
@@ -33,7 +34,8 @@ TEST(ForgottenDirectory, GoesWhenTheAgentStartsAgain) {
     EXPECT_TRUE(eventually([&] { return !fs::exists(forgotten); }));
     EXPECT_TRUE(fs::exists(allocations / "not-an-allocation"));
 
-    // Without the agent's state nobody knows whose they are.
+    // An agent that has lost its client state cannot tell whether a directory is in use, so it
+    // keeps the directory.
     ASSERT_TRUE(eventually([&] { return registrations(machine) == 2; }));
     machine.kill();
     fs::create_directories(forgotten);

@@ -77,7 +77,7 @@ const std::vector<Damage>& damages() {
              name[0] = '1';
              fs::rename(file, file.parent_path() / name);
          },
-         "server/raft/snapshots/1", "name does not say what is inside"},
+         "server/raft/snapshots/1", "name does not match its content"},
         {"the snapshots are gone, and the log was compacted",
          [](const fs::path& data, std::uint64_t) { fs::remove(newest_snapshot(data)); },
          "server/raft", "the log begins after entry"},
@@ -133,7 +133,7 @@ const std::vector<Damage>& damages() {
          "server/raft/version", "downgrade"},
         {"the server forgot who it is",
          [](const fs::path& data, std::uint64_t) { fs::remove(data / "server" / "node-id"); },
-         "server/node-id", "the server would be another one"},
+         "server/node-id", "would start with a new ID"},
         {"the promise is no promise",
          [](const fs::path& data, std::uint64_t) {
              replace(data / "server" / "join-promise", "\xff\xff\xff");

@@ -1,5 +1,5 @@
-// An agent is killed when a task runs, and before its state says so: it knows on its next start
-// that it has asked for the task, and not what came of that.
+// Tests an agent that is killed after it starts a task but before it stores the task's handle.
+// After the restart, its state shows that the start was requested but not whether it succeeded.
 #include <fstream>
 
 #include "engine/schema/client_state.pb.h"
@@ -46,7 +46,7 @@ job "once" {
 }
 )";
 
-// Takes back what was stored of the task's start.
+// Rewinds the stored task record to the stage before the start was recorded.
 void forget_the_start(const std::string& data) {
     auto store = io::RocksStore::open(data + "/client/state");
     ASSERT_TRUE(store.has_value()) << store.error().message;
@@ -74,16 +74,16 @@ std::string content_of(const fs::path& path) {
     return {std::istreambuf_iterator<char>{file}, {}};
 }
 
-TEST(KilledAgent, FindsATaskWhoseStartItHadNotStored) {
+TEST(KilledAgent, ReattachesToATaskWhoseStartWasNotStored) {
     LoneServer agent{with_a_client};
     Machine& machine = agent.machine();
     std::ofstream{machine.directory() / "once.nomad"} << job_file;
-    std::string said;
+    std::string output;
     ASSERT_TRUE(eventually([&] {
         return machine.command(
                    {"job", "run", "-detach", (machine.directory() / "once.nomad").string()},
-                   said) == 0;
-    })) << said;
+                   output) == 0;
+    })) << output;
     const auto allocation = [&] {
         const auto all = machine.api().get("/v1/job/once/allocations");
         return all && items(*all).size() == 1 ? items(*all).front() : Json{};
@@ -95,10 +95,11 @@ TEST(KilledAgent, FindsATaskWhoseStartItHadNotStored) {
     const std::string process = content_of(log);
     machine.kill();
     forget_the_start(agent.data());
-    // What the task was given cannot be prepared a second time.
-    const fs::path told = folder / "once" / "local" / "told";
-    fs::remove(told);
-    fs::create_directories(told / "in the way");
+    // Put a directory at the template's destination, so that preparing the task a second time would
+    // fail.
+    const fs::path destination = folder / "once" / "local" / "told";
+    fs::remove(destination);
+    fs::create_directories(destination / "in the way");
 
     machine.start();
     EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "running"; }));

@@ -1,5 +1,5 @@
-// Tasks that are paused, and commands that their node refuses, from every agent of a cluster: its
-// own, the server, which passes on, and another node's, which asks the server.
+// Tests `alloc pause` and `disable_remote_exec` through each agent of a cluster: the task's own
+// node, the server (which forwards to that node), and another node (which forwards to the server).
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -32,9 +32,9 @@ job "web" {
   }
 })";
 
-class ToldTasks : public testing::Test {
+class PausedTasks : public testing::Test {
 protected:
-    ToldTasks() {
+    PausedTasks() {
         const auto port = [this](int i) { return static_cast<std::uint16_t>(ports_.first() + i); };
         machines_.emplace_back("server", root_, port(0),
                                "server {\n  enabled = true\n  bootstrap_expect = 1\n}\n");
@@ -51,9 +51,9 @@ protected:
             std::string output;
             return machines_.front().command({"job", "run", "-detach", file.string()}, output) == 0;
         }));
-        EXPECT_TRUE(stands_at("running"));
+        EXPECT_TRUE(reaches_state("running"));
     }
-    ~ToldTasks() override {
+    ~PausedTasks() override {
         machines_.clear();
         std::error_code ignored;
         fs::remove_all(root_, ignored);
@@ -68,7 +68,7 @@ protected:
         const auto all = machines_.front().api().get("/v1/allocations");
         return all && !items(*all).empty() ? items(*all).front() : Json{};
     }
-    bool stands_at(const std::string& state) {
+    bool reaches_state(const std::string& state) {
         return eventually(
             [&] { return text(allocation(), {"TaskStates", "server", "State"}) == state; });
     }
@@ -85,16 +85,16 @@ protected:
     std::deque<Machine> machines_;
 };
 
-TEST_F(ToldTasks, are_paused_and_go_on_as_any_agent_is_asked) {
+TEST_F(PausedTasks, are_paused_and_resumed_through_any_agent) {
     for (const Machine& machine : machines_) {
         command(machine, {"pause", "-job", "web", "server"}, 0);
         EXPECT_EQ(command(machine, {"pause", "-status", "-job", "web", "server"}, 0),
                   "Pause state: \"force_pause\"\n");
-        EXPECT_TRUE(stands_at("pending"));
+        EXPECT_TRUE(reaches_state("pending"));
         command(machine, {"pause", "-state=scheduled", "-task=server", "-job", "web"}, 0);
         EXPECT_EQ(command(machine, {"pause", "-status", "-job", "web", "server"}, 0),
                   "Pause state: \"\"\n");
-        EXPECT_TRUE(stands_at("running"));
+        EXPECT_TRUE(reaches_state("running"));
     }
     const Machine& any = machines_.back();
     EXPECT_NE(command(any, {"pause", "-state=stop", "-job", "web"}, 1)
@@ -104,15 +104,15 @@ TEST_F(ToldTasks, are_paused_and_go_on_as_any_agent_is_asked) {
               std::string::npos);
 
     for (const Machine& machine : machines_) {
-        const std::string refusal = command(
+        const std::string error_text = command(
             machine, {"exec", "-address=" + machine.url(), "-task=server", "-job", "web", "true"},
             1);
-        EXPECT_NE(refusal.find("disable_remote_exec"), std::string::npos) << refusal;
+        EXPECT_NE(error_text.find("disable_remote_exec"), std::string::npos) << error_text;
     }
 
-    // One task is paused, the other is still being started: neither holds up the end.
+    // One task is paused and the other is still starting. Neither may block the job from stopping.
     command(any, {"pause", "-job", "web", "server"}, 0);
-    EXPECT_TRUE(stands_at("pending"));
+    EXPECT_TRUE(reaches_state("pending"));
     std::string output;
     EXPECT_EQ(any.command({"job", "stop", "-detach", "web"}, output), 0) << output;
     EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "complete"; }));

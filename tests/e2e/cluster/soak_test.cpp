@@ -237,8 +237,8 @@ TEST(Soak, registers_stay_linearizable_and_tasks_untouched_while_servers_are_kil
     if (!real_tasks) return;
     EXPECT_EQ(cluster.tasks_of("steady"), tasks);
     if (cluster.site() == nullptr) return;
-    EXPECT_TRUE(eventually([&] { return changing.asked_for() == changing.running(); }));
-    EXPECT_EQ(changing.asked_for(), changing.running());
+    EXPECT_TRUE(eventually([&] { return changing.desired() == changing.running(); }));
+    EXPECT_EQ(changing.desired(), changing.running());
 }
 
 // Twice the timeout is what a follower waits for at most; a tenth of it is left for everything

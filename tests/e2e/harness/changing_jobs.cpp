@@ -5,14 +5,14 @@ namespace {
 
 constexpr std::uint64_t jobs = 4, tasks_max = 4;
 
-// Whose task a process is, by what it was given; empty where it is none.
+// Returns the NOMAD_JOB_ID of a task's process, or an empty string if the process is not a task.
 std::string job_of(const hosts::Host& host, pid_t process) {
     const std::string directory = "/proc/" + std::to_string(process);
-    // The program of every task here; an executor is another one.
-    if (!content_of(host.first_process().see(directory + "/cmdline")).starts_with("sleep"))
+    // Every task in these tests runs `sleep`, so this check excludes executors.
+    if (!content_of(host.first_process().host_path(directory + "/cmdline")).starts_with("sleep"))
         return {};
     const std::string environment =
-        '\0' + content_of(host.first_process().see(directory + "/environ"));
+        '\0' + content_of(host.first_process().host_path(directory + "/environ"));
     const std::string variable = std::string{'\0'} + "NOMAD_JOB_ID=";
     const auto at = environment.find(variable);
     if (at == std::string::npos) return {};
@@ -28,7 +28,7 @@ void ChangingJobs::change_one() {
     (void)api.register_job(job(id, static_cast<int>(prng_.below(tasks_max + 1))));
 }
 
-std::optional<ChangingJobs::Processes> ChangingJobs::asked_for() {
+std::optional<ChangingJobs::Processes> ChangingJobs::desired() {
     Processes processes;
     Api api = cluster_.server(0).api();
     for (const auto& id : jobs_) {

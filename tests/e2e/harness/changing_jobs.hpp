@@ -1,5 +1,5 @@
-// Jobs that are told again and again to run in another number of tasks, and the processes that
-// really run for each job in the end: one for each task, and none that nobody knows of.
+// A workload that repeatedly changes the task count of several jobs. At the end, a test can check
+// that each desired task has exactly one process and that no process has leaked.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,19 @@ namespace drover::agent::cluster {
 
 class ChangingJobs {
 public:
-    // Only where the agents are on hosts: there each one's processes are its own. `steady` is a job
-    // that runs beside these and is counted with them.
+    // Requires agents on simulated hosts, where each has its own PID namespace. `steady` is the ID
+    // of another job that is never changed but is included in the counts.
     ChangingJobs(std::uint64_t seed, Cluster& cluster, std::string steady)
         : prng_{Prng{seed}.stream("changing jobs")}, cluster_{cluster}, jobs_{std::move(steady)} {}
 
-    // It does not matter whether it is taken: what the servers say afterwards counts.
+    // Registers a random job with a random count. The write may fail, because the final check uses
+    // the counts that the servers have stored.
     void change_one();
 
-    // By job; jobs without any are left out.
+    // Process counts by job ID. Jobs with a count of zero are omitted.
     using Processes = std::map<std::string, std::uint64_t>;
-    // None where some question got no answer.
-    [[nodiscard]] std::optional<Processes> asked_for();
+    // Returns the counts that the servers have stored, or nullopt if a request fails.
+    [[nodiscard]] std::optional<Processes> desired();
     [[nodiscard]] Processes running();
 
 private:

@@ -14,10 +14,10 @@ void Faults::cause_one() {
     } else {
         wait_between(50, 3000);
     }
-    if (network) mend_network();
+    if (network) heal_network();
 }
 
-// As often the leader as anybody.
+// Picks the leader half of the time, and otherwise a random server.
 std::size_t Faults::some_server() {
     const std::size_t some = prng_.below(cluster_.server_count());
     return prng_.chance(1, 2) ? cluster_.leader().value_or(some) : some;
@@ -80,7 +80,7 @@ void Faults::disturb_network() {
     }
 }
 
-void Faults::mend_network() {
+void Faults::heal_network() {
     cluster_.site()->heal();
     if (distant_ != nullptr) distant_->delay(milliseconds{0});
     distant_ = nullptr;

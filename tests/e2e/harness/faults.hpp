@@ -1,6 +1,6 @@
-// What goes wrong in a soak, with calm in between: servers and node agents are killed, paused and
-// started again; where they are on hosts, the network between them is cut, loses packets or gets
-// slow, often at the same time.
+// Injects faults during a soak test, with quiet periods in between. It kills, pauses and restarts
+// servers and kills clients. On simulated hosts it also adds network partitions, packet loss and
+// latency, often together with a process fault.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ public:
     Faults(std::uint64_t seed, Cluster& cluster)
         : prng_{Prng{seed}.stream("faults")}, cluster_{cluster} {}
 
-    // Returns when it is over and every agent runs.
+    // Injects one fault, and returns after the fault has ended and all agents are running again.
     void cause_one();
     void let_calm_return() { wait_between(200, 1500); }
     [[nodiscard]] const std::map<std::string, int>& caused() const { return caused_; }
@@ -26,7 +26,7 @@ public:
 private:
     void disturb_processes();
     void disturb_network();
-    void mend_network();
+    void heal_network();
     void note(const std::string& what) { ++caused_[what]; }
     void wait_between(std::uint64_t low, std::uint64_t high);
     void kill(const std::vector<Machine*>& machines);

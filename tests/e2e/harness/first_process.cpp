@@ -19,7 +19,7 @@ namespace {
 
 constexpr int namespaces = CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWUTS;
 
-[[noreturn]] void give_up(const std::string& what, int error) {
+[[noreturn]] void throw_errno(const std::string& what, int error) {
     throw std::runtime_error{what + ": " + std::strerror(error)};
 }
 
@@ -31,7 +31,8 @@ bool write_file(const char* path, const char* text) noexcept {
     return written;
 }
 
-// /sys shows the network of whoever mounted it; the control groups below it are kept.
+// Remounts /sys, which shows the network namespace of the process that mounted it. The cgroup
+// mounts below it are preserved.
 bool mount_sys() noexcept {
     constexpr const char* groups = "/sys/fs/cgroup";
     const int kept =
@@ -50,18 +51,19 @@ bool mount_all() noexcept {
            ::mount("/run/hosts", "/etc/hosts", nullptr, MS_BIND, nullptr) == 0;
 }
 
-// Addresses are usable at once instead of after a search for others that have them, and neighbours
-// are told when one is new.
+// Disables duplicate address detection, so that new addresses are usable at once, and announces new
+// addresses to neighbours.
 bool set_up_network() noexcept {
     return write_file("/proc/sys/net/ipv6/conf/default/accept_dad", "0") &&
            write_file("/proc/sys/net/ipv6/conf/default/ndisc_notify", "1") &&
            write_file("/proc/sys/net/ipv4/conf/default/arp_notify", "1");
 }
 
-// Another thread may have held the heap's lock at the fork, so this only calls the kernel.
-[[noreturn]] void live(const char* name, int ready) noexcept {
+// The main function of the init process. It makes only system calls, because another thread may
+// have held the allocator's lock during the fork.
+[[noreturn]] void init_main(const char* name, int ready) noexcept {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::signal(SIGCHLD, SIG_IGN);  // orphans are its children, and leave no zombies
+    ::signal(SIGCHLD, SIG_IGN);  // reaps orphaned processes automatically
     const bool done =
         ::sethostname(name, std::strlen(name)) == 0 && mount_all() && set_up_network();
     const int error = done ? 0 : errno;
@@ -72,25 +74,25 @@ bool set_up_network() noexcept {
 
 pid_t start(const std::string& name) {
     int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) give_up("pipe", errno);
+    if (::pipe2(ends, O_CLOEXEC) != 0) throw_errno("pipe", errno);
     const Descriptor reading{ends[0]};
     pid_t pid = -1;
     {
         const Descriptor writing{ends[1]};
         pid = static_cast<pid_t>(
             ::syscall(SYS_clone, namespaces | SIGCHLD, nullptr, nullptr, nullptr, nullptr));
-        if (pid == 0) live(name.c_str(), writing.get());
-        if (pid < 0) give_up("no namespaces for the host " + name, errno);
+        if (pid == 0) init_main(name.c_str(), writing.get());
+        if (pid < 0) throw_errno("no namespaces for the host " + name, errno);
     }
     int error = 0;
     if (::read(reading.get(), &error, sizeof error) == sizeof error && error == 0) return pid;
     ::waitpid(pid, nullptr, 0);
-    give_up("the host " + name + " cannot be furnished", error);
+    throw_errno("the host " + name + " cannot be furnished", error);
 }
 
 int handle_of(pid_t pid) {
     const auto handle = static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
-    if (handle < 0) give_up("pidfd_open", errno);
+    if (handle < 0) throw_errno("pidfd_open", errno);
     return handle;
 }
 
@@ -100,24 +102,24 @@ Descriptor::~Descriptor() {
     if (number_ >= 0) ::close(number_);
 }
 
-FirstProcess::FirstProcess(const std::string& host_name)
+InitProcess::InitProcess(const std::string& host_name)
     : pid_{start(host_name)}, handle_{handle_of(pid_)} {}
 
-FirstProcess::~FirstProcess() {
+InitProcess::~InitProcess() {
     ::kill(pid_, SIGKILL);
     ::waitpid(pid_, nullptr, 0);
 }
 
-std::filesystem::path FirstProcess::see(const std::filesystem::path& file) const {
+std::filesystem::path InitProcess::host_path(const std::filesystem::path& file) const {
     return "/proc/" + std::to_string(pid_) + "/root" + file.string();
 }
 
-bool FirstProcess::enter(int parts) const noexcept { return ::setns(handle_.get(), parts) == 0; }
+bool InitProcess::enter(int parts) const noexcept { return ::setns(handle_.get(), parts) == 0; }
 
-Births::Births(const FirstProcess* host)
+Births::Births(const InitProcess* host)
     : own_{host == nullptr ? -1 : ::open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC)} {
     if (host != nullptr && ::setns(host->handle_.get(), CLONE_NEWPID) != 0)
-        give_up("the host has ended", errno);
+        throw_errno("the host has ended", errno);
 }
 
 Births::~Births() {

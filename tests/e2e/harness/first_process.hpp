@@ -1,6 +1,6 @@
-// The first process of a host and the namespaces that it holds: processes, network, mounts, name.
-// When it ends the kernel ends every other process of the host and takes the namespaces away, and
-// it ends with the thread that made it: nothing is left behind, however the test program ends.
+// The init process of a simulated host, which holds its PID, network, mount and UTS namespaces.
+// When it exits, the kernel kills the host's other processes and removes the namespaces. It dies
+// with the thread that created it, so even a crashed test leaves nothing behind.
 #pragma once
 
 #include <sched.h>
@@ -12,7 +12,7 @@
 
 namespace drover::agent::hosts {
 
-// A file descriptor that is closed with its owner, and in every program that is run.
+// Owns a file descriptor and closes it on destruction. Callers open it with close-on-exec.
 class Descriptor {
 public:
     explicit Descriptor(int number) : number_{number} {}
@@ -29,19 +29,21 @@ private:
     int number_;
 };
 
-class FirstProcess {
+class InitProcess {
 public:
-    // Throws std::runtime_error where the system does not allow it.
-    explicit FirstProcess(const std::string& host_name);
-    ~FirstProcess();
-    FirstProcess(const FirstProcess&) = delete;
-    FirstProcess& operator=(const FirstProcess&) = delete;
+    // Throws std::runtime_error if the system does not allow creating the namespaces.
+    explicit InitProcess(const std::string& host_name);
+    ~InitProcess();
+    InitProcess(const InitProcess&) = delete;
+    InitProcess& operator=(const InitProcess&) = delete;
 
     [[nodiscard]] pid_t pid() const { return pid_; }
-    // A file as the host sees it: its /proc, /sys, /run and /etc/hosts are its own.
-    [[nodiscard]] std::filesystem::path see(const std::filesystem::path& file) const;
-    // Moves the caller into its network, its files, or both. A forked child may call this before it
-    // runs a program: it only calls the kernel. A thread beside others can enter the network alone.
+    // Returns a path to the file as the host sees it. Each host has its own /proc, /sys, /run and
+    // /etc/hosts.
+    [[nodiscard]] std::filesystem::path host_path(const std::filesystem::path& file) const;
+    // enter() moves the caller into the host's network namespace, its mount and UTS namespaces, or
+    // all of them. It is a single system call, so it is safe between fork and exec. A thread of a
+    // multithreaded process can enter only the network namespace.
     enum Part : int { network = CLONE_NEWNET, files = CLONE_NEWNS | CLONE_NEWUTS };
     [[nodiscard]] bool enter(int parts = network | files) const noexcept;
 
@@ -51,11 +53,11 @@ private:
     Descriptor handle_;
 };
 
-// While it lives, what this thread forks is born among the processes of a host (null: nowhere else
-// than it would be).
+// While this object exists, processes that this thread forks start in the host's PID namespace. A
+// null host changes nothing.
 class Births {
 public:
-    explicit Births(const FirstProcess* host);
+    explicit Births(const InitProcess* host);
     ~Births();
     Births(const Births&) = delete;
     Births& operator=(const Births&) = delete;

@@ -25,7 +25,8 @@ std::string kernel() {
     return newest;
 }
 
-// $1 is the folder, $2 the kernel; the programs follow.
+// This script builds and boots the VM. $1 is the working directory, $2 is the kernel, and the
+// remaining arguments are the programs to add.
 constexpr const char* start = R"sh(
 set -e
 cd "$1"; kernel=$2; shift 2

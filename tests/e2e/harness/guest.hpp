@@ -1,28 +1,29 @@
-// A small virtual machine for tests of what this machine's kernel lacks, above all control groups
-// of version 2. Its kernel is the newest in /boot, or what DROVER_GUEST_KERNEL names; nothing of it
-// is installed.
+// A small virtual machine for tests that need kernel features the host may lack, mainly cgroups v2.
+// It boots the kernel that DROVER_GUEST_KERNEL names, or else the newest one in /boot. It installs
+// nothing on the host.
 #pragma once
 
 #include <string>
 
 namespace drover::guest {
 
-// Why none can be started here; empty where one can.
+// Returns the reason why no VM can start on this machine, or an empty string if a VM can start.
 [[nodiscard]] std::string why_not();
 
 class Guest {
 public:
-    // A folder to work in.
+    // `folder` is the working directory for the VM's files.
     explicit Guest(std::string folder);
 
-    // Puts a program there, with the libraries that it needs. Those of busybox are there already.
+    // Copies a program and its shared libraries into the VM. The busybox commands are always
+    // present.
     void add(const std::string& program, const std::string& place);
-    // What its console has shown once this shell script, its first process, has ended.
+    // Boots the VM, runs the shell script as its init process, and returns the console output.
     [[nodiscard]] std::string run(const std::string& script) const;
 
 private:
     std::string folder_;
-    std::string programs_;  // words of a shell: 'PROGRAM=PLACE'
+    std::string programs_;  // shell words of the form 'HOST_PATH=GUEST_PATH'
 };
 
 }  // namespace drover::guest

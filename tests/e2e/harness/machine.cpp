@@ -94,7 +94,7 @@ int Machine::offline(std::vector<std::string> arguments, std::string& output) co
 
 bool Machine::has_process(pid_t number) const {
     const fs::path process = "/proc/" + std::to_string(number);
-    return fs::exists(host_ == nullptr ? process : host_->first_process().see(process));
+    return fs::exists(host_ == nullptr ? process : host_->first_process().host_path(process));
 }
 
 void Machine::kill() { process_.reset(); }

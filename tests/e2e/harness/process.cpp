@@ -26,7 +26,7 @@ Process::Process(const std::vector<std::string>& command, const fs::path& log,
     for (const auto& one : command) arguments.push_back(const_cast<char*>(one.c_str()));
     arguments.push_back(nullptr);
     const std::string path = log.string();
-    const hosts::FirstProcess* const there = host == nullptr ? nullptr : &host->first_process();
+    const hosts::InitProcess* const there = host == nullptr ? nullptr : &host->first_process();
     const hosts::Births births{there};
     pid_ = ::fork();
     if (pid_ != 0) return;

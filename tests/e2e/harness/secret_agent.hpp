@@ -1,4 +1,5 @@
-// One agent as a real process, with the command line and the HTTP API pointed at it.
+// Runs one agent as a real process, with helpers to call its HTTP API and run CLI commands against
+// it.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -44,13 +45,13 @@ inline std::string one_server(const std::string& settings = "") {
     return "server {\n enabled = true\n bootstrap_expect = 1\n" + settings + "\n}\n";
 }
 
-class SecretAgent {
+class TestAgent {
 public:
-    explicit SecretAgent(const std::string& settings, const std::string& name = "one")
+    explicit TestAgent(const std::string& settings, const std::string& name = "one")
         : machine{name, folder.path(), ports_.first(), settings} {
         machine.start();
     }
-    ~SecretAgent() {
+    ~TestAgent() {
         if (::testing::Test::HasFailure()) std::cerr << log();
     }
 
@@ -61,7 +62,7 @@ public:
     [[nodiscard]] std::string log() const { return content_of(machine.log()); }
     [[nodiscard]] std::filesystem::path data() const { return machine.directory() / "data"; }
 
-    // Status 0 where nobody answers.
+    // Returns status 0 if the agent does not respond.
     io::HttpResponse send(const std::string& method, const std::string& target,
                           const std::string& body = {}, const std::string& as = {}) const {
         io::HttpClientOptions options;
@@ -78,7 +79,8 @@ public:
         EXPECT_EQ(response.status, 200U) << target << ": " << response.body;
         return schema::parse_json(response.body).value_or(Json{});
     }
-    // What the command prints. Address and token stand behind its first `words`.
+    // Runs a CLI command, expects the exit code `code`, and returns the output. -address and -token
+    // are inserted after the first `words` arguments.
     std::string cli(std::vector<std::string> arguments, int code = 0, int words = 2) const {
         arguments.insert(arguments.begin() + words,
                          {"-address=" + machine.url(), "-token=" + token});

@@ -1,4 +1,4 @@
-// See guarded_cluster.hpp.
+// See secured_cluster.hpp.
 #include "tests/e2e/harness/secured_cluster.hpp"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t ports_of_member = 3;
 constexpr std::size_t log_end_bytes = 4000;
 
-// Tasks run as another user, who must get through it.
+// The directory must be searchable by other users, because tasks run as another user.
 fs::path make_cluster_root() {
     std::string pattern =
         (fs::temp_directory_path() / ("drover-guarded-" + std::string(6, 'X'))).string();
@@ -34,7 +34,7 @@ std::string list_of_ports(std::size_t first, std::size_t servers) {
 
 }  // namespace
 
-GuardedCluster::GuardedCluster(std::size_t servers, std::size_t nodes)
+SecuredCluster::SecuredCluster(std::size_t servers, std::size_t nodes)
     : servers_{servers},
       root_{make_cluster_root()},
       ports_{static_cast<std::uint16_t>((servers + nodes) * ports_of_member)} {
@@ -58,14 +58,14 @@ GuardedCluster::GuardedCluster(std::size_t servers, std::size_t nodes)
     make_certificates();
 }
 
-GuardedCluster::~GuardedCluster() {
+SecuredCluster::~SecuredCluster() {
     members_.clear();
     cluster::kill_all_that_mention(root_.string());
     std::error_code ignored;
     fs::remove_all(root_, ignored);
 }
 
-void GuardedCluster::make_certificates() const {
+void SecuredCluster::make_certificates() const {
     const std::string script = R"(cd "$1" && "$0" tls ca create &&
         for role in server client cli; do "$0" tls cert create -$role || exit 1; done)";
     std::string output;
@@ -73,21 +73,21 @@ void GuardedCluster::make_certificates() const {
         throw std::runtime_error{output};
 }
 
-std::string GuardedCluster::settings(std::size_t member, const Guards& guards) const {
+std::string SecuredCluster::settings(std::size_t member, const SecurityOptions& security) const {
     std::string text = "log_level = \"INFO\"\n";
-    if (guards.acl) text += "acl {\n enabled = true\n}\n";
-    if (guards.audit) text += "audit {\n enabled = true\n}\n";
-    if (!guards.tls) return text;
+    if (security.acl) text += "acl {\n enabled = true\n}\n";
+    if (security.audit) text += "audit {\n enabled = true\n}\n";
+    if (!security.tls) return text;
     const std::string own =
         root_ / (member < servers_ ? "global-server-nomad" : "global-client-nomad");
     return text + "tls {\n http = true\n rpc = true\n verify_server_hostname = true\n" +
            " verify_https_client = true\n rpc_upgrade_mode = " +
-           (guards.accepts_plain ? "true" : "false") + "\n ca_file = \"" +
+           (security.accepts_plain ? "true" : "false") + "\n ca_file = \"" +
            (root_ / "nomad-agent-ca.pem").string() + "\"\n cert_file = \"" + own +
            ".pem\"\n key_file = \"" + own + "-key.pem\"\n}\n";
 }
 
-void GuardedCluster::run(std::size_t member, const Guards& guards) {
+void SecuredCluster::run(std::size_t member, const SecurityOptions& security) {
     Member& one = members_.at(member);
     if (one.process) {
         one.process->signal(SIGTERM);
@@ -95,21 +95,21 @@ void GuardedCluster::run(std::size_t member, const Guards& guards) {
             throw std::runtime_error{one.machine.name() + " does not stop"};
     }
     const fs::path directory = one.machine.directory();
-    std::ofstream{directory / "guards.hcl"} << settings(member, guards);
-    one.guards = guards;
+    std::ofstream{directory / "guards.hcl"} << settings(member, security);
+    one.security = security;
     one.process = std::make_unique<cluster::Process>(
-        std::vector<std::string>{guards.program, "agent", "-config", directory / "agent.hcl",
+        std::vector<std::string>{security.program, "agent", "-config", directory / "agent.hcl",
                                  "-config", directory / "guards.hcl"},
         one.machine.log());
 }
 
-std::unique_ptr<io::HttpClient> GuardedCluster::connect(std::size_t member) const {
+std::unique_ptr<io::HttpClient> SecuredCluster::connect(std::size_t member) const {
     const Member& one = members_.at(member);
     io::HttpClientOptions options;
     options.address = one.machine.url();
     options.silence_timeout = cluster::patience;
     if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
-    if (one.guards.tls) {
+    if (one.security.tls) {
         options.address.insert(std::string_view{"http"}.size(), "s");
         options.https.files = {root_ / "nomad-agent-ca.pem", "", root_ / "global-cli-nomad.pem",
                                root_ / "global-cli-nomad-key.pem"};
@@ -119,31 +119,31 @@ std::unique_ptr<io::HttpClient> GuardedCluster::connect(std::size_t member) cons
     return std::move(*client);
 }
 
-io::HttpResponse GuardedCluster::ask(std::size_t member, const std::string& method,
-                                     const std::string& target, std::string body) const {
+io::HttpResponse SecuredCluster::send(std::size_t member, const std::string& method,
+                                      const std::string& target, std::string body) const {
     auto response = connect(member)->request(method, target, std::move(body));
     return response ? std::move(*response) : io::HttpResponse{0, {}, response.error().message};
 }
 
-cluster::Json GuardedCluster::get(std::size_t member, const std::string& target) const {
-    const io::HttpResponse response = ask(member, "GET", target);
+cluster::Json SecuredCluster::get(std::size_t member, const std::string& target) const {
+    const io::HttpResponse response = send(member, "GET", target);
     return response.status == 200 ? schema::parse_json(response.body).value_or(cluster::Json{})
                                   : cluster::Json{};
 }
 
-bool GuardedCluster::bootstrap() {
-    const io::HttpResponse response = ask(0, "POST", "/v1/acl/bootstrap");
+bool SecuredCluster::bootstrap() {
+    const io::HttpResponse response = send(0, "POST", "/v1/acl/bootstrap");
     if (response.status != 200) return false;
     token = cluster::text(schema::parse_json(response.body).value(), {"SecretID"});
     return true;
 }
 
-int GuardedCluster::command(std::size_t member, std::vector<std::string> words,
+int SecuredCluster::command(std::size_t member, std::vector<std::string> words,
                             std::string& output) const {
     return members_.at(member).machine.command(std::move(words), output);
 }
 
-std::string GuardedCluster::ends_of_logs() const {
+std::string SecuredCluster::log_tails() const {
     std::string text;
     for (const Member& one : members_) {
         const std::string log = cluster::content_of(one.machine.log());

@@ -1,5 +1,5 @@
-// Servers and nodes as real processes on loopback, each of which can be started again with other
-// protections or another release's program.
+// Runs servers and nodes as real processes on loopback. Each can be restarted with different
+// security settings or with the binary of another release.
 #pragma once
 
 #include <cstdint>
@@ -14,48 +14,49 @@
 
 namespace drover::agent::closing {
 
-struct Guards {
+struct SecurityOptions {
     bool acl{};
     bool tls{};
-    bool accepts_plain{};  // rpc_upgrade_mode
+    bool accepts_plain{};  // sets tls.rpc_upgrade_mode
     bool audit{};
     std::string program{DROVER_PROGRAM};
 };
 
-class GuardedCluster {
+class SecuredCluster {
 public:
-    // Servers come first among the members. Nothing runs yet.
-    GuardedCluster(std::size_t servers, std::size_t nodes);
-    ~GuardedCluster();
-    GuardedCluster(const GuardedCluster&) = delete;
-    GuardedCluster& operator=(const GuardedCluster&) = delete;
+    // Members are numbered with the servers first. The constructor starts no agent.
+    SecuredCluster(std::size_t servers, std::size_t nodes);
+    ~SecuredCluster();
+    SecuredCluster(const SecuredCluster&) = delete;
+    SecuredCluster& operator=(const SecuredCluster&) = delete;
 
-    // The member is stopped in order first, if it runs.
-    void run(std::size_t member, const Guards& guards);
+    // Starts the member with these settings. A running member is first stopped gracefully.
+    void run(std::size_t member, const SecurityOptions& security);
 
-    // A connection that speaks as the member does now, and sends the token.
+    // Returns an HTTP client that matches the member's current TLS settings and sends `token`.
     [[nodiscard]] std::unique_ptr<io::HttpClient> connect(std::size_t member) const;
-    // Status 0 where no answer came.
-    [[nodiscard]] io::HttpResponse ask(std::size_t member, const std::string& method,
-                                       const std::string& target, std::string body = {}) const;
-    // Null unless the status is 200.
+    // Returns status 0 if the member does not respond.
+    [[nodiscard]] io::HttpResponse send(std::size_t member, const std::string& method,
+                                        const std::string& target, std::string body = {}) const;
+    // Returns null unless the status is 200.
     [[nodiscard]] cluster::Json get(std::size_t member, const std::string& target) const;
-    // Makes the first token, and uses it from now on. False while that is refused.
+    // Bootstraps the ACL system and stores the management token in `token`. Returns false if the
+    // request fails.
     [[nodiscard]] bool bootstrap();
-    // Today's command line, pointed at a member without TLS; its exit code.
+    // Runs the current CLI against a member that has TLS disabled, and returns the exit code.
     [[nodiscard]] int command(std::size_t member, std::vector<std::string> words,
                               std::string& output) const;
-    [[nodiscard]] std::string ends_of_logs() const;
+    [[nodiscard]] std::string log_tails() const;
 
     std::string token;
 
 private:
     struct Member {
         cluster::Machine machine;
-        Guards guards{};
+        SecurityOptions security{};
         std::unique_ptr<cluster::Process> process{};
     };
-    [[nodiscard]] std::string settings(std::size_t member, const Guards& guards) const;
+    [[nodiscard]] std::string settings(std::size_t member, const SecurityOptions& security) const;
     void make_certificates() const;
 
     std::size_t servers_;

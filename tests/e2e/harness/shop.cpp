@@ -6,7 +6,7 @@
 namespace drover::agent::cluster {
 namespace {
 
-// `in_group` and `in_task` are further blocks.
+// `in_group` and `in_task` are extra HCL for the group and the task.
 std::string shop_job(const std::string& role, int count, const std::string& in_group,
                      const std::string& in_task, const std::string& check,
                      const std::string& argument = "") {
@@ -45,7 +45,8 @@ Shop::Shop(const TwoAgents& agents, int web_servers) : agents_{&agents} {
         throw std::runtime_error{"the database does not pass its check"};
     agents.run(shop_job("web", web_servers, "shutdown_delay = \"2s\"", "",
                         "type = \"http\"\n path = \"/health\"", std::to_string(agents.dns_port())));
-    // A signal would end a proxy that has not yet set its handler.
+    // Start the proxy last, so that its template does not change during startup: SIGHUP would kill
+    // a proxy that has not installed its handler yet.
     if (!eventually([&] { return passing(agents, "web") == web_servers; }))
         throw std::runtime_error{"the web servers do not pass their checks"};
     agents.run(shop_job("proxy", 1, "", upstreams_template, "type = \"tcp\""));
@@ -70,8 +71,8 @@ Shop::Shop(const TwoAgents& agents, int web_servers) : agents_{&agents} {
 void Shop::await_upstreams(int count) const {
     Api api{proxy_};
     const auto has_them = [&] {
-        const auto told = api.get("/upstreams");
-        return told && number(*told, {"Count"}) == static_cast<std::uint64_t>(count);
+        const auto upstreams = api.get("/upstreams");
+        return upstreams && number(*upstreams, {"Count"}) == static_cast<std::uint64_t>(count);
     };
     if (!eventually(has_them))
         throw std::runtime_error{"the proxy never has " + std::to_string(count) + " web servers"};

@@ -1,6 +1,6 @@
-// Web servers with checks, a proxy whose configuration is a template over nomadService, a database
-// that the web servers find by DNS for each request, and a customer who sends requests through the
-// proxy without a pause.
+// A sample application under continuous load: web servers with health checks, a proxy configured by
+// a nomadService template, a database that the web servers look up by DNS on each request, and a
+// client that sends requests through the proxy.
 #pragma once
 
 #include <atomic>
@@ -14,11 +14,11 @@ namespace drover::agent::cluster {
 
 class Shop {
 public:
-    // The load begins once the proxy knows that many web servers. Throws where it never does.
+    // Starts the load once the proxy lists `web_servers` upstreams. Throws if that times out.
     Shop(const TwoAgents& agents, int web_servers);
 
-    // From the request to scale until the proxy has that many. It returns once web servers that
-    // are no longer wanted have ended, so that the load has met their ends too.
+    // Scales the web job, and returns the time until the proxy listed the new number of upstreams.
+    // It also waits for removed web servers to exit, so that the load covers their shutdown.
     std::chrono::duration<double> scale(int web_servers);
     [[nodiscard]] std::uint64_t served() const { return served_; }
     [[nodiscard]] std::uint64_t lost() const { return lost_; }

@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* ipv4_network = "10.77.";
 constexpr const char* ipv6_network = "fd77::";
-// What ends in 1 is this program's, and the hosts' default route.
+// The address that ends in 1 belongs to the test process and is the hosts' default gateway.
 constexpr unsigned first_host = 2;
 
 std::string ipv4(unsigned number) {
@@ -56,7 +56,7 @@ int own_network() { return ::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEX
 
 }  // namespace
 
-// ---- a host
+// ---- Host
 
 Host::Host(Site& site, std::string name, unsigned number, HostOptions options)
     : site_{&site},
@@ -96,23 +96,23 @@ void Host::move() {
         lines += "addr del " + address + (is_ipv6 ? "/64" : "/16") + " dev eth0\n";
     }
     configure(lines + with_new_addresses());
-    site_->tell_names();
+    site_->write_hosts_files();
 }
 
 void Host::configure(const std::string& lines) const {
-    const Visit visit{first_process_};
+    const NetworkNamespaceScope scope{first_process_};
     ip(lines);
 }
 
 void Host::delay(std::chrono::milliseconds one_way) {
     wire_.reset();
-    if (one_way.count() > 0) wire_ = std::make_unique<Wire>(first_process_, number_, one_way);
+    if (one_way.count() > 0) wire_ = std::make_unique<DelayLine>(first_process_, number_, one_way);
 }
 
 std::vector<pid_t> Host::processes() const {
     std::vector<pid_t> found;
     std::error_code error;
-    for (const auto& entry : fs::directory_iterator{first_process_.see("/proc"), error}) {
+    for (const auto& entry : fs::directory_iterator{first_process_.host_path("/proc"), error}) {
         const std::string name = entry.path().filename().string();
         if (name.find_first_not_of("0123456789") == std::string::npos && name != "1")
             found.push_back(std::stoi(name));
@@ -120,7 +120,7 @@ std::vector<pid_t> Host::processes() const {
     return found;
 }
 
-// ---- the site
+// ---- Site
 
 std::string Site::refusal() {
     static const std::string why = [] {
@@ -138,7 +138,7 @@ std::string Site::refusal() {
 Site::Site() : outside_{own_network()} {
     if (::unshare(CLONE_NEWNET) != 0) throw std::runtime_error{refusal()};
     set("ipv6/conf/default/accept_dad", "0");
-    // A router without a way out answers that there is none, where silence would cost time-outs.
+    // Enable forwarding, so that unroutable packets get an ICMP error instead of a slow timeout.
     set("ipv4/ip_forward", "1");
     set("ipv6/conf/all/forwarding", "1");
     ip("link set lo up\nlink add bridge address " + hardware_address(1) +
@@ -153,7 +153,7 @@ Site::~Site() {
 
 Host& Site::add(const std::string& name, HostOptions options) {
     Host& host = hosts_.emplace_back(*this, name, first_host + hosts_made_++, options);
-    tell_names();
+    write_hosts_files();
     return host;
 }
 
@@ -164,12 +164,13 @@ Host& Site::host(const std::string& name) {
     throw std::runtime_error{"no host has the name " + name};
 }
 
-void Site::tell_names() const {
+void Site::write_hosts_files() const {
     std::string names = "127.0.0.1 localhost\n::1 localhost\n";
     for (const auto& host : hosts_) {
         for (const auto& address : host.addresses()) names += address + " " + host.name() + "\n";
     }
-    for (const auto& host : hosts_) std::ofstream{host.first_process().see("/run/hosts")} << names;
+    for (const auto& host : hosts_)
+        std::ofstream{host.first_process().host_path("/run/hosts")} << names;
 }
 
 void Site::cut(const Host& one, const Host& other) {
@@ -188,8 +189,9 @@ void Site::heal() {
     apply_losses();
 }
 
-// Told by hardware address: that stays the same when a host moves or gets a longer wire. Neighbours
-// find each other all the same, or a loss in one direction would soon be one in both.
+// The rules match MAC addresses, which do not change when a host gets new IP addresses or added
+// latency. ARP and neighbour discovery always pass; otherwise one-way loss would soon become
+// two-way loss.
 void Site::apply_losses() const {
     std::string rules =
         "table bridge losses\ndelete table bridge losses\ntable bridge losses {\n"

@@ -1,10 +1,10 @@
-// Machines out of network namespaces: a bridge in a network of this program's own, and hosts on it
-// with an address each. Nothing of the real network is touched, and all of it vanishes with the
-// program, however it ends.
+// Simulates several machines with Linux namespaces. A Site is a bridge in a private network
+// namespace, and each Host is attached to it with its own address. The real network is not touched,
+// and everything disappears when the test process exits, even after a crash.
 //
-// The program itself is a machine on the bridge: threads that it starts from now on talk to the
-// hosts' addresses directly, and loopback works as always. One site at a time, made by the main
-// thread.
+// The test process is on the bridge too: threads started after the Site was created can reach the
+// hosts directly, and loopback works as usual. Only one Site may exist at a time, and the main
+// thread must create it.
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@
 namespace drover::agent::hosts {
 
 class Site;
-class Wire;
+class DelayLine;
 
 enum class Family : std::uint8_t { ipv4, ipv6, both };
 
@@ -28,7 +28,7 @@ struct HostOptions {
     bool default_route{true};
 };
 
-// What was started there must have been waited for before the host goes.
+// One simulated machine. Reap every process started on a host before destroying the host.
 class Host {
 public:
     Host(Site& site, std::string name, unsigned number, HostOptions options);
@@ -37,24 +37,24 @@ public:
     Host& operator=(const Host&) = delete;
 
     [[nodiscard]] const std::string& name() const { return name_; }
-    // The first one is IPv4 where there are both.
+    // On a dual-stack host, the IPv4 address comes first.
     [[nodiscard]] const std::vector<std::string>& addresses() const { return addresses_; }
     [[nodiscard]] const std::string& address() const { return addresses_.front(); }
-    // "10.77.0.2:4647" or "[fd77::2]:4647".
+    // Returns, for example, "10.77.0.2:4647" or "[fd77::2]:4647".
     [[nodiscard]] std::string endpoint(std::uint16_t port) const;
 
-    // Other addresses, which no host had before, instead of those that it has. What runs there goes
-    // on, and is told nothing.
+    // Replaces the host's IP addresses with addresses that no host has used before. Its processes
+    // keep running and are not notified.
     void move();
-    // Lines for `ip -batch`, run on the host: whatever else is to be different about its network,
-    // which is on eth0.
+    // Runs `ip -batch` commands on the host for any other network change. The host's interface is
+    // eth0.
     void configure(const std::string& lines) const;
-    // How long a packet takes to or from it, beside the wire of the other end. Zero is as fast as
-    // this machine is.
+    // Sets the one-way latency of this host's link, which adds to the latency of the peer's link.
+    // Zero removes the delay.
     void delay(std::chrono::milliseconds one_way);
 
-    [[nodiscard]] const FirstProcess& first_process() const { return first_process_; }
-    // What runs there, by its number on the host. The first process is not among them.
+    [[nodiscard]] const InitProcess& first_process() const { return first_process_; }
+    // Returns the host's processes by their PIDs in its namespace, without the init process.
     [[nodiscard]] std::vector<pid_t> processes() const;
 
 private:
@@ -66,13 +66,13 @@ private:
     unsigned number_;
     HostOptions options_;
     std::vector<std::string> addresses_;
-    FirstProcess first_process_;
-    std::unique_ptr<Wire> wire_;
+    InitProcess first_process_;
+    std::unique_ptr<DelayLine> wire_;
 };
 
 class Site {
 public:
-    // Why there can be none; empty where there can be.
+    // Returns the reason why this machine cannot create a Site, or an empty string if it can.
     static std::string refusal();
 
     Site();
@@ -80,16 +80,17 @@ public:
     Site(const Site&) = delete;
     Site& operator=(const Site&) = delete;
 
-    // Its name is known on every host, as of a machine in /etc/hosts.
+    // Adds a host, and enters its name in /etc/hosts on every host.
     Host& add(const std::string& name, HostOptions options = {});
     [[nodiscard]] Host& host(const std::string& name);
 
-    // Nothing passes between the two any more, connections that are open included. This program
-    // still reaches both.
+    // Drops all traffic between the two hosts, including that of open connections. The test process
+    // can still reach both.
     void cut(const Host& one, const Host& other);
-    // So many of a hundred packets get lost, in this direction only.
+    // Drops `percent` percent of the packets from `from` to `to`. The other direction is
+    // unaffected.
     void lose(const Host& from, const Host& to, unsigned percent);
-    // No cut and no loss is left.
+    // Removes all partitions and packet loss.
     void heal();
 
 private:
@@ -98,7 +99,7 @@ private:
         unsigned from{}, to{}, percent{};
     };
     void apply_losses() const;
-    void tell_names() const;
+    void write_hosts_files() const;
 
     Descriptor outside_;
     unsigned hosts_made_{0};

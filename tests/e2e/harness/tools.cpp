@@ -16,7 +16,7 @@
 namespace drover::agent::hosts {
 namespace {
 
-// A file in memory, where a program's output goes and its input may come from.
+// Creates an in-memory file, for use as a program's input or output.
 Descriptor file_with(const std::string& text) {
     Descriptor file{::memfd_create("drover-test-tool", MFD_CLOEXEC)};
     if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
@@ -32,14 +32,14 @@ std::string content_of(const Descriptor& file) {
     return text;
 }
 
-std::string told(const std::vector<std::string>& command) {
+std::string command_line(const std::vector<std::string>& command) {
     std::string text;
     for (const auto& part : command) text += (text.empty() ? "" : " ") + part;
     return text;
 }
 
 pid_t spawn(const std::vector<std::string>& command, const Descriptor& input,
-            const Descriptor& output, const FirstProcess* host = nullptr) {
+            const Descriptor& output, const InitProcess* host = nullptr) {
     std::vector<char*> arguments;
     for (const auto& one : command) arguments.push_back(const_cast<char*>(one.c_str()));
     arguments.push_back(nullptr);
@@ -49,7 +49,7 @@ pid_t spawn(const std::vector<std::string>& command, const Descriptor& input,
     ::dup2(input.get(), STDIN_FILENO);
     ::dup2(output.get(), STDOUT_FILENO);
     ::dup2(output.get(), STDERR_FILENO);
-    if (host != nullptr && !host->enter(FirstProcess::files)) ::_exit(126);
+    if (host != nullptr && !host->enter(InitProcess::files)) ::_exit(126);
     ::execvp(arguments[0], arguments.data());
     ::_exit(127);
 }
@@ -70,12 +70,12 @@ void run_tool(const std::vector<std::string>& command, const std::string& input)
     ::waitpid(spawn(command, given, output), &status, 0);
     if (status == 0) return;
     const bool missing = WIFEXITED(status) && WEXITSTATUS(status) == 127;
-    throw std::runtime_error{told(command) + ": " +
+    throw std::runtime_error{command_line(command) + ": " +
                              (missing ? "is not installed; run `make deps`" : content_of(output)) +
                              "\n" + input};
 }
 
-Tool::Tool(const std::vector<std::string>& command, const FirstProcess& host)
+Tool::Tool(const std::vector<std::string>& command, const InitProcess& host)
     : input_{-1}, output_{file_with("")} {
     auto [reading, writing] = make_pipe();
     pid_ = spawn(command, reading, output_, &host);
@@ -89,12 +89,12 @@ Tool::~Tool() {
 
 std::string Tool::output() const { return content_of(output_); }
 
-Visit::Visit(const FirstProcess& host)
+NetworkNamespaceScope::NetworkNamespaceScope(const InitProcess& host)
     : own_{::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)} {
-    if (!host.enter(FirstProcess::network))
+    if (!host.enter(InitProcess::network))
         throw std::runtime_error{std::string{"the host has ended: "} + std::strerror(errno)};
 }
 
-Visit::~Visit() { ::setns(own_.get(), CLONE_NEWNET); }
+NetworkNamespaceScope::~NetworkNamespaceScope() { ::setns(own_.get(), CLONE_NEWNET); }
 
 }  // namespace drover::agent::hosts

@@ -1,4 +1,4 @@
-// The system's own programs for networks, run in the network that the calling thread is in.
+// Runs system network tools, such as ip and nft, in the calling thread's network namespace.
 #pragma once
 
 #include <sys/types.h>
@@ -10,19 +10,19 @@
 
 namespace drover::agent::hosts {
 
-// Runs a program to its end. Throws std::runtime_error with what it said where it fails.
+// Runs a program to completion. Throws std::runtime_error with its output if it fails.
 void run_tool(const std::vector<std::string>& command, const std::string& input);
 
-// A program that runs until its input ends: with its owner, and with the test program. Of the host
-// it uses the files, not the network.
+// A background program that is killed when this object is destroyed or the test process exits. It
+// runs in the host's mount namespace but in the caller's network namespace.
 class Tool {
 public:
-    Tool(const std::vector<std::string>& command, const FirstProcess& host);
+    Tool(const std::vector<std::string>& command, const InitProcess& host);
     ~Tool();
     Tool(const Tool&) = delete;
     Tool& operator=(const Tool&) = delete;
 
-    // What it has said so far.
+    // Returns the program's output so far.
     [[nodiscard]] std::string output() const;
 
 private:
@@ -30,13 +30,13 @@ private:
     pid_t pid_{-1};
 };
 
-// While it lives, this thread is in the network of a host.
-class Visit {
+// While this object exists, the calling thread is in the host's network namespace.
+class NetworkNamespaceScope {
 public:
-    explicit Visit(const FirstProcess& host);
-    ~Visit();
-    Visit(const Visit&) = delete;
-    Visit& operator=(const Visit&) = delete;
+    explicit NetworkNamespaceScope(const InitProcess& host);
+    ~NetworkNamespaceScope();
+    NetworkNamespaceScope(const NetworkNamespaceScope&) = delete;
+    NetworkNamespaceScope& operator=(const NetworkNamespaceScope&) = delete;
 
 private:
     Descriptor own_;

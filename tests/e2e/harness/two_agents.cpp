@@ -9,7 +9,7 @@
 namespace drover::agent::cluster {
 namespace {
 
-std::filesystem::path following_root() {
+std::filesystem::path make_root() {
     std::string pattern =
         std::filesystem::temp_directory_path() / ("drover-following-" + std::string(6, 'X'));
     if (::mkdtemp(pattern.data()) == nullptr) throw std::runtime_error{pattern};
@@ -21,7 +21,7 @@ std::string acl_block(bool has_acl) { return has_acl ? "acl {\n enabled = true\n
 }  // namespace
 
 TwoAgents::TwoAgents(bool has_acl, const std::string& client_settings)
-    : root_{following_root()},
+    : root_{make_root()},
       server_{"server", root_, ports_.first(),
               "server {\n enabled = true\n bootstrap_expect = 1\n}\n" + acl_block(has_acl)},
       node_{

@@ -1,5 +1,5 @@
-// One server and one node as real processes on loopback. The node's queries cross a connection, and
-// either agent can be stopped alone.
+// Runs one server and one node as separate processes on loopback, so that the node's queries cross
+// a real connection and either agent can be stopped alone.
 #pragma once
 
 #include <filesystem>
@@ -12,7 +12,8 @@ namespace drover::agent::cluster {
 
 class TwoAgents {
 public:
-    // `client_settings` go into the node's client block. Throws where they do not get ready.
+    // `client_settings` is added to the node's client block. Throws if the agents do not become
+    // ready.
     explicit TwoAgents(bool has_acl, const std::string& client_settings = "");
     ~TwoAgents();
     TwoAgents(const TwoAgents&) = delete;
@@ -22,21 +23,22 @@ public:
     [[nodiscard]] Machine& node() { return node_; }
     [[nodiscard]] std::uint16_t dns_port() const;
 
-    // With the management token. Status 0 where the server does not answer.
+    // Sends the request with the management token. Returns status 0 if the server does not respond.
     io::HttpResponse send(const std::string& method, const std::string& target,
                           const std::string& body = {}) const;
-    // These throw where the server refuses.
+    // The next four methods throw if the server rejects the request.
     Json put(const std::string& target, const Json& body) const;
     void set_variable(const std::string& path, const std::string& key,
                       const std::string& value) const;
     void run(const std::string& job_file) const;
     void scale(const std::string& job, int count) const;
 
-    // Null where there is no answer.
+    // Returns null if the response is missing or is not JSON.
     [[nodiscard]] Json get(const std::string& target) const;
     [[nodiscard]] Json::Array allocations(const std::string& job) const;
     [[nodiscard]] std::size_t running(const std::string& job) const;
-    // Of the task "t": a file in its folder, and its events with one on each line.
+    // file() reads a file in the directory of task "t". events() returns that task's events, one
+    // per line.
     [[nodiscard]] std::string file(const Json& allocation, const std::string& path) const;
     [[nodiscard]] static std::string events(const Json& allocation);
 

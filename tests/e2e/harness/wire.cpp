@@ -10,7 +10,7 @@
 namespace drover::agent::hosts {
 namespace {
 
-constexpr int patience_ms = 30000;
+constexpr int timeout_ms = 30000;
 
 std::string near_end(unsigned number) { return "near" + std::to_string(number); }
 std::string far_end(unsigned number) { return "far" + std::to_string(number); }
@@ -20,8 +20,8 @@ std::string joint(unsigned number) { return "joint" + std::to_string(number); }
 
 std::string port_of(unsigned host) { return "port" + std::to_string(host); }
 
-// host - port - joint - near end - hub - filter - far end - bridge
-Wire::Wire(const FirstProcess& host, unsigned number, std::chrono::milliseconds one_way)
+// Packets travel: host - port - joint - near end - hub - filter - far end - bridge.
+DelayLine::DelayLine(const InitProcess& host, unsigned number, std::chrono::milliseconds one_way)
     : number_{number} {
     run_tool({"ip", "-batch", "-"},
              "tuntap add dev " + near_end(number) + " mode tap\ntuntap add dev " + far_end(number) +
@@ -29,17 +29,17 @@ Wire::Wire(const FirstProcess& host, unsigned number, std::chrono::milliseconds 
                  " up type bridge forward_delay 0 mcast_snooping 0\nlink set " + near_end(number) +
                  " master " + joint(number) + " up\nlink set " + far_end(number) +
                  " master bridge up\n");
-    // On the host's own /run, which goes with it.
+    // The socket is in the host's private /run, so it disappears with the host.
     const std::string socket = "/run/hub";
     hub_ = std::make_unique<Tool>(std::vector<std::string>{"vde_switch", "--hub", "--tap",
                                                            near_end(number), "--sock", socket},
                                   host);
-    for (int waited = 0; !std::filesystem::exists(host.see(socket + "/ctl")); waited += 2) {
-        if (waited > patience_ms) throw std::runtime_error{"vde_switch: " + hub_->output()};
+    for (int waited = 0; !std::filesystem::exists(host.host_path(socket + "/ctl")); waited += 2) {
+        if (waited > timeout_ms) throw std::runtime_error{"vde_switch: " + hub_->output()};
         ::poll(nullptr, 0, 2);
     }
-    // The filter counts whole milliseconds, and its timer may fire up to one of them early. A
-    // packet must take at least as long as was asked for.
+    // wirefilter counts whole milliseconds, and its timer may fire up to 1 ms early. Add 1 ms so
+    // that no packet is faster than the requested delay.
     const auto counted = one_way.count() + 1;
     filter_ = std::make_unique<Tool>(
         std::vector<std::string>{"wirefilter", "-v", socket + ":tap://" + far_end(number), "-d",
@@ -49,7 +49,7 @@ Wire::Wire(const FirstProcess& host, unsigned number, std::chrono::milliseconds 
              "link set " + port_of(number) + " master " + joint(number) + "\n");
 }
 
-Wire::~Wire() {
+DelayLine::~DelayLine() {
     run_tool({"ip", "-batch", "-"},
              "link set " + port_of(number_) + " master bridge\nlink del " + joint(number_) + "\n");
     filter_.reset();

@@ -1,4 +1,4 @@
-// A long wire between a host and the bridge: both directions of it take time.
+// Adds latency in both directions to the link between a simulated host and the bridge.
 #pragma once
 
 #include <chrono>
@@ -11,15 +11,15 @@ namespace drover::agent::hosts {
 
 class Tool;
 
-// The end of a host's link that is not on the host.
+// Returns the name of the bridge-side interface of a host's veth pair.
 [[nodiscard]] std::string port_of(unsigned host);
 
-class Wire {
+class DelayLine {
 public:
-    Wire(const FirstProcess& host, unsigned number, std::chrono::milliseconds one_way);
-    ~Wire();
-    Wire(const Wire&) = delete;
-    Wire& operator=(const Wire&) = delete;
+    DelayLine(const InitProcess& host, unsigned number, std::chrono::milliseconds one_way);
+    ~DelayLine();
+    DelayLine(const DelayLine&) = delete;
+    DelayLine& operator=(const DelayLine&) = delete;
 
 private:
     unsigned number_;

@@ -1,4 +1,4 @@
-// Servers that are far from each other.
+// Tests a cluster whose servers are connected by high-latency links.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
@@ -18,9 +18,9 @@ using Milliseconds = std::chrono::duration<double, std::milli>;
 
 constexpr int reads = 5;
 
-// A connection is there after one round trip.
+// Measures the round-trip time as the duration of a TCP connect.
 Milliseconds round_trip(const Host& from, const Host& to) {
-    const Visit visit{from.first_process()};
+    const NetworkNamespaceScope scope{from.first_process()};
     const Descriptor socket{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
     sockaddr_in address{};
     address.sin_family = AF_INET;
@@ -32,16 +32,17 @@ Milliseconds round_trip(const Host& from, const Host& to) {
     return Clock::now() - began;
 }
 
-// Asked on the machine itself, where the way to the server costs nothing.
+// Returns the median latency of a consistent read. The client runs on the server's host, so its own
+// connection adds no delay.
 Milliseconds consistent_read(const Host& host) {
-    const Visit visit{host.first_process()};
+    const NetworkNamespaceScope scope{host.first_process()};
     Api api{"http://127.0.0.1:4646"};
-    EXPECT_TRUE(api.get("/v1/jobs?stale"));  // connected
+    EXPECT_TRUE(api.get("/v1/jobs?stale"));  // opens the connection
     std::vector<Milliseconds> times;
     for (int i = 0; i < reads; ++i) {
-        const auto asked = Clock::now();
+        const auto started = Clock::now();
         EXPECT_TRUE(api.get("/v1/jobs?consistent")) << host.name();
-        times.emplace_back(Clock::now() - asked);
+        times.emplace_back(Clock::now() - started);
     }
     std::sort(times.begin(), times.end());
     return times[reads / 2];
@@ -52,7 +53,7 @@ std::uint64_t term(const Machine& server) {
     return state ? number(*state, {"Term"}) : 0;
 }
 
-TEST(Distance, of_300_ms_lets_every_server_read_within_three_round_trips_and_no_leader_fall) {
+TEST(Distance, at_300_ms_reads_take_at_most_three_round_trips_and_the_leader_stays) {
     if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
     Cluster cluster{AsTheyCome{{}, "", 3, 0}};
     for (Machine* machine : cluster.machines())
@@ -67,7 +68,7 @@ TEST(Distance, of_300_ms_lets_every_server_read_within_three_round_trips_and_no_
             const Host& there = cluster.host_of(cluster.server(i == leader ? (i + 1) % 3 : leader));
             const Milliseconds before = round_trip(here, there);
             const Milliseconds read = consistent_read(here);
-            // A busy machine makes the way longer.
+            // Use the slower of two measurements, because a busy test machine adds latency.
             const Milliseconds trip = std::max(before, round_trip(here, there));
             std::cout << here.name() << (i == leader ? ", the leader" : "") << ": a read takes "
                       << read.count() << " ms, a round trip " << trip.count() << " ms" << std::endl;

@@ -1,5 +1,5 @@
-// What the manual promises of several machines: agents as they come, told nothing but whom to join,
-// are a cluster at once and run jobs.
+// Tests the manual's multi-machine setup: agents with default settings and only join addresses
+// quickly form a cluster and run jobs.
 #include <gtest/gtest.h>
 
 #include <iostream>
@@ -11,7 +11,7 @@ namespace {
 
 using namespace cluster;
 
-// Both nodes run it, by the one driver that a node offers by itself.
+// A job that runs on both nodes. It uses mock_driver, which needs no configuration.
 Json greeting() {
     const Json config = Json::Object{{"run_for", "1h"}, {"stdout_string", "good morning\n"}};
     const Json task = Json::Object{{"Name", "main"},
@@ -32,7 +32,7 @@ Json greeting() {
 
 class FiveMachines : public testing::TestWithParam<HostOptions> {};
 
-TEST_P(FiveMachines, told_only_whom_to_join_are_a_cluster_in_five_seconds_and_run_a_job) {
+TEST_P(FiveMachines, with_only_join_addresses_form_a_cluster_in_five_seconds_and_run_a_job) {
     if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
     Cluster cluster{AsTheyCome{GetParam(), ""}};
     const auto started = Clock::now();

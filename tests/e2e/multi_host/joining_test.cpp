@@ -1,4 +1,4 @@
-// `server join`: servers that were told nothing become a cluster at an operator's word.
+// Tests `server join` on servers that have no join addresses configured.
 #include <gtest/gtest.h>
 
 #include "tests/e2e/harness/cluster.hpp"
@@ -40,8 +40,8 @@ TEST_F(Joining, servers_that_wait_for_each_other_form_a_cluster) {
     EXPECT_TRUE(eventually([&] { return cluster.agrees() && cluster.know_each_other(); }));
 }
 
-TEST_F(Joining, what_cannot_be_joined_is_said) {
-    Cluster cluster{AsTheyCome{{}, "", 2, 0, 1}};  // each is a cluster of its own
+TEST_F(Joining, a_failed_join_reports_the_reason) {
+    Cluster cluster{AsTheyCome{{}, "", 2, 0, 1}};  // each server bootstraps its own cluster
     cluster.start();
     for (std::size_t i = 0; i < 2; ++i)
         ASSERT_TRUE(eventually([&] { return answers(cluster.server(i)); }));
@@ -51,7 +51,7 @@ TEST_F(Joining, what_cannot_be_joined_is_said) {
     EXPECT_NE(output.find(other + ":1: Connection refused"), std::string::npos) << output;
     EXPECT_EQ(join(cluster.server(0), {other}, output), 0) << output;
     EXPECT_NE(output.find("belongs to another cluster"), std::string::npos) << output;
-    // Both go on greeting each other, and say so where nobody types a command.
+    // The servers keep contacting each other after the command, and both log the conflict.
     for (std::size_t i = 0; i < 2; ++i) {
         EXPECT_TRUE(eventually([&] {
             return content_of(cluster.server(i).log()).find("belongs to another cluster") !=

@@ -1,4 +1,5 @@
-// Servers that leave, die, start again: who is a member then, and what the command line says of it.
+// Tests cluster membership and the output of `server members` when servers leave, crash and
+// restart.
 #include <gtest/gtest.h>
 
 #include <sstream>
@@ -16,9 +17,9 @@ protected:
         if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
     }
 
-    // "server-1 server-2 ": those that have a vote, as this server knows it.
-    static std::string voters(const Machine& asked) {
-        const auto answer = asked.api().get("/v1/operator/raft/configuration");
+    // Returns the Raft voters that this server reports, as in "server-1 server-2 ".
+    static std::string voters(const Machine& queried) {
+        const auto answer = queried.api().get("/v1/operator/raft/configuration");
         std::set<std::string> names;
         if (answer) {
             for (const auto& peer : items(at(*answer, {"Servers"}))) {
@@ -26,12 +27,12 @@ protected:
                 if (voter != nullptr && *voter) names.insert(text(peer, {"Node"}));
             }
         }
-        std::string told;
-        for (const auto& name : names) told += name.substr(0, name.find('.')) + " ";
-        return told;
+        std::string list;
+        for (const auto& name : names) list += name.substr(0, name.find('.')) + " ";
+        return list;
     }
 
-    // The line about a server that `server members` prints on a machine.
+    // Runs `server members` on the machine `on`, and returns the line for `server`.
     static std::string line_about(const std::string& server, const Machine& on) {
         std::string output;
         EXPECT_EQ(on.command({"server", "members"}, output), 0) << output;
@@ -70,7 +71,7 @@ TEST_F(Leaving, one_of_two_servers_leads_alone_until_the_other_is_back) {
     EXPECT_TRUE(eventually([&] { return cluster.agrees(); }));
 }
 
-TEST_F(Leaving, a_server_that_is_dead_for_long_is_removed_and_taken_in_again) {
+TEST_F(Leaving, a_dead_server_is_removed_and_can_rejoin) {
     Cluster cluster{AsTheyCome{{}, "", 3, 0}};
     cluster.start();
     ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));
@@ -78,7 +79,8 @@ TEST_F(Leaving, a_server_that_is_dead_for_long_is_removed_and_taken_in_again) {
     dead.kill();
     const Machine& other = cluster.server(dead.name() == "server-1" ? 1 : 0);
     EXPECT_TRUE(eventually([&] { return says(other, dead.name(), "failed"); }));
-    // The time after which it is taken for dead is a minute, as long as one is patient here.
+    // Wait twice, because a failed server is removed after one minute and eventually() also times
+    // out after one minute.
     const auto removed = [&] { return voters(other).find(dead.name()) == std::string::npos; };
     EXPECT_TRUE(eventually(removed) || eventually(removed));
     EXPECT_TRUE(takes_writes(other, "meanwhile"));
@@ -87,7 +89,7 @@ TEST_F(Leaving, a_server_that_is_dead_for_long_is_removed_and_taken_in_again) {
     EXPECT_TRUE(eventually([&] { return cluster.agrees() && cluster.know_each_other(); }));
 }
 
-TEST_F(Leaving, all_servers_are_alive_for_each_other_after_a_rolling_restart) {
+TEST_F(Leaving, all_servers_see_each_other_as_alive_after_a_rolling_restart) {
     Cluster cluster{AsTheyCome{{}, "", 3, 0}};
     cluster.start();
     ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));

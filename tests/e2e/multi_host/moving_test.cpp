@@ -1,5 +1,5 @@
-// Machines that get new addresses, one after the other, while tasks run and clients write: nobody
-// who is served notices.
+// Changes the IP address of each machine in turn while tasks run and clients write. No acknowledged
+// write may be lost and no task may restart.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -22,7 +22,8 @@ constexpr double longest_pause_s = 5.0;
 
 const std::string real_tasks = "plugin \"raw_exec\" {\n  config {\n    enabled = true\n  }\n}\n";
 
-// They write all the time, each through a server of its own, and are told when that one has moved.
+// Runs one thread per server that writes through it continuously. The test updates a server's URL
+// when its address changes.
 class Clients {
 public:
     explicit Clients(Cluster& cluster) {
@@ -38,7 +39,7 @@ public:
             if (thread.joinable()) thread.join();
         }
     }
-    void learn(std::size_t server, const std::string& url) {
+    void set_url(std::size_t server, const std::string& url) {
         const std::lock_guard lock{mutex_};
         urls_[server] = url;
     }
@@ -46,9 +47,9 @@ public:
         const std::lock_guard lock{mutex_};
         return acknowledged_.size();
     }
-    // After the end.
+    // Call this only after stop().
     [[nodiscard]] const std::set<std::string>& acknowledged() const { return acknowledged_; }
-    // The longest time in which nobody was told that a write was done.
+    // Returns the longest gap between two acknowledged writes, in seconds.
     [[nodiscard]] double longest_pause() const {
         Clock::duration longest{};
         for (std::size_t i = 1; i < times_.size(); ++i)
@@ -92,19 +93,19 @@ protected:
         if (!Site::refusal().empty()) GTEST_SKIP() << Site::refusal();
     }
 
-    // The servers know each other where they are now, and each of them serves; every node is heard
-    // from its present address.
+    // Returns true when the servers know each other's current addresses, every server answers a
+    // consistent read, and every node is registered with its current address.
     static bool has_settled(Cluster& cluster) {
         if (!cluster.is_ready() || !cluster.know_each_other()) return false;
-        std::set<std::string> expected, told;
+        std::set<std::string> expected, reported;
         for (std::size_t i = 0; i < cluster.client_count(); ++i)
             expected.insert(cluster.host_of(cluster.client(i)).address());
         for (std::size_t i = 0; i < cluster.server_count(); ++i) {
             const auto nodes = cluster.server(i).api().get("/v1/nodes?consistent");
             if (!nodes) return false;
-            for (const auto& node : items(*nodes)) told.insert(text(node, {"Address"}));
+            for (const auto& node : items(*nodes)) reported.insert(text(node, {"Address"}));
         }
-        return told == expected;
+        return reported == expected;
     }
 
     static void move_all(const std::function<void(Cluster&, Machine&)>& move) {
@@ -119,7 +120,7 @@ protected:
         for (std::size_t i = 0; i < cluster.machines().size(); ++i) {
             Machine& machine = *cluster.machines()[i];
             move(cluster, machine);
-            if (i < cluster.server_count()) clients.learn(i, machine.url());
+            if (i < cluster.server_count()) clients.set_url(i, machine.url());
             ASSERT_TRUE(eventually([&] { return has_settled(cluster); }))
                 << "after " << machine.name() << " moved to " << machine.url();
         }

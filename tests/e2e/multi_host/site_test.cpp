@@ -22,13 +22,13 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::uint16_t port = 4000;
-constexpr int patience_ms = 30000;
-constexpr int silence_ms = 300;  // nothing comes, however long one waits
+constexpr int delivery_timeout_ms = 30000;
+constexpr int silence_ms = 300;  // how long to wait for a packet that must not arrive
 
-// A datagram socket that lives on a host, or on this program's own machine.
-class Post {
+// A UDP socket on a simulated host, or in the test process's namespace if `host` is null.
+class UdpSocket {
 public:
-    explicit Post(const Host* host = nullptr) : socket_{open_on(host)} {
+    explicit UdpSocket(const Host* host = nullptr) : socket_{open_on(host)} {
         const int off = 0;
         ::setsockopt(socket_.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
         const sockaddr_in6 any = at("::");
@@ -51,7 +51,7 @@ public:
 private:
     static int open_on(const Host* host) {
         if (host == nullptr) return ::socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-        const Visit visit{host->first_process()};
+        const NetworkNamespaceScope scope{host->first_process()};
         return ::socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     }
     static sockaddr_in6 at(const std::string& address) {
@@ -79,67 +79,67 @@ protected:
     std::unique_ptr<Site> site_;
 };
 
-TEST_F(Hosts, reach_each_other_and_are_reached_from_here_by_both_families) {
+TEST_F(Hosts, are_reachable_over_ipv4_and_ipv6) {
     const Host& one = site_->add("one", {Family::both, true});
     const Host& other = site_->add("other", {Family::both, false});
-    const Post on_one{&one}, on_other{&other}, here;
+    const UdpSocket on_one{&one}, on_other{&other}, here;
     ASSERT_EQ(one.addresses().size(), 2U);
     for (const std::size_t family : {0U, 1U}) {
         on_one.send(other.addresses()[family]);
-        EXPECT_TRUE(on_other.receives(patience_ms)) << other.addresses()[family];
+        EXPECT_TRUE(on_other.receives(delivery_timeout_ms)) << other.addresses()[family];
         here.send(one.addresses()[family]);
-        EXPECT_TRUE(on_one.receives(patience_ms)) << one.addresses()[family];
+        EXPECT_TRUE(on_one.receives(delivery_timeout_ms)) << one.addresses()[family];
     }
 }
 
-TEST_F(Hosts, have_only_the_families_and_routes_that_were_asked_for) {
+TEST_F(Hosts, have_only_the_configured_address_families_and_routes) {
     const Host& old = site_->add("old", {Family::ipv4, true});
     const Host& young = site_->add("young", {Family::ipv6, false});
     EXPECT_EQ(old.endpoint(80), old.address() + ":80");
     EXPECT_EQ(young.endpoint(80), "[" + young.address() + "]:80");
     const auto routes = [](const Host& host) {
-        return content_of(host.first_process().see("/proc/1/net/route"));
+        return content_of(host.first_process().host_path("/proc/1/net/route"));
     };
     EXPECT_NE(routes(old).find("eth0\t00000000\t"), std::string::npos) << routes(old);
     EXPECT_EQ(routes(young).find("eth0"), std::string::npos) << routes(young);
-    EXPECT_TRUE(std::filesystem::exists(old.first_process().see("/sys/class/net/eth0")));
+    EXPECT_TRUE(std::filesystem::exists(old.first_process().host_path("/sys/class/net/eth0")));
 }
 
-TEST_F(Hosts, hear_nothing_of_each_other_behind_a_cut_and_everything_when_it_is_healed) {
+TEST_F(Hosts, drop_packets_during_a_partition_until_it_is_healed) {
     const Host& one = site_->add("one");
     const Host& other = site_->add("other");
-    const Post on_one{&one}, on_other{&other}, here;
+    const UdpSocket on_one{&one}, on_other{&other}, here;
     site_->cut(one, other);
     on_one.send(other.address());
     on_other.send(one.address());
     here.send(one.address());
-    EXPECT_TRUE(on_one.receives(patience_ms)) << "this program was cut off too";
+    EXPECT_TRUE(on_one.receives(delivery_timeout_ms)) << "this program was cut off too";
     EXPECT_FALSE(on_one.receives(silence_ms));
     EXPECT_FALSE(on_other.receives(silence_ms));
     site_->heal();
     on_one.send(other.address());
-    EXPECT_TRUE(on_other.receives(patience_ms));
+    EXPECT_TRUE(on_other.receives(delivery_timeout_ms));
 }
 
 TEST_F(Hosts, lose_packets_in_one_direction_only) {
     const Host& one = site_->add("one");
     const Host& other = site_->add("other");
-    const Post on_one{&one}, on_other{&other};
+    const UdpSocket on_one{&one}, on_other{&other};
     site_->lose(one, other, 100);
     on_other.send(one.address());
-    EXPECT_TRUE(on_one.receives(patience_ms));
+    EXPECT_TRUE(on_one.receives(delivery_timeout_ms));
     on_one.send(other.address());
     EXPECT_FALSE(on_other.receives(silence_ms));
 }
 
-TEST_F(Hosts, are_as_far_away_as_they_are_told) {
+TEST_F(Hosts, have_the_configured_latency) {
     Host& one = site_->add("one");
     Host& other = site_->add("other");
-    const Post on_one{&one}, on_other{&other};
+    const UdpSocket on_one{&one}, on_other{&other};
     const auto travel = [&] {
         const auto sent = std::chrono::steady_clock::now();
         on_one.send(other.address());
-        EXPECT_TRUE(on_other.receives(patience_ms));
+        EXPECT_TRUE(on_other.receives(delivery_timeout_ms));
         return std::chrono::steady_clock::now() - sent;
     };
     one.delay(milliseconds{60});
@@ -154,31 +154,31 @@ TEST_F(Hosts, are_as_far_away_as_they_are_told) {
 TEST_F(Hosts, get_new_addresses_that_the_others_know_by_name) {
     Host& one = site_->add("one", {Family::both, true});
     const Host& other = site_->add("other", {Family::both, true});
-    const Post on_one{&one}, on_other{&other};
+    const UdpSocket on_one{&one}, on_other{&other};
     const auto before = one.addresses();
     on_other.send(one.address());
-    EXPECT_TRUE(on_one.receives(patience_ms));
+    EXPECT_TRUE(on_one.receives(delivery_timeout_ms));
     one.move();
     for (const std::size_t family : {0U, 1U}) {
         EXPECT_NE(one.addresses()[family], before[family]);
         on_other.send(before[family]);
         EXPECT_FALSE(on_one.receives(silence_ms));
         on_other.send(one.addresses()[family]);
-        EXPECT_TRUE(on_one.receives(patience_ms)) << one.addresses()[family];
-        const std::string names = content_of(other.first_process().see("/etc/hosts"));
+        EXPECT_TRUE(on_one.receives(delivery_timeout_ms)) << one.addresses()[family];
+        const std::string names = content_of(other.first_process().host_path("/etc/hosts"));
         EXPECT_NE(names.find(one.addresses()[family] + " one\n"), std::string::npos) << names;
         EXPECT_EQ(names.find(before[family] + " "), std::string::npos) << names;
     }
 }
 
-TEST_F(Hosts, end_with_the_program_that_made_them_however_it_ends) {
+TEST_F(Hosts, are_destroyed_when_the_test_process_is_killed) {
     int ends[2];
     ASSERT_EQ(::pipe(ends), 0);
     const pid_t program = ::fork();
     if (program == 0) {
-        // Whatever runs on the host holds the pipe's end.
+        // The process on the host keeps the pipe open, so end of file shows that it has died.
         const Host& host = site_->add("doomed");
-        const Births births{&host.first_process()};
+        const Births pid_scope{&host.first_process()};
         if (::fork() == 0) {
             (void)!::write(ends[1], "runs", 4);
             while (true) ::pause();

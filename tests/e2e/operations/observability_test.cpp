@@ -1,4 +1,5 @@
-// What real agents show of themselves and of each other.
+// Tests the metrics, log streams, profiles and metadata routes of real agents, including requests
+// forwarded between agents.
 #include <arpa/inet.h>
 #include <google/protobuf/io/gzip_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
@@ -26,14 +27,14 @@ std::string node_block(const std::string& settings = "") {
            "\n}\nplugin \"raw_exec\" {\n config { enabled = true }\n}\n";
 }
 
-std::string refusal(const io::HttpResponse& response) {
+std::string status_and_body(const io::HttpResponse& response) {
     return std::to_string(response.status) + " " + response.body;
 }
 
-// Reads until the answer holds `wanted`. `on_piece` is called after each piece.
+// Reads a streaming response until it contains `expected`. Calls `on_chunk` after each chunk.
 bool streams(
-    const SecretAgent& agent, const std::string& target, const std::string& wanted,
-    const std::function<void()>& on_piece = [] {}) {
+    const TestAgent& agent, const std::string& target, const std::string& expected,
+    const std::function<void()>& on_chunk = [] {}) {
     io::HttpClientOptions options;
     options.address = agent.machine.url();
     options.silence_timeout = patience;
@@ -41,16 +42,17 @@ bool streams(
     const auto deadline = Clock::now() + patience;
     std::string seen;
     (void)(*io::HttpClient::create(options))
-        ->stream("GET", target, {}, [&](std::string_view piece) {
-            seen += piece;
-            on_piece();
-            return !mentions(seen, wanted) && Clock::now() < deadline;
+        ->stream("GET", target, {}, [&](std::string_view chunk) {
+            seen += chunk;
+            on_chunk();
+            return !mentions(seen, expected) && Clock::now() < deadline;
         });
-    return mentions(seen, wanted);
+    return mentions(seen, expected);
 }
 
-// The value in the first line of this metric that mentions `label`; -1 where there is none.
-double scraped(const SecretAgent& agent, const std::string& name, const std::string& label = "") {
+// Returns the value of the first Prometheus sample of this metric whose line contains `label`, or
+// -1 if no sample matches.
+double scraped(const TestAgent& agent, const std::string& name, const std::string& label = "") {
     std::istringstream lines{agent.send("GET", "/v1/metrics?format=prometheus").body};
     for (std::string line; std::getline(lines, line);) {
         if (line.starts_with("nomad_" + name + "{") && mentions(line, label))
@@ -59,7 +61,7 @@ double scraped(const SecretAgent& agent, const std::string& name, const std::str
     return -1;
 }
 
-std::string ready_node(const SecretAgent& agent) {
+std::string ready_node(const TestAgent& agent) {
     std::string id;
     EXPECT_TRUE(eventually([&] {
         const Json nodes = schema::parse_json(agent.send("GET", "/v1/nodes").body).value_or(Json{});
@@ -70,11 +72,11 @@ std::string ready_node(const SecretAgent& agent) {
     return id;
 }
 
-TEST(LoneServer, has_metrics_without_a_cluster_and_keeps_its_profiles_closed) {
-    const SecretAgent agent{"server { enabled = true }\n"};
+TEST(LoneServer, serves_metrics_without_a_leader_and_denies_profiles) {
+    const TestAgent agent{"server { enabled = true }\n"};
     ASSERT_TRUE(eventually([&] { return agent.send("GET", "/v1/metrics").status == 200; }));
     EXPECT_FALSE(items(at(agent.json("GET", "/v1/metrics"), {"Gauges"})).empty());
-    for (const auto& [target, wanted] : std::map<std::string, std::string>{
+    for (const auto& [target, expected] : std::map<std::string, std::string>{
              {"/v1/metrics?format=prometheus", "415 Prometheus is not enabled"},
              {"/v1/agent/pprof/heap", "403 Permission denied"},
              {"/v1/agent/host", "403 Permission denied"},
@@ -85,16 +87,16 @@ TEST(LoneServer, has_metrics_without_a_cluster_and_keeps_its_profiles_closed) {
              {"/v1/client/metadata", "400 No local Node and node_id not provided"},
              {"/v1/agent/health?type=client",
               R"(500 {"client":{"ok":false,"message":"client not enabled"}})"}})
-        EXPECT_EQ(refusal(agent.send("GET", target)), wanted) << target;
+        EXPECT_EQ(status_and_body(agent.send("GET", target)), expected) << target;
 }
 
-TEST(LoneServer, pushes_to_a_unix_socket_that_comes_late_and_starts_anew) {
+TEST(LoneServer, pushes_metrics_to_a_unix_socket_that_appears_late_and_is_recreated) {
     const ScratchFolder folder;
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     const std::string path = folder.path() / "dsd";
     path.copy(address.sun_path, sizeof address.sun_path - 1);
-    const SecretAgent agent{
+    const TestAgent agent{
         "server { enabled = true }\ntelemetry {\n collection_interval = \"50ms\"\n datadog_address "
         "= \"unix://" +
         path + "\"\n}\n"};
@@ -138,7 +140,7 @@ protected:
     static void TearDownTestSuite() { agent.reset(); }
 
     static inline drivers::UniqueFd sink;
-    static inline std::optional<SecretAgent> agent;
+    static inline std::optional<TestAgent> agent;
     static inline std::string node;
 };
 
@@ -155,7 +157,7 @@ TEST_F(WholeAgent, metadata_places_a_blocked_job_and_the_metrics_follow) {
     ASSERT_TRUE(eventually([] { return scraped(*agent, "nomad_job_summary_running") == 2; }));
     EXPECT_TRUE(
         eventually([] { return scraped(*agent, "client_allocations_running", node) == 2; }));
-    for (const auto& [name, wanted] :
+    for (const auto& [name, expected] :
          std::map<std::string, double>{{"client_allocated_cpu", 40},
                                        {"client_allocs_cpu_allocated", 20},
                                        {"client_allocs_running", 1},
@@ -164,7 +166,7 @@ TEST_F(WholeAgent, metadata_places_a_blocked_job_and_the_metrics_follow) {
                                        {"nomad_heartbeat_active", 1},
                                        {"nomad_autopilot_healthy", 1},
                                        {"raft_peers", -1}})
-        EXPECT_EQ(scraped(*agent, name, "host=\"one\""), wanted) << name;
+        EXPECT_EQ(scraped(*agent, name, "host=\"one\""), expected) << name;
     for (const char* name :
          {"raft_commitTime_sum", "nomad_worker_invoke_scheduler_service_count",
           "client_host_memory_total", "runtime_alloc_bytes", "nomad_agent_http_connections"})
@@ -183,8 +185,8 @@ TEST_F(WholeAgent, metadata_is_checked_and_outlasts_a_restart) {
     const auto change = [](const std::string& meta) {
         return agent->send("POST", "/v1/client/metadata", R"({"Meta":)" + meta + "}");
     };
-    EXPECT_EQ(refusal(change("{}")), "400 missing required Meta object");
-    EXPECT_EQ(refusal(change(R"({"":"x"})")), "400 metadata keys must not be empty");
+    EXPECT_EQ(status_and_body(change("{}")), "400 missing required Meta object");
+    EXPECT_EQ(status_and_body(change(R"({"":"x"})")), "400 metadata keys must not be empty");
     for (const std::string key : {"a b", "a..b", "a.", "1a", "*"})
         EXPECT_EQ(change("{\"" + key + "\":\"x\"}").status, 400U) << key;
     const auto changed = change(R"({"zone":null,"a.b-c":"x","never":null})");
@@ -225,24 +227,25 @@ TEST_F(WholeAgent, profiles_are_protobuf_with_samples_or_text) {
     EXPECT_EQ(agent->send("GET", "/v1/agent/pprof/invalid").status, 404U);
 }
 
-TEST_F(WholeAgent, takes_other_numbers_of_schedulers_and_its_own_server) {
+TEST_F(WholeAgent, updates_its_scheduler_count_and_server_list) {
     const auto put = [](int count, const std::string& types) {
         return agent->send("PUT", "/v1/agent/schedulers/config",
                            R"({"num_schedulers":)" + std::to_string(count) +
                                R"(,"enabled_schedulers":[)" + types + "]}");
     };
-    EXPECT_EQ(refusal(put(-1, R"("_core")")), "400 Invalid request");
-    EXPECT_EQ(refusal(put(0, R"("system")")), "400 Invalid request");
+    EXPECT_EQ(status_and_body(put(-1, R"("_core")")), "400 Invalid request");
+    EXPECT_EQ(status_and_body(put(0, R"("system")")), "400 Invalid request");
     EXPECT_TRUE(mentions(put(1, R"("_core")").body, "every type of job"));
     EXPECT_EQ(put(0, R"("_core","system")").body, R"({"server_id":"one.global","num_schedulers":0,)"
                                                   R"("enabled_schedulers":["_core","system"]})");
     EXPECT_EQ(items(at(agent->json("GET", "/v1/agent/schedulers"), {"schedulers"})).size(), 1U);
-    EXPECT_EQ(refusal(agent->send("PUT", "/v1/agent/servers?address=" + agent->machine.rpc())),
-              "200 ");
+    EXPECT_EQ(
+        status_and_body(agent->send("PUT", "/v1/agent/servers?address=" + agent->machine.rpc())),
+        "200 ");
     EXPECT_EQ(agent->send("GET", "/v1/agent/servers").body, "[\"" + agent->machine.rpc() + "\"]");
 }
 
-// Its task outlasts a stop until the file `release` exists.
+// Returns a job whose task ignores stop signals and runs until the file `release` exists.
 std::string stubborn_job(const std::string& release, const std::string& version) {
     return R"(job "slow" {
       meta = { team = "outer", cost-centre = "c1", job = "x", version = ")" +
@@ -293,10 +296,10 @@ protected:
     }
 
     static inline std::optional<io::TestAuthority> authority;
-    static inline std::optional<SecretAgent> agent;
+    static inline std::optional<TestAgent> agent;
 };
 
-TEST_F(MeasuredAgent, tells_what_a_blocked_job_lacks_and_times_its_evaluation) {
+TEST_F(MeasuredAgent, reports_a_blocked_jobs_resources_and_evaluation_times) {
     run(R"(job "big" {
       type = "batch"
       group "g" {
@@ -350,7 +353,7 @@ TEST_F(MeasuredAgent, counts_a_replacement_as_blocked_and_labels_tasks_with_thei
     agent->json("DELETE", "/v1/job/slow?purge=true");
 }
 
-TEST_F(MeasuredAgent, tells_how_long_an_evaluation_a_lock_and_its_certificates_last) {
+TEST_F(MeasuredAgent, reports_evaluation_delays_lock_timers_and_certificate_expiry) {
     run(R"(job "late" {
       type = "batch"
       group "g" {
@@ -395,7 +398,7 @@ TEST_F(MeasuredAgent, plans_with_more_schedulers_than_it_started_with) {
     }));
 }
 
-// Two servers and a node with access control.
+// Runs two servers and one node with ACLs enabled.
 class ThreeAgents : public ::testing::Test {
 protected:
     static void SetUpTestSuite() {
@@ -422,11 +425,11 @@ protected:
     }
     static void TearDownTestSuite() { agents.clear(); }
 
-    static inline std::deque<SecretAgent> agents;
+    static inline std::deque<TestAgent> agents;
     static inline std::string node;
 };
 
-TEST_F(ThreeAgents, each_answers_for_each) {
+TEST_F(ThreeAgents, every_agent_forwards_requests_to_every_other) {
     const bool first_leads =
         text(agents[0].json("GET", "/v1/agent/self"), {"stats", "raft", "state"}) == "Leader";
     const std::map<std::string, std::string> targets{
@@ -434,19 +437,19 @@ TEST_F(ThreeAgents, each_answers_for_each) {
         {"server_id=second", "second.global"},
         {"server_id=leader", first_leads ? "first.global" : "second.global"},
         {"node_id=" + node, node}};
-    for (const SecretAgent& asked : agents) {
+    for (const TestAgent& queried : agents) {
         for (const auto& [target, id] : targets) {
-            EXPECT_EQ(text(asked.json("GET", "/v1/agent/host?" + target), {"AgentID"}), id);
-            EXPECT_TRUE(streams(asked, "/v1/agent/monitor?plain=true&log_level=debug&" + target,
+            EXPECT_EQ(text(queried.json("GET", "/v1/agent/host?" + target), {"AgentID"}), id);
+            EXPECT_TRUE(streams(queried, "/v1/agent/monitor?plain=true&log_level=debug&" + target,
                                 "[DEBUG] monitor: "));
         }
-        const Json meta = asked.json(
+        const Json meta = queried.json(
             "POST", "/v1/client/metadata",
-            R"({"NodeID":")" + node + R"(","Meta":{"by":")" + asked.machine.name() + "\"}}");
-        EXPECT_EQ(text(meta, {"Dynamic", "by"}), asked.machine.name());
-        EXPECT_GT(number(asked.json("GET", "/v1/client/stats?node_id=" + node), {"Uptime"}), 0U);
-        EXPECT_EQ(refusal(asked.send("PUT", "/v1/client/gc?node_id=" + node)), "200 ");
-        for (const auto& [target, wanted] : std::map<std::string, std::string>{
+            R"({"NodeID":")" + node + R"(","Meta":{"by":")" + queried.machine.name() + "\"}}");
+        EXPECT_EQ(text(meta, {"Dynamic", "by"}), queried.machine.name());
+        EXPECT_GT(number(queried.json("GET", "/v1/client/stats?node_id=" + node), {"Uptime"}), 0U);
+        EXPECT_EQ(status_and_body(queried.send("PUT", "/v1/client/gc?node_id=" + node)), "200 ");
+        for (const auto& [target, expected] : std::map<std::string, std::string>{
                  {"/v1/agent/pprof/profile?server_id=x.global",
                   "500 unknown Nomad server x.global"},
                  {"/v1/agent/monitor?server_id=x", "400 unknown Nomad server x"},
@@ -455,7 +458,8 @@ TEST_F(ThreeAgents, each_answers_for_each) {
                  {"/v1/client/stats?node_id=" + no_such_node, "404 Unknown node " + no_such_node},
                  {"/v1/agent/monitor?server_id=leader&node_id=" + node,
                   "400 Cannot target node and server simultaneously"}})
-            EXPECT_EQ(refusal(asked.send("GET", target)), wanted) << asked.machine.name();
+            EXPECT_EQ(status_and_body(queried.send("GET", target)), expected)
+                << queried.machine.name();
     }
 }
 
@@ -468,35 +472,35 @@ TEST_F(ThreeAgents, the_leader_times_replication_and_the_follower_its_appends) {
     EXPECT_TRUE(eventually([&] { return samples("nomad_fsm_register_node_count").first > 0; }));
 }
 
-TEST_F(ThreeAgents, a_monitor_beats_in_silence_and_ends_with_its_token) {
-    SecretAgent& asked = agents[2];
-    asked.json("PUT", "/v1/acl/policy/look",
-               R"({"Name":"look","Rules":"agent { policy = \"read\" }"})");
+TEST_F(ThreeAgents, an_idle_monitor_sends_heartbeats_and_ends_when_its_token_is_deleted) {
+    TestAgent& queried = agents[2];
+    queried.json("PUT", "/v1/acl/policy/look",
+                 R"({"Name":"look","Rules":"agent { policy = \"read\" }"})");
     const Json token =
-        asked.json("PUT", "/v1/acl/token", R"({"Type":"client","Policies":["look"]})");
-    asked.token = text(token, {"SecretID"});
+        queried.json("PUT", "/v1/acl/token", R"({"Type":"client","Policies":["look"]})");
+    queried.token = text(token, {"SecretID"});
     const std::string target = "/v1/agent/monitor?log_level=error&server_id=second";
-    EXPECT_EQ(asked.send("GET", "/v1/agent/pprof/heap?server_id=second").status, 403U);
-    int pieces = 0;
+    EXPECT_EQ(queried.send("GET", "/v1/agent/pprof/heap?server_id=second").status, 403U);
+    int chunks = 0;
     const auto began = Clock::now();
-    EXPECT_FALSE(streams(asked, target, "never", [&] {
-        if (++pieces == 2) agents[0].send("DELETE", "/v1/acl/token/" + text(token, {"AccessorID"}));
+    EXPECT_FALSE(streams(queried, target, "never", [&] {
+        if (++chunks == 2) agents[0].send("DELETE", "/v1/acl/token/" + text(token, {"AccessorID"}));
     }));
-    EXPECT_GE(pieces, 2);
+    EXPECT_GE(chunks, 2);
     EXPECT_LT(Clock::now(), began + patience) << "the reader gave up before the agent ended it";
-    asked.token = agents[0].token;
+    queried.token = agents[0].token;
 }
 
-TEST_F(ThreeAgents, a_node_takes_servers_that_answer_and_a_stopped_one_has_no_path) {
+TEST_F(ThreeAgents, a_node_accepts_only_reachable_servers_and_a_stopped_node_has_no_path) {
     const std::string put = "/v1/agent/servers?address=";
     const std::string no_server = "127.0.0.1:" + std::to_string(agents[2].machine.http() + 1);
-    EXPECT_TRUE(mentions(refusal(agents[2].send("PUT", put + no_server)),
+    EXPECT_TRUE(mentions(status_and_body(agents[2].send("PUT", put + no_server)),
                          "400 Server at address " + no_server + " failed ping"));
     EXPECT_EQ(agents[2].send("PUT", put + agents[1].machine.rpc()).status, 200U);
     EXPECT_TRUE(mentions(agents[2].send("GET", "/v1/agent/servers").body, agents[1].machine.rpc()));
     EXPECT_EQ(agents[2].machine.stop(), 0);
     EXPECT_TRUE(eventually([] {
-        return refusal(agents[0].send("GET", "/v1/agent/host?node_id=" + node)) ==
+        return status_and_body(agents[0].send("GET", "/v1/agent/host?node_id=" + node)) ==
                "404 No path to node";
     }));
 }

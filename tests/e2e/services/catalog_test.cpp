@@ -1,5 +1,5 @@
-// Services and checks on a server and a node that are real processes, with access control and DNS.
-// Tasks are played by mock_driver, whose address is that of a server in the test.
+// Tests service discovery and health checks on a real server and node, with ACLs and DNS enabled.
+// Tasks use mock_driver and advertise the address of an HTTP server in the test process.
 #include <unistd.h>
 
 #include <atomic>
@@ -17,14 +17,14 @@ struct TwoAgents {
     }
 
     Ports dns{2};
-    SecretAgent server{one_server() + common(dns.first()), "server"};
-    SecretAgent node{common(dns.first() + 1) + "client {\n enabled = true\n servers = [\"" +
-                         server.machine.rpc() +
-                         "\"]\n}\nplugin \"raw_exec\" {\n config {\n enabled = true\n}\n}\n",
-                     "node"};
+    TestAgent server{one_server() + common(dns.first()), "server"};
+    TestAgent node{common(dns.first() + 1) + "client {\n enabled = true\n servers = [\"" +
+                       server.machine.rpc() +
+                       "\"]\n}\nplugin \"raw_exec\" {\n config {\n enabled = true\n}\n}\n",
+                   "node"};
 };
 
-// What differs between the jobs of these tests.
+// The parts of the test job that vary between tests.
 struct WebJob {
     std::string name;
     std::string group{}, update{}, service{}, check{}, task{};
@@ -40,7 +40,7 @@ protected:
         agents_->node.token = server().token;
     }
     static void TearDownTestSuite() { agents_.reset(); }
-    static SecretAgent& server() { return agents_->server; }
+    static TestAgent& server() { return agents_->server; }
 
     static Json get(const std::string& path) { return server().json("GET", path); }
     static void run(const std::string& hcl) {
@@ -73,16 +73,17 @@ protected:
         }));
         return all.at(0);
     }
-    // As the server tells it, which asks the node.
+    // Polls the check status through the server, which forwards the request to the node.
     static bool check_becomes(const std::string& job, const std::string& status,
                               const std::string& output = {}) {
         const std::string id = text(allocation_of(job), {"ID"});
         return eventually([&] {
-            const std::string told = server().send("GET", "/v1/allocation/" + id + "/checks").body;
-            return mentions(told, "\"Status\":\"" + status + "\"") && mentions(told, output);
+            const std::string checks =
+                server().send("GET", "/v1/allocation/" + id + "/checks").body;
+            return mentions(checks, "\"Status\":\"" + status + "\"") && mentions(checks, output);
         });
     }
-    // On both agents.
+    // Waits until the DNS servers of both agents return this answer.
     static bool resolves_to(const std::string& name, const std::string& answer) {
         const std::uint16_t port = agents_->dns.first();
         return eventually([&] {
@@ -95,20 +96,20 @@ protected:
     std::atomic<unsigned> status_{200};
     std::atomic<int> probes_{0};
     const std::unique_ptr<io::HttpServer> web_ =
-        io::HttpServer::start({}, [this](const io::HttpRequest& request, const auto& asker) {
+        io::HttpServer::start({}, [this](const io::HttpRequest& request, const auto& responder) {
             ++probes_;
-            asker.respond({request.path == "/" ? status_.load() : 404, {}, "not yet"});
+            responder.respond({request.path == "/" ? status_.load() : 404, {}, "not yet"});
         }).value();
     const std::string port_ = web_->address().substr(web_->address().find(':') + 1);
 };
 
-TEST_F(Services, are_listed_as_prometheus_and_traefik_ask_and_as_commands_show_them) {
+TEST_F(Services, are_listed_for_prometheus_traefik_and_the_cli) {
     run(WebJob{.name = "listed", .group = "count = 3", .service = R"(tags = ["b", "a"])"});
     ASSERT_TRUE(deployment_becomes("listed", "successful"));
-    const std::string asked = "?namespace=default&region=global&stale=";
-    EXPECT_TRUE(mentions(server().send("GET", "/v1/services" + asked).body,
+    const std::string query = "?namespace=default&region=global&stale=";
+    EXPECT_TRUE(mentions(server().send("GET", "/v1/services" + query).body,
                          R"({"ServiceName":"listed","Tags":["a","b"]})"));
-    const Json::Array all = instances("listed" + asked);
+    const Json::Array all = instances("listed" + query);
     ASSERT_EQ(all.size(), 3U);
     const std::string id = text(all[0], {"ID"}), allocation = text(all[0], {"AllocID"});
     EXPECT_EQ(id, "_nomad-task-" + allocation + "-t-listed-http");
@@ -224,7 +225,7 @@ TEST_F(Services, run_a_script_in_their_task_and_kill_it_at_its_timeout) {
 TEST_F(Services, stay_as_they_are_when_their_agent_is_killed_and_comes_back) {
     run(WebJob{.name = "steady"});
     ASSERT_TRUE(deployment_becomes("steady", "successful"));
-    // It moves with every change of an instance, also of its health.
+    // The index increases with every change to a service instance, including its health.
     const auto index = [] {
         return *io::find_header(server().send("GET", "/v1/service/steady").headers,
                                 "X-Nomad-Index");

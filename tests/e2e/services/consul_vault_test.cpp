@@ -1,4 +1,5 @@
-// A real agent with real tasks, and stand-ins for Consul and Vault.
+// Tests the Consul and Vault integration of a real agent with real tasks, against fake Consul and
+// Vault servers.
 #include "agent/client/consul_vault/logins.hpp"
 #include "tests/agent/client/consul_vault/stand_ins.hpp"
 #include "tests/e2e/harness/secret_agent.hpp"
@@ -8,15 +9,16 @@ namespace {
 
 using external::header_in;
 
-class NodeAgent : public SecretAgent {
+class NodeAgent : public TestAgent {
 public:
     explicit NodeAgent(const std::string& blocks)
-        : SecretAgent{one_server() + "client {\n enabled = true\n}\n" +
-                      "plugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n" + blocks} {
+        : TestAgent{one_server() + "client {\n enabled = true\n}\n" +
+                    "plugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n" + blocks} {
         EXPECT_TRUE(await_leader());
     }
 
-    // Returns the folder of its task, which notes its variables and its signals.
+    // Runs a job and returns its task directory. The task writes its environment to local/env and
+    // creates local/told on SIGHUP.
     std::filesystem::path run(const std::string& job, const std::string& blocks,
                               int count = 1) const {
         const std::string spec = "job \"" + job + R"(" {
@@ -51,7 +53,7 @@ public:
     [[nodiscard]] Json of(const std::string& job, const std::string& what) const {
         return json("GET", "/v1/job/" + job + "/" + what);
     }
-    [[nodiscard]] bool tells(const std::string& job, const std::string& event) const {
+    [[nodiscard]] bool has_event(const std::string& job, const std::string& event) const {
         return eventually(
             [&] { return mentions(schema::print_json(of(job, "allocations")), event); });
     }
@@ -67,14 +69,14 @@ public:
     }
 };
 
-::testing::AssertionResult comes_to_hold(const std::filesystem::path& file,
-                                         const std::string& part) {
+::testing::AssertionResult eventually_contains(const std::filesystem::path& file,
+                                               const std::string& part) {
     if (eventually([&] { return mentions(content_of(file), part); }))
         return ::testing::AssertionSuccess();
     return ::testing::AssertionFailure() << file << " holds: " << content_of(file);
 }
 
-bool is_asked_again(external::StandIn& server, const std::string& path) {
+bool is_requested_again(external::StandIn& server, const std::string& path) {
     const std::size_t before = server.seen(path).size();
     return eventually([&] { return server.seen(path).size() > before; });
 }
@@ -107,7 +109,8 @@ constexpr const char* checked_service = R"(
       }
     })";
 
-// As an agent does that is killed after it has forgotten an allocation.
+// Leaves an orphaned Consul service, as if the agent had been killed between deleting an allocation
+// and deregistering its service.
 void leave_service_behind(const NodeAgent& agent, external::ConsulStandIn& consul) {
     consul.http.with([&] { consul.services.set("left", Json::Object{}); });
     const external::Token none{external::Product::consul, "default"};
@@ -115,7 +118,7 @@ void leave_service_behind(const NodeAgent& agent, external::ConsulStandIn& consu
         "left", Json::Object{{"ID", "left"}, {"Allocation", "forgotten"}, {"Token", none.json()}});
 }
 
-TEST(Consul, AServiceIsRegisteredOnceJudgedByConsulRepairedAndRemoved) {
+TEST(Consul, AServiceIsRegisteredOnceCheckedByConsulRepairedAndRemoved) {
     external::ConsulStandIn consul;
     const Json foreign = external::parsed(R"({"_nomad-task-of-another-node":{}})");
     consul.http.with([&] { consul.services = foreign; });
@@ -148,10 +151,10 @@ TEST(Consul, AServiceIsRegisteredOnceJudgedByConsulRepairedAndRemoved) {
     consul.http.fail_with({{500, {}, "away"}});
     leave_service_behind(agent, consul);
     agent.restart();
-    EXPECT_TRUE(is_asked_again(consul.http, "/v1/agent/services"));
+    EXPECT_TRUE(is_requested_again(consul.http, "/v1/agent/services"));
     EXPECT_EQ(text(agent.attributes(), {"consul.datacenter"}), "east");
     consul.http.fail_with({});
-    EXPECT_TRUE(is_asked_again(consul.http, "/v1/agent/check/update"));
+    EXPECT_TRUE(is_requested_again(consul.http, "/v1/agent/check/update"));
     EXPECT_EQ(consul.http.seen("/v1/agent/service/register").size(), 1U);
     EXPECT_TRUE(eventually(
         [&] { return consul.http.with([&] { return !consul.services.find("left"); }); }));
@@ -182,16 +185,16 @@ TEST(Consul, ATemplateWaitsForItsKeyAndFollowsBlockingQueriesWhoseIndexGoesBack)
                            R"({{range services}}{{.Name}}{{.Tags}}{{end}} {{len nodes}} )"
                            R"(<{{range service "v1.db|passing,warning"}}{{.Address}}:{{.Port}})"
                            R"({{.ServiceMeta.nope}}{{index .NodeMeta "nope"}}{{end}}>)"));
-    EXPECT_TRUE(agent.tells("web", "kv.block(k)"));
+    EXPECT_TRUE(agent.has_event("web", "kv.block(k)"));
     consul.publish("/v1/kv/k", R"([{"Key":"k","Value":"aGk="}])", 13);
-    EXPECT_TRUE(comes_to_hold(task / "local/out", "hi d false a=1 2 db[]web[a b] 0 <>"));
-    EXPECT_TRUE(comes_to_hold(task / "local/env", "CONSUL_TOKEN=consul-secret-0"));
+    EXPECT_TRUE(eventually_contains(task / "local/out", "hi d false a=1 2 db[]web[a b] 0 <>"));
+    EXPECT_TRUE(eventually_contains(task / "local/env", "CONSUL_TOKEN=consul-secret-0"));
     EXPECT_EQ(content_of(task / "secrets/consul_token"), "consul-secret-0");
     consul.publish("/v1/health/service/db", R"([
         {"Node":{"Address":"n"},"Service":{"Port":1},"Checks":[{"Status":"warning"}]},
         {"Node":{"Address":"m"},"Service":{"Port":2},"Checks":[{"Status":"critical"}]}])",
                    3);
-    EXPECT_TRUE(comes_to_hold(task / "local/out", "<n:1>"));
+    EXPECT_TRUE(eventually_contains(task / "local/out", "<n:1>"));
     const auto request = consul.http.seen("/v1/health/service/db").back();
     EXPECT_TRUE(mentions(request.target, "tag=v1"));
     EXPECT_EQ(header_in(request, "X-Consul-Token"), "consul-secret-0");
@@ -209,7 +212,7 @@ TEST(Consul, ATemplateNeedsNoLeaderUnlessTheAnswerIsOlderThanMaxStale) {
         "consul {\n address = \"" +
         consul.http.url() + "\"\n}\n"};
     const auto out = agent.run("web", template_of(R"({{key "k"}})")) / "local/out";
-    ASSERT_TRUE(comes_to_hold(out, "one"));
+    ASSERT_TRUE(eventually_contains(out, "one"));
 
     consul.http.with([&] { consul.last_contact_ms = "60001"; });
     consul.publish("/v1/kv/k", R"([{"Key":"k","Value":"dHdv"}])", 12);
@@ -219,7 +222,7 @@ TEST(Consul, ATemplateNeedsNoLeaderUnlessTheAnswerIsOlderThanMaxStale) {
     }));
     EXPECT_TRUE(mentions(content_of(out), "one"));
     consul.http.with([&] { consul.has_leader = true; });
-    EXPECT_TRUE(comes_to_hold(out, "two"));
+    EXPECT_TRUE(eventually_contains(out, "two"));
 }
 
 std::string vault_at(const external::VaultStandIn& vault, const std::string& more = "") {
@@ -235,23 +238,23 @@ TEST(Vault, ATaskWaitsForASealedVaultAndItsTokenIsRenewedReplacedAndRevoked) {
         extra_claims = { who = "${job.id}/${task.name}" }
     })")};
     const auto task = agent.run("web", "vault {}");
-    EXPECT_TRUE(agent.tells("web", "Vault is sealed"));
+    EXPECT_TRUE(agent.has_event("web", "Vault is sealed"));
     vault.http.fail_with({});
-    ASSERT_TRUE(comes_to_hold(task / "local/env", "VAULT_TOKEN=vault-secret-1"));
+    ASSERT_TRUE(eventually_contains(task / "local/env", "VAULT_TOKEN=vault-secret-1"));
     const Json claims = vault.http.with([&] { return vault.tokens.at("vault-secret-1"); });
     EXPECT_EQ(text(claims, {"sub"}), "global:default:web:g:t:vault_default");
     EXPECT_EQ(text(claims, {"aud"}), "ours");
     EXPECT_EQ(text(claims, {"extra_claims", "who"}), "web/t");
 
     vault.http.with([&] { vault.tokens.clear(); });
-    EXPECT_TRUE(comes_to_hold(task / "local/env", "VAULT_TOKEN=vault-secret-2"));
+    EXPECT_TRUE(eventually_contains(task / "local/env", "VAULT_TOKEN=vault-secret-2"));
     EXPECT_EQ(content_of(task / "secrets/vault_token"), "vault-secret-2");
-    EXPECT_TRUE(agent.tells("web", "new Vault token"));
+    EXPECT_TRUE(agent.has_event("web", "new Vault token"));
 
     agent.run("wrong", "vault {\n role = \"other\"\n}");
     agent.run("elsewhere", "vault {\n cluster = \"b\"\n}");
-    EXPECT_TRUE(agent.tells("wrong", "no such role"));
-    EXPECT_TRUE(agent.tells("elsewhere", "a vault block with enabled = true"));
+    EXPECT_TRUE(agent.has_event("wrong", "no such role"));
+    EXPECT_TRUE(agent.has_event("elsewhere", "a vault block with enabled = true"));
     agent.json("DELETE", "/v1/job/web");
     EXPECT_TRUE(eventually([&] { return vault.http.with([&] { return vault.tokens.empty(); }); }));
     EXPECT_TRUE(
@@ -284,18 +287,18 @@ TEST(Vault, SecretsReachTemplatesAndARestartedAgentKeepsTokenAndLease) {
                    R"({{secrets "kv2/"}} {{(secret "echo/it" "a=b=c").Data.a}} )"
                    R"({{with pkiCert "pki/issue/r"}}{{range .CAChain}}{{.}}{{end}}{{end}})"
                    R"({{with secret "db/creds/app"}}{{.Data.user}}{{end}})"));
-    ASSERT_TRUE(comes_to_hold(task / "local/out", "plain new old [db z] b=c one\ntwo\nu1"));
-    ASSERT_TRUE(comes_to_hold(task / "local/env", "WORD=new"));
+    ASSERT_TRUE(eventually_contains(task / "local/out", "plain new old [db z] b=c one\ntwo\nu1"));
+    ASSERT_TRUE(eventually_contains(task / "local/env", "WORD=new"));
     EXPECT_FALSE(mentions(content_of(task / "local/env"), "VAULT_TOKEN"));
     EXPECT_EQ(text(vault.http.with([&] { return vault.tokens.at("vault-secret-1"); }), {"aud"}),
               "vault.io");
 
     agent.restart();
-    EXPECT_TRUE(is_asked_again(vault.http, "/v1/sys/leases/renew"));
+    EXPECT_TRUE(is_requested_again(vault.http, "/v1/sys/leases/renew"));
     EXPECT_EQ(vault.http.with([&] { return vault.logins + vault.credentials; }), 2);
 
     vault.http.with([&] { vault.renews_leases = false; });
-    EXPECT_TRUE(comes_to_hold(task / "local/out", "u2"));
+    EXPECT_TRUE(eventually_contains(task / "local/out", "u2"));
     EXPECT_FALSE(std::filesystem::exists(task / "local/told"));
     vault.http.with([&] { vault.tokens.clear(); });
     EXPECT_TRUE(eventually([&] { return std::filesystem::exists(task / "local/told"); }));
@@ -307,7 +310,7 @@ TEST(Vault, AnAppRolesSecretIdIsReplacedBeforeItsTtlEnds) {
     const auto task = agent.run(
         "web", "vault {}\n" + template_of(R"({{(secret "auth/approle/role/app/secret-id" ""))"
                                           R"(.Data.secret_id}})"));
-    ASSERT_TRUE(comes_to_hold(task / "local/out", "s"));
+    ASSERT_TRUE(eventually_contains(task / "local/out", "s"));
     const std::string first = content_of(task / "local/out");
     EXPECT_TRUE(eventually([&] { return content_of(task / "local/out") != first; }));
 }
@@ -344,11 +347,11 @@ TEST(Vault, ARestartReplacesARevokedTokenThatMayExpireAlsoInTemplates) {
     const NodeAgent agent{vault_at(vault)};
     const auto task = agent.run("web", "vault {\n allow_token_expiration = true\n}\n" +
                                            template_of(R"({{env "VAULT_TOKEN"}})"));
-    ASSERT_TRUE(comes_to_hold(task / "local/out", "vault-secret-1"));
-    ASSERT_TRUE(agent.tells("web", R"("Type":"Started")"));
+    ASSERT_TRUE(eventually_contains(task / "local/out", "vault-secret-1"));
+    ASSERT_TRUE(agent.has_event("web", R"("Type":"Started")"));
     vault.http.with([&] { vault.tokens.clear(); });
     agent.cli({"alloc", "restart", task.parent_path().filename().string()});
-    EXPECT_TRUE(comes_to_hold(task / "local/out", "vault-secret-2"));
+    EXPECT_TRUE(eventually_contains(task / "local/out", "vault-secret-2"));
     EXPECT_EQ(vault.http.seen("/v1/auth/token/lookup-self").size(), 1U);
 }
 
@@ -385,7 +388,7 @@ TEST(Consul, TheAgentsTokenNeverStandsInForAnIdentityThatTheJobDeclares) {
     loop.stop();
 }
 
-TEST(Clusters, AJobChoosesAmongNamedOnes) {
+TEST(Clusters, AJobSelectsConsulAndVaultClustersByName) {
     std::map<std::string, external::ConsulStandIn> consuls;
     std::map<std::string, external::VaultStandIn> vaults;
     std::string blocks;
@@ -398,13 +401,14 @@ TEST(Clusters, AJobChoosesAmongNamedOnes) {
     const NodeAgent agent{blocks};
     for (const std::string name : {"a", "b"}) {
         const std::string choice = " {\n cluster = \"" + name + "\"\n}\n";
-        std::string wishes = template_of(
+        std::string task_blocks = template_of(
             R"({{range services}}{{.Name}}{{end}} {{(secret "db/creds/app").Data.user}})");
-        wishes.append("vault").append(choice).append("consul").append(choice);
-        wishes += "service {\n name = \"web-" + name + "\"\n port = \"http\"\n}";
-        const auto task = agent.run(name, wishes);
-        EXPECT_TRUE(comes_to_hold(task / "local/out", "in-" + name + " u1"));
-        EXPECT_TRUE(comes_to_hold(task / "local/env", "VAULT_ADDR=" + vaults[name].http.url()));
+        task_blocks.append("vault").append(choice).append("consul").append(choice);
+        task_blocks += "service {\n name = \"web-" + name + "\"\n port = \"http\"\n}";
+        const auto task = agent.run(name, task_blocks);
+        EXPECT_TRUE(eventually_contains(task / "local/out", "in-" + name + " u1"));
+        EXPECT_TRUE(
+            eventually_contains(task / "local/env", "VAULT_ADDR=" + vaults[name].http.url()));
     }
     for (const std::string name : {"a", "b"}) {
         external::StandIn& consul = consuls[name].http;

@@ -1,4 +1,4 @@
-// A real node whose downloads hang, whose tasks have secrets, and whose agent is restarted.
+// Tests a real node with hanging downloads, tasks that use secrets, and agent restarts.
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
@@ -40,7 +40,7 @@ protected:
     static std::string secret_of(const std::string& id) {
         return "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/" + id + "\"\n}\n";
     }
-    // The first allocation of the job that has an event with this text.
+    // Waits for an allocation of the job that has an event containing `part`, and returns it.
     static Json with_event(const std::string& id, const std::string& part) {
         Json found;
         std::string seen;
@@ -58,7 +58,7 @@ protected:
         EXPECT_TRUE(eventually([&] { return agents_->file(allocation, path) == content; }))
             << agents_->file(allocation, path) << content_of(agents_->node().log());
     }
-    // The task has written its process id to the file `pid`.
+    // Waits until the task has written its PID to the file `pid`, and returns that process.
     static drivers::ProcessId process_of(const Json& allocation) {
         EXPECT_TRUE(eventually([&] { return agents_->file(allocation, "pid").ends_with('\n'); }));
         return drivers::identify(std::atoi(agents_->file(allocation, "pid").c_str()))
@@ -72,8 +72,8 @@ protected:
     static inline TwoAgents* agents_ = nullptr;
 };
 
-TEST_F(NodeLife, downloads_that_hang_hold_no_threads_and_hold_up_nothing) {
-    // It listens and never accepts.
+TEST_F(NodeLife, hanging_downloads_hold_no_threads_and_block_no_other_task) {
+    // This socket listens but never accepts, so downloads from it hang.
     const Ports ports{1};
     const drivers::UniqueFd silent{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
     const sockaddr_in address{AF_INET, htons(ports.first()), {htonl(INADDR_LOOPBACK)}, {}};
@@ -113,7 +113,7 @@ TEST_F(NodeLife, a_template_beyond_its_budget_fails_its_task) {
     EXPECT_FALSE(with_event("deep", "the limit is 500 levels").is_null());
 }
 
-TEST_F(NodeLife, a_task_fails_that_names_a_large_value_too_often) {
+TEST_F(NodeLife, a_task_fails_if_it_interpolates_a_large_value_too_often) {
     const std::string large(60'000, 'a');
     std::string names, secrets;
     for (int i = 0; i < 1000; ++i) names += "${A}", secrets += "${secret.s.k}";
@@ -139,12 +139,12 @@ TEST_F(NodeLife, events_hold_the_config_before_interpolation) {
     EXPECT_EQ(content_of(agents_->node().log()).find("hunter2"), std::string::npos);
 }
 
-// Release 0.2.0 leaves such a record of a task whose driver it lacks.
-TEST_F(NodeLife, a_process_is_ended_whose_task_an_earlier_release_recorded_as_failed) {
+// Release 0.2.0 records a running task as failed if it does not have the task's driver.
+TEST_F(NodeLife, a_process_is_killed_if_an_earlier_release_recorded_its_task_as_failed) {
     run("left", shell("echo $$ > pid; exec sleep 1000"));
     run("stays", shell("echo $$ > pid; exec sleep 1000"));
     const Json left = with_event("left", "Started");
-    const auto abandoned = process_of(left), wanted = process_of(with_event("stays", "Started"));
+    const auto abandoned = process_of(left), retained = process_of(with_event("stays", "Started"));
     ASSERT_EQ(agents_->node().stop(), 0);
     {
         const auto store = io::RocksStore::open(agents_->node().directory() / "data/client/state");
@@ -162,10 +162,10 @@ TEST_F(NodeLife, a_process_is_ended_whose_task_an_earlier_release_recorded_as_fa
     ASSERT_TRUE(drivers::is_alive(abandoned));
     agents_->node().start();
     EXPECT_TRUE(eventually([&] { return !drivers::is_alive(abandoned); }));
-    EXPECT_TRUE(drivers::is_alive(wanted));
+    EXPECT_TRUE(drivers::is_alive(retained));
 }
 
-TEST_F(NodeLife, a_task_restarts_with_its_values_after_the_agent_did_without_a_server) {
+TEST_F(NodeLife, a_task_restarts_with_cached_values_after_an_agent_restart_without_servers) {
     const std::string item = "{{ with nomadVar `nomad/jobs/kept` }}{{ .k }}{{ end }}";
     const std::string task =
         secret_of("kept") + "template {\n destination = \"local/a\"\n data = \"" + item +
@@ -182,7 +182,7 @@ TEST_F(NodeLife, a_task_restarts_with_its_values_after_the_agent_did_without_a_s
     const auto processes = {process_of(kept), process_of(forged)};
     const std::string file = "secrets/.drover-last-values", line = "s3cret s3cret s3cret\n";
     EXPECT_EQ(agents_->file(kept, file).find("s3cret"), std::string::npos);
-    if (content_of(agents_->node().log()).find("stay on the disk") != std::string::npos)
+    if (content_of(agents_->node().log()).find("stored on disk") != std::string::npos)
         GTEST_SKIP() << "this machine cannot mount a tmpfs";
 
     agents_->server().kill();

@@ -1,4 +1,5 @@
-// Templates of real tasks over services and variables, on a cluster with access control.
+// Tests templates that watch services and variables, with real tasks on a cluster with ACLs
+// enabled.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -9,7 +10,7 @@
 namespace drover::agent::cluster {
 namespace {
 
-class Following : public testing::Test {
+class WatchedTemplates : public testing::Test {
 protected:
     static void SetUpTestSuite() {
         if (::geteuid() != 0) return;
@@ -28,7 +29,8 @@ protected:
         return "template {\n destination = \"" + file + "\"\n splay = \"0s\"\n" + more +
                "\n data = \"" + data + "\"\n}\n";
     }
-    // Each start of the task adds a line to its file `starts`, with what `script` prints.
+    // Runs a job whose task appends the output of `script` to the file `starts` each time it
+    // starts.
     static void run(const std::string& id, const std::string& blocks,
                     const std::string& in_group = "", const std::string& script = "cat local/a") {
         agents_->run("job \"" + id + "\" {\n group \"g\" {\n" + in_group +
@@ -73,7 +75,7 @@ protected:
     static inline TwoAgents* agents_ = nullptr;
 };
 
-TEST_F(Following, a_task_waits_for_its_variable_and_is_restarted_once_when_it_changes) {
+TEST_F(WatchedTemplates, a_task_waits_for_its_variable_and_is_restarted_once_when_it_changes) {
     run("wait", block(own("wait")) + block("V=" + own("wait"), "env = true", "secrets/env"), "",
         "cat local/a; echo $V");
     expect_event("wait", "Template: Missing: nomad.var.block(nomad/jobs/wait@default.global)");
@@ -83,7 +85,7 @@ TEST_F(Following, a_task_waits_for_its_variable_and_is_restarted_once_when_it_ch
     expect_file("wait", "starts", "11\n22\n");
     EXPECT_EQ(agents_->send("DELETE", "/v1/var/nomad/jobs/wait").status, 204U);
     EXPECT_TRUE(eventually([] {
-        return content_of(agents_->node().log()).find("the file stays") != std::string::npos;
+        return content_of(agents_->node().log()).find("is unchanged") != std::string::npos;
     }));
     agents_->put("/v1/client/allocation/" + text(first("wait"), {"ID"}) + "/restart",
                  Json::Object{});
@@ -91,7 +93,7 @@ TEST_F(Following, a_task_waits_for_its_variable_and_is_restarted_once_when_it_ch
     expect_event("wait", "the task restarts with what it had");
 }
 
-TEST_F(Following, each_change_mode_does_what_it_says_and_once_stays) {
+TEST_F(WatchedTemplates, each_change_mode_works_and_once_renders_only_once) {
     set("modes", "1");
     run("modes", block(own("modes"), "change_mode = \"signal\"\n change_signal = \"SIGHUP\"") +
                      block(own("modes"), "change_mode = \"noop\"", "local/noop") +
@@ -108,8 +110,8 @@ TEST_F(Following, each_change_mode_does_what_it_says_and_once_stays) {
     expect_file("modes", "local/once", "1");
 }
 
-// The expected texts are those that Nomad 1.11 writes, where it has the form.
-TEST_F(Following, variables_have_the_forms_of_consul_template) {
+// The expected output is what Nomad 1.11 renders, for the expressions that Nomad supports.
+TEST_F(WatchedTemplates, variables_have_the_forms_of_consul_template) {
     agents_->put("/v1/var/forms/b", Json::Object{{"Items", Json::Object{{"k", "v<"}, {"a", "1"}}}});
     agents_->set_variable("forms/c", "k", "w");
     allow("forms", "forms/*");
@@ -138,7 +140,7 @@ TEST_F(Following, variables_have_the_forms_of_consul_template) {
     expect_file("forms", "local/list", "forms/b=v< forms/d=x ");
 }
 
-TEST_F(Following, services_are_chosen_by_tag_health_and_key) {
+TEST_F(WatchedTemplates, services_are_chosen_by_tag_health_and_key) {
     const auto service = [](const std::string& port, const std::string& more) {
         return "service {\n name = \"api\"\n provider = \"nomad\"\n port = \"" + port + "\"\n" +
                more + "\n}\n";
@@ -163,7 +165,7 @@ TEST_F(Following, services_are_chosen_by_tag_health_and_key) {
     expect_file("reader", "local/a", "0 0 0 0  ");
 }
 
-TEST_F(Following, failing_instances_are_listed_for_their_own_group_and_where_none_passes) {
+TEST_F(WatchedTemplates, failing_instances_are_listed_for_their_own_group_and_where_none_passes) {
     const auto service = [](const std::string& name, const std::string& port, bool fails) {
         return "service {\n name = \"" + name + "\"\n provider = \"nomad\"\n port = \"" + port +
                "\"\n" +
@@ -182,7 +184,7 @@ TEST_F(Following, failing_instances_are_listed_for_their_own_group_and_where_non
     expect_file("stranger", "local/a", "1 1 1 0");
 }
 
-TEST_F(Following, a_variable_reaches_only_tasks_that_may_read_it) {
+TEST_F(WatchedTemplates, a_variable_reaches_only_tasks_that_may_read_it) {
     set("owner", "hunter2");
     run("owner", block(own("owner")));
     expect_file("owner", "starts", "hunter2\n");
@@ -194,14 +196,14 @@ TEST_F(Following, a_variable_reaches_only_tasks_that_may_read_it) {
     expect_file("other", "starts", "hunter2\n");
 }
 
-TEST_F(Following, an_error_of_a_template_shows_no_secret) {
+TEST_F(WatchedTemplates, an_error_of_a_template_shows_no_secret) {
     set("leak", "hunter2");
     run("leak", block("{{ (nomadVar `nomad/jobs/leak`).k | parseInt }}"));
     expect_event("leak", "parseInt: ");
     EXPECT_FALSE(has_event(first("leak"), "hunter2"));
 }
 
-TEST_F(Following, secrets_reach_env_and_config_and_a_missing_key_is_named) {
+TEST_F(WatchedTemplates, secrets_reach_env_and_config_and_a_missing_key_is_named) {
     const std::string secret =
         "secret \"db\" {\n provider = \"nomad\"\n path = \"nomad/jobs/${NOMAD_JOB_ID}\"\n"
         " config {\n namespace = \"default\"\n }\n}\n";
@@ -214,7 +216,7 @@ TEST_F(Following, secrets_reach_env_and_config_and_a_missing_key_is_named) {
     expect_event("typo", "${secret.db.key} has no value");
 }
 
-TEST_F(Following, tasks_that_wait_hold_no_threads_and_can_be_stopped) {
+TEST_F(WatchedTemplates, tasks_that_wait_hold_no_threads_and_can_be_stopped) {
     const auto threads = [] {
         const auto folder = "/proc/" + std::to_string(agents_->node().pid()) + "/task";
         return std::distance(std::filesystem::directory_iterator{folder}, {});
@@ -234,7 +236,7 @@ TEST_F(Following, tasks_that_wait_hold_no_threads_and_can_be_stopped) {
         all_have([](const Json& one) { return text(one, {"ClientStatus"}) == "complete"; }));
 }
 
-TEST_F(Following, a_rolling_restart_takes_max_parallel_allocations_at_a_time) {
+TEST_F(WatchedTemplates, a_rolling_restart_takes_max_parallel_allocations_at_a_time) {
     set("roll", "1");
     run("roll", block(own("roll"), "rolling = true") + block(own("roll"), "", "local/b"),
         "count = 4\n update {\n max_parallel = 2\n min_healthy_time = \"700ms\"\n}");
@@ -259,7 +261,7 @@ TEST_F(Following, a_rolling_restart_takes_max_parallel_allocations_at_a_time) {
     EXPECT_GE(starts[3], starts[1] + healthy_ns);
 }
 
-TEST_F(Following, a_shared_query_outlives_the_allocation_whose_identity_it_used) {
+TEST_F(WatchedTemplates, a_shared_query_outlives_the_allocation_whose_identity_it_used) {
     set("pair", "1");
     run("pair", block(own("pair"), "change_mode = \"noop\""), "update {\n max_parallel = 0\n}");
     expect_file("pair", "starts", "1\n");
@@ -278,7 +280,7 @@ TEST_F(Following, a_shared_query_outlives_the_allocation_whose_identity_it_used)
     }));
 }
 
-TEST_F(Following, scaling_reaches_a_proxy_without_a_lost_request) {
+TEST_F(WatchedTemplates, scaling_reaches_a_proxy_without_a_lost_request) {
     Shop shop{*agents_, 1};
     (void)shop.scale(3);
     (void)shop.scale(1);
@@ -286,7 +288,7 @@ TEST_F(Following, scaling_reaches_a_proxy_without_a_lost_request) {
     EXPECT_EQ(shop.lost(), 0U);
 }
 
-TEST_F(Following, a_deleted_secret_holds_up_only_templates_that_use_it_and_the_next_start) {
+TEST_F(WatchedTemplates, a_deleted_secret_blocks_only_its_templates_and_the_next_start) {
     const std::string noop = "change_mode = \"noop\"";
     set("gone", "1");
     set("gone/g", "s");
@@ -313,7 +315,8 @@ TEST_F(Following, a_deleted_secret_holds_up_only_templates_that_use_it_and_the_n
     expect_file("gone", "starts", "1s\n2u\n");
 }
 
-TEST_F(Following, a_service_has_the_variables_of_its_task_also_after_a_restart_of_the_agent) {
+TEST_F(WatchedTemplates,
+       a_service_has_the_variables_of_its_task_also_after_a_restart_of_the_agent) {
     set("site", "s3");
     const auto site = [](const std::string& tag) {
         run("site", block("DOMAIN=example.org", "env = true") +
@@ -332,7 +335,7 @@ TEST_F(Following, a_service_has_the_variables_of_its_task_also_after_a_restart_o
     expect_file("site", "starts", "DOMAIN=example.org\n");
 }
 
-TEST_F(Following, a_restarted_agent_disturbs_only_tasks_whose_templates_have_changed) {
+TEST_F(WatchedTemplates, a_restarted_agent_disturbs_only_tasks_whose_templates_have_changed) {
     const std::string secret =
         "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/same\"\n}\n"
         "env {\n S = \"${secret.s.k}\"\n}\n";

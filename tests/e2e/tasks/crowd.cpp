@@ -21,8 +21,8 @@ constexpr std::size_t body_bytes = std::size_t{1} << 20;
 
 class Client {
 public:
-    // Each crowd comes from an address of its own: ports of closed connections are taken for a
-    // while.
+    // Each batch of clients uses its own source address, because the ports of closed connections
+    // stay in TIME_WAIT.
     Client(std::uint16_t port, std::uint32_t from) : socket_{::socket(AF_INET, SOCK_STREAM, 0)} {
         sockaddr_in here{};
         here.sin_family = AF_INET;
@@ -76,31 +76,33 @@ void allow_files(std::size_t count) {
 
 }  // namespace
 
-Crowd usual_crowd() {
-    const char* const told = std::getenv("DROVER_HANG_UPS");
-    const std::size_t clients = told == nullptr ? 4000 : std::strtoull(told, nullptr, 10);
-    const Crowd crowd{clients, told == nullptr ? 500 : std::size_t{10'000}, clients / 100};
-    allow_files(crowd.at_once + 1000);  // the agent inherits it
+Crowd default_crowd() {
+    const char* const configured = std::getenv("DROVER_HANG_UPS");
+    const std::size_t clients =
+        configured == nullptr ? 4000 : std::strtoull(configured, nullptr, 10);
+    const Crowd crowd{clients, configured == nullptr ? 500 : std::size_t{10'000}, clients / 100};
+    allow_files(crowd.at_once + 1000);  // the agent inherits this limit
     return crowd;
 }
 
-std::size_t ask_and_hang_up(const Crowd& crowd, std::uint16_t port, const std::string& target) {
+std::size_t request_and_disconnect(const Crowd& crowd, std::uint16_t port,
+                                   const std::string& target) {
     static std::uint32_t address = INADDR_LOOPBACK;
     const std::string plain = request(target, 0);
     const std::string large = request(target, body_bytes);
     const std::size_t every = crowd.with_body == 0 ? 0 : crowd.clients / crowd.with_body;
-    std::size_t let_in = 0;
+    std::size_t accepted = 0;
     for (std::size_t done = 0; done < crowd.clients; done += crowd.at_once) {
         ++address;
         std::vector<Client> clients;
         for (std::size_t i = done; i < std::min(done + crowd.at_once, crowd.clients); ++i) {
             Client& client = clients.emplace_back(port, address);
             client.send(every != 0 && i % every == 0 ? large : plain);
-            if (client.connected()) ++let_in;
+            if (client.connected()) ++accepted;
         }
         (void)eventually([&] { return std::ranges::all_of(clients, &Client::arrived); });
     }
-    return let_in;
+    return accepted;
 }
 
 }  // namespace drover::agent::cluster

@@ -1,5 +1,4 @@
-// Many HTTP clients of one agent at once, each with a question that is not answered for minutes,
-// who all hang up.
+// Simulates many concurrent HTTP clients that each send a long blocking query and then disconnect.
 #pragma once
 
 #include <cstddef>
@@ -11,14 +10,15 @@ namespace drover::agent::cluster {
 struct Crowd {
     std::size_t clients;
     std::size_t at_once;
-    std::size_t with_body;  // of 1 MiB; among the clients
+    std::size_t with_body;  // how many of the clients send a 1 MiB body
 };
 
-// Small; with DROVER_HANG_UPS=100000 in the environment that many, 10,000 at once.
-[[nodiscard]] Crowd usual_crowd();
+// Returns 4,000 clients, 500 at a time. DROVER_HANG_UPS=N selects N clients, 10,000 at a time.
+[[nodiscard]] Crowd default_crowd();
 
-// Sends `target` from each client, waits until the agent has taken it all in, and closes. The
-// number of clients that were let in.
-std::size_t ask_and_hang_up(const Crowd& crowd, std::uint16_t port, const std::string& target);
+// Requests `target` from each client, waits until the requests are delivered, and closes the
+// connections. Returns the number of clients that connected and sent their request.
+std::size_t request_and_disconnect(const Crowd& crowd, std::uint16_t port,
+                                   const std::string& target);
 
 }  // namespace drover::agent::cluster

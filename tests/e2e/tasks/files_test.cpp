@@ -1,4 +1,4 @@
-// What tasks of a whole agent find when they start: as job files ask for it, with real processes.
+// Tests the templates, artifacts and volumes that a real agent prepares for its tasks.
 #include <sys/stat.h>
 
 #include "tests/e2e/tasks/task_files.hpp"
@@ -6,7 +6,7 @@
 namespace drover::agent {
 namespace {
 
-TEST_F(TaskFiles, a_template_becomes_a_file_with_its_rights) {
+TEST_F(TaskFiles, a_template_is_rendered_with_its_permissions) {
     run("file", R"(template {
   destination = "${NOMAD_TASK_DIR}/app.conf"
   perms = "640"
@@ -75,7 +75,7 @@ TEST_F(TaskFiles, a_change_script_runs_in_the_task_and_its_end_is_an_event) {
     expect_event("script", "change_script /bin/sh failed: it ended with exit code 3");
 }
 
-TEST_F(TaskFiles, a_template_that_cannot_be_filled_in_fails_its_task_and_says_why) {
+TEST_F(TaskFiles, a_template_that_cannot_be_rendered_fails_its_task_with_the_reason) {
     run("wrong", "template {\n destination = \"local/a\"\n data = \"{{ key \\\"a\\\" }}\"\n}",
         "true");
     expect_event("wrong", "key comes with Consul");
@@ -160,7 +160,7 @@ TEST_F(TaskFiles, an_archive_is_checked_and_unpacked) {
     expect_event("damaged", "its checksum is ");
 }
 
-TEST_F(TaskFiles, an_artifact_that_is_not_there_is_named_with_the_answer) {
+TEST_F(TaskFiles, a_missing_artifact_is_reported_with_the_http_status) {
     run("missing", "artifact {\n source = \"" + url("nope.bin?token=abc") + "\"\n}", "true");
     expect_event("missing", "Failed Artifact Download: artifact " + url("nope.bin") +
                                 ": the server answered HTTP 404");
@@ -190,7 +190,8 @@ TEST_F(TaskFiles, an_object_of_s3_is_fetched_with_a_signed_request) {
 }
 
 TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
-    ASSERT_EQ(::mkfifo((served_ / "endless").c_str(), 0600), 0);  // the server waits for a writer
+    // the file server blocks until this FIFO gets a writer
+    ASSERT_EQ(::mkfifo((served_ / "endless").c_str(), 0600), 0);
     const std::string blocks = "artifact {\n source = \"" + url("endless") + "\"\n}";
     run("stopped", blocks, "true", "service");
     run("goes-on", blocks, "test -f local/endless && echo came", "batch");
@@ -203,7 +204,7 @@ TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
         return cluster::text(allocation("stopped"), {"ClientStatus"}) == "complete";
     })) << events_of("stopped");
     EXPECT_EQ(events_of("stopped").find("Driver Failure"), std::string::npos);
-    // The other task has shared the download, and still gets it.
+    // The other task shares the download, which must continue after the first task stops.
     std::ofstream{served_ / "endless"}.put('a');
     expect_output("goes-on", "came\n");
     EXPECT_EQ(requests_for("endless"), 1U);
@@ -239,7 +240,7 @@ TEST_F(TaskFiles, a_repository_is_cloned) {
     expect_output("clone", "cloned\n");
 }
 
-TEST_F(TaskFiles, a_volume_is_offered_and_refused_where_nothing_can_be_mounted) {
+TEST_F(TaskFiles, a_host_volume_is_advertised_but_raw_exec_cannot_mount_it) {
     const auto nodes = agent_->api().get("/v1/nodes");
     const auto node = agent_->api().get("/v1/node/" + cluster::text(items(*nodes).front(), {"ID"}));
     EXPECT_EQ(cluster::text(*node, {"HostVolumes", "data", "Path"}), "/srv");

@@ -1,5 +1,5 @@
-// Clients that hang up leave nothing behind in the agent: what a second crowd of them does to its
-// memory is what the first one did.
+// Tests that disconnected HTTP clients leak no memory in the agent: a second wave of clients must
+// grow its memory by at most 10 %.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -40,11 +40,12 @@ std::size_t open_files(pid_t process) {
     return static_cast<std::size_t>(std::distance(std::filesystem::directory_iterator{folder}, {}));
 }
 
-TEST(HangUp, a_second_crowd_of_clients_finds_the_memory_that_the_first_one_left) {
-    const Crowd crowd = usual_crowd();
-    // What is freed is to be seen at once, and not to be kept for the next plan.
+TEST(HangUp, a_second_wave_of_disconnecting_clients_does_not_grow_memory) {
+    const Crowd crowd = default_crowd();
+    // Make the allocator return freed memory at once, so that the resident size shows it.
     ::setenv("MIMALLOC_DECOMMIT_DELAY", "0", 1);
-    // A crowd comes from one address, and not from 127.0.0.1.
+    // Disable the per-client limit, because each batch of clients comes from one address other than
+    // 127.0.0.1.
     LoneServer server{"", [](const Machine& machine) {
                           std::ofstream{machine.directory() / "agent.hcl", std::ios::app}
                               << "limits {\n  http_max_conns_per_client = 0\n}\n";
@@ -54,9 +55,9 @@ TEST(HangUp, a_second_crowd_of_clients_finds_the_memory_that_the_first_one_left)
     ASSERT_GT(process, 0);
     const std::size_t files = open_files(process);
     const auto round = [&] {
-        const std::size_t let_in =
-            ask_and_hang_up(crowd, server.machine().http(), "/v1/jobs?index=1000000&wait=5m");
-        EXPECT_EQ(let_in, crowd.clients);
+        const std::size_t accepted = request_and_disconnect(crowd, server.machine().http(),
+                                                            "/v1/jobs?index=1000000&wait=5m");
+        EXPECT_EQ(accepted, crowd.clients);
         EXPECT_TRUE(eventually([&] { return open_files(process) <= files + 10; }))
             << "the connections are closed";
         EXPECT_TRUE(server.machine().api().get("/v1/jobs")) << "what came before is worked off";

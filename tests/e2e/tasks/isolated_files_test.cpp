@@ -1,4 +1,4 @@
-// What a whole agent gives to tasks that run as another user in a root of their own, and what it
+// Tests the files that a real agent prepares for isolated `exec` tasks, and the paths that it
 // refuses to fetch or read for them.
 #include "drivers/shared/isolation/isolation.hpp"
 #include "tests/e2e/tasks/task_files.hpp"
@@ -16,7 +16,7 @@ protected:
                              const std::string& script, const std::string& more = "") {
         run(id, blocks, "exec 2>&1; " + script, "batch", more, "exec");
     }
-    // Runs a shell's commands in the served folder.
+    // Runs shell commands in the file server's directory.
     static void serve(const std::string& commands) {
         std::string output;
         const std::string script = "cd " + served_.string() + " && " + commands;
@@ -47,7 +47,7 @@ TEST_F(IsolatedFiles, a_template_keeps_the_owner_that_it_names) {
     expect_output("owner", "1234:65534\n65534:77\n");
 }
 
-TEST_F(IsolatedFiles, the_names_of_a_network_can_be_read) {
+TEST_F(IsolatedFiles, the_groups_dns_servers_appear_in_resolv_conf) {
     run_isolated("names", "", "grep nameserver /etc/resolv.conf",
                  "network {\n dns {\n servers = [\"127.0.0.53\"]\n }\n}\n");
     expect_output("names", "nameserver 127.0.0.53\n");

@@ -1,5 +1,5 @@
-// What limits the tasks of a whole agent where control groups are of version 2: in a small virtual
-// machine, since most machines that build this have either version.
+// Tests task resource limits under cgroups v2. The agent runs in a small virtual machine, because
+// the build machine may have only cgroups v1.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -15,7 +15,7 @@ namespace {
 namespace fs = std::filesystem;
 using schema::JsonValue;
 
-// One group for each kind of limit, because a task that fails ends the others of its group.
+// Each kind of limit has its own group, because a failed task stops the other tasks in its group.
 constexpr const char* script = R"sh(
 cat > /limits.nomad.hcl <<'END'
 variable "quota" {}
@@ -102,7 +102,7 @@ std::string line_with(const std::string& text, const std::string& word) {
     return text.substr(begin == std::string::npos ? 0 : begin + 1, end - begin - 1);
 }
 
-TEST(Limits, HoldForTheTasksOfAnAgentInTheSecondVersionOfControlGroups) {
+TEST(Limits, AreEnforcedWithCgroupsV2) {
     if (const std::string why = guest::why_not(); !why.empty()) GTEST_SKIP() << why;
     std::string folder = testing::TempDir() + "drover-guest-" + std::string(6, 'X');
     ASSERT_NE(::mkdtemp(folder.data()), nullptr);

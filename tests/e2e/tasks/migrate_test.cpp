@@ -1,4 +1,4 @@
-// What tasks keep on a node goes with them to another one: a server and two nodes, each a process.
+// Tests ephemeral disk migration between two nodes, with a server and both nodes as real processes.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -69,13 +69,14 @@ protected:
         output_.clear();
         return machines_.front().command(arguments, output_);
     }
-    struct Place {
+    struct Location {
         std::string node, machine;
         fs::path folder;
     };
-    // Where the one allocation runs that is neither stopped nor at `before`.
-    Place await_start(const std::string& before = "") {
-        Place place;
+    // Waits until the job's allocation runs on a node other than `before`, and returns its
+    // location.
+    Location await_start(const std::string& before = "") {
+        Location location;
         EXPECT_TRUE(eventually([&] {
             const auto all = machines_.front().api().get("/v1/allocations");
             if (!all) return false;
@@ -85,17 +86,17 @@ protected:
                     continue;
                 }
                 const std::string machine = text(one, {"NodeName"});
-                place = {text(one, {"NodeID"}), machine,
-                         root_ / machine / "data/alloc" / text(one, {"ID"})};
-                return fs::exists(place.folder / "alloc/data/sum") &&
-                       fs::exists(place.folder / "db/local/starts");
+                location = {text(one, {"NodeID"}), machine,
+                            root_ / machine / "data/alloc" / text(one, {"ID"})};
+                return fs::exists(location.folder / "alloc/data/sum") &&
+                       fs::exists(location.folder / "db/local/starts");
             }
             return false;
         }));
-        return place;
+        return location;
     }
-    void expect_data(const Place& place, const std::string& starts) {
-        const fs::path data = place.folder / "alloc/data";
+    void expect_data(const Location& location, const std::string& starts) {
+        const fs::path data = location.folder / "alloc/data";
         EXPECT_EQ(
             run({"/bin/sh", "-c", "cd " + data.string() + " && sha256sum -c sum"}, root_, output_),
             0)
@@ -104,11 +105,11 @@ protected:
         EXPECT_EQ(fs::hard_link_count(data / "rows"), 2U);
         EXPECT_EQ(fs::read_symlink(data / "deep/link"), "../rows");
         EXPECT_EQ(fs::status(data / "rows").permissions(), fs::perms{0640});
-        EXPECT_EQ(content_of(place.folder / "db/local/starts"), starts);
-        EXPECT_FALSE(fs::exists(place.folder / "alloc/arrived"));
+        EXPECT_EQ(content_of(location.folder / "db/local/starts"), starts);
+        EXPECT_FALSE(fs::exists(location.folder / "alloc/arrived"));
     }
     Machine& machine(const std::string& name) { return machines_.at(name == "node-1" ? 1 : 2); }
-    // The most that the machine's agent has ever held, in MiB.
+    // Returns the peak resident memory of the machine's agent, in MiB.
     [[nodiscard]] std::uint64_t peak_of(const std::string& name) {
         std::string kib;
         (void)run(
@@ -125,12 +126,12 @@ protected:
     std::deque<Machine> machines_;
 };
 
-TEST_F(Migration, data_go_where_the_tasks_go_and_an_agent_that_dies_meanwhile_begins_anew) {
+TEST_F(Migration, data_follows_the_allocation_and_an_interrupted_migration_restarts) {
     std::ofstream{root_ / "store.nomad.hcl"} << job_file;
     ASSERT_TRUE(eventually([&] {
         return command({"job", "run", "-detach", (root_ / "store.nomad.hcl").string()}) == 0;
     })) << output_;
-    const Place first = await_start();
+    const Location first = await_start();
     ASSERT_TRUE(eventually([&] {
         const auto nodes = machines_.front().api().get("/v1/nodes");
         return nodes && items(*nodes).size() == 2;
@@ -139,7 +140,7 @@ TEST_F(Migration, data_go_where_the_tasks_go_and_an_agent_that_dies_meanwhile_be
     const std::uint64_t sender = peak_of(first.machine), receiver = peak_of(other);
     ASSERT_GT(receiver, 0U);
     ASSERT_EQ(command({"node", "drain", "-enable", "-yes", "-detach", first.node}), 0) << output_;
-    const Place second = await_start(first.node);
+    const Location second = await_start(first.node);
     ASSERT_EQ(second.machine, other);
     expect_data(second, "started\nstarted\n");
     EXPECT_LT(peak_of(first.machine), sender + 40);

@@ -1,5 +1,5 @@
-// What an agent leaves on the disk is for its own user alone: jobs, and with them their secrets,
-// lie in its log and its records.
+// Tests that only the agent's user can read its data directory. The Raft log and the client state
+// contain jobs, which may contain secrets.
 #include <gtest/gtest.h>
 
 #include <stdlib.h>
@@ -69,7 +69,7 @@ protected:
     PrivateFiles() {
         std::string pattern = fs::temp_directory_path() / ("drover-private-" + std::string(6, 'X'));
         root_ = ::mkdtemp(pattern.data());
-        ::chmod(root_.c_str(), 0755);  // a task of another user has to come through
+        ::chmod(root_.c_str(), 0755);  // tasks of other users must be able to traverse it
     }
     ~PrivateFiles() override {
         if (machine_) (void)machine_->stop();
@@ -105,7 +105,8 @@ protected:
                    })) == count;
         }));
     }
-    // Everything that somebody else could read, enter or list, and its mode.
+    // Returns the path and mode of everything in the data directory that has group or other
+    // permissions.
     [[nodiscard]] std::map<std::string, unsigned> open_to_others() const {
         std::map<std::string, unsigned> found;
         const fs::path data = machine_->directory() / "data";
@@ -145,14 +146,14 @@ TEST_F(PrivateFiles, whatever_the_umask_nothing_of_an_agent_is_readable_for_othe
         const fs::path snapshots = machine_->directory() / "data/server/raft/snapshots";
         EXPECT_TRUE(eventually([&] { return !fs::is_empty(snapshots); }));
         auto open = open_to_others();
-        // What a task writes is its own affair, as is its umask.
+        // Ignore the file that the task wrote, because the task sets its own umask.
         std::erase_if(open, [](const auto& one) { return one.first.ends_with("/written"); });
         EXPECT_EQ(open, (std::map<std::string, unsigned>{})) << "umask " << umask;
         ASSERT_EQ(machine_->stop(), 0);
     }
 }
 
-TEST_F(PrivateFiles, what_an_earlier_release_left_open_is_closed_at_the_start) {
+TEST_F(PrivateFiles, loose_permissions_from_an_earlier_release_are_fixed_at_startup) {
     start(0022);
     run_job("web", replaced(replaced(service, "NAME", "web"), "USER", ""));
     await_tasks(1);
@@ -164,7 +165,7 @@ TEST_F(PrivateFiles, what_an_earlier_release_left_open_is_closed_at_the_start) {
     open_up(data);
     for (auto at = fs::recursive_directory_iterator{data}; at != fs::end(at); ++at) {
         const auto name = at->path().filename();
-        if (name == "executor" || name == "secrets") {  // every release has closed these
+        if (name == "executor" || name == "secrets") {  // these are private in every release
             at.disable_recursion_pending();
         } else if (!at->is_symlink() && !at->is_socket()) {
             open_up(at->path());
@@ -176,7 +177,7 @@ TEST_F(PrivateFiles, what_an_earlier_release_left_open_is_closed_at_the_start) {
     EXPECT_EQ(open, (std::map<std::string, unsigned>{}));
 }
 
-TEST_F(PrivateFiles, a_task_of_another_user_comes_through_and_its_allocation_is_closed_to_others) {
+TEST_F(PrivateFiles, only_the_tasks_user_can_enter_its_allocation_directory) {
     if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
     start(0022);
     run_job("web", replaced(replaced(service, "NAME", "web"), "USER", "user = \"nobody\""));
@@ -187,7 +188,8 @@ TEST_F(PrivateFiles, a_task_of_another_user_comes_through_and_its_allocation_is_
     for (const auto& [path, mode] : open) {
         const auto depth = std::ranges::count(path, '/');
         EXPECT_TRUE(path == "." || path.starts_with("alloc")) << path;
-        // The access list of the allocation names its user: to the group it looks like passage.
+        // A POSIX ACL lets the task's user traverse the allocation directory. Its mask appears as
+        // the group's execute bit.
         if (depth == 1) {
             EXPECT_EQ(mode, 0710U) << path;
         }

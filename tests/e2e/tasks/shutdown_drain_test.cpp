@@ -1,4 +1,4 @@
-// A node with `drain_on_shutdown` stops its tasks before its agent exits.
+// Tests that a node with `drain_on_shutdown` stops its tasks before its agent exits.
 #include <gtest/gtest.h>
 
 #include "tests/e2e/harness/dev_machine.hpp"
@@ -6,7 +6,7 @@
 namespace drover::agent::cluster {
 namespace {
 
-// The dev agent is the server. Its own node has no room, so the job runs on `node_`.
+// The dev agent acts as the server. Its own node has too little memory, so the job runs on `node_`.
 class DrainOnShutdown : public testing::Test {
 protected:
     void start_node(const std::string& leaves, const std::string& drain) {

@@ -1,4 +1,5 @@
-// A whole agent and a file server for tests of what tasks find when they start.
+// A test fixture with a real agent and an HTTP file server, for tests of the files that tasks
+// receive.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -39,7 +40,8 @@ protected:
         if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
     }
 
-    // A job with one task `t` that holds `blocks` and runs `script`; `more` joins its group.
+    // Runs a job with one task `t` that contains `blocks` and runs `script`. `more` is extra HCL
+    // for the group.
     static void run(const std::string& id, const std::string& blocks, const std::string& script,
                     const std::string& type = "batch", const std::string& more = "",
                     const std::string& driver = "raw_exec") {
@@ -61,7 +63,8 @@ protected:
         auto list = agent_->api().get("/v1/job/" + id + "/allocations");
         return list && !items(*list).empty() ? items(*list).front() : Json{};
     }
-    // A dev agent has its files in a folder of its own below the one that it is given.
+    // Searches for the allocation directory, because a dev agent keeps its data in a temporary
+    // subdirectory of data_dir.
     static fs::path directory_of(const std::string& allocation) {
         std::error_code error;
         for (const auto& one :

@@ -48,7 +48,7 @@ std::string client_settings(std::uint16_t first, std::size_t servers) {
 
 }  // namespace
 
-const Program& todays() {
+const Program& current() {
     static const Program program{std::string{release}, DROVER_PROGRAM};
     return program;
 }
@@ -59,7 +59,7 @@ const Program& previous() {
     return program;
 }
 
-std::string why_not_previous() {
+std::string previous_skip_reason() {
     if (fs::exists(previous().path)) return {};
     return "the program of release " + previous().release +
            " was not made; make engine RELEASE=" + previous().release;
@@ -116,7 +116,7 @@ Agents::~Agents() {
     cluster::kill_all_that_mention(root_.string());
     std::error_code ignored;
     for (int i = 0; i < 50 && fs::exists(root_, ignored); ++i) {
-        fs::remove_all(root_, ignored);  // a dying task may still write
+        fs::remove_all(root_, ignored);  // retry, because a dying task may still write files
         if (fs::exists(root_, ignored)) cluster::pause_for(std::chrono::milliseconds{20});
     }
 }
@@ -188,7 +188,7 @@ std::vector<std::string> tasks_of(Agents& agents, const std::string& job) {
         const std::string id = text(one, {"ID"});
         EXPECT_EQ(text(one, {"ClientStatus"}), "running") << id;
         EXPECT_EQ(number(one, {"TaskStates", "main", "Restarts"}), 0U) << id;
-        // A line for each life of the task (cluster::job).
+        // The task from cluster::job() prints one line each time it starts.
         const std::string output = cluster::content_of(agents.client().data() / "alloc" / id /
                                                        "alloc" / "logs" / "main.stdout.0");
         EXPECT_EQ(std::ranges::count(output, '\n'), 1) << id << " was started again:\n" << output;

@@ -1,5 +1,5 @@
-// Servers and a node agent as real processes, each run by the program of whichever release a test
-// names, on the same directory, ports and configuration.
+// Runs servers and a node as real processes. A test can restart each agent with the binary of
+// another release, keeping its data directory, ports and configuration.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -22,11 +22,11 @@ struct Program {
     std::filesystem::path path;
 };
 
-[[nodiscard]] const Program& todays();
-// The last release before today's. Its tests skip themselves where it was not made.
+[[nodiscard]] const Program& current();
+// Returns the previous release. Tests that need its binary are skipped if it has not been built.
 [[nodiscard]] const Program& previous();
-// Why it cannot be run here; empty where it can.
-[[nodiscard]] std::string why_not_previous();
+// Returns the reason why the previous release cannot run, or an empty string if it can.
+[[nodiscard]] std::string previous_skip_reason();
 
 class Agent {
 public:
@@ -34,7 +34,7 @@ public:
           const std::string& settings)
         : machine_{name, root, first_port, settings} {}
 
-    // Whatever runs is stopped in order first.
+    // Starts the agent with this binary. A running agent is first stopped gracefully.
     void run(const Program& program);
     void stop();
     void kill() { process_.reset(); }
@@ -44,7 +44,7 @@ public:
     [[nodiscard]] std::filesystem::path data() const { return machine_.directory() / "data"; }
     [[nodiscard]] std::string logged() const { return cluster::content_of(machine_.log()); }
     [[nodiscard]] cluster::Api api() const { return machine_.api(); }
-    // A release's command line, pointed at this agent; its exit code.
+    // Runs a release's CLI against this agent, and returns the exit code.
     [[nodiscard]] int command(const Program& program, std::vector<std::string> words,
                               std::string& output) const;
 
@@ -55,9 +55,9 @@ private:
 
 class Agents {
 public:
-    // So many servers, and one node agent that may run raw_exec.
+    // Configures `servers` servers and one node with raw_exec enabled.
     explicit Agents(std::size_t servers);
-    // Shows what the agents logged if the test has failed.
+    // Prints the agents' logs if the test has failed.
     ~Agents();
     Agents(const Agents&) = delete;
     Agents& operator=(const Agents&) = delete;
@@ -67,14 +67,14 @@ public:
     [[nodiscard]] std::deque<Agent>& servers() { return servers_; }
     [[nodiscard]] Agent& client() { return client_; }
 
-    // A leader is known to every server that runs, and the node is ready and in touch.
+    // Returns true if every running server knows a leader and the node is registered and ready.
     [[nodiscard]] bool is_ready();
-    // The answer of the first server that runs and gives one.
+    // Returns the response of the first running server that answers.
     [[nodiscard]] std::optional<Json> get(const std::string& path);
-    // Registers through one server after the other until it is taken.
+    // Registers the job, trying the servers in turn until one accepts it.
     void write(const Json& job);
     [[nodiscard]] bool job_runs(const std::string& job, std::size_t count);
-    // All servers have the same digest at the same index.
+    // Returns true if all servers have the same state digest at the same applied index.
     [[nodiscard]] bool agree();
 
 private:
@@ -84,8 +84,8 @@ private:
     Agent client_;
 };
 
-// What runs for a job: the allocation, when its task started, and as which process. Restarts and
-// repeated starts fail the test.
+// Returns the allocation ID, start time and PID of each task of the job. Fails the test if a task
+// has restarted or was started twice.
 [[nodiscard]] std::vector<std::string> tasks_of(Agents& agents, const std::string& job);
 
 }  // namespace drover::agent::releases

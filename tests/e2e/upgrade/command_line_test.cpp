@@ -1,5 +1,5 @@
-// The command line of the release before today's goes on working against today's agents: who
-// upgrades the servers has older programs on other machines.
+// Tests the previous release's CLI against current agents, because operators often upgrade servers
+// before their workstations.
 #include <unistd.h>
 
 #include "tests/e2e/upgrade/life.hpp"
@@ -10,31 +10,32 @@ namespace {
 using cluster::items;
 using cluster::text;
 
-struct Said {
+struct CliCase {
     std::vector<std::string> words;
-    std::string told;  // a part of what it prints
+    std::string expected;  // a substring of the expected output
     int code = 0;
 };
 
 class PreviousCommandLine : public testing::Test {
 protected:
     void SetUp() override {
-        if (const auto why = why_not_previous(); !why.empty()) GTEST_SKIP() << why;
+        if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
         if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
         agents.emplace(1);
-        agents->run(todays());
+        agents->run(current());
         ASSERT_TRUE(cluster::eventually([&] { return agents->is_ready(); }));
-        live(*agents, previous());
+        populate(*agents, previous());
     }
 
-    void expect_all(const std::vector<Said>& table) {
-        for (const Said& one : table) {
-            std::string said, output;
-            for (const std::string& word : one.words) said += word + " ";
+    void expect_all(const std::vector<CliCase>& table) {
+        for (const CliCase& one : table) {
+            std::string command_line, output;
+            for (const std::string& word : one.words) command_line += word + " ";
             EXPECT_EQ(agents->servers().front().command(previous(), one.words, output), one.code)
-                << said << "\n"
+                << command_line << "\n"
                 << output;
-            EXPECT_NE(output.find(one.told), std::string::npos) << said << "\n" << output;
+            EXPECT_NE(output.find(one.expected), std::string::npos) << command_line << "\n"
+                                                                    << output;
         }
     }
     std::string first_id(const std::string& path) {
@@ -48,7 +49,7 @@ protected:
     std::optional<Agents> agents;
 };
 
-TEST_F(PreviousCommandLine, shows_what_there_is) {
+TEST_F(PreviousCommandLine, read_commands_work) {
     const std::string allocation = first_id("/v1/job/web/allocations");
     const std::string evaluation = first_id("/v1/job/web/evaluations");
     const std::string deployment = first_id("/v1/job/web/deployments");
@@ -80,13 +81,13 @@ TEST_F(PreviousCommandLine, shows_what_there_is) {
                 {{"namespace", "inspect", "team"}, "a team of ours"},
                 {{"server", "members"}, "alive"},
                 {{"operator", "raft", "list-peers"}, "leader"},
-                {{"operator", "raft", "state"}, todays().release},
+                {{"operator", "raft", "state"}, current().release},
                 {{"operator", "scheduler", "get-config"}, "true"},
                 {{"operator", "upgrade", "status"}, "nothing to finalize"},
                 {{"operator", "upgrade", "finalize"}, "The cluster is at feature level"}});
 }
 
-TEST_F(PreviousCommandLine, changes_what_there_is) {
+TEST_F(PreviousCommandLine, write_commands_work) {
     const std::string allocation = first_id("/v1/job/web/allocations");
     const std::string node = first_id("/v1/nodes");
     const std::string snapshot = file("state.snap");

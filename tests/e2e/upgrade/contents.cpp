@@ -9,7 +9,8 @@ using cluster::text;
 
 bool names_launch(std::string_view id) { return id.find("/periodic-") != std::string_view::npos; }
 
-// Removes the launched jobs, their rows in lists, and their counts in the periodic job's summary.
+// Removes the child jobs of periodic launches, their rows in lists, and their counts in the
+// parent's summary.
 void remove_periodic_launches(Json& value) {
     if (auto* rows = value.array()) {
         std::erase_if(*rows, [](const Json& row) {
@@ -26,18 +27,19 @@ void remove_periodic_launches(Json& value) {
     }
 }
 
-// Release 0.2.0 shows the counts of a job without children as null, and later ones as zeros.
+// Release 0.2.0 reports the child counts of a job without children as null. Later releases report
+// zeros.
 bool are_no_children(const Json& then, const Json& now) {
     return then.is_null() && schema::print_json(now) == R"({"Pending":0,"Running":0,"Dead":0})";
 }
 
-// Release 0.2.0 wrongly lists a dispatched job as one that can be dispatched.
+// Release 0.2.0 wrongly lists a dispatched job as parameterized.
 bool is_corrected_flag(const Json& row, const std::string& name, const Json& value) {
     return name == "ParameterizedJob" && value.boolean() != nullptr &&
            text(row, {"ID"}).find("/dispatch-") != std::string::npos;
 }
 
-// From release 0.4.0 on, the built-in namespace and pools have Nomad's descriptions.
+// Since release 0.4.0, the built-in namespace and node pools have Nomad's descriptions.
 bool is_built_in_description(const Json& row, const std::string& name) {
     const std::string of = text(row, {"Name"});
     return name == "Description" && (of == "default" || of == "all");
@@ -89,7 +91,8 @@ Json contents(Agents& agents) {
           "/v1/scaling/policies", "/v1/deployments?namespace=*", "/v1/evaluations?namespace=*"}) {
         (void)add(path);
     }
-    if (agents.get("/v1/operator/keyring/keys")) (void)add("/v1/operator/keyring/keys");  // level 3
+    // needs feature level 3
+    if (agents.get("/v1/operator/keyring/keys")) (void)add("/v1/operator/keyring/keys");
     const Json variables = add("/v1/vars");
     for (const Json& variable : items(variables)) (void)add("/v1/var/" + text(variable, {"Path"}));
     const Json jobs = add("/v1/jobs?namespace=*");

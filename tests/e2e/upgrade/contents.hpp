@@ -1,4 +1,4 @@
-// All that users and operators have in a cluster, as its API tells it.
+// Reads all user-visible cluster state through the HTTP API, and compares two such readings.
 #pragma once
 
 #include "tests/e2e/upgrade/agents.hpp"
@@ -7,9 +7,9 @@ namespace drover::agent::releases {
 
 [[nodiscard]] Json contents(Agents& agents);
 
-// Where `now` lacks something that `then` said, or says it differently; empty: nowhere. What a
-// later release says beside it is no difference. Neither is a launch of the job "nightly": a leader
-// makes one whenever midnight has passed since the data were written.
+// Describes the first value in `then` that is missing or different in `now`, or returns an empty
+// string. Fields added by a later release are ignored. Launches of the job "nightly" are ignored
+// too, because the leader launches it if midnight has passed since the data was written.
 [[nodiscard]] std::string difference(Json then, Json now);
 
 }  // namespace drover::agent::releases

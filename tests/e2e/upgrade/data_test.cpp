@@ -1,5 +1,5 @@
-// The directories of the release before today's, opened by today's agents: nothing is lost, and
-// what ran goes on running. Until the upgrade is finalized the way back is open as well.
+// Starts current agents on the previous release's data directories, and checks that no state is
+// lost and tasks keep running. A downgrade must also work until the upgrade is finalized.
 #include <unistd.h>
 
 #include "tests/e2e/upgrade/contents.hpp"
@@ -13,24 +13,24 @@ using cluster::eventually;
 class PreviousData : public testing::Test {
 protected:
     void SetUp() override {
-        if (const auto why = why_not_previous(); !why.empty()) GTEST_SKIP() << why;
+        if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
         if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
     }
 };
 
-TEST_F(PreviousData, is_opened_whole_while_its_tasks_go_on_and_is_given_back) {
+TEST_F(PreviousData, survives_upgrade_and_downgrade_while_tasks_run) {
     Agents agents{1};
     Agent& server = agents.servers().front();
     agents.run(previous());
     ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
-    live(agents, previous());
+    populate(agents, previous());
     const auto tasks = tasks_of(agents, "web");
     ASSERT_EQ(tasks.size(), 3U);
 
-    for (const Program* next : {&todays(), &previous(), &todays()}) {
+    for (const Program* next : {&current(), &previous(), &current()}) {
         SCOPED_TRACE("opened by " + next->release);
         const Json before = contents(agents);
-        agents.client().kill();  // first, so that it has no time to tell anything new
+        agents.client().kill();  // kill the node first, so that it reports no further updates
         server.stop();
         server.run(*next);
         ASSERT_TRUE(eventually([&] { return server.api().get("/v1/jobs").has_value(); }));
@@ -39,7 +39,7 @@ TEST_F(PreviousData, is_opened_whole_while_its_tasks_go_on_and_is_given_back) {
         ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
         EXPECT_EQ(tasks_of(agents, "web"), tasks);
     }
-    // Only who holds its tasks can end them.
+    // The node can stop the tasks only if it has reattached to them.
     ASSERT_TRUE(server.api().remove("/v1/job/web"));
     EXPECT_TRUE(eventually([&] {
         const auto allocations = agents.get("/v1/job/web/allocations");

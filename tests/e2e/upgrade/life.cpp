@@ -18,7 +18,7 @@ std::string group(const std::string& command, int count) {
            "    }\n  }\n}\n";
 }
 
-// The one of "web" is what tasks_of() looks for.
+// The task of the job "web" prints the line that tasks_of() expects.
 std::string job_file(const std::string& id) {
     if (id == "web") {
         return "job \"web\" {\n  update {\n    min_healthy_time = \"0s\"\n  }\n" +
@@ -31,34 +31,36 @@ std::string job_file(const std::string& id) {
 
 }  // namespace
 
-std::string done(Agents& agents, const Program& program, std::vector<std::string> words) {
-    std::string said = program.release;
-    for (const std::string& word : words) said += " " + word;
+std::string expect_success(Agents& agents, const Program& program, std::vector<std::string> words) {
+    std::string command_line = program.release;
+    for (const std::string& word : words) command_line += " " + word;
     std::string output;
     EXPECT_EQ(agents.servers().front().command(program, std::move(words), output), 0)
-        << said << "\n"
+        << command_line << "\n"
         << output;
     return output;
 }
 
-void live(Agents& agents, const Program& program) {
+void populate(Agents& agents, const Program& program) {
     const auto file = [&](const std::string& name, const std::string& content) {
         const auto path = agents.servers().front().data().parent_path() / name;
         std::ofstream{path} << content;
         return path.string();
     };
-    done(agents, program, {"namespace", "apply", "-description", "a team of ours", "team"});
-    done(agents, program,
-         {"node", "pool", "apply",
-          file("pool.hcl", "node_pool \"edge\" {\n  description = \"near the users\"\n}\n")});
-    done(agents, program,
-         {"operator", "scheduler", "set-config", "-preempt-service-scheduler=true"});
+    expect_success(agents, program,
+                   {"namespace", "apply", "-description", "a team of ours", "team"});
+    expect_success(
+        agents, program,
+        {"node", "pool", "apply",
+         file("pool.hcl", "node_pool \"edge\" {\n  description = \"near the users\"\n}\n")});
+    expect_success(agents, program,
+                   {"operator", "scheduler", "set-config", "-preempt-service-scheduler=true"});
     for (const std::string id : {"web", "nightly", "encode"}) {
-        done(agents, program, {"job", "run", "-detach", file(id + ".hcl", job_file(id))});
+        expect_success(agents, program, {"job", "run", "-detach", file(id + ".hcl", job_file(id))});
     }
-    done(agents, program, {"var", "put", "nomad/jobs/web", "password=of the shop"});
-    done(agents, program, {"job", "tag", "apply", "-name", "first", "web"});
-    done(agents, program, {"job", "dispatch", "-detach", "encode"});
+    expect_success(agents, program, {"var", "put", "nomad/jobs/web", "password=of the shop"});
+    expect_success(agents, program, {"job", "tag", "apply", "-name", "first", "web"});
+    expect_success(agents, program, {"job", "dispatch", "-detach", "encode"});
     const auto settled = [&] {
         const auto deployments = agents.get("/v1/job/web/deployments");
         return deployments && !cluster::items(*deployments).empty() &&
@@ -67,7 +69,7 @@ void live(Agents& agents, const Program& program) {
                });
     };
     ASSERT_TRUE(eventually(settled));
-    done(agents, program, {"job", "scale", "-detach", "web", "3"});
+    expect_success(agents, program, {"job", "scale", "-detach", "web", "3"});
     ASSERT_TRUE(eventually([&] { return agents.job_runs("web", 3) && settled(); }));
     ASSERT_TRUE(eventually([&] {
         const auto jobs = agents.get("/v1/jobs?prefix=encode/");

@@ -1,16 +1,17 @@
-// What operators do with a cluster, done with the command line of a release: so that there is
-// something of every kind in its state and on its disks.
+// Runs typical operator commands with a release's CLI, so that the cluster's state and disks hold
+// an object of every kind.
 #pragma once
 
 #include "tests/e2e/upgrade/agents.hpp"
 
 namespace drover::agent::releases {
 
-// "web" runs three times, "encode" was dispatched once and is done, "nightly" waits for midnight;
-// there are a namespace, a node pool, a tagged version, and a word about the scheduler.
-void live(Agents& agents, const Program& program);
+// Afterwards, "web" has three running allocations and a tagged version, "encode" has one finished
+// dispatch, and "nightly" is scheduled for midnight. The cluster also has a namespace, a node pool,
+// a variable and a changed scheduler setting.
+void populate(Agents& agents, const Program& program);
 
 // Runs the command against the first server, expects exit code 0, and returns what was printed.
-std::string done(Agents& agents, const Program& program, std::vector<std::string> words);
+std::string expect_success(Agents& agents, const Program& program, std::vector<std::string> words);
 
 }  // namespace drover::agent::releases

@@ -1,5 +1,5 @@
-// The directories that an earlier release left behind, kept in tests/golden: they are opened on
-// every machine, also where no earlier program was made.
+// Starts current agents on data directories that earlier releases wrote, stored in tests/golden.
+// This test needs no binary of an earlier release.
 #include <signal.h>
 #include <unistd.h>
 
@@ -31,16 +31,17 @@ void tar(std::vector<std::string> words, const fs::path& scratch) {
     ASSERT_EQ(cluster::run(words, scratch, output), 0) << output;
 }
 
-// Of two machines, "server-1" and "client", and what their API told.
-TEST(RecordedData, is_recorded_of_the_previous_release_where_somebody_says_so) {
+// Records the data directories of "server-1" and "client", and the API responses to compare with
+// later.
+TEST(RecordedData, records_the_previous_release_on_request) {
     const char* const file = std::getenv("DROVER_GOLDEN_DATA");
     if (file == nullptr) GTEST_SKIP() << "DROVER_GOLDEN_DATA names no file";
-    ASSERT_EQ(why_not_previous(), "");
+    ASSERT_EQ(previous_skip_reason(), "");
     ASSERT_FALSE(fs::exists(file)) << "what a release wrote is never written again";
     Agents agents{1};
     agents.run(previous());
     ASSERT_TRUE(eventually([&] { return agents.is_ready(); }));
-    live(agents, previous());
+    populate(agents, previous());
     agents.client().stop();
     const fs::path server = agents.servers().front().data();
     const fs::path root = server.parent_path().parent_path();
@@ -53,22 +54,23 @@ TEST(RecordedData, is_recorded_of_the_previous_release_where_somebody_says_so) {
 
 class RecordedRelease : public testing::TestWithParam<fs::path> {};
 
-TEST_P(RecordedRelease, is_opened_whole_and_its_jobs_run_again) {
+TEST_P(RecordedRelease, loads_completely_and_its_jobs_run_again) {
     Agents agents{1};
     Agent& server = agents.servers().front();
     const fs::path root = server.data().parent_path().parent_path();
     ASSERT_NO_FATAL_FAILURE(tar({"-C", root, "-xzf", GetParam()}, root));
     const auto then = schema::parse_json(cluster::content_of(root / "contents.json"));
     ASSERT_TRUE(then);
-    server.run(todays());
+    server.run(current());
     ASSERT_TRUE(eventually([&] { return server.api().get("/v1/jobs").has_value(); }));
     EXPECT_EQ(difference(*then, contents(agents)), "");
     if (::geteuid() != 0) return;  // raw_exec tasks need root
-    agents.client().run(todays());
+    agents.client().run(current());
     ASSERT_TRUE(eventually([&] { return agents.is_ready() && agents.job_runs("web", 3); }));
 }
 
-GTEST_ALLOW_UNINSTANTIATED_PARAMETERIZED_TEST(RecordedRelease);  // before the first is recorded
+// allows an empty set of recordings
+GTEST_ALLOW_UNINSTANTIATED_PARAMETERIZED_TEST(RecordedRelease);
 INSTANTIATE_TEST_SUITE_P(Releases, RecordedRelease, testing::ValuesIn(recorded()),
                          [](const testing::TestParamInfo<fs::path>& file) {
                              std::string name = file.param.parent_path().filename();

@@ -1,5 +1,6 @@
-// Three servers go from the previous release to today's, one after the other, and back, while a
-// task runs and jobs are written. Once the upgrade is finalized, there is no way back.
+// Upgrades three servers from the previous release one at a time and downgrades them again, while
+// tasks run and jobs are written. After the upgrade is finalized, the previous release must refuse
+// to start.
 #include <unistd.h>
 
 #include "engine/state/features.hpp"
@@ -14,12 +15,12 @@ using cluster::number;
 class RollingUpgrade : public testing::Test {
 protected:
     void SetUp() override {
-        if (const auto why = why_not_previous(); !why.empty()) GTEST_SKIP() << why;
+        if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
         if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
     }
 };
 
-TEST_F(RollingUpgrade, goes_forth_and_back_server_by_server_until_it_is_finalized) {
+TEST_F(RollingUpgrade, upgrades_and_downgrades_one_server_at_a_time_until_finalized) {
     Agents agents{3};
     auto& servers = agents.servers();
     agents.run(previous());
@@ -43,14 +44,14 @@ TEST_F(RollingUpgrade, goes_forth_and_back_server_by_server_until_it_is_finalize
             EXPECT_TRUE(agents.get("/v1/job/job-" + std::to_string(i))) << i;
         }
     };
-    for (const Program* next : {&todays(), &previous(), &todays()}) {
+    for (const Program* next : {&current(), &previous(), &current()}) {
         ASSERT_NO_FATAL_FAILURE(replace_all(*next));
     }
 
-    const std::string status = done(agents, todays(), {"operator", "upgrade", "status"});
+    const std::string status = expect_success(agents, current(), {"operator", "upgrade", "status"});
     EXPECT_NE(status.find("possible, to release " + previous().release), std::string::npos)
         << status;
-    done(agents, todays(), {"operator", "upgrade", "finalize"});
+    expect_success(agents, current(), {"operator", "upgrade", "finalize"});
     const auto level = agents.get("/v1/operator/upgrade/status");
     ASSERT_TRUE(level);
     EXPECT_EQ(number(*level, {"Level"}), state::newest_level);
@@ -61,7 +62,7 @@ TEST_F(RollingUpgrade, goes_forth_and_back_server_by_server_until_it_is_finalize
     const std::string needed = "needs feature level " + std::to_string(state::newest_level);
     EXPECT_NE(late.logged().find(needed), std::string::npos);
     EXPECT_NE(late.logged().find("start the release that it was upgraded to"), std::string::npos);
-    late.run(todays());
+    late.run(current());
     EXPECT_TRUE(eventually([&] { return agents.is_ready() && agents.agree(); }));
     EXPECT_EQ(tasks_of(agents, "web"), tasks);
 }

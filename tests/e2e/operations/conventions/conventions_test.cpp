@@ -1,4 +1,4 @@
-// The conventions of the HTTP API, asked of a real server. See README.md.
+// Tests the conventions of the HTTP API against a real server. See README.md.
 #include <gtest/gtest.h>
 
 #include <arpa/inet.h>
@@ -30,7 +30,7 @@ Json json_of(const io::HttpResponse& response) {
     return schema::parse_json(response.body).value_or(Json{});
 }
 
-// Empty unless the bytes are one whole gzip stream.
+// Returns an empty string unless the input is one complete gzip stream.
 std::string unpacked(std::string packed) {
     z_stream stream{};
     if (inflateInit2(&stream, MAX_WBITS + 16) != Z_OK) return {};
@@ -50,14 +50,14 @@ std::string ids_in(const Json& list) {
     return ids;
 }
 
-// A connection that sends what it is given and reads only when it is asked to.
-class Line {
+// A raw TCP connection that sends the given bytes and reads only during receives().
+class RawConnection {
 public:
-    explicit Line(std::uint16_t port, std::string_view bytes = {})
+    explicit RawConnection(std::uint16_t port, std::string_view bytes = {})
         : socket_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
-        const int room = 4096;
+        const int buffer = 4096;
         const timeval limit{patience.count(), 0};
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVBUF, &room, sizeof room);
+        ::setsockopt(socket_, SOL_SOCKET, SO_RCVBUF, &buffer, sizeof buffer);
         ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
         sockaddr_in where{};
         where.sin_family = AF_INET;
@@ -66,17 +66,17 @@ public:
         EXPECT_EQ(::connect(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
         if (!bytes.empty()) (void)::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     }
-    ~Line() { ::close(socket_); }
-    Line(const Line&) = delete;
-    Line& operator=(const Line&) = delete;
+    ~RawConnection() { ::close(socket_); }
+    RawConnection(const RawConnection&) = delete;
+    RawConnection& operator=(const RawConnection&) = delete;
 
     [[nodiscard]] bool receives(std::string_view expected) const {
         std::string all;
-        std::array<char, 4096> room{};
+        std::array<char, 4096> buffer{};
         while (all.find(expected) == std::string::npos) {
-            const ssize_t got = ::recv(socket_, room.data(), room.size(), 0);
+            const ssize_t got = ::recv(socket_, buffer.data(), buffer.size(), 0);
             if (got <= 0) return false;
-            all.append(room.data(), static_cast<std::size_t>(got));
+            all.append(buffer.data(), static_cast<std::size_t>(got));
         }
         return true;
     }
@@ -88,7 +88,7 @@ private:
 class Conventions : public testing::Test {
 protected:
     void start(const std::string& settings = "") {
-        // The server block is closed for the settings, and another block opened in its place.
+        // The leading brace closes the server block, and the harness closes the limits block.
         servers_.emplace(1, "}\n" + settings + "\nlimits {\n" + "http_max_conns_per_client = 0\n");
         io::HttpClientOptions options;
         options.address = (*servers_)[0].url();
@@ -127,7 +127,7 @@ private:
     std::unique_ptr<io::HttpClient> http_;
 };
 
-TEST_F(Conventions, statuses_and_texts_are_those_that_clients_match) {
+TEST_F(Conventions, status_codes_and_error_texts_are_what_clients_expect) {
     start();
     struct Row {
         std::string method, target, body;
@@ -173,15 +173,15 @@ TEST_F(Conventions, statuses_and_texts_are_those_that_clients_match) {
     EXPECT_NE(text(put("/v1/agent/force-leave?node=nope"), {"Warning"}), "");
     EXPECT_EQ(header(send("GET", "/?a=b"), "Location"), "/ui/?a=b");
     EXPECT_NE(send("GET", "/ui/jobs").body.find("no web interface"), std::string::npos);
-    const Line exec{port(), "GET " + of_client +
-                                "/exec?command=%5B%22ls%22%5D HTTP/1.1\r\nHost: a\r\n"
-                                "Upgrade: websocket\r\nConnection: Upgrade\r\n"
-                                "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
-                                "Sec-WebSocket-Version: 13\r\n\r\n"};
+    const RawConnection exec{port(), "GET " + of_client +
+                                         "/exec?command=%5B%22ls%22%5D HTTP/1.1\r\nHost: a\r\n"
+                                         "Upgrade: websocket\r\nConnection: Upgrade\r\n"
+                                         "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
+                                         "Sec-WebSocket-Version: 13\r\n\r\n"};
     EXPECT_TRUE(exec.receives("\x03\xf0" + unknown_allocation)) << "closed with 1008 and this";
 }
 
-TEST_F(Conventions, browsers_may_cross_origins_only_where_nomad_lets_them) {
+TEST_F(Conventions, cors_is_allowed_only_on_the_same_routes_as_in_nomad) {
     start("http_api_response_headers {\nX-Frame-Options = \"DENY\"\n}");
     const auto allowed = [&](const char* method, const char* target) {
         const auto response = send("OPTIONS", target, "",
@@ -200,7 +200,7 @@ TEST_F(Conventions, browsers_may_cross_origins_only_where_nomad_lets_them) {
     EXPECT_EQ(header(response, "X-Frame-Options"), "DENY");
 }
 
-TEST_F(Conventions, an_operator_narrows_the_origins) {
+TEST_F(Conventions, the_allowed_cors_origin_is_configurable) {
     start("http_api_response_headers {\nAccess-Control-Allow-Origin = \"https://ours\"\n}");
     const auto response = send("GET", "/v1/vars", "", {{"Origin", "http://a"}});
     EXPECT_EQ(header(response, "Access-Control-Allow-Origin"), "https://ours");
@@ -229,7 +229,8 @@ TEST_F(Conventions, answers_are_compressed_unless_they_are_small_or_secret) {
     start();
     for (int i = 0; i < 210; ++i) put_job("job-" + std::to_string(i));
     for (const char* target : {"/v1/job/job-1/versions", "/v1/jobs?pretty"}) {
-        EXPECT_TRUE(eventually([&] {  // the statuses of the jobs may still change
+        // retry, because job statuses may change between the two reads
+        EXPECT_TRUE(eventually([&] {
             return unpacked(send("GET", target, "", takes_gzip).body).size() ==
                    send("GET", target).body.size();
         })) << target;
@@ -245,20 +246,20 @@ TEST_F(Conventions, answers_are_compressed_unless_they_are_small_or_secret) {
 }
 
 TEST(Gzip, is_accepted_when_it_is_named_with_a_weight) {
-    for (const char* told : {"gzip", "deflate, GZIP", "br;q=1.0, gzip;q=0.5"})
-        EXPECT_TRUE(io::accepts_gzip({{"Accept-Encoding", told}})) << told;
-    for (const char* told : {"", "identity", "gzip;q=0", "gzip; q=0.00", "notgzip", ";;\""})
-        EXPECT_FALSE(io::accepts_gzip({{"Accept-Encoding", told}})) << told;
+    for (const char* encodings : {"gzip", "deflate, GZIP", "br;q=1.0, gzip;q=0.5"})
+        EXPECT_TRUE(io::accepts_gzip({{"Accept-Encoding", encodings}})) << encodings;
+    for (const char* encodings : {"", "identity", "gzip;q=0", "gzip; q=0.00", "notgzip", ";;\""})
+        EXPECT_FALSE(io::accepts_gzip({{"Accept-Encoding", encodings}})) << encodings;
 }
 
-TEST_F(Conventions, head_of_an_endless_stream_ends_and_the_connection_goes_on) {
+TEST_F(Conventions, head_of_an_endless_stream_ends_and_keeps_the_connection_usable) {
     start();
-    const Line line{port(),
-                    "HEAD /v1/event/stream HTTP/1.1\r\n\r\nGET /v1/quotas HTTP/1.1\r\n\r\n"};
+    const RawConnection line{
+        port(), "HEAD /v1/event/stream HTTP/1.1\r\n\r\nGET /v1/quotas HTTP/1.1\r\n\r\n"};
     EXPECT_TRUE(line.receives("Enterprise"));
 }
 
-TEST_F(Conventions, versions_are_compared_with_the_one_that_is_named) {
+TEST_F(Conventions, versions_are_diffed_against_the_requested_version_or_tag) {
     start();
     for (const std::string value : {"0", "1", "2"})
         put_job("web", R"("Meta":{"v":")" + value + "\"},");
@@ -312,7 +313,7 @@ TEST_F(Conventions, statuses_show_the_job_that_changed_last_first_with_its_alloc
     EXPECT_EQ(paged, ids_in(get(with_children)));
 }
 
-TEST_F(Conventions, a_kept_list_of_allocations_is_not_sent_after_a_change_that_leaves_its_index) {
+TEST_F(Conventions, a_cached_allocation_list_is_invalidated_even_if_its_index_is_unchanged) {
     start();
     const Fleet fleet{"127.0.0.1:" + std::to_string(port() + 1), 1, Fleet::Duty::heartbeats};
     ASSERT_TRUE(fleet.wait_until_ready());
@@ -370,25 +371,26 @@ TEST_F(Conventions, searches_and_statuses_show_a_token_only_what_it_may_read) {
     EXPECT_EQ(send("PUT", "/v1/search/fuzzy", R"({"Text":"se","Context":"nodes"})").status, 403U);
 }
 
-// ---- hostile clients
+// ---- misbehaving clients
 
 TEST_F(Conventions, huge_headers_and_deep_json_are_refused_and_the_cluster_commits) {
     start();
     const std::string filler(std::size_t{100} << 10, 'a');
-    EXPECT_TRUE(Line(port(), "GET /v1/jobs HTTP/1.1\r\nX: " + filler).receives(" 431 "));
-    EXPECT_TRUE(Line(port(), "GET /" + filler).receives(" 431 "));
-    EXPECT_TRUE(Line(port(), "PUT /v1/jobs HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\n")
-                    .receives(" 413 "));
+    EXPECT_TRUE(RawConnection(port(), "GET /v1/jobs HTTP/1.1\r\nX: " + filler).receives(" 431 "));
+    EXPECT_TRUE(RawConnection(port(), "GET /" + filler).receives(" 431 "));
+    EXPECT_TRUE(
+        RawConnection(port(), "PUT /v1/jobs HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\n")
+            .receives(" 413 "));
     for (const char* target : {"/v1/jobs", "/v1/search/fuzzy", "/v1/jobs/statuses", "/v1/var/a"})
         EXPECT_EQ(send("POST", target, std::string(1'000'000, '[')).status, 400U) << target;
     EXPECT_EQ(send("GET", "/v1/jobs?filter=" + std::string(30'000, '(')).status, 400U);
     put_job("after");
 }
 
-TEST_F(Conventions, readers_that_read_nothing_hold_up_neither_writes_nor_other_readers) {
+TEST_F(Conventions, stalled_clients_block_neither_writes_nor_other_readers) {
     start();
     const std::string ballast = R"("Meta":{"a":")" + std::string(100'000, 'a') + "\"},";
-    std::deque<Line> stalled;
+    std::deque<RawConnection> stalled;
     for (int i = 0; i < 4; ++i) {
         stalled.emplace_back(port(), "GET /v1/event/stream?topic=Job HTTP/1.1\r\n\r\n");
         stalled.emplace_back(port(), "PUT /v1/jobs HTTP/1.1\r\nContent-Length: 100\r\n\r\n{");
@@ -402,17 +404,18 @@ TEST_F(Conventions, readers_that_read_nothing_hold_up_neither_writes_nor_other_r
     EXPECT_EQ(items(get("/v1/jobs")).size(), 61U);
 }
 
-TEST_F(Conventions, ten_thousand_idle_connections_leave_the_server_its_files_and_it_commits) {
+TEST_F(Conventions, the_server_still_commits_with_ten_thousand_idle_connections) {
     raise_open_files_limit();
     rlimit files{};
     ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &files), 0);
     start();
-    std::deque<Line> idle;
+    std::deque<RawConnection> idle;
     while (idle.size() < std::min<rlim_t>(10'000, files.rlim_cur - 100)) idle.emplace_back(port());
     put_job("meanwhile");
     idle.clear();
-    EXPECT_TRUE(eventually(
-        [&] { return Line(port(), "GET /v1/job/meanwhile HTTP/1.1\r\n\r\n").receives(" 200 "); }));
+    EXPECT_TRUE(eventually([&] {
+        return RawConnection(port(), "GET /v1/job/meanwhile HTTP/1.1\r\n\r\n").receives(" 200 ");
+    }));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Files that an agent reads when it starts: its configuration, and the markers of interrupted
-// plans.
+// Tests two kinds of file that an agent reads at startup: its configuration, and the markers of
+// interrupted plans.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -11,7 +11,7 @@
 namespace drover::agent {
 namespace {
 
-TEST(ConfigFile, one_above_the_limit_is_refused_and_not_cut) {
+TEST(ConfigFile, an_oversized_file_is_rejected_and_not_truncated) {
     const io::TemporaryDirectory directory;
     const std::string file = directory.path() / "agent.hcl";
     const std::string acl = "\nacl { enabled = true }\n";
@@ -27,7 +27,7 @@ TEST(ConfigFile, one_above_the_limit_is_refused_and_not_cut) {
               file + ": the file has 4194328 bytes, and the limit is 4194304 (4 MiB)");
 }
 
-TEST(PlanMarkers, only_a_plan_that_never_ended_counts_and_only_once) {
+TEST(PlanMarkers, only_an_interrupted_plan_counts_and_only_once) {
     using Ids = std::vector<std::string>;
     const io::TemporaryDirectory directory;
     const std::string crashing(16, 'c'), healthy(16, 'h');

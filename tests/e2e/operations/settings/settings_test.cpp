@@ -1,4 +1,4 @@
-// Keys, flags, the log, reloads and regions.
+// Tests the agent's configuration keys, flags, logging, configuration reloads and regions.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -79,14 +79,14 @@ TEST(Keys, with_a_wrong_value_are_refused_by_name) {
         EXPECT_TRUE(says(error_in(file), words));
 }
 
-TEST(Keys, without_effect_are_named_with_those_inside_them) {
+TEST(Keys, without_effect_cause_a_warning_that_lists_nested_keys) {
     const auto warning_of = [](const char* file) { return merged({file}).warnings.at(0); };
     EXPECT_TRUE(says(warning_of("rpc { accept_backlog = 1 }"), "it holds accept_backlog"));
     EXPECT_TRUE(says(warning_of(R"(server { redundancy_zone = "a" })"), "Nomad Enterprise"));
     EXPECT_TRUE(says(warning_of("disable_update_check = false"), "disable_update_check = false"));
 }
 
-TEST(Keys, that_a_program_left_empty_keep_their_values) {
+TEST(Keys, with_an_empty_value_keep_their_defaults) {
     const Config config =
         merged({R"({"region":"","log_level":"","server":{"bootstrap_expect":0}})"}, dev_config());
     EXPECT_EQ(config.region, "global");
@@ -94,7 +94,7 @@ TEST(Keys, that_a_program_left_empty_keep_their_values) {
     EXPECT_EQ(config.server.bootstrap_expect, 1U);
 }
 
-TEST(Keys, count_as_changed_by_what_all_files_say_together) {
+TEST(Keys, count_as_changed_only_if_the_merged_value_changes) {
     const std::string servers = R"(client { servers = ["a"] })";
     const Config before = merged({R"(name = "a")", R"(name = "b")", servers, servers});
     const auto changes_to = [&](const Names& files) {
@@ -120,7 +120,7 @@ TEST(Folders, are_read_in_alphabetic_order_without_other_files) {
     EXPECT_EQ(config.files.size(), 2U);
 }
 
-TEST(Log, a_watch_gets_lines_below_the_agents_level_and_counts_those_it_missed) {
+TEST(Log, a_subscription_gets_lines_below_the_agents_level_and_counts_drops) {
     configure_log(LogLevel::off, false);
     int wakes = 0;
     LogSubscription plain{LogLevel::debug, false, [&] { ++wakes; }};
@@ -139,7 +139,7 @@ TEST(Log, a_watch_gets_lines_below_the_agents_level_and_counts_those_it_missed) 
     EXPECT_TRUE(says(plain.take().substr(200'000), "dropped 3 logs"));
 }
 
-TEST(Log, a_full_file_is_put_aside_and_the_oldest_go) {
+TEST(Log, a_full_file_is_rotated_and_the_oldest_files_are_deleted) {
     const io::TemporaryDirectory folder;
     Config config =
         merged({"log_json = true\nlog_include_location = true\nlog_rotate_bytes = 1\n"
@@ -161,7 +161,7 @@ TEST(Log, a_full_file_is_put_aside_and_the_oldest_go) {
     EXPECT_TRUE(says(content_of(folder.path() / "nomad.log"), "five"));
 }
 
-TEST(Log, a_monitor_that_takes_nothing_for_a_while_is_told_how_many_lines_it_missed) {
+TEST(Log, a_stalled_monitor_reports_how_many_lines_it_dropped) {
     configure_log(LogLevel::off, false);
     Poller rounds;
     std::atomic<bool> is_stalled{true}, has_refused{false};
@@ -190,7 +190,7 @@ TEST(Log, a_monitor_that_takes_nothing_for_a_while_is_told_how_many_lines_it_mis
     EXPECT_TRUE(shows("afterwards"));
 }
 
-TEST(Log, a_file_is_put_aside_at_its_age_and_not_before) {
+TEST(Log, a_file_is_rotated_at_its_maximum_age_and_not_before) {
     const io::TemporaryDirectory folder;
     const auto rotate_at = [&](const std::string& age) {
         Config config = merged({"log_rotate_duration = \"" + age + "\"\n"});
@@ -217,8 +217,8 @@ TEST(Log, the_file_of_an_agent_is_exported_whole) {
     std::string earlier;
     for (int i = 0; i < 20'000; ++i) earlier += "line " + std::to_string(i) + "\n";
     const std::string file = folder.write("nomad.log", earlier);
-    const cluster::SecretAgent agent{"log_file = \"" + folder.path().string() + "/\"\n" +
-                                     cluster::one_server()};
+    const cluster::TestAgent agent{"log_file = \"" + folder.path().string() + "/\"\n" +
+                                   cluster::one_server()};
     ASSERT_TRUE(agent.await_leader());
     const std::string target = "/v1/agent/monitor/export?on_disk=true&server_id=leader";
     const std::string plain = agent.send("GET", target + "&plain=true").body;
@@ -227,7 +227,7 @@ TEST(Log, the_file_of_an_agent_is_exported_whole) {
     EXPECT_TRUE(says(agent.send("GET", target).body.substr(0, 200), R"("Data":"bGluZSAwCmxp)"));
 }
 
-std::string submit(const cluster::SecretAgent& agent, const std::string& id, int priority = 0) {
+std::string submit(const cluster::TestAgent& agent, const std::string& id, int priority = 0) {
     Json body = cluster::job(id, 0);
     if (priority != 0) body.find("Job")->set("Priority", priority);
     body.set("Submission", Json::Object{{"Format", "hcl2"}, {"Source", std::string(2000, '#')}});
@@ -236,7 +236,7 @@ std::string submit(const cluster::SecretAgent& agent, const std::string& id, int
 }
 
 TEST(Keys, of_jobs_events_and_searches_take_effect) {
-    const cluster::SecretAgent agent{cluster::one_server(R"(
+    const cluster::TestAgent agent{cluster::one_server(R"(
         job_default_priority = 60
         job_max_priority     = 200
         job_max_source_size  = "1KB"
@@ -245,7 +245,7 @@ TEST(Keys, of_jobs_events_and_searches_take_effect) {
           min_term_length = 4
           limit_results   = 2
         })")};
-    const cluster::SecretAgent bare{
+    const cluster::TestAgent bare{
         cluster::one_server("enable_event_broker = false\nsearch { fuzzy_enabled = false }")};
     ASSERT_TRUE(agent.await_leader() && bare.await_leader());
     EXPECT_TRUE(says(submit(agent, "site-1"), "is not kept: 1000 are the most"));
@@ -268,8 +268,8 @@ TEST(Keys, of_jobs_events_and_searches_take_effect) {
     options.address = agent.machine.url();
     std::string events;
     (void)(*io::HttpClient::create(options))
-        ->stream("GET", "/v1/event/stream?index=1", {}, [&](std::string_view piece) {
-            events += piece;
+        ->stream("GET", "/v1/event/stream?index=1", {}, [&](std::string_view chunk) {
+            events += chunk;
             return !cluster::mentions(events, "site-4");
         });
     EXPECT_TRUE(says(events, "site-4"));
@@ -285,7 +285,7 @@ protected:
         card.region = region;
         return card;
     }
-    // Returns the addresses that it greets.
+    // Advances the federation, and returns the addresses that it sent messages to.
     Names step(Duration later, const membership::Input& input) {
         std::vector<membership::Effect> effects;
         now = now + later;
@@ -306,7 +306,7 @@ protected:
     membership::Federation federation{card_of(1, "home"), {}, now};
 };
 
-TEST_F(OneFederation, greets_the_servers_that_others_name_and_lists_those_that_greet) {
+TEST_F(OneFederation, contacts_gossiped_servers_and_lists_only_those_that_sent_a_hello) {
     EXPECT_EQ(hear(card_of(2, "home")), Names{});
     EXPECT_FALSE(federation.next_deadline());
     EXPECT_EQ(hear(card_of(3, "east"), {card_of(4, "west"), card_of(5, "home")}),
@@ -316,7 +316,7 @@ TEST_F(OneFederation, greets_the_servers_that_others_name_and_lists_those_that_g
     EXPECT_TRUE(federation.servers()[0].is_alive);
 }
 
-TEST_F(OneFederation, takes_a_silent_server_for_failed_and_forgets_it_in_the_end) {
+TEST_F(OneFederation, marks_a_silent_server_as_failed_and_later_removes_it) {
     hear(card_of(3, "east"));
     EXPECT_EQ(step(membership::Federation::failed_after, membership::TimePassed{}), Names{"east3"});
     EXPECT_FALSE(federation.servers().at(0).is_alive);
@@ -324,7 +324,7 @@ TEST_F(OneFederation, takes_a_silent_server_for_failed_and_forgets_it_in_the_end
     EXPECT_TRUE(federation.servers().empty());
 }
 
-// ---- real agents
+// ---- tests with real agents
 
 io::HttpResponse send(const Machine& machine, const char* method, const std::string& target) {
     io::HttpClientOptions options;
@@ -332,7 +332,8 @@ io::HttpResponse send(const Machine& machine, const char* method, const std::str
     return io::HttpClient::create(options).value()->request(method, target).value();
 }
 
-// A list of the API as sorted words: its texts, or this member of its objects.
+// Fetches a list from the API and returns its strings, sorted. For a list of objects, `member`
+// selects the field to return.
 Names listed(const Machine& machine, const std::string& path, const char* list = nullptr,
              const char* member = nullptr) {
     const Json answer = machine.api().get(path).value_or(Json{});
@@ -419,40 +420,40 @@ TEST(Regions, join_by_retry_join_with_the_certificates_of_one_authority) {
     }
 }
 
-TEST(Reload, applies_the_log_and_the_headers_names_the_rest_and_survives_a_bad_file) {
+TEST(Reload, applies_log_and_header_changes_warns_of_others_and_survives_a_bad_file) {
     Rig rig;
     Machine& server = rig.add_server("log_level = \"INFO\"\n");
     ASSERT_TRUE(Rig::start(server));
-    const auto tells_colour = [&] {
+    const auto has_colour_header = [&] {
         return std::ranges::any_of(send(server, "GET", "/v1/regions").headers,
                                    [](const auto& header) { return header.second == "blue"; });
     };
-    EXPECT_FALSE(tells_colour());
+    EXPECT_FALSE(has_colour_header());
     const std::string file = rig.root() + "/own.log";
-    Rig::protect(server, "log_file = \"" + file +
-                             "\"\nhttp_api_response_headers { X-Colour = \"blue\" }\n"
-                             "server { heartbeat_grace = \"11s\" }\n");
+    Rig::write_security_config(server, "log_file = \"" + file +
+                                           "\"\nhttp_api_response_headers { X-Colour = \"blue\" }\n"
+                                           "server { heartbeat_grace = \"11s\" }\n");
     server.ask_to_reload();
     ASSERT_TRUE(logs(server, "the configuration is reloaded"));
     EXPECT_TRUE(has_logged(server, "server.heartbeat_grace has changed; restart the agent"));
     EXPECT_FALSE(has_logged(server, "log_file has changed"));
-    EXPECT_TRUE(tells_colour());
+    EXPECT_TRUE(has_colour_header());
 
-    Rig::protect(server, "log_level = \"OFF\"\nbogus = 1\n");
+    Rig::write_security_config(server, "log_level = \"OFF\"\nbogus = 1\n");
     EXPECT_EQ(send(server, "PUT", "/v1/agent/reload").status, 500U);
-    EXPECT_TRUE(tells_colour());
+    EXPECT_TRUE(has_colour_header());
     EXPECT_TRUE(says(content_of(file), "bogus: unexpected key"));
     EXPECT_TRUE(says(content_of(file), "[DEBUG] http: request: method=GET path=/v1/regions"));
 
-    Rig::protect(server, "log_level = \"OFF\"\n");
+    Rig::write_security_config(server, "log_level = \"OFF\"\n");
     EXPECT_EQ(send(server, "GET", "/v1/agent/reload").status, 405U);
     EXPECT_EQ(send(server, "PUT", "/v1/agent/reload").status, 200U);
     const std::string before = content_of(server.log());
-    EXPECT_FALSE(tells_colour());
+    EXPECT_FALSE(has_colour_header());
     EXPECT_EQ(content_of(server.log()), before);
 }
 
-TEST(ServerFolder, holds_the_state_and_is_refused_while_that_is_elsewhere) {
+TEST(ServerFolder, holds_the_state_and_is_rejected_if_the_state_is_elsewhere) {
     Rig rig;
     const auto in_folder = [&](const char* name) {
         return "server { data_dir = \"" + rig.root() + "/" + name + "\" }\n";
@@ -460,7 +461,7 @@ TEST(ServerFolder, holds_the_state_and_is_refused_while_that_is_elsewhere) {
     Machine& server = rig.add_server(in_folder("fast"));
     ASSERT_TRUE(Rig::start(server));
     EXPECT_TRUE(fs::exists(rig.root() + "/fast/raft/store"));
-    Rig::protect(server, in_folder("faster"));
+    Rig::write_security_config(server, in_folder("faster"));
     EXPECT_FALSE(Rig::start(server));
     EXPECT_TRUE(has_logged(server, "move the files from there"));
     const std::string id = content_of(rig.root() + "/fast/node-id");
@@ -484,17 +485,17 @@ TEST(ServerFolder, leaves_state_in_the_default_folder_in_use_and_refuses_the_fol
     EXPECT_FALSE(Rig::start(server));
     EXPECT_TRUE(has_logged(server, "it holds other files"));
 
-    Rig::protect(server, "");
+    Rig::write_security_config(server, "");
     ASSERT_TRUE(Rig::start(server));
     const std::string id = content_of(server.directory() / "data/server/node-id");
-    Rig::protect(server, key);
+    Rig::write_security_config(server, key);
     ASSERT_TRUE(Rig::start(server));
     EXPECT_TRUE(has_logged(server, "server.data_dir has no effect while"));
     EXPECT_EQ(content_of(server.directory() / "data/server/node-id"), id);
     EXPECT_FALSE(fs::exists(nomads + "/raft/store"));
 }
 
-TEST(DevAgent, starts_with_the_file_of_nomads_client_suite_and_registers_as_its_keys_say) {
+TEST(DevAgent, starts_and_registers_with_the_configuration_of_nomads_client_tests) {
     const io::TemporaryDirectory folder;
     const cluster::Ports ports{3};
     const std::string file = (folder.path() / "nomad123456").string();

@@ -1,5 +1,4 @@
-// What the command line does with arguments that are not UTF-8, and with control characters in
-// what it prints.
+// Tests how the CLI handles arguments that are not UTF-8, and control characters in its output.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -18,7 +17,7 @@ struct Printed {
     }
 };
 
-Printed type_command(const Machine& machine, std::vector<std::string> words) {
+Printed run_cli(const Machine& machine, std::vector<std::string> words) {
     Printed printed;
     printed.code = machine.command(std::move(words), printed.text);
     return printed;
@@ -37,14 +36,14 @@ TEST(CommandText, text_that_is_not_utf8_is_rejected_by_name_and_file_names_are_n
         {{"var", "put", "a", "key=secret\xe9"}, "argument 2 is not valid UTF-8"},
         {{"var", "put", "a", "key=@" + file}, "Items.key is not valid UTF-8"}};
     for (const auto& [words, message] : rejected) {
-        const Printed printed = type_command(machine, words);
+        const Printed printed = run_cli(machine, words);
         EXPECT_EQ(printed.code, 1) << printed.text;
         EXPECT_TRUE(printed.has(message)) << printed.text;
         EXPECT_FALSE(printed.has("secret")) << printed.text;
     }
     std::ofstream{file} << "valid";
-    EXPECT_EQ(type_command(machine, {"var", "put", "a", "key=@" + file}).code, 0);
-    EXPECT_EQ(type_command(machine, {"operator", "snapshot", "save", file + ".snapshot"}).code, 0);
+    EXPECT_EQ(run_cli(machine, {"var", "put", "a", "key=@" + file}).code, 0);
+    EXPECT_EQ(run_cli(machine, {"operator", "snapshot", "save", file + ".snapshot"}).code, 0);
 }
 
 TEST(CommandText, control_characters_are_escaped_unless_raw_output_is_asked_for) {
@@ -59,16 +58,15 @@ TEST(CommandText, control_characters_are_escaped_unless_raw_output_is_asked_for)
         {"job", "history", "job-1"},
         {"job", "status", value}};
     for (const auto& words : escaping) {
-        const Printed printed = type_command(machine, words);
+        const Printed printed = run_cli(machine, words);
         EXPECT_FALSE(printed.has("\x1b") || printed.has("\u009b")) << printed.text;
-        if (words[1] == "tag") continue;  // it does not print the description
+        if (words[1] == "tag") continue;  // `job tag apply` does not print the description
         EXPECT_TRUE(printed.has(words[1] == "status" ? R"(a\x1b[2J)" : escaped)) << printed.text;
     }
-    EXPECT_EQ(type_command(machine, {"var", "get", "-item=key", "a"}).text, value);
-    EXPECT_TRUE(type_command(machine, {"var", "get", "-out=json", "a"}).has("\\nb\u009b"));
+    EXPECT_EQ(run_cli(machine, {"var", "get", "-item=key", "a"}).text, value);
+    EXPECT_TRUE(run_cli(machine, {"var", "get", "-out=json", "a"}).has("\\nb\u009b"));
     EXPECT_EQ(
-        type_command(machine, {"var", "get", "-out=go-template", "-template={{.Items.key}}", "a"})
-            .text,
+        run_cli(machine, {"var", "get", "-out=go-template", "-template={{.Items.key}}", "a"}).text,
         value + "\n");
 }
 

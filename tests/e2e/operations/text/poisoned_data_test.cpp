@@ -1,4 +1,5 @@
-// The data directories and the snapshot that release 0.3.0 wrote and cannot read: see `record`.
+// Tests recovery from data directories and a snapshot that release 0.3.0 wrote but cannot read
+// back. The script `record` in this directory created them.
 #include <gtest/gtest.h>
 
 #include "engine/schema/decoding.hpp"
@@ -123,7 +124,7 @@ TEST_F(PoisonedData, the_snapshot_is_restored_and_survives_a_restart) {
     LoneServer lone{""};
     lone.register_jobs(1);
     std::string output;
-    ASSERT_TRUE(eventually([&] {  // a new cluster first agrees on its feature level
+    ASSERT_TRUE(eventually([&] {  // retry until the new cluster has set its feature level
         return lone.machine().command({"operator", "snapshot", "restore", snapshot()}, output) == 0;
     })) << output;
     ASSERT_EQ(lone.machine().stop(), 0);

@@ -1,4 +1,4 @@
-// The audit log: what an agent writes into it, its files, and what happens when they fail.
+// Tests the audit log: its entries, its rotation, and the agent's behaviour when writes fail.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -13,7 +13,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The payload of the last line that completes such a request; null where there is none.
+// Returns the payload of the last OperationComplete entry for this method and endpoint, or null if
+// the log has no such entry.
 Json completion_of(const fs::path& file, const std::string& method, const std::string& endpoint) {
     Json found;
     std::istringstream lines{content_of(file)};
@@ -27,14 +28,14 @@ Json completion_of(const fs::path& file, const std::string& method, const std::s
     return found;
 }
 
-// A folder in the place of the file stops root too.
+// Replaces the file with a directory, which makes writes fail even for root.
 void block_file(const fs::path& file) {
     fs::remove(file);
     fs::create_directory(file);
 }
 
 TEST(Audit, an_agent_logs_who_did_what_and_refuses_requests_while_it_cannot) {
-    ClosedCluster cluster{{.nodes = 0, .for_all = R"(
+    AclCluster cluster{{.nodes = 0, .for_all = R"(
         audit {
           enabled = true
           filter "probes" {
@@ -46,7 +47,7 @@ TEST(Audit, an_agent_logs_who_did_what_and_refuses_requests_while_it_cannot) {
         )"}};
     const Machine& agent = cluster.server();
     const fs::path file = agent.directory() / "data/audit/audit.log";
-    const Token token = cluster.token_that_may(R"("submit-job")");
+    const Token token = cluster.token_with_capabilities(R"("submit-job")");
     const std::string job = R"({"Job":{"ID":"web","Meta":{"password":"planted"},"TaskGroups":[
         {"Name":"g","Tasks":[{"Name":"t","Driver":"mock_driver"}]}]}})";
     EXPECT_EQ(send(agent, token.secret, "PUT", "/v1/jobs?filter=planted", job).status, 200U);
@@ -84,8 +85,8 @@ TEST(Audit, an_agent_logs_who_did_what_and_refuses_requests_while_it_cannot) {
     EXPECT_TRUE(eventually([&] { return status() == 200; }));
 }
 
-TEST(Audit, a_line_names_the_namespace_that_is_acted_on_and_early_refusals_leave_one) {
-    ClosedCluster cluster{{.nodes = 0, .for_all = "audit { enabled = true }\n"}};
+TEST(Audit, entries_name_the_target_namespace_and_cover_early_rejections) {
+    AclCluster cluster{{.nodes = 0, .for_all = "audit { enabled = true }\n"}};
     const Machine& agent = cluster.server();
     const fs::path file = agent.directory() / "data/audit/audit.log";
     const std::string& root = cluster.management.secret;
@@ -132,12 +133,12 @@ protected:
         return {fs::directory_iterator{folder_}, fs::directory_iterator{}};
     }
 
-    const fs::path folder_ = make_guard_folder();
+    const fs::path folder_ = make_test_directory();
     const fs::path file_ = folder_ / "audit.log";
     AuditBlock settings_;
 };
 
-TEST_F(AuditFiles, a_full_file_is_put_aside_between_lines_and_only_the_newest_are_kept) {
+TEST_F(AuditFiles, a_full_file_is_rotated_between_lines_and_only_the_newest_are_kept) {
     settings_.rotate_bytes = 17;
     settings_.rotate_max_files = 2;
     std::ofstream{folder_ / "audit-notes.log"} << "";
@@ -150,7 +151,7 @@ TEST_F(AuditFiles, a_full_file_is_put_aside_between_lines_and_only_the_newest_ar
     EXPECT_EQ(kept, "line 4\nline 5\n|line 6\nline 7\n||line 8\n|");
 }
 
-TEST_F(AuditFiles, an_old_file_is_put_aside) {
+TEST_F(AuditFiles, an_old_file_is_rotated) {
     settings_.rotate_duration = std::chrono::nanoseconds{1};
     open().value()->add("first\n");
     open().value()->add("second\n");
@@ -158,7 +159,7 @@ TEST_F(AuditFiles, an_old_file_is_put_aside) {
     EXPECT_EQ(content_of(file_), "second\n");
 }
 
-TEST_F(AuditFiles, best_effort_admits_requests_and_counts_what_it_has_no_room_for) {
+TEST_F(AuditFiles, best_effort_admits_requests_and_counts_dropped_lines) {
     settings_.delivery_guarantee = "best-effort";
     block_file(file_);
     const auto log = open().value();

@@ -1,5 +1,5 @@
-// What an agent checks before a route sees a request (text, bodies, origins), and that no request
-// keeps it from serving others.
+// Tests the checks that an agent makes before routing a request (UTF-8, body size, origin), and
+// that no single request starves the others.
 #include <gtest/gtest.h>
 
 #include <arpa/inet.h>
@@ -15,7 +15,7 @@
 namespace drover::agent::cluster {
 namespace {
 
-// A request that is sent as it is written, with a body that may be missing.
+// Sends a request line and headers verbatim, and never sends the announced body.
 class OpenRequest {
 public:
     OpenRequest(const Machine& to, const std::string& token, const std::string& line,
@@ -36,11 +36,12 @@ public:
     OpenRequest(const OpenRequest&) = delete;
     OpenRequest& operator=(const OpenRequest&) = delete;
 
-    // The beginning of the first answer, from its status on; empty where `flags` forbid waiting.
+    // Returns the start of the first response, from the status code onward. Returns an empty string
+    // if no data arrived, as with MSG_DONTWAIT.
     [[nodiscard]] std::string answer(int flags = 0) const {
-        std::array<char, 4096> room{};
-        const ssize_t got = ::recv(socket_, room.data(), room.size(), flags);
-        return got > 9 ? std::string{room.data() + 9, static_cast<std::size_t>(got - 9)} : "";
+        std::array<char, 4096> buffer{};
+        const ssize_t got = ::recv(socket_, buffer.data(), buffer.size(), flags);
+        return got > 9 ? std::string{buffer.data() + 9, static_cast<std::size_t>(got - 9)} : "";
     }
     [[nodiscard]] std::string status() const { return answer().substr(0, 3); }
 
@@ -59,7 +60,7 @@ void expect_answer(const io::HttpResponse& response, unsigned status, const std:
     EXPECT_NE(response.body.find(part), std::string::npos) << response.body.substr(0, 300);
 }
 
-// It has two groups and never runs.
+// Returns a job with two groups of count 0, so it never runs.
 std::string idle_job(const std::string& id) {
     const std::string rest = R"(","Count":0,"Tasks":[{"Name":"t","Driver":"mock_driver"}]})";
     return R"({"Job":{"ID":")" + id + R"(","TaskGroups":[{"Name":"a)" + rest + R"(,{"Name":"b)" +
@@ -67,7 +68,7 @@ std::string idle_job(const std::string& id) {
 }
 
 TEST(Bounds, text_that_is_not_utf8_is_refused_and_its_part_is_named) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     const std::string& root = cluster.management.secret;
     const Machine& agent = cluster.node();
     expect_answer(send(agent, root, "DELETE", "/v1/job/caf%e9"), 400, "path segment \"caf%E9\"");
@@ -87,7 +88,7 @@ TEST(Bounds, text_that_is_not_utf8_is_refused_and_its_part_is_named) {
 }
 
 TEST(Bounds, a_file_whose_name_is_not_utf8_can_be_read) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     const std::string id = text(
         cluster.run_script("latin", "echo found > ../alloc/$(printf 'caf\\351'); exec sleep 3600"),
         {"ID"});
@@ -98,10 +99,10 @@ TEST(Bounds, a_file_whose_name_is_not_utf8_can_be_read) {
     }));
 }
 
-TEST(Bounds, a_body_is_asked_for_only_if_its_caller_may_send_it) {
-    ClosedCluster& cluster = ClosedCluster::shared();
-    const std::string reader = cluster.token_that_may(R"("read-job")").secret;
-    const std::string writer = cluster.token_that_may(R"("submit-job")").secret;
+TEST(Bounds, a_body_is_read_only_if_the_caller_is_authorized) {
+    AclCluster& cluster = AclCluster::shared();
+    const std::string reader = cluster.token_with_capabilities(R"("read-job")").secret;
+    const std::string writer = cluster.token_with_capabilities(R"("submit-job")").secret;
     const std::string& root = cluster.management.secret;
     const std::string large = "Content-Length: 30000000\r\n";
     const std::string expect = "Expect: 100-continue\r\n";
@@ -134,8 +135,8 @@ TEST(Bounds, a_body_is_asked_for_only_if_its_caller_may_send_it) {
     }
 }
 
-TEST(Bounds, a_body_that_would_take_many_times_its_size_is_refused) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Bounds, a_body_that_needs_too_much_memory_to_parse_is_rejected) {
+    AclCluster& cluster = AclCluster::shared();
     const auto put = [&](const std::string& body) {
         return send(cluster.server(), cluster.management.secret, "PUT", "/v1/jobs", body);
     };
@@ -148,8 +149,8 @@ TEST(Bounds, a_body_that_would_take_many_times_its_size_is_refused) {
     expect_answer(put(idle_job("padded") + std::string(2U << 20U, ' ')), 200, "JobModifyIndex");
 }
 
-TEST(Bounds, pages_go_on_behind_an_id_that_no_header_can_carry) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Bounds, pagination_continues_past_an_id_that_is_invalid_in_a_header) {
+    AclCluster& cluster = AclCluster::shared();
     const std::string& root = cluster.management.secret;
     for (const char* id : {"page-a", "page-b", "page-c%0A&\\u00e9", "page-d"})
         ASSERT_EQ(send(cluster.server(), root, "PUT", "/v1/jobs", idle_job(id)).status, 200U);
@@ -168,7 +169,7 @@ TEST(Bounds, pages_go_on_behind_an_id_that_no_header_can_carry) {
 }
 
 TEST(Bounds, a_web_socket_from_a_page_of_another_host_is_refused) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     const auto status_from = [&](const std::string& origin) {
         return OpenRequest{cluster.server(), cluster.management.secret,
                            "GET /v1/client/allocation/" + cluster.allocation +
@@ -183,8 +184,8 @@ TEST(Bounds, a_web_socket_from_a_page_of_another_host_is_refused) {
     EXPECT_EQ(status_from("https://Agent:4646"), "101");
 }
 
-TEST(Bounds, slow_filters_hold_up_neither_other_reads_nor_the_end_of_the_agent) {
-    ClosedCluster cluster{{.nodes = 0}};
+TEST(Bounds, slow_filters_block_neither_other_reads_nor_shutdown) {
+    AclCluster cluster{{.nodes = 0}};
     const std::string& root = cluster.management.secret;
     Machine& agent = cluster.server();
     ASSERT_EQ(send(agent, root, "PUT", "/v1/jobs", idle_job("two")).status, 200U);

@@ -21,12 +21,12 @@ plugin "raw_exec" {
 }
 )";
 
-// These nodes look for no container engine.
+// The allowlist stops the nodes from probing for container runtimes.
 constexpr const char* only_raw_exec = "options = { \"driver.allowlist\" = \"raw_exec\" }\n";
 
-std::unique_ptr<ClosedCluster> shared_cluster;
+std::unique_ptr<AclCluster> shared_cluster;
 
-// Its processes must end before the program's static objects do.
+// Stops the shared cluster's processes before static objects are destroyed.
 class SharedClusterEnd : public testing::Environment {
     void TearDown() override { shared_cluster.reset(); }
 };
@@ -42,7 +42,7 @@ Token token_in(const schema::Response& response) {
 
 }  // namespace
 
-std::filesystem::path make_guard_folder() {
+std::filesystem::path make_test_directory() {
     std::string pattern =
         std::filesystem::temp_directory_path() / ("drover-guard-" + std::string(6, 'X'));
     if (::mkdtemp(pattern.data()) == nullptr) throw std::runtime_error{pattern};
@@ -72,7 +72,7 @@ std::string foreign_identity(const std::string& allocation) {
     return jwt::sign(jwt::key_from_pem(pair.value().key).value(), "ES256", header, claims).value();
 }
 
-ClosedCluster::ClosedCluster(const Options& options) {
+AclCluster::AclCluster(const Options& options) {
     const std::string settings = raw_exec_on + options.for_all;
     const std::string client = std::string{"client {\n enabled = true\n"} + only_raw_exec;
     machines_.emplace_back("server", root_, ports_.first(),
@@ -93,7 +93,7 @@ ClosedCluster::ClosedCluster(const Options& options) {
     bootstrap(options.nodes + (options.server_runs_tasks ? 1 : 0));
 }
 
-void ClosedCluster::bootstrap(std::size_t nodes) {
+void AclCluster::bootstrap(std::size_t nodes) {
     server().start();
     schema::Request request;
     request.mutable_change_acl()->mutable_bootstrap();
@@ -112,7 +112,7 @@ void ClosedCluster::bootstrap(std::size_t nodes) {
     if (!are_ready) throw std::runtime_error{content_of(machines_.back().log())};
 }
 
-ClosedCluster::~ClosedCluster() {
+AclCluster::~AclCluster() {
     transport_.reset();
     machines_.clear();
     kill_all_that_mention(root_.string());
@@ -120,9 +120,9 @@ ClosedCluster::~ClosedCluster() {
     std::filesystem::remove_all(root_, ignored);
 }
 
-ClosedCluster& ClosedCluster::shared() {
+AclCluster& AclCluster::shared() {
     if (shared_cluster) return *shared_cluster;
-    auto made = std::make_unique<ClosedCluster>(Options{});
+    auto made = std::make_unique<AclCluster>(Options{});
     const Json running = made->run_script("web", "echo hello; exec sleep 3600");
     made->allocation = text(running, {"ID"});
     made->node_id = text(running, {"NodeID"});
@@ -131,17 +131,17 @@ ClosedCluster& ClosedCluster::shared() {
     return *shared_cluster;
 }
 
-schema::Response ClosedCluster::ask(schema::Request request) {
+schema::Response AclCluster::ask(schema::Request request) {
     request.mutable_authentication()->set_token(management.secret);
     return call(std::move(request));
 }
 
-schema::Response ClosedCluster::call(schema::Request request) {
+schema::Response AclCluster::call(schema::Request request) {
     request.set_request_id(Uuid::mint(io::wall_now(), prng_).raw());
     const auto promise = std::make_shared<std::promise<io::RequestOutcome>>();
     transport_->request(
         io::Address{server().rpc()}, request.SerializeAsString(), patience,
-        [promise](io::RequestOutcome told) { promise->set_value(std::move(told)); });
+        [promise](io::RequestOutcome result) { promise->set_value(std::move(result)); });
     const io::RequestOutcome outcome = promise->get_future().get();
     schema::Response response;
     if (!outcome || !response.ParseFromString(*outcome))
@@ -149,7 +149,7 @@ schema::Response ClosedCluster::call(schema::Request request) {
     return response;
 }
 
-Token ClosedCluster::token_with(const std::string& rules, Duration life) {
+Token AclCluster::token_with(const std::string& rules, Duration life) {
     const std::string name = "policy-" + std::to_string(++policies_);
     schema::Request request;
     request.mutable_change_acl()->mutable_put_policy()->set_name(name);
@@ -161,7 +161,7 @@ Token ClosedCluster::token_with(const std::string& rules, Duration life) {
     return token_in(ask(request));
 }
 
-Token ClosedCluster::expired_token() {
+Token AclCluster::expired_token() {
     Token token = token_with(R"(namespace "*" {
                                   policy       = "write"
                                   capabilities = ["alloc-node-exec"]
@@ -175,22 +175,22 @@ Token ClosedCluster::expired_token() {
     return token;
 }
 
-Token ClosedCluster::token_that_may(const std::string& capabilities) {
+Token AclCluster::token_with_capabilities(const std::string& capabilities) {
     return token_with("namespace \"default\" { capabilities = [" + capabilities + "] }");
 }
 
-void ClosedCluster::revoke(const Token& token) {
+void AclCluster::revoke(const Token& token) {
     schema::Request request;
     request.mutable_change_acl()->set_remove_token(token.accessor.raw());
     EXPECT_EQ(ask(request).failure().message(), "");
 }
 
-Json ClosedCluster::get(const std::string& target) {
+Json AclCluster::get(const std::string& target) {
     return json_of(send(server(), management.secret, "GET", target));
 }
 
-Json ClosedCluster::run_script(const std::string& job, const std::string& script,
-                               const std::string& of_task) {
+Json AclCluster::run_script(const std::string& job, const std::string& script,
+                            const std::string& of_task) {
     const std::string body = R"({"Job":{"ID":")" + job + R"(","TaskGroups":[{"Name":"group",
         "EphemeralDisk":{"Sticky":true,"Migrate":true,"SizeMB":300},"Tasks":[{)" +
                              of_task + R"("Name":"main",
@@ -203,7 +203,7 @@ Json ClosedCluster::run_script(const std::string& job, const std::string& script
     return running_allocation(job, "");
 }
 
-Json ClosedCluster::running_allocation(const std::string& job, const std::string& other_than) {
+Json AclCluster::running_allocation(const std::string& job, const std::string& other_than) {
     Json found;
     const bool runs = eventually([&] {
         const Json list = get("/v1/job/" + job + "/allocations");

@@ -1,4 +1,4 @@
-// A server and node agents with access control, each a process on loopback, and tokens for them.
+// Runs a server and nodes with ACLs enabled as processes on loopback, and creates tokens for tests.
 #pragma once
 
 #include <deque>
@@ -14,8 +14,8 @@
 
 namespace drover::agent::cluster {
 
-[[nodiscard]] std::filesystem::path make_guard_folder();
-// Null where the body is no JSON.
+[[nodiscard]] std::filesystem::path make_test_directory();
+// Returns null if the body is not JSON.
 [[nodiscard]] Json json_of(const io::HttpResponse& response);
 [[nodiscard]] io::HttpResponse send(const Machine& to, const std::string& token,
                                     const std::string& method, const std::string& target,
@@ -26,58 +26,62 @@ struct Token {
     Uuid accessor;
 };
 
-// A JWT with the claims of this allocation's task, signed by a key of no cluster.
+// Returns a JWT with the claims of this allocation's task, signed by a key that the cluster does
+// not know.
 [[nodiscard]] std::string foreign_identity(const std::string& allocation);
 
-class ClosedCluster {
+class AclCluster {
 public:
     struct Options {
         std::size_t nodes{1};
-        std::string for_all{};     // at the top level of each configuration
-        std::string for_client{};  // in the client block
+        std::string for_all{};     // HCL added to every agent's configuration
+        std::string for_client{};  // HCL added to each node's client block
         bool server_runs_tasks{};
         bool nodes_have_acl{true};
-        std::vector<std::string> flags{};  // of each agent
+        std::vector<std::string> flags{};  // command-line flags for every agent
     };
-    // It is bootstrapped, and its nodes are ready. Throws where that does not happen.
-    explicit ClosedCluster(const Options& options);
-    ~ClosedCluster();
+    // Starts the cluster, bootstraps ACLs and waits for the nodes to become ready. Throws on
+    // failure.
+    explicit AclCluster(const Options& options);
+    ~AclCluster();
 
-    // One server and one node, shared by the tests that leave them running. The job "web" runs
-    // there, with the raw_exec task "main", the action "greet" and the output "hello".
-    [[nodiscard]] static ClosedCluster& shared();
+    // Returns a cluster of one server and one node, shared by tests that do not stop agents. It
+    // runs the job "web", whose raw_exec task "main" prints "hello" and has the action "greet".
+    [[nodiscard]] static AclCluster& shared();
 
     [[nodiscard]] Machine& server() { return machines_.front(); }
     [[nodiscard]] Machine& node(std::size_t i = 0) { return machines_.at(i + 1); }
-    // A connection to the server's RPC port, as any program can make one.
+    // Returns an unauthenticated transport for connecting to the server's RPC port.
     [[nodiscard]] io::Transport& transport() { return *transport_; }
 
     [[nodiscard]] Token token_with(const std::string& rules, Duration life = {});
-    // It had every right that a policy can give.
+    // Returns an expired token whose policy grants write access to all namespaces, nodes, agents
+    // and operator routes.
     [[nodiscard]] Token expired_token();
-    // `capabilities` are quoted, with commas between them.
-    [[nodiscard]] Token token_that_may(const std::string& capabilities);
+    // Returns a token for the default namespace. `capabilities` is a comma-separated list of quoted
+    // names.
+    [[nodiscard]] Token token_with_capabilities(const std::string& capabilities);
     void revoke(const Token& token);
 
-    // With the management token; null unless the answer is JSON.
+    // Sends a GET with the management token. Returns null if the response is not JSON.
     [[nodiscard]] Json get(const std::string& target);
-    // Registers a job with the raw_exec task "main", and returns its allocation once that runs.
-    // `of_task` holds further members of the task in JSON, each followed by a comma.
+    // Registers a job with the raw_exec task "main", and returns its allocation once it is running.
+    // `of_task` holds extra JSON members for the task, each followed by a comma.
     [[nodiscard]] Json run_script(const std::string& job, const std::string& script,
                                   const std::string& of_task = {});
     [[nodiscard]] Json running_allocation(const std::string& job, const std::string& other_than);
 
-    // At the server's RPC port, with the authentication that it has.
+    // Sends the request to the server's RPC port without adding any credentials.
     [[nodiscard]] schema::Response call(schema::Request request);
 
     Token management;
-    std::string allocation, node_id, evaluation;  // of "web", in the shared cluster
+    std::string allocation, node_id, evaluation;  // IDs for the job "web" in the shared cluster
 
 private:
     void bootstrap(std::size_t nodes);
     [[nodiscard]] schema::Response ask(schema::Request request);
 
-    std::filesystem::path root_ = make_guard_folder();
+    std::filesystem::path root_ = make_test_directory();
     Ports ports_{9};
     std::deque<Machine> machines_;
     std::unique_ptr<io::Transport> transport_;

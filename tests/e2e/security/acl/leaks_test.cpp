@@ -1,5 +1,6 @@
-// Marked secrets stand in every field and configuration key that may hold one, and every output is
-// searched for them. Only an answer that exists to give a secret to its owner may hold it.
+// Plants a unique marker in every field and configuration key that can hold a secret, then searches
+// all outputs for the markers. Only a response whose purpose is to return a secret to its owner may
+// contain that secret.
 #include <google/protobuf/descriptor.h>
 #include <gtest/gtest.h>
 
@@ -23,7 +24,7 @@ namespace fs = std::filesystem;
 namespace pb = google::protobuf;
 using Names = std::set<std::string>;
 
-// The marks that stand in each secret field. The test plants them below.
+// Maps each secret schema field to the names of the markers that the test plants in it.
 const std::map<std::string, Names> marks_of_fields{
     {"AclAuthMethodConfig.oidc_client_secret", {"client secret"}},
     {"AclChange.Expired.one_time_secret_ids", {"one-time token"}},
@@ -45,7 +46,8 @@ const std::map<std::string, std::string> marks_of_keys{
     {"server.encrypt", "gossip key"},
     {"telemetry.circonus_api_token", "other systems token"},
     {"vault.token", "other systems token"}};
-// The replicated state holds these as they are, and so do a snapshot and a server's data_dir.
+// The replicated state stores these secrets unencrypted, so they also appear in snapshots and in a
+// server's data_dir.
 const Names in_the_state{"management token", "client token", "one-time token", "node secret"};
 
 bool is_secret(const pb::FieldDescriptor& field) {
@@ -75,7 +77,7 @@ Fields secret_fields() {
     return found;
 }
 
-// The secret fields that hold anything but the word for "hidden".
+// Collects the names of the secret fields that hold any value other than "redacted".
 void add_filled_secrets(const pb::Message& message, Names& filled) {
     const pb::Reflection& reflection = *message.GetReflection();
     std::vector<const pb::FieldDescriptor*> fields;
@@ -93,7 +95,8 @@ void add_filled_secrets(const pb::Message& message, Names& filled) {
     }
 }
 
-// As it is, and as the middle of a longer base64 text at each of the three offsets.
+// Returns the secret in plain text and in base64 at each of the three byte alignments, so that it
+// is also found inside a longer base64 string.
 std::vector<std::string> spellings_of(const std::string& secret) {
     std::vector<std::string> all{secret};
     for (std::size_t skipped = 0; skipped < 3; ++skipped)
@@ -101,7 +104,7 @@ std::vector<std::string> spellings_of(const std::string& secret) {
     return all;
 }
 
-// The second line of an EC key in PEM holds private bytes.
+// Returns part of the second base64 line of a PEM EC key, which contains private key bytes.
 std::string private_line_of(const std::string& pem) {
     return pem.substr(pem.find('\n', pem.find('\n') + 1) + 1, 24);
 }
@@ -111,7 +114,7 @@ TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     for (const pb::FieldDescriptor* field : secret_fields()) fields.insert(name_of(*field));
     for (const auto& one : marks_of_fields) known.insert(one.first);
     EXPECT_EQ(fields, known);
-    std::size_t written = 0;  // also in messages that no request or response holds
+    std::size_t written = 0;  // includes messages outside requests and responses
     for (const auto& file : fs::directory_iterator{DROVER_SCHEMA_DIR}) {
         if (file.path().extension() != ".proto") continue;
         const std::string source = content_of(file.path());
@@ -121,7 +124,8 @@ TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     }
     EXPECT_EQ(written, known.size());
     for (const KnownKey& key : known_keys()) {
-        if (key.path == "plugin.docker.config.tls.key") continue;  // it names a file
+        // this key is a file path, not a secret
+        if (key.path == "plugin.docker.config.tls.key") continue;
         for (const char* ending : {"token", "secret", "password", "encrypt", "key"})
             EXPECT_TRUE(!key.path.ends_with(ending) || marks_of_keys.contains(key.path))
                 << key.path;
@@ -150,7 +154,7 @@ TEST(Secrets, the_json_form_blanks_every_secret_field) {
 
 class Leaks : public testing::Test {
 protected:
-    // "<variable>" in the text becomes that mark.
+    // Replaces each placeholder such as "<variable>" with the marker of that name.
     [[nodiscard]] std::string marked(std::string form) const {
         for (const auto& [name, mark] : marks) {
             for (auto at = form.find('<' + name + '>'); at != std::string::npos;
@@ -191,7 +195,7 @@ protected:
                    "\"\ncert_file = \"" + files.certificate + "\"\nkey_file = \"" + files.key +
                    "\"\n}\n";
         authority.write("secrets.hcl", settings);
-        cluster.emplace(ClosedCluster::Options{
+        cluster.emplace(AclCluster::Options{
             .flags = {"-log-level=TRACE", "-config=" + authority.path("secrets.hcl")}});
         marks["management token"] = cluster->management.secret;
         marks["node secret"] = content_of(node_data() / "client/secret-id").substr(0, 36);
@@ -232,7 +236,7 @@ protected:
         put("/v1/operator/keyring/rotate?full=true&algo=aes256-gcm-eddsa", "{}");
     }
 
-    // The marks that it holds.
+    // Returns the names of the markers that appear in the output.
     [[nodiscard]] Names marks_in(const std::string& output) const {
         Names found;
         for (const auto& [name, mark] : marks) {
@@ -242,7 +246,8 @@ protected:
         }
         return found;
     }
-    // The answer holds exactly the marks in `given`, so a search that finds nothing fails too.
+    // Sends a request and expects exactly the markers in `given` in the response. A broken search
+    // that finds nothing therefore fails too.
     io::HttpResponse ask(const Machine& agent, const std::string& token, const std::string& verb,
                          const std::string& target, const std::string& body,
                          const Names& given = {}) {
@@ -286,7 +291,8 @@ protected:
             for (const char* caller : {"wrong token", "workload identity"})
                 ask(cluster->node(), marks[caller], "GET", target, "");
         }
-        // A filter would tell a secret letter by letter.
+        // Filters must not match secret fields, or a caller could guess a secret one character at a
+        // time.
         for (const std::string list : {"/v1/nodes", "/v1/acl/tokens"}) {
             const auto found =
                 ask(cluster->server(), marks["management token"], "GET",
@@ -295,7 +301,7 @@ protected:
         }
     }
 
-    // The stream is read from the start, up to a job that is registered now.
+    // Reads the event stream from the beginning up to the event of a newly registered job.
     void search_events() {
         put("/v1/jobs", R"({"Job":{"ID":"the-last-event","TaskGroups":[{"Name":"g","Count":0,
             "Tasks":[{"Name":"t","Driver":"raw_exec","Config":{"command":"true"}}]}]}})");
@@ -304,8 +310,8 @@ protected:
         options.headers.emplace_back("X-Nomad-Token", cluster->management.secret);
         std::string events;
         (void)io::HttpClient::create(options).value()->stream(
-            "GET", "/v1/event/stream?index=1&namespace=*", "", [&](std::string_view piece) {
-                events += piece;
+            "GET", "/v1/event/stream?index=1&namespace=*", "", [&](std::string_view chunk) {
+                events += chunk;
                 return events.find("the-last-event") == std::string::npos;
             });
         for (const char* topic : {"ACLToken", "ACLAuthMethod", "Node", "Allocation"})
@@ -345,7 +351,7 @@ protected:
                                                         {"variable", {"Variable.items"}}}));
     }
 
-    // Earlier command lines of Nomad send tokens of their own in and beside a job.
+    // Older Nomad CLIs send tokens inside the job and next to it in the request body.
     void search_plans_and_diffs() {
         const std::string job = R"({"Diff":true,"SecretID":"<management token>","Job":{"ID":"old",
             "VaultToken":"<other systems token>","ConsulToken":"<other systems token>",
@@ -433,7 +439,7 @@ protected:
         expect_only_state_in(content_of(snapshot), "the snapshot");
     }
 
-    // An error in a file quotes its line.
+    // A configuration error message quotes the faulty line, which could expose a secret.
     void reload_with_mistakes() {
         std::size_t reloads = 0;
         for (const char* mistake :
@@ -484,10 +490,10 @@ protected:
 
     [[nodiscard]] fs::path node_data() { return cluster->node().directory() / "data"; }
 
-    const io::TestAuthority authority;  // its folder holds the other files too
+    const io::TestAuthority authority;  // the test writes its other files to this CA's directory
     std::map<std::string, std::string> marks;
     std::string settings;
-    std::optional<ClosedCluster> cluster;
+    std::optional<AclCluster> cluster;
     Token writer;
 };
 

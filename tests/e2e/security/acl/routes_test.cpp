@@ -1,4 +1,4 @@
-// Every route of the HTTP API with access control, on a server and on an agent without one.
+// Tests the ACL checks of every HTTP route, on a server and on a client-only agent.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -11,24 +11,24 @@ namespace drover::agent::cluster {
 namespace {
 
 enum class Open : std::uint8_t {
-    to_nobody,  // of the callers of the walk
-    to_known,   // every valid token gets its own part
+    never,            // rejects every caller that this test tries
+    to_valid_tokens,  // accepts any valid token and filters the result
     to_all,
-    with_names,  // to all, and it names jobs, as Nomad's metrics do
-    by_body,     // the body must hold a credential, and the walk has none
+    with_names,  // open to all and may show job names, as Nomad's metrics do
+    by_body,     // needs a credential in the body, which the test does not send
 };
 
 struct WalkedRoute {
     std::string method, target, body{};
-    Open open = Open::to_nobody;
+    Open open = Open::never;
 };
 
 const std::string unknown_id = "0191e9b4-3df9-7000-8000-000000000000";
 const std::string job_body = R"({"Job":{"ID":"web"}})";
 const std::string hcl_body = R"({"JobHCL":"job \"web\" {}"})";
 
-// The ids are those of things that exist, so that no 404 hides a missing check.
-std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
+// The routes use the IDs of existing objects, so that a 404 cannot hide a missing ACL check.
+std::vector<WalkedRoute> all_routes(const AclCluster& cluster) {
     const std::string& alloc = cluster.allocation;
     const std::string client = "/v1/client/allocation/" + alloc;
     const std::string node = "/v1/node/" + cluster.node_id;
@@ -56,9 +56,9 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         {"DELETE", "/v1/evaluations", R"({"EvalIDs":[")" + cluster.evaluation + "\"]}"},
         {"DELETE", "/v1/evaluations", R"({"Filter":"JobID == \"web\""})"},
         {"PUT", "/v1/search", R"({"Prefix":"w","Context":"jobs"})"},
-        {"PUT", "/v1/search", R"({"Prefix":"w","Context":"all"})", Open::to_known},
+        {"PUT", "/v1/search", R"({"Prefix":"w","Context":"all"})", Open::to_valid_tokens},
         {"PUT", "/v1/search/fuzzy", R"({"Text":"we","Context":"jobs"})"},
-        {"PUT", "/v1/search/fuzzy", R"({"Text":"we","Context":"all"})", Open::to_known},
+        {"PUT", "/v1/search/fuzzy", R"({"Text":"we","Context":"all"})", Open::to_valid_tokens},
         {"POST", "/v1/jobs/statuses", R"({"Jobs":[{"ID":"web"}]})"},
         {"PUT", "/v1/volume/csi/data/create", "{}"},
         {"PUT", "/v1/volume/host/create", "{}"},
@@ -72,7 +72,7 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         {"PUT", "/v1/agent/keyring/install", key},
         {"PUT", "/v1/agent/keyring/use", key},
         {"PUT", "/v1/agent/keyring/remove", key},
-        {"PUT", "/v1/acl/token/onetime", "{}", Open::to_known},
+        {"PUT", "/v1/acl/token/onetime", "{}", Open::to_valid_tokens},
         {"PUT", "/v1/acl/bootstrap", "{}", Open::by_body},
         {"PUT", "/v1/acl/token/onetime/exchange", R"({"OneTimeSecretID":")" + unknown_id + "\"}",
          Open::by_body},
@@ -84,7 +84,7 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
             routes.push_back({method, target, method == std::string{"PUT"} ? "{}" : "", open});
     };
     // clang-format off
-    add("GET", Open::to_nobody, {
+    add("GET", Open::never, {
         "/v1/jobs", "/v1/job/web", "/v1/job/web/allocations", "/v1/job/web/evaluations",
         "/v1/job/web/deployments", "/v1/job/web/deployment", "/v1/job/web/versions",
         "/v1/job/web/submission?version=0", "/v1/job/web/summary", "/v1/job/web/scale",
@@ -108,7 +108,7 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/namespace/default", "/v1/scaling/policies", "/v1/var/some/path", "/v1/acl/tokens",
         token, "/v1/acl/policy/p", "/v1/acl/role/" + unknown_id, "/v1/acl/role/name/r",
         "/v1/acl/auth-method/m", "/v1/acl/binding-rules", "/v1/acl/binding-rule/" + unknown_id});
-    add("PUT", Open::to_nobody, {
+    add("PUT", Open::never, {
         "/v1/job/web/dispatch", "/v1/job/web/dispatch/payload", "/v1/job/web/periodic/force",
         "/v1/job/web/versions/good/tag", node + "/drain", "/v1/allocation/" + alloc + "/stop",
         client + "/restart", client + "/gc", "/v1/client/gc" + of_node,
@@ -117,26 +117,26 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
         "/v1/operator/upgrade/finalize", "/v1/operator/scheduler/configuration",
         "/v1/operator/keyring/rotate", "/v1/system/gc", "/v1/system/reconcile/summaries",
         "/v1/acl/identity/client-introduction-token"});
-    add("DELETE", Open::to_nobody, {
+    add("DELETE", Open::never, {
         "/v1/job/web", "/v1/job/web/versions/good/tag", "/v1/node/pool/pool",
         "/v1/namespace/space", "/v1/operator/raft/peer?id=" + unknown_id,
         "/v1/operator/keyring/key/" + unknown_id, "/v1/var/some/path", token, "/v1/acl/policy/p",
         "/v1/acl/role/" + unknown_id, "/v1/acl/auth-method/m",
         "/v1/acl/binding-rule/" + unknown_id, "/v1/service/web/" + unknown_id});
-    // A monitor at a level that exists would never end.
-    add("GET", Open::to_nobody, {
+    // The monitor request uses an invalid log level, because a valid stream would never end.
+    add("GET", Open::never, {
         "/v1/agent/host", "/v1/agent/monitor?log_level=none", "/v1/agent/pprof/cmdline",
         "/v1/agent/monitor/export?on_disk=true", "/v1/agent/servers", "/v1/agent/schedulers",
         "/v1/agent/schedulers/config", "/v1/client/metadata" + of_node});
-    add("PUT", Open::to_nobody, {"/v1/agent/servers", "/v1/agent/schedulers/config"});
-    add("GET", Open::to_nobody, {
+    add("PUT", Open::never, {"/v1/agent/servers", "/v1/agent/schedulers/config"});
+    add("GET", Open::never, {
         "/v1/event/stream?topic=Job", "/v1/operator/autopilot/configuration",
         "/v1/operator/autopilot/health"});
-    add("PUT", Open::to_nobody, {
+    add("PUT", Open::never, {
         "/v1/operator/autopilot/configuration", node + "/purge", node + "/evaluate"});
     add("GET", Open::with_names, {"/v1/metrics"});
     routes.push_back({"POST", "/v1/client/metadata" + of_node, R"({"Meta":{"a":"b"}})"});
-    add("GET", Open::to_known, {
+    add("GET", Open::to_valid_tokens, {
         "/v1/namespaces", "/v1/node/pools", "/v1/vars", "/v1/acl/policies", "/v1/acl/policy/self",
         "/v1/volumes?type=csi", "/v1/plugins?type=csi", "/v1/jobs/statuses?namespace=*",
         "/v1/acl/roles", "/v1/acl/token/self", "/v1/jobs?namespace=*",
@@ -148,7 +148,7 @@ std::vector<WalkedRoute> all_routes(const ClosedCluster& cluster) {
     return routes;
 }
 
-std::vector<WalkedRoute> routes_to_walk(ClosedCluster& cluster) {
+std::vector<WalkedRoute> routes_to_walk(AclCluster& cluster) {
     std::vector<WalkedRoute> routes = all_routes(cluster);
     const std::string id = text(cluster.get("/v1/job/web/deployment"), {"ID"});
     routes.push_back({"PUT", "/v1/job/web/evaluate"});
@@ -175,7 +175,7 @@ std::vector<WalkedRoute> routes_to_walk(ClosedCluster& cluster) {
 struct BadCaller {
     std::string name, token, refusal;
     bool is_known{};
-    bool is_jwt{};  // the words of the refusal depend on who has looked at it
+    bool is_jwt{};  // the error text depends on which agent checked the JWT
 };
 
 void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedRoute& route) {
@@ -186,7 +186,8 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
         EXPECT_GE(response.status, 400U);
     } else if (route.open == Open::with_names) {
         EXPECT_EQ(response.status, 200U);
-    } else if (route.open == Open::to_all || (route.open == Open::to_known && caller.is_known)) {
+    } else if (route.open == Open::to_all ||
+               (route.open == Open::to_valid_tokens && caller.is_known)) {
         EXPECT_EQ(response.status, 200U);
         EXPECT_EQ(response.body.find("\"web\""), std::string::npos);
     } else {
@@ -199,8 +200,8 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
     }
 }
 
-TEST(Routes, the_walk_misses_no_route) {
-    const auto routes = routes_to_walk(ClosedCluster::shared());
+TEST(Routes, the_table_covers_every_route) {
+    const auto routes = routes_to_walk(AclCluster::shared());
     for (const std::string& name : route_names()) {
         EXPECT_TRUE(std::ranges::any_of(routes, [&](const WalkedRoute& route) {
             return (route.target.substr(0, route.target.find('?')) + "/").starts_with(name + "/");
@@ -209,7 +210,7 @@ TEST(Routes, the_walk_misses_no_route) {
 }
 
 TEST(Routes, an_empty_wrong_expired_revoked_or_foreign_token_is_refused_on_server_and_node) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     const Token revoked = cluster.token_with(R"(namespace "*" { policy = "write" })");
     cluster.revoke(revoked);
     const Token foreign = cluster.token_with(R"(namespace "other" { policy = "write" })");
@@ -232,12 +233,12 @@ TEST(Routes, an_empty_wrong_expired_revoked_or_foreign_token_is_refused_on_serve
               "running");
 }
 
-TEST(Routes, the_one_right_that_a_route_needs_is_enough) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Routes, the_minimal_permission_for_a_route_is_sufficient) {
+    AclCluster& cluster = AclCluster::shared();
     const std::string id = text(cluster.run_script("other", "exec sleep 3600"), {"ID"});
     const std::string client = "/v1/client/allocation/" + id;
     const auto may = [&](const std::string& one) {
-        return cluster.token_that_may('"' + one + '"');
+        return cluster.token_with_capabilities('"' + one + '"');
     };
     const std::vector<std::pair<Token, WalkedRoute>> rows{
         {may("read-logs"), {"GET", "/v1/client/fs/logs/" + id + "?task=main&type=stdout"}},
@@ -268,9 +269,10 @@ TEST(Routes, the_one_right_that_a_route_needs_is_enough) {
               403U);
 }
 
-// The gate would refuse the result as well, but only after the work.
-TEST(Routes, a_job_file_is_not_parsed_for_a_stranger) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+// The agent must reject the request before parsing. The response gate would also block the result,
+// but only after the work was done.
+TEST(Routes, a_job_file_is_not_parsed_for_an_anonymous_caller) {
+    AclCluster& cluster = AclCluster::shared();
     const std::string broken = R"({"JobHCL":"job {{{"})";
     for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
         EXPECT_EQ(send(*agent, cluster.management.secret, "PUT", "/v1/jobs/parse", broken).status,
@@ -279,27 +281,27 @@ TEST(Routes, a_job_file_is_not_parsed_for_a_stranger) {
     }
 }
 
-TEST(Routes, no_browser_runs_a_file_of_a_task) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Routes, task_files_are_served_with_headers_that_prevent_browser_execution) {
+    AclCluster& cluster = AclCluster::shared();
     const std::string file = cluster.allocation + "?path=alloc/logs/main.stdout.0";
     for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
         const io::HttpFields headers =
             send(*agent, cluster.management.secret, "GET", "/v1/client/fs/cat/" + file).headers;
-        for (const auto& wanted :
+        for (const auto& expected :
              io::HttpFields{{"Content-Type", "text/plain"},
                             {"X-Content-Type-Options", "nosniff"},
                             {"Content-Security-Policy", "default-src 'none'; sandbox"}})
-            EXPECT_EQ(std::ranges::count(headers, wanted), 1) << wanted.first;
+            EXPECT_EQ(std::ranges::count(headers, expected), 1) << expected.first;
     }
 }
 
 TEST(Routes, a_search_of_everything_leaves_out_what_the_caller_may_not_see) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     const auto search = [&](const Token& token) {
         return at(json_of(send(cluster.node(), token.secret, "PUT", "/v1/search", "{}")),
                   {"Matches"});
     };
-    const Json narrow = search(cluster.token_that_may(R"("list-jobs")"));
+    const Json narrow = search(cluster.token_with_capabilities(R"("list-jobs")"));
     EXPECT_FALSE(items(at(narrow, {"jobs"})).empty());
     EXPECT_EQ(narrow.find("nodes"), nullptr);
     EXPECT_EQ(narrow.find("allocs"), nullptr);
@@ -309,7 +311,7 @@ TEST(Routes, a_search_of_everything_leaves_out_what_the_caller_may_not_see) {
 }
 
 TEST(Routes, a_token_is_read_from_either_header_and_only_from_a_bearer) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     io::HttpClientOptions options;
     options.address = cluster.server().url();
     const auto http = std::move(io::HttpClient::create(options).value());
@@ -323,8 +325,8 @@ TEST(Routes, a_token_is_read_from_either_header_and_only_from_a_bearer) {
     EXPECT_EQ(status_with({{"X-Nomad-Token", "\xff\xfe"}}), 403U);
 }
 
-TEST(Routes, the_agent_shows_that_it_is_closed_and_where_the_servers_are) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Routes, the_agent_reports_its_security_settings_and_its_peers) {
+    AclCluster& cluster = AclCluster::shared();
     const Json self = cluster.get("/v1/agent/self");
     EXPECT_EQ(at(self, {"config", "ACL", "Enabled"}), Json{true});
     EXPECT_EQ(at(self, {"config", "TLSConfig", "EnableHTTP"}), Json{false});
@@ -332,12 +334,12 @@ TEST(Routes, the_agent_shows_that_it_is_closed_and_where_the_servers_are) {
               "[\"" + cluster.server().rpc() + "\"]");
 }
 
-TEST(Routes, commands_do_without_look_ups_that_their_token_may_not_make) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Routes, commands_skip_lookups_that_their_token_does_not_allow) {
+    AclCluster& cluster = AclCluster::shared();
     (void)cluster.run_script("brief", "exec sleep 3600");
     std::string output;
     const auto command = [&](const char* capability, std::vector<std::string> words) {
-        words.push_back("-token=" + cluster.token_that_may(capability).secret);
+        words.push_back("-token=" + cluster.token_with_capabilities(capability).secret);
         return cluster.node().command(std::move(words), output);
     };
     EXPECT_EQ(command(R"("submit-job")", {"job", "stop", "brief"}), 0) << output;
@@ -347,7 +349,7 @@ TEST(Routes, commands_do_without_look_ups_that_their_token_may_not_make) {
     EXPECT_EQ(command(R"("read-logs")", {"job", "stop", "web"}), 1) << output;
 }
 
-TEST(Gate, a_route_that_did_not_ask_the_servers_gives_nothing_away) {
+TEST(Gate, a_route_without_an_acl_check_returns_permission_denied) {
     const auto server =
         io::HttpServer::start({}, [](const io::HttpRequest& request, io::HttpResponder responder) {
             const Gate gate{std::move(responder), false, nullptr};
@@ -366,7 +368,7 @@ TEST(Gate, a_route_that_did_not_ask_the_servers_gives_nothing_away) {
 
 }  // namespace
 
-std::vector<std::string> targets_of_get_routes(ClosedCluster& cluster) {
+std::vector<std::string> targets_of_get_routes(AclCluster& cluster) {
     std::vector<std::string> targets;
     for (const WalkedRoute& route : routes_to_walk(cluster)) {
         if (route.method == "GET") targets.push_back(route.target);

@@ -1,4 +1,5 @@
-// Logs, commands and data between agents: who may begin them, and when they end.
+// Tests ACLs on log streams, exec sessions and data migration: who may open them, and when they are
+// closed.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -26,8 +27,8 @@ bool holds(const std::string& whole, const std::string& part) {
     return whole.find(part) != std::string::npos;
 }
 
-// What has come over a stream or a web socket.
-class Heard {
+// Collects the data received on a stream or WebSocket.
+class Received {
 public:
     void add(const std::string& bytes) {
         const std::lock_guard lock{mutex_};
@@ -58,22 +59,22 @@ struct Session {
         options.address = agent.url();
         if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
         const std::lock_guard lock{opening};
-        answer =
-            std::move(io::WebSocketClient::open(
-                          options, target,
-                          {[this](const std::string& message) {
-                               heard.add(message);
-                               const std::lock_guard inside{opening};
-                               socket->next();
-                           },
-                           [] {}, [this](const io::WebSocketEnd& end) { heard.end(end.reason); }})
-                          .value());
+        answer = std::move(
+            io::WebSocketClient::open(
+                options, target,
+                {[this](const std::string& message) {
+                     received.add(message);
+                     const std::lock_guard inside{opening};
+                     socket->next();
+                 },
+                 [] {}, [this](const io::WebSocketEnd& end) { received.end(end.reason); }})
+                .value());
         if (!answer.client) return;
         socket.emplace(answer.client->socket());
         socket->next();
     }
 
-    Heard heard;
+    Received received;
     std::mutex opening;
     std::optional<io::WebSocket> socket;
     io::WebSocketClient::Answer answer;
@@ -84,23 +85,23 @@ std::string exec_target(const std::string& allocation, const std::string& comman
 }
 
 struct RawStream {
-    RawStream(ClosedCluster& cluster, const std::string& opening)
+    RawStream(AclCluster& cluster, const std::string& opening)
         : stream{cluster.transport().open_stream(
               io::Address{cluster.server().rpc()}, opening,
-              {[to = heard](const std::string& bytes) { to->add(bytes); },
-               [to = heard](const std::optional<Error>& error) {
+              {[to = received](const std::string& bytes) { to->add(bytes); },
+               [to = received](const std::optional<Error>& error) {
                    to->end(error ? error->message : "");
                },
                [] {}})} {}
 
-    std::shared_ptr<Heard> heard = std::make_shared<Heard>();
+    std::shared_ptr<Received> received = std::make_shared<Received>();
     io::Stream stream;
 };
 
-// Each token with its refusal.
-std::vector<std::pair<std::string, std::string>> bad_tokens(ClosedCluster& cluster,
+// Returns pairs of an unauthorized token and the error message that it should get.
+std::vector<std::pair<std::string, std::string>> bad_tokens(AclCluster& cluster,
                                                             const Uuid& allocation) {
-    const Token revoked = cluster.token_that_may(both_exec_rights);
+    const Token revoked = cluster.token_with_capabilities(both_exec_rights);
     cluster.revoke(revoked);
     return {{"", "Permission denied"},
             {allocation.text(), "ACL token not found"},
@@ -133,9 +134,9 @@ std::vector<std::string> every_opening(const Uuid& node, const Uuid& allocation,
     return all;
 }
 
-void expect_guarded_streams(ClosedCluster& cluster, const Uuid& node, const Uuid& allocation) {
+void expect_guarded_streams(AclCluster& cluster, const Uuid& node, const Uuid& allocation) {
     const auto outcome = [&](const std::string& opening) {
-        return RawStream{cluster, opening}.heard->at_the_end();
+        return RawStream{cluster, opening}.received->at_the_end();
     };
     FileRequest log{.allocation = allocation, .task = "main", .stream = "stdout"};
     for (const auto& [token, refusal] : bad_tokens(cluster, allocation)) {
@@ -145,39 +146,44 @@ void expect_guarded_streams(ClosedCluster& cluster, const Uuid& node, const Uuid
     EXPECT_PRED2(holds,
                  outcome(opening_for_migration(node, allocation, {"", node.raw(), "a guess"})),
                  "Permission denied");
-    const ExecRequest command{
-        allocation, "main", {"/bin/true"}, false, cluster.token_that_may(R"("alloc-exec")").secret};
+    const ExecRequest command{allocation,
+                              "main",
+                              {"/bin/true"},
+                              false,
+                              cluster.token_with_capabilities(R"("alloc-exec")").secret};
     EXPECT_PRED2(holds, outcome(opening_for(node, command)), "alloc-node-exec");
 
-    const Token reader = cluster.token_that_may(R"("read-logs")");
+    const Token reader = cluster.token_with_capabilities(R"("read-logs")");
     log.token = reader.secret;
     log.task = "../main";
     EXPECT_PRED2(holds, outcome(opening_for(node, log)), "no such task");
     log.task = "main";
     log.follow = true;
     const RawStream following{cluster, opening_for(node, log)};
-    ASSERT_TRUE(eventually([&] { return holds(following.heard->so_far(), "hello"); }));
+    ASSERT_TRUE(eventually([&] { return holds(following.received->so_far(), "hello"); }));
     cluster.revoke(reader);
-    EXPECT_PRED2(holds, following.heard->at_the_end(), "ACL token not found");
+    EXPECT_PRED2(holds, following.received->at_the_end(), "ACL token not found");
 }
 
-TEST(Streams, a_server_passes_on_only_what_the_caller_may_have) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Streams, a_server_forwards_only_authorized_streams) {
+    AclCluster& cluster = AclCluster::shared();
     expect_guarded_streams(cluster, Uuid::from_text(cluster.node_id).value(),
                            Uuid::from_text(cluster.allocation).value());
 }
 
-// No agent stands before this node, so its own check is what is tested.
-TEST(Streams, a_node_serves_only_what_the_caller_may_have) {
-    ClosedCluster cluster{{.nodes = 0, .server_runs_tasks = true}};
+// The node runs in the server's agent, so no forwarding agent checks the request first. This tests
+// the node's own check.
+TEST(Streams, a_node_serves_only_authorized_streams) {
+    AclCluster cluster{{.nodes = 0, .server_runs_tasks = true}};
     const Json running = cluster.run_script("web", "echo hello; exec sleep 3600");
     expect_guarded_streams(cluster, Uuid::from_text(text(running, {"NodeID"})).value(),
                            Uuid::from_text(text(running, {"ID"})).value());
 }
 
-// The engine's tests walk its own requests. These are answered or changed before it.
-TEST(Requests, a_servers_host_refuses_bad_tokens_and_believes_nothing_that_a_sender_vouches) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+// The engine's tests cover the requests that the engine handles. This test covers the requests that
+// the agent answers or rewrites before they reach the engine.
+TEST(Requests, a_server_rejects_bad_tokens_and_ignores_identity_claims_of_the_sender) {
+    AclCluster& cluster = AclCluster::shared();
     const Uuid allocation = Uuid::from_text(cluster.allocation).value();
     std::vector<schema::Request> requests(7);
     requests[0].mutable_query()->mutable_list_jobs();
@@ -212,8 +218,8 @@ TEST(Requests, a_servers_host_refuses_bad_tokens_and_believes_nothing_that_a_sen
     }
 }
 
-TEST(Requests, the_members_are_named_to_a_reader_of_nodes_and_to_no_unregistered_node) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+TEST(Requests, members_are_listed_with_node_read_but_not_for_an_unregistered_node) {
+    AclCluster& cluster = AclCluster::shared();
     schema::Request request;
     request.mutable_query()->mutable_members();
     request.mutable_authentication()->set_token(
@@ -226,10 +232,11 @@ TEST(Requests, the_members_are_named_to_a_reader_of_nodes_and_to_no_unregistered
 }
 
 TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_message) {
-    ClosedCluster& cluster = ClosedCluster::shared();
-    const Token allowed = cluster.token_that_may(both_exec_rights);
+    AclCluster& cluster = AclCluster::shared();
+    const Token allowed = cluster.token_with_capabilities(both_exec_rights);
     auto callers = bad_tokens(cluster, Uuid::from_text(cluster.allocation).value());
-    callers.emplace_back(cluster.token_that_may(R"("alloc-exec")").secret, "Permission denied");
+    callers.emplace_back(cluster.token_with_capabilities(R"("alloc-exec")").secret,
+                         "Permission denied");
     callers.emplace_back(allowed.secret, R"("exit_code":0)");
     for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
         for (const std::string& target :
@@ -240,7 +247,7 @@ TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_m
                 Session direct{*agent, token, target};
                 if (token == allowed.secret) {
                     ASSERT_TRUE(direct.socket) << direct.answer.refusal.body;
-                    EXPECT_PRED2(holds, direct.heard.at_the_end(), outcome);
+                    EXPECT_PRED2(holds, direct.received.at_the_end(), outcome);
                 } else {
                     EXPECT_EQ(direct.answer.refusal.status, 403U);
                     EXPECT_EQ(direct.answer.refusal.body, outcome);
@@ -249,17 +256,17 @@ TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_m
                 ASSERT_TRUE(browser.socket);
                 EXPECT_TRUE(
                     browser.socket->write(R"({"version":1,"auth_token":")" + token + "\"}"));
-                EXPECT_PRED2(holds, browser.heard.at_the_end(), outcome);
+                EXPECT_PRED2(holds, browser.received.at_the_end(), outcome);
             }
         }
     }
 }
 
 TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
-    ClosedCluster& cluster = ClosedCluster::shared();
+    AclCluster& cluster = AclCluster::shared();
     for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
         const Token token =
-            cluster.token_that_may(both_exec_rights + std::string{R"(,"read-logs")"});
+            cluster.token_with_capabilities(both_exec_rights + std::string{R"(,"read-logs")"});
         Session session{*agent, token.secret, exec_target(cluster.allocation, R"(["/bin/cat"])")};
         ASSERT_TRUE(session.socket) << session.answer.refusal.body;
         std::atomic<bool> follows{false};
@@ -274,13 +281,13 @@ TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
                 {{"X-Nomad-Token", token.secret}});
         });
         EXPECT_TRUE(eventually([&] { return follows.load(); }));
-        // A change of another token wakes the watches, and must not end them.
-        cluster.revoke(cluster.token_that_may(both_exec_rights));
+        // Revoking another token wakes the ACL watches, but must not close these streams.
+        cluster.revoke(cluster.token_with_capabilities(both_exec_rights));
         const std::string typed = schema::base64("still here\n");
         EXPECT_TRUE(session.socket->write(R"({"stdin":{"data":")" + typed + "\"}}"));
-        EXPECT_TRUE(eventually([&] { return holds(session.heard.so_far(), typed); }));
+        EXPECT_TRUE(eventually([&] { return holds(session.received.so_far(), typed); }));
         cluster.revoke(token);
-        EXPECT_PRED2(holds, session.heard.at_the_end(), "ACL token not found");
+        EXPECT_PRED2(holds, session.received.at_the_end(), "ACL token not found");
         const auto ended = log.get();
         ASSERT_FALSE(ended) << "a log that was cut off must not look whole";
         EXPECT_NE(ended.error().code, Errc::timed_out);
@@ -288,10 +295,10 @@ TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
 }
 
 TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
-    ClosedCluster cluster{{.nodes_have_acl = false}};
+    AclCluster cluster{{.nodes_have_acl = false}};
     const std::string id = text(cluster.run_script("web", "exec sleep 3600"), {"ID"});
     const Machine& node = cluster.node();
-    const Token reader = cluster.token_that_may(R"("read-job")");
+    const Token reader = cluster.token_with_capabilities(R"("read-job")");
     EXPECT_EQ(send(node, "", "PUT", "/v1/client/gc").status, 403U);
     EXPECT_EQ(send(node, "", "GET", "/v1/agent/self").status, 403U);
     EXPECT_EQ(send(node, reader.secret, "GET", "/v1/client/fs/ls/" + id).status, 403U);
@@ -301,15 +308,15 @@ TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
     EXPECT_PRED2(holds, content_of(node.log()), "Set acl.enabled = true here");
 }
 
-// What the node that has the data is shown opens these data, and nothing else.
-void expect_narrow_proof(ClosedCluster& cluster, const Machine& holder, const Json& heir,
-                         const Json& first) {
+// Checks that the migration token sent to the source node authorizes only this migration.
+void expect_scoped_migration_token(AclCluster& cluster, const Machine& holder,
+                                   const Json& replacement, const Json& first) {
     const auto id_in = [](const Json& json, const char* name) {
         return Uuid::from_text(text(json, {name})).value();
     };
-    const Uuid earlier = id_in(first, "ID"), later = id_in(heir, "ID");
+    const Uuid earlier = id_in(first, "ID"), later = id_in(replacement, "ID");
     const Credential own{
-        .node_id = id_in(heir, "NodeID").raw(),
+        .node_id = id_in(replacement, "NodeID").raw(),
         .node_secret = content_of(holder.directory() / "data/client/secret-id").substr(0, 36)};
     const std::string opening = opening_for_migration(id_in(first, "NodeID"), earlier, own);
     EXPECT_FALSE(holds(opening, own.node_secret));
@@ -329,11 +336,11 @@ void expect_narrow_proof(ClosedCluster& cluster, const Machine& holder, const Js
         << "no heir";
 }
 
-TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
+TEST(Streams, a_migration_is_retried_if_the_servers_had_no_leader) {
     for (const Errc code : {Errc::no_leader, Errc::not_found}) {
         io::TransportOptions options;
         options.self = {io::Lane::general, "", "global", "heir", "", "test", 1, 1};
-        const auto heir = std::move(io::Transport::start(options, {}).value());
+        const auto replacement = std::move(io::Transport::start(options, {}).value());
         options.self.node = "holder";
         options.listen = "127.0.0.1:0";
         io::TransportHandlers handlers;
@@ -350,11 +357,11 @@ TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
         io::Collected<bool> is_for_good;
         Migrations arrivals{folder.path(),
                             [&](const Uuid&, const Uuid&, io::StreamHandlers told) {
-                                return heir->open_stream(io::Address{holder->address()}, "data",
-                                                         std::move(told));
+                                return replacement->open_stream(io::Address{holder->address()},
+                                                                "data", std::move(told));
                             },
-                            [&](const client::Input& news) {
-                                is_for_good.add(std::get<client::DataFetchFailed>(news).for_good);
+                            [&](const client::Input& event) {
+                                is_for_good.add(std::get<client::DataFetchFailed>(event).for_good);
                             }};
         arrivals.begin({});
         ASSERT_TRUE(is_for_good.wait_for_count(1));
@@ -363,9 +370,9 @@ TEST(Streams, data_are_fetched_again_where_the_servers_had_no_leader) {
 }
 
 TEST(Streams, nodes_drain_themselves_and_fetch_data_without_showing_their_secrets) {
-    ClosedCluster cluster{{.nodes = 2,
-                           .for_all = "leave_on_terminate = true\n",
-                           .for_client = "drain_on_shutdown { force = true }\n"}};
+    AclCluster cluster{{.nodes = 2,
+                        .for_all = "leave_on_terminate = true\n",
+                        .for_client = "drain_on_shutdown { force = true }\n"}};
     const Json first = cluster.run_script(
         "store", "echo $NOMAD_ALLOC_ID >> $NOMAD_ALLOC_DIR/data/starts; exec sleep 3600");
     const std::string id = text(first, {"ID"});
@@ -380,11 +387,11 @@ TEST(Streams, nodes_drain_themselves_and_fetch_data_without_showing_their_secret
              "/v1/node/" + text(first, {"NodeID"}) + "/drain", R"({"DrainSpec":{"Deadline":-1}})")
             .status,
         200U);
-    const Json heir = cluster.running_allocation("store", id);
-    EXPECT_PRED2(holds, starts_in(text(heir, {"ID"})), id + "\n");
+    const Json replacement = cluster.running_allocation("store", id);
+    EXPECT_PRED2(holds, starts_in(text(replacement, {"ID"})), id + "\n");
 
-    Machine& holder = cluster.node(text(heir, {"NodeName"}) == "node-1" ? 0 : 1);
-    expect_narrow_proof(cluster, holder, heir, first);
+    Machine& holder = cluster.node(text(replacement, {"NodeName"}) == "node-1" ? 0 : 1);
+    expect_scoped_migration_token(cluster, holder, replacement, first);
     EXPECT_EQ(holder.stop(), 0);
     EXPECT_PRED2(holds, content_of(holder.log()), "the drain has ended");
 }

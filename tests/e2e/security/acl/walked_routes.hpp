@@ -1,4 +1,4 @@
-// The table of all routes, which routes_test.cpp holds, for other tests that walk it.
+// Gives other tests access to the route table in routes_test.cpp.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace drover::agent::cluster {
 
-// With their queries. The job "web" must run, and `cluster` must name its allocation.
-[[nodiscard]] std::vector<std::string> targets_of_get_routes(ClosedCluster& cluster);
+// Returns the path and query of every GET route. The job "web" must be running, and
+// `cluster.allocation` must be its allocation.
+[[nodiscard]] std::vector<std::string> targets_of_get_routes(AclCluster& cluster);
 
 }  // namespace drover::agent::cluster

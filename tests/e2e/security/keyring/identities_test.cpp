@@ -1,4 +1,4 @@
-// Identities of real tasks and nodes.
+// Tests workload identities, node identities and the secrets directory on real agents.
 #include <sys/mount.h>
 #include <sys/statfs.h>
 
@@ -43,8 +43,9 @@ job "web" {
   }
 })";
 
-// Runs the job, and returns the folder of its task once that has written its variable.
-std::filesystem::path run_identified_task(const SecretAgent& agent) {
+// Runs the job, waits until the task has written NOMAD_TOKEN to local/env, and returns the task
+// directory.
+std::filesystem::path run_identified_task(const TestAgent& agent) {
     agent.cli({"job", "run", "-detach", agent.folder.write("web.hcl", job_with_identities)});
     std::filesystem::path task;
     EXPECT_TRUE(eventually([&] {
@@ -57,7 +58,7 @@ std::filesystem::path run_identified_task(const SecretAgent& agent) {
 }
 
 TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
-    SecretAgent agent{one_server() + with_acl + with_client};
+    TestAgent agent{one_server() + with_acl + with_client};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     for (const std::string job : {"web", "web2"})
@@ -96,7 +97,7 @@ TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
 }
 
 TEST(WorkloadIdentity, IsVerifiedByThePublishedKeysWithoutAccessControl) {
-    const SecretAgent agent{one_server("oidc_issuer = \"https://id.example.com\"") + with_client};
+    const TestAgent agent{one_server("oidc_issuer = \"https://id.example.com\"") + with_client};
     ASSERT_TRUE(agent.await_leader());
     const auto token = jwt::read(content_of(run_identified_task(agent) / "secrets/nomad_db.jwt"));
     ASSERT_TRUE(token);
@@ -115,21 +116,21 @@ TEST(WorkloadIdentity, IsVerifiedByThePublishedKeysWithoutAccessControl) {
     EXPECT_NE(agent.json("GET", "/v1/client/identity"), first);
 }
 
-TEST(NodeIdentity, SpeaksForItsNodeAndIsRenewedByThePoolsTtlAndAskedThroughAServer) {
-    SecretAgent server{one_server() + with_acl};
+TEST(NodeIdentity, AuthenticatesItsNodeFollowsThePoolsTtlAndIsReadThroughAServer) {
+    TestAgent server{one_server() + with_acl};
     ASSERT_TRUE(server.await_leader());
     server.bootstrap();
     server.json("PUT", "/v1/node/pools", R"({"Name":"brief","NodeIdentityTTL":"3s"})");
-    SecretAgent node{"client {\n enabled = true\n node_pool = \"brief\"\n servers = [\"" +
-                         server.machine.rpc() + "\"]\n}\n" + with_acl,
-                     "node"};
+    TestAgent node{"client {\n enabled = true\n node_pool = \"brief\"\n servers = [\"" +
+                       server.machine.rpc() + "\"]\n}\n" + with_acl,
+                   "node"};
     ASSERT_TRUE(eventually([&] { return items(server.json("GET", "/v1/nodes")).size() == 1; }));
     const std::string id = text(items(server.json("GET", "/v1/nodes")).at(0), {"ID"});
     const std::string target = "/v1/client/identity?node_id=" + id;
     ASSERT_TRUE(eventually([&] { return server.send("GET", target).status == 200; }));
-    const Json told = server.json("GET", target);
-    EXPECT_EQ(text(told, {"Claims", "nomad_node_id"}), id);
-    EXPECT_EQ(number(told, {"Claims", "exp"}) - number(told, {"Claims", "iat"}), 3U);
+    const Json identity = server.json("GET", target);
+    EXPECT_EQ(text(identity, {"Claims", "nomad_node_id"}), id);
+    EXPECT_EQ(number(identity, {"Claims", "exp"}) - number(identity, {"Claims", "iat"}), 3U);
 
     const auto held = [&] { return content_of(node.data() / "client/node_identity.jwt"); };
     node.machine.kill();
@@ -154,10 +155,10 @@ TEST(NodeIdentity, SpeaksForItsNodeAndIsRenewedByThePoolsTtlAndAskedThroughAServ
 }
 
 TEST(NodeIdentity, KeepsItsRootKeyFromBeingCollected) {
-    const SecretAgent agent{one_server("root_key_rotation_threshold = \"1s\"\n"
-                                       "root_key_gc_threshold = \"1s\"\n"
-                                       "root_key_gc_interval = \"1s\"") +
-                            with_client};
+    const TestAgent agent{one_server("root_key_rotation_threshold = \"1s\"\n"
+                                     "root_key_gc_threshold = \"1s\"\n"
+                                     "root_key_gc_interval = \"1s\"") +
+                          with_client};
     ASSERT_TRUE(agent.await_leader());
     ASSERT_TRUE(eventually([&] { return agent.send("GET", "/v1/client/identity").status == 200; }));
     const auto token = jwt::read(content_of(agent.data() / "client/node_identity.jwt"));
@@ -214,7 +215,7 @@ job "keep" {
   }
 })";
 
-// Zero for a folder that is no file system of its own.
+// Returns the size of the tmpfs mounted at the directory, or 0 if it is not a tmpfs mount.
 std::uint64_t tmpfs_bytes_of(const std::filesystem::path& folder) {
     struct statfs facts{};
     if (!mentions(content_of("/proc/self/mounts"), " " + folder.string() + " tmpfs ") ||
@@ -223,8 +224,8 @@ std::uint64_t tmpfs_bytes_of(const std::filesystem::path& folder) {
     return facts.f_blocks * static_cast<std::uint64_t>(facts.f_bsize);
 }
 
-TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocation) {
-    SecretAgent agent{one_server() + with_client};
+TEST(TaskSecrets, UseTmpfsUnlessAlreadyOnDiskAndAreRemovedWithTheirAllocation) {
+    TestAgent agent{one_server() + with_client};
     const ScratchFolder probe;
     if (::mount("tmpfs", probe.path().c_str(), "tmpfs", 0, nullptr) != 0)
         GTEST_SKIP() << "it needs the right to mount";
@@ -236,8 +237,8 @@ TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocati
     const std::string id = text(items(allocations()).at(0), {"ID"});
     const auto task = agent.data() / "alloc" / id / "t";
     const auto secrets = task / "secrets";
-    const auto sees = [&](const std::string& wanted) {
-        return eventually([&] { return content_of(task / "local/seen") == wanted; });
+    const auto sees = [&](const std::string& expected) {
+        return eventually([&] { return content_of(task / "local/seen") == expected; });
     };
     const auto restart = [&] {
         std::filesystem::remove(task / "local/seen");
@@ -256,7 +257,7 @@ TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocati
     std::ofstream{secrets / "b"} << ", kept";
     ASSERT_TRUE(restart() && sees("fetched, kept"));
 
-    ASSERT_EQ(::umount2(secrets.c_str(), MNT_DETACH), 0);  // as after a reboot
+    ASSERT_EQ(::umount2(secrets.c_str(), MNT_DETACH), 0);  // simulates a reboot
     EXPECT_TRUE(std::filesystem::is_empty(secrets));
     ASSERT_TRUE(restart() && sees("fetched"));
 
@@ -276,7 +277,7 @@ TEST(TaskSecrets, LieInMemoryUnlessTheyAreOnTheDiskAlreadyAndGoWithTheirAllocati
     EXPECT_FALSE(mentions(content_of("/proc/self/mounts"), id));
 }
 
-// The engine is a stand-in that knows one node, and one allocation on another.
+// A fake engine reports the secret "right" for every node and places every allocation on node 'a'.
 TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
     const FrontEnd::Engine engine{
         [](const server::RequestPtr& request, const OnResponse& reply, io::Wake) {
@@ -308,12 +309,11 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
     EXPECT_EQ(refusal('a', "wrong"), Errc::permission_denied);
     EXPECT_EQ(refusal('a', ""), Errc::permission_denied);
     EXPECT_EQ(refusal('b', "right"), Errc::permission_denied);
-    EXPECT_EQ(refusal('a', "right"), Errc::not_found);  // it passes, and finds no such task
+    EXPECT_EQ(refusal('a', "right"), Errc::not_found);  // authorized, but the task does not exist
 }
 
 TEST(Introduction, LetsOnlyTheNamedNodeRegisterAndGrantsNothingElse) {
-    SecretAgent server{one_server("client_introduction {\n enforcement = \"strict\"\n}") +
-                       with_acl};
+    TestAgent server{one_server("client_introduction {\n enforcement = \"strict\"\n}") + with_acl};
     ASSERT_TRUE(server.await_leader());
     server.bootstrap();
     const auto introduce = [&](const std::string& name) {
@@ -323,7 +323,7 @@ TEST(Introduction, LetsOnlyTheNamedNodeRegisterAndGrantsNothingElse) {
     const std::string foreign = other.substr(0, other.size() - 1);
     EXPECT_EQ(server.send("GET", "/v1/nodes", "", foreign).status, 403U);
 
-    SecretAgent node{
+    TestAgent node{
         "client {\n enabled = true\n servers = [\"" + server.machine.rpc() + "\"]\n}\n" + with_acl,
         "new"};
     const auto restart_with = [&](const std::string& token) {

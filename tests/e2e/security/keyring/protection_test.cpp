@@ -1,5 +1,5 @@
-// What a snapshot and the log of real servers give away: after key_file is set in a cluster that
-// has keys, of auth methods, and after `snapshot redact`.
+// Tests which secrets a real server's snapshots and Raft log expose: after key_file is added to a
+// cluster with existing keys, for auth method secrets, and after `snapshot redact`.
 #include <deque>
 
 #include "tests/e2e/harness/secret_agent.hpp"
@@ -13,9 +13,9 @@ constexpr const char* client_secret = "MARKED-client-secret-of-more-than-32-byte
 constexpr const char* stored_wrapping_key = R"("Key":")";
 constexpr const char* access_control = "acl {\n enabled = true\n}\n";
 
-// `change` gets the agent's configuration, and returns the new one.
+// Restarts the agent. `change` takes the current configuration text and returns the new text.
 template <class Change>
-void restart_with(SecretAgent& agent, Change change) {
+void restart_with(TestAgent& agent, Change change) {
     ASSERT_EQ(agent.machine.stop(), 0);
     const auto file = agent.machine.directory() / "agent.hcl";
     const std::string changed = change(content_of(file));
@@ -24,7 +24,7 @@ void restart_with(SecretAgent& agent, Change change) {
     ASSERT_TRUE(agent.await_leader());
 }
 
-void restart_with_key_file(SecretAgent& agent, char digit = 'A') {
+void restart_with_key_file(TestAgent& agent, char digit = 'A') {
     const std::string file = agent.folder.write("root.key", std::string(42, digit) + "A=\n");
     restart_with(agent, [&](const std::string& settings) {
         if (mentions(settings, "key_file")) return settings;
@@ -32,7 +32,7 @@ void restart_with_key_file(SecretAgent& agent, char digit = 'A') {
     });
 }
 
-void upgrade_from_level_3(SecretAgent& agent) {
+void upgrade_from_level_3(TestAgent& agent) {
     restart_with(agent, [](std::string settings) {
         return settings.replace(settings.find("level = 3"), 9, "level = 4");
     });
@@ -40,21 +40,21 @@ void upgrade_from_level_3(SecretAgent& agent) {
         [&] { return agent.send("PUT", "/v1/operator/upgrade/finalize").status == 200; }));
 }
 
-std::string snapshot_of(const SecretAgent& agent) {
+std::string snapshot_of(const TestAgent& agent) {
     const auto response = agent.send("GET", "/v1/operator/snapshot");
     EXPECT_EQ(response.status, 200U) << response.body;
     return response.body;
 }
 
-bool puts_password(const SecretAgent& agent, const std::string& path) {
+bool puts_password(const TestAgent& agent, const std::string& path) {
     return agent.send("PUT", "/v1/var/" + path, R"({"Items":{"k":"password"}})").status == 200;
 }
 
-bool shows_password(const SecretAgent& agent, const std::string& path) {
+bool shows_password(const TestAgent& agent, const std::string& path) {
     return mentions(agent.send("GET", "/v1/var/" + path).body, "password");
 }
 
-std::string key_in_state(const SecretAgent& agent, const std::string& state) {
+std::string key_in_state(const TestAgent& agent, const std::string& state) {
     const Json keys = agent.json("GET", keyring_list);
     for (const Json& key : items(keys)) {
         if (text(key, {"State"}) == state) return text(key, {"KeyID"});
@@ -62,7 +62,7 @@ std::string key_in_state(const SecretAgent& agent, const std::string& state) {
     return {};
 }
 
-void put_method(const SecretAgent& agent, const std::string& name, const std::string& secret) {
+void put_method(const TestAgent& agent, const std::string& name, const std::string& secret) {
     agent.json("PUT", "/v1/acl/auth-method",
                R"({"Name":")" + name +
                    R"(","Type":"OIDC","TokenLocality":"local","MaxTokenTTL":"5m",
@@ -72,8 +72,8 @@ void put_method(const SecretAgent& agent, const std::string& name, const std::st
 }
 
 TEST(KeyFile, ReplacesTheKeysThatExistBeforeAnotherVariableIsSealed) {
-    SecretAgent agent{one_server("supported_feature_level = 3")};
-    const SecretAgent fresh{one_server()};
+    TestAgent agent{one_server("supported_feature_level = 3")};
+    const TestAgent fresh{one_server()};
     ASSERT_TRUE(agent.await_leader() && fresh.await_leader());
     ASSERT_TRUE(puts_password(agent, "under-inactive"));
     agent.json("PUT", keyring_rotate);
@@ -87,7 +87,8 @@ TEST(KeyFile, ReplacesTheKeysThatExistBeforeAnotherVariableIsSealed) {
     EXPECT_TRUE(mentions(fresh.send("GET", "/v1/var/later").body, "root.key"));
     EXPECT_NE(key_in_state(agent, "active"), unprotected);
 
-    // Release 0.3.0 cannot wrap a key anew, so the old ones only lose their variables.
+    // Release 0.3.0 cannot rewrap a key, so at feature level 3 the variables are only re-encrypted
+    // with the new key.
     EXPECT_TRUE(eventually([&] {
         return mentions(agent.log(), "they are wrapped after") &&
                key_in_state(agent, "rekeying").empty() &&
@@ -108,14 +109,14 @@ TEST(KeyFile, ReplacesTheKeysThatExistBeforeAnotherVariableIsSealed) {
 
 TEST(KeyFile, IsNotUsedUntilEveryServerHasTheSameOne) {
     const std::string three = "server {\n enabled = true\n bootstrap_expect = 3\n";
-    std::deque<SecretAgent> servers;
+    std::deque<TestAgent> servers;
     servers.emplace_back(three + "}\n", "one");
     const std::string joins =
         three + " retry_join = [\"127.0.0.1:" + std::to_string(servers[0].machine.http() + 2) +
         "\"]\n}\n";
     servers.emplace_back(joins, "two");
     servers.emplace_back(joins, "three");
-    for (const SecretAgent& server : servers) ASSERT_TRUE(server.await_leader());
+    for (const TestAgent& server : servers) ASSERT_TRUE(server.await_leader());
     ASSERT_TRUE(eventually([&] { return puts_password(servers[0], "before"); }));
     const std::string unprotected = key_in_state(servers[0], "active");
 
@@ -136,12 +137,12 @@ TEST(KeyFile, IsNotUsedUntilEveryServerHasTheSameOne) {
         const auto saved = servers[0].send("GET", "/v1/operator/snapshot");
         return saved.status == 200 && !mentions(saved.body, stored_wrapping_key);
     }));
-    for (const SecretAgent& server : servers)
+    for (const TestAgent& server : servers)
         EXPECT_TRUE(shows_password(server, "before") && shows_password(server, "meanwhile"));
 }
 
 TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessControl) {
-    SecretAgent agent{one_server() + access_control};
+    TestAgent agent{one_server() + access_control};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     put_method(agent, "idp", client_secret);
@@ -161,8 +162,8 @@ TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessContro
         EXPECT_FALSE(file.is_regular_file() && mentions(content_of(file), client_secret)) << file;
 }
 
-TEST(AuthMethodSecrets, StayPlainForTheReleaseBeforeUntilTheUpgradeIsFinalized) {
-    SecretAgent agent{one_server("supported_feature_level = 3") + access_control};
+TEST(AuthMethodSecrets, StayUnencryptedUntilTheUpgradeIsFinalized) {
+    TestAgent agent{one_server("supported_feature_level = 3") + access_control};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     put_method(agent, "idp", client_secret);
@@ -179,8 +180,8 @@ TEST(AuthMethodSecrets, StayPlainForTheReleaseBeforeUntilTheUpgradeIsFinalized) 
 }
 
 TEST(SnapshotRedact, LeavesNoFieldThatIsMarkedAsSecret) {
-    SecretAgent agent{one_server("supported_feature_level = 3") + access_control +
-                      "client {\n enabled = true\n}\n"};
+    TestAgent agent{one_server("supported_feature_level = 3") + access_control +
+                    "client {\n enabled = true\n}\n"};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     ASSERT_TRUE(eventually([&] { return !items(agent.json("GET", "/v1/nodes")).empty(); }));

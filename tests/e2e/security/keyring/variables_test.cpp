@@ -1,4 +1,4 @@
-// Variables and the keyring of real servers, through the HTTP API and the command line.
+// Tests variables and the keyring on real servers, through the HTTP API and the CLI.
 #include "tests/e2e/harness/secret_agent.hpp"
 
 namespace drover::agent::cluster {
@@ -9,12 +9,12 @@ constexpr const char* keys_path = "/v1/operator/keyring/keys";
 
 std::string with_item(const std::string& value) { return R"({"Items":{"k":")" + value + "\"}}"; }
 
-std::string item_at(const SecretAgent& agent, const std::string& path) {
+std::string item_at(const TestAgent& agent, const std::string& path) {
     return text(agent.json("GET", "/v1/var/" + path), {"Items", "k"});
 }
 
 TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
-    const SecretAgent agent{one_server()};
+    const TestAgent agent{one_server()};
     ASSERT_TRUE(agent.await_leader());
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b", "{}").body,
               "variable missing required Items object");
@@ -24,7 +24,7 @@ TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
     EXPECT_EQ(missing.status, 404U);
     for (const auto& empty : {missing, agent.send("GET", "/v1/vars")}) {
         const std::string* const index = io::find_header(empty.headers, "X-Nomad-Index");
-        EXPECT_TRUE(index != nullptr && *index != "0");  // a watcher can wait from it on
+        EXPECT_TRUE(index != nullptr && *index != "0");  // a blocking query can use this index
         EXPECT_NE(io::find_header(empty.headers, "X-Nomad-KnownLeader"), nullptr);
     }
     EXPECT_EQ(
@@ -42,7 +42,7 @@ TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
 
     const Json locked = agent.json("PUT", "/v1/var/a/b?lock-acquire", "{}");
     EXPECT_EQ(text(locked, {"Lock", "TTL"}), "15s");
-    EXPECT_EQ(locked.find("Items"), nullptr);  // the writer may lack the right to read
+    EXPECT_EQ(locked.find("Items"), nullptr);  // the writer may lack read permission
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b?lock-acquire", "{}").status, 409U);
     EXPECT_EQ(agent.send("PUT", "/v1/var/a/b", with_item("2")).status, 409U);
     const std::string held = schema::print_json(locked);
@@ -60,7 +60,7 @@ TEST(Variables, AreCheckedAndSetAndLockedAsNomadsClientsExpect) {
 }
 
 TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
-    const SecretAgent agent{one_server()};
+    const TestAgent agent{one_server()};
     ASSERT_TRUE(agent.await_leader());
     const std::string odd = "a \"${b}\"\n<\\";
     agent.cli({"var", "put", "app/db", "odd key=" + odd, std::string{"k="} + marked});
@@ -92,8 +92,8 @@ TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
 }
 
 TEST(Variables, AreInNoFileOrListAndComeBackFromASnapshotOnANewServer) {
-    SecretAgent first{one_server()};
-    const SecretAgent second{one_server()};
+    TestAgent first{one_server()};
+    const TestAgent second{one_server()};
     ASSERT_TRUE(first.await_leader() && second.await_leader());
     first.json("PUT", "/v1/var/planted", with_item(marked));
     const std::string snapshot = first.send("GET", "/v1/operator/snapshot").body;
@@ -121,8 +121,8 @@ TEST(Keyring, NamesTheKeyFileThatARestoreLacksAndDoesNotRotateWithAWrongOne) {
     const auto wrapped_by = [](const std::string& file) {
         return one_server() + "keyring \"aead\" {\n key_file = \"" + file + "\"\n}\n";
     };
-    const SecretAgent first{wrapped_by(original)};
-    const SecretAgent second{wrapped_by(copy)};
+    const TestAgent first{wrapped_by(original)};
+    const TestAgent second{wrapped_by(copy)};
     ASSERT_TRUE(first.await_leader() && second.await_leader());
     first.json("PUT", "/v1/var/a", with_item("1"));
     const std::string snapshot = first.send("GET", "/v1/operator/snapshot").body;
@@ -134,7 +134,7 @@ TEST(Keyring, NamesTheKeyFileThatARestoreLacksAndDoesNotRotateWithAWrongOne) {
     keys.write("copy", std::string(43, 'A') + "=\r\n");
     EXPECT_EQ(item_at(second, "a"), "1");
 
-    // The file is replaced under a server that has the active key unwrapped already.
+    // Replace the key file with a wrong key after the server has already unwrapped the active key.
     keys.write("copy", std::string(42, 'B') + "A=\n");
     EXPECT_TRUE(mentions(second.send("PUT", rotate).body, original));
     EXPECT_EQ(items(second.json("GET", keys_path)).size(), 1U);
@@ -142,8 +142,8 @@ TEST(Keyring, NamesTheKeyFileThatARestoreLacksAndDoesNotRotateWithAWrongOne) {
     EXPECT_EQ(items(second.json("GET", keys_path)).size(), 2U);
 }
 
-TEST(Keyring, RekeysVariablesSoThatTheOldKeyCanGo) {
-    const SecretAgent agent{one_server()};
+TEST(Keyring, RekeysVariablesSoThatTheOldKeyCanBeRemoved) {
+    const TestAgent agent{one_server()};
     ASSERT_TRUE(agent.await_leader());
     const std::string old = text(items(agent.json("GET", keys_path)).at(0), {"KeyID"});
     const Json stored = agent.json("PUT", "/v1/var/a", with_item("1"));
@@ -160,7 +160,7 @@ TEST(Keyring, RekeysVariablesSoThatTheOldKeyCanGo) {
 }
 
 TEST(Keyring, RotatesAndCollectsByItselfAndKeepsWhatVariablesNeed) {
-    const SecretAgent agent{
+    const TestAgent agent{
         one_server("root_key_rotation_threshold = \"1s\"\n"
                    "root_key_gc_threshold = \"1s\"\n"
                    "root_key_gc_interval = \"1s\"")};
@@ -172,7 +172,7 @@ TEST(Keyring, RotatesAndCollectsByItselfAndKeepsWhatVariablesNeed) {
 }
 
 TEST(Keyring, NotesWhenAKeyThatIsOverdueBecomesActive) {
-    const SecretAgent agent{one_server()};
+    const TestAgent agent{one_server()};
     ASSERT_TRUE(agent.await_leader());
     agent.json("PUT", "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa&publish_time=5");
     Json key;
@@ -186,9 +186,9 @@ TEST(Keyring, NotesWhenAKeyThatIsOverdueBecomesActive) {
         "root key not found"));
 }
 
-TEST(Keyring, IsNotMadeBelowItsFeatureLevelOrForAStranger) {
-    const SecretAgent old{one_server("supported_feature_level = 2")};
-    SecretAgent closed{one_server() + "acl {\n enabled = true\n}\n"};
+TEST(Keyring, IsNotCreatedBelowItsFeatureLevelOrForAnAnonymousCaller) {
+    const TestAgent old{one_server("supported_feature_level = 2")};
+    TestAgent closed{one_server() + "acl {\n enabled = true\n}\n"};
     ASSERT_TRUE(old.await_leader() && closed.await_leader());
     EXPECT_TRUE(mentions(old.send("PUT", "/v1/var/a", with_item("1")).body, "upgrade finalize"));
     EXPECT_TRUE(mentions(old.send("GET", keys_path).body, "upgrade finalize"));

@@ -1,5 +1,5 @@
-// A cluster with running tasks goes from open to access control and mutual TLS, and back, in the
-// order that docs/guides/security.md gives.
+// Enables ACLs and mutual TLS on a cluster with running tasks and then disables them, following the
+// steps in docs/guides/security.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,24 +19,24 @@ using cluster::text;
 constexpr std::size_t servers = 3;
 constexpr std::size_t nodes = 2;
 
-class Closing : public testing::Test {
+class SecurityRollout : public testing::Test {
 protected:
     void TearDown() override {
-        if (HasFailure()) std::cout << agents.ends_of_logs();
+        if (HasFailure()) std::cout << agents.log_tails();
     }
 
-    void start(const Guards& guards) {
-        for (std::size_t i = 0; i < servers + nodes; ++i) agents.run(i, guards);
+    void start(const SecurityOptions& security) {
+        for (std::size_t i = 0; i < servers + nodes; ++i) agents.run(i, security);
         ASSERT_TRUE(eventually([&] { return put(0, cluster::job("web", 4)); }));
         ASSERT_TRUE(eventually([&] { return running().size() == 4; }));
         tasks = running();
     }
 
     bool put(std::size_t member, const Json& job) const {
-        return agents.ask(member, "POST", "/v1/jobs", schema::print_json(job)).status == 200;
+        return agents.send(member, "POST", "/v1/jobs", schema::print_json(job)).status == 200;
     }
 
-    // Each allocation that runs, with the moment at which its task started.
+    // Returns the ID and task start time of each running allocation.
     std::set<std::string> running(const std::string& job = "web") const {
         std::set<std::string> found;
         const Json all = agents.get(0, "/v1/job/" + job + "/allocations");
@@ -48,20 +48,21 @@ protected:
         return found;
     }
 
-    // After each restart a write goes through the member that was restarted.
-    void restart(std::size_t first, std::size_t count, const Guards& guards) {
+    // Restarts the members one at a time, and writes a job through each one after its restart.
+    void restart(std::size_t first, std::size_t count, const SecurityOptions& security) {
         for (std::size_t member = first; member < first + count; ++member) {
-            agents.run(member, guards);
+            agents.run(member, security);
             const std::string id = "written-" + std::to_string(++writes);
             ASSERT_TRUE(eventually([&] {
                 return put(member, cluster::register_job(id, 1, 0)) ||
-                       agents.ask(member, "GET", "/v1/job/" + id).status == 200;
+                       agents.send(member, "GET", "/v1/job/" + id).status == 200;
             })) << id
                 << " through member " << member;
         }
     }
 
-    // The nodes also take new work, and serve the logs of the old.
+    // Checks that no task restarted and no write was lost, and that the nodes still run new jobs
+    // and serve existing logs.
     void expect_undisturbed() {
         const std::string job = "after-" + std::to_string(writes);
         ASSERT_TRUE(eventually([&] { return put(0, cluster::job(job, 2)); }));
@@ -69,39 +70,39 @@ protected:
         EXPECT_EQ(running(), tasks);
         EXPECT_EQ(items(agents.get(0, "/v1/job/web/allocations")).size(), tasks.size());
         for (std::size_t i = 1; i <= writes; ++i)
-            EXPECT_EQ(agents.ask(0, "GET", "/v1/job/written-" + std::to_string(i)).status, 200U)
+            EXPECT_EQ(agents.send(0, "GET", "/v1/job/written-" + std::to_string(i)).status, 200U)
                 << i;
         for (const std::string& task : tasks) {
             const std::string logs = "/v1/client/fs/logs/" + task.substr(0, task.find(' ')) +
                                      "?task=main&type=stdout&plain=true";
-            EXPECT_TRUE(eventually([&] { return agents.ask(1, "GET", logs).status == 200; }));
-            EXPECT_LE(std::ranges::count(agents.ask(1, "GET", logs).body, '\n'), 1)
+            EXPECT_TRUE(eventually([&] { return agents.send(1, "GET", logs).status == 200; }));
+            EXPECT_LE(std::ranges::count(agents.send(1, "GET", logs).body, '\n'), 1)
                 << "it started again";
         }
     }
 
     unsigned status_without_token(std::size_t member) {
         const std::string kept = std::exchange(agents.token, "");
-        const unsigned status = agents.ask(member, "GET", "/v1/jobs").status;
+        const unsigned status = agents.send(member, "GET", "/v1/jobs").status;
         agents.token = kept;
         return status;
     }
 
-    GuardedCluster agents{servers, nodes};
+    SecuredCluster agents{servers, nodes};
     std::set<std::string> tasks;
     std::size_t writes{};
 };
 
-TEST_F(Closing, a_cluster_is_closed_and_opened_again_without_a_restart_of_a_task) {
+TEST_F(SecurityRollout, acls_and_tls_are_enabled_and_disabled_without_restarting_tasks) {
     ASSERT_NO_FATAL_FAILURE(start({}));
 
     ASSERT_NO_FATAL_FAILURE(restart(0, servers, {.tls = true, .accepts_plain = true}));
     ASSERT_NO_FATAL_FAILURE(restart(servers, nodes, {.acl = true, .tls = true}));
-    // The leader makes the token, so it too must have access control by then.
-    const Guards closed{.acl = true, .tls = true};
+    // The leader creates the bootstrap token, so enable ACLs on every server first.
+    const SecurityOptions secured{.acl = true, .tls = true};
     for (std::size_t i = 0; i < servers; ++i) {
-        agents.run(i, closed);
-        ASSERT_TRUE(eventually([&] { return agents.ask(i, "GET", "/v1/jobs").status == 403; }));
+        agents.run(i, secured);
+        ASSERT_TRUE(eventually([&] { return agents.send(i, "GET", "/v1/jobs").status == 403; }));
     }
     ASSERT_TRUE(eventually([&] { return agents.bootstrap(); }));
     expect_undisturbed();
@@ -114,8 +115,8 @@ TEST_F(Closing, a_cluster_is_closed_and_opened_again_without_a_restart_of_a_task
     EXPECT_EQ(status_without_token(0), 200U);
 }
 
-TEST_F(Closing, an_upgrade_that_is_not_finalized_has_no_tokens_and_can_be_taken_back) {
-    const Guards earlier{.program = DROVER_BUILT_RELEASES "/0.2.0/drover"};
+TEST_F(SecurityRollout, an_unfinalized_upgrade_has_no_tokens_and_can_be_rolled_back) {
+    const SecurityOptions earlier{.program = DROVER_BUILT_RELEASES "/0.2.0/drover"};
     if (!std::filesystem::exists(earlier.program))
         GTEST_SKIP() << "the program of release 0.2.0 was not made; make engine RELEASE=0.2.0";
     ASSERT_NO_FATAL_FAILURE(start(earlier));
@@ -123,7 +124,8 @@ TEST_F(Closing, an_upgrade_that_is_not_finalized_has_no_tokens_and_can_be_taken_
     const auto upgrade = [&] {
         for (std::size_t i = 0; i < servers; ++i) {
             agents.run(i, {.acl = true});
-            ASSERT_TRUE(eventually([&] { return agents.ask(i, "GET", "/v1/jobs").status == 403; }));
+            ASSERT_TRUE(
+                eventually([&] { return agents.send(i, "GET", "/v1/jobs").status == 403; }));
         }
     };
     ASSERT_NO_FATAL_FAILURE(upgrade());
@@ -135,7 +137,7 @@ TEST_F(Closing, an_upgrade_that_is_not_finalized_has_no_tokens_and_can_be_taken_
 
     for (std::size_t i = 0; i < servers; ++i) {
         agents.run(i, earlier);
-        ASSERT_TRUE(eventually([&] { return agents.ask(i, "GET", "/v1/jobs").status == 200; }));
+        ASSERT_TRUE(eventually([&] { return agents.send(i, "GET", "/v1/jobs").status == 200; }));
     }
     expect_undisturbed();
 
@@ -144,7 +146,7 @@ TEST_F(Closing, an_upgrade_that_is_not_finalized_has_no_tokens_and_can_be_taken_
         return agents.command(0, {"operator", "upgrade", "finalize"}, output) == 0;
     })) << output;
     ASSERT_TRUE(eventually([&] { return agents.bootstrap(); }));
-    expect_undisturbed();  // the nodes are still of 0.2.0
+    expect_undisturbed();  // the nodes still run release 0.2.0
 }
 
 }  // namespace

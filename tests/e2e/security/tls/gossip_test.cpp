@@ -1,4 +1,5 @@
-// Gossip keys: what they keep out of the serf port, and how they are replaced on all servers.
+// Tests gossip encryption: which messages the serf port rejects, and key rotation across all
+// servers.
 #include <future>
 
 #include "agent/server/membership/gossip_keyring.hpp"
@@ -17,7 +18,7 @@ std::shared_ptr<GossipKeyring> keyring_in(const io::TemporaryDirectory& folder,
     return GossipKeyring::open(folder.path() / name, key).value();
 }
 
-TEST(GossipKeys, a_message_opens_only_unchanged_and_for_its_purpose_and_with_its_key) {
+TEST(GossipKeys, a_message_decrypts_only_if_unmodified_and_with_the_right_key_and_purpose) {
     const io::TemporaryDirectory folder;
     const auto other = keyring_in(folder, "other", generate_gossip_key());
     for (const std::string& key :
@@ -38,7 +39,7 @@ TEST(GossipKeys, a_message_opens_only_unchanged_and_for_its_purpose_and_with_its
     }
 }
 
-TEST(GossipKeys, a_recorded_order_cannot_be_played_again) {
+TEST(GossipKeys, a_recorded_keyring_request_cannot_be_replayed) {
     const io::TemporaryDirectory folder;
     const std::string first = generate_gossip_key(), second = generate_gossip_key();
     const auto here = keyring_in(folder, "here", first), there = keyring_in(folder, "there", first);
@@ -59,7 +60,7 @@ TEST(GossipKeys, a_recorded_order_cannot_be_played_again) {
     EXPECT_EQ(there->contents().keys, std::vector{first});
 }
 
-TEST(GossipKeys, servers_replace_their_key_and_keep_it_and_refuse_those_without_it) {
+TEST(GossipKeys, servers_rotate_and_persist_their_key_and_reject_peers_without_it) {
     Rig rig;
     const std::string first = generate_gossip_key();
     std::string second = rig.type({"operator", "gossip", "keyring", "generate"}).output;
@@ -104,30 +105,33 @@ TEST(GossipKeys, servers_replace_their_key_and_keep_it_and_refuse_those_without_
         EXPECT_FALSE(has_logged(*machine, first) || has_logged(*machine, second));
 }
 
-TEST(GossipKeys, an_order_that_waits_for_a_silent_server_holds_up_no_statistics) {
+TEST(GossipKeys, a_request_to_an_unresponsive_server_does_not_block_statistics) {
     Rig rig;
     const std::string key = encrypting(generate_gossip_key());
-    Machine& one = rig.add_server(key + "client {\nenabled = true\n" + without_engines + "}\n", 2);
+    Machine& one =
+        rig.add_server(key + "client {\nenabled = true\n" + without_container_runtimes + "}\n", 2);
     Machine& two = rig.add_server(key, 2);
     ASSERT_TRUE(Rig::start(one) && Rig::start(two));
     const auto list = [&] { return one.api(cluster::patience).get("/v1/agent/keyring/list"); };
     ASSERT_TRUE(eventually(
         [&] { return cluster::number(list().value_or(cluster::Json{}), {"NumNodes"}) == 2; }));
     two.pause();
-    // A busy machine can lose one round. Statistics that queue behind the orders lose every round.
+    // Retry, because one attempt can fail on a busy machine. If statistics requests queued behind
+    // keyring requests, every attempt would fail.
     EXPECT_TRUE(eventually([&] {
-        std::vector<std::future<std::optional<cluster::Json>>> orders(4);
-        for (auto& order : orders) order = std::async(std::launch::async, list);
-        cluster::pause_for(std::chrono::milliseconds{200});  // so that they come first
+        std::vector<std::future<std::optional<cluster::Json>>> pending(4);
+        for (auto& one_request : pending) one_request = std::async(std::launch::async, list);
+        // let the keyring requests arrive first
+        cluster::pause_for(std::chrono::milliseconds{200});
         return one.api(cluster::patience).get("/v1/client/stats").has_value() &&
-               std::ranges::any_of(orders, [](const auto& order) {
-                   return order.wait_for(Duration{}) != std::future_status::ready;
+               std::ranges::any_of(pending, [](const auto& one_request) {
+                   return one_request.wait_for(Duration{}) != std::future_status::ready;
                });
     }));
     two.resume();
 }
 
-TEST(GossipKeys, a_copied_handshake_gets_no_message_and_no_order_through) {
+TEST(GossipKeys, a_replayed_handshake_authorizes_no_message_or_request) {
     Rig rig;
     const std::string key = generate_gossip_key();
     Machine& server = rig.add_server(encrypting(key));

@@ -1,5 +1,5 @@
-// The HTTP API over TLS and the command line that speaks to it, the certificates that the command
-// line makes, their renewal, and the limits on connections.
+// Tests the HTTP API and the CLI over TLS, the `tls` commands, certificate reloads, and connection
+// limits.
 #include <arpa/inet.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -15,7 +15,7 @@ std::string https_of(const Machine& machine) {
     return "https://127.0.0.1:" + std::to_string(machine.http());
 }
 
-// A connection from 127.0.0.2, which the limits count.
+// A connection from 127.0.0.2, an address that the per-client limits apply to.
 class CountedConnection {
 public:
     explicit CountedConnection(int port)
@@ -34,7 +34,8 @@ public:
     CountedConnection(const CountedConnection&) = delete;
     CountedConnection& operator=(const CountedConnection&) = delete;
 
-    // What comes first: "closed" at the end, "silence" where nothing comes.
+    // Returns the first bytes received, "closed" at end of file, or "silence" on a timeout or
+    // error.
     [[nodiscard]] std::string read() const {
         std::string bytes(4096, '\0');
         const ssize_t size = ::recv(socket_, bytes.data(), bytes.size(), 0);
@@ -135,7 +136,8 @@ TEST(Https, sighup_renews_the_certificate_and_keeps_connections_and_refuses_a_ba
     const auto answers = [](const std::unique_ptr<io::HttpClient>& client) {
         return client->request("GET", "/v1/agent/members").has_value();
     };
-    // `kept` asks for a name that only the first certificate has: it could not connect again.
+    // `kept` verifies a name that only the first certificate has, so it works later only if its
+    // connection stays open.
     rig.authority.issue(server_name, {.dns_names = {"first"}});
     server.ask_to_reload();
     ASSERT_TRUE(logs(server, "new connections use the certificate"));
@@ -143,7 +145,7 @@ TEST(Https, sighup_renews_the_certificate_and_keeps_connections_and_refuses_a_ba
     ASSERT_TRUE(answers(kept));
 
     rig.authority.issue(server_name, {.dns_names = {"second"}});
-    Rig::protect(server, tls_block(files, strict_https + strict_rpc));
+    Rig::write_security_config(server, tls_block(files, strict_https + strict_rpc));
     server.ask_to_reload();
     ASSERT_TRUE(logs(server, "tls.verify_https_client has changed; restart the agent"));
     EXPECT_TRUE(answers(client_for("second")));
@@ -158,7 +160,7 @@ TEST(Https, sighup_renews_the_certificate_and_keeps_connections_and_refuses_a_ba
     EXPECT_TRUE(answers(client_for("second")));
 }
 
-TEST(ConnectionLimits, an_address_has_so_many_connections_and_is_told_so) {
+TEST(ConnectionLimits, connections_beyond_the_per_address_limit_are_rejected) {
     Rig rig;
     Machine& server = rig.add_server(
         "limits {\nhttp_max_conns_per_client = 2\nrpc_max_conns_per_client = "
@@ -179,7 +181,7 @@ TEST(ConnectionLimits, an_address_has_so_many_connections_and_is_told_so) {
     EXPECT_TRUE(logs(server, "limits.rpc_max_conns_per_client"));
 }
 
-TEST(ConnectionLimits, hold_without_any_setting) {
+TEST(ConnectionLimits, apply_by_default) {
     Rig rig;
     Machine& server = rig.add_server("");
     ASSERT_TRUE(Rig::start(server));
@@ -191,7 +193,7 @@ TEST(ConnectionLimits, hold_without_any_setting) {
     EXPECT_TRUE(logs(server, "limits.rpc_max_conns_per_client"));
 }
 
-TEST(ConnectionLimits, a_handshake_that_does_not_come_ends_its_connection) {
+TEST(ConnectionLimits, a_handshake_timeout_closes_the_connection) {
     Rig rig;
     Machine& server = rig.add_server(
         tls_block(rig.authority.issue(server_name), strict_https + strict_rpc) +

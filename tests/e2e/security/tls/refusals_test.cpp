@@ -1,5 +1,5 @@
-// Every kind of bad certificate at every port of a server and of a node, and certificates of other
-// makers.
+// Tests each kind of bad certificate on every port of a server and a node, and certificate files
+// that other tools created.
 #include <openssl/pem.h>
 
 #include "io/http/web_socket_client.hpp"
@@ -11,7 +11,8 @@ namespace {
 
 namespace ssl = io::openssl;
 
-// In PEM. It is overdue, as a list is that an operator has forgotten to renew.
+// Returns a PEM revocation list that revokes the certificate. The list has expired, as if the
+// operator had forgotten to renew it.
 std::string revocation_of(const io::TestAuthority& authority, const io::CredentialFiles& files) {
     const auto ca = ssl::certificates_in(authority.pair().certificate);
     const auto own = ssl::certificates_in(cluster::content_of(files.certificate));
@@ -39,7 +40,7 @@ io::HttpClientOptions https_with(const Machine& agent, const io::CredentialFiles
     return options;
 }
 
-// Any status counts: the handshake comes before every route.
+// Any HTTP status counts as success, because the TLS handshake happens before routing.
 bool gets_an_answer(const Machine& agent, const io::CredentialFiles& files) {
     const io::HttpClientOptions options = https_with(agent, files);
     const bool answers =
@@ -53,7 +54,8 @@ bool gets_an_answer(const Machine& agent, const io::CredentialFiles& files) {
 
 class BadCertificates : public testing::Test {
 protected:
-    // It names a server, so that only its other fault can keep it out.
+    // The certificate has a server's name, so that only the defect under test can cause its
+    // rejection.
     [[nodiscard]] io::CredentialFiles issue(const io::TestAuthority& by, const std::string& name,
                                             int days_ago = 0) const {
         io::CredentialFiles files =
@@ -62,12 +64,12 @@ protected:
         files.ca_file = rig.authority.ca_file();
         return files;
     }
-    [[nodiscard]] std::string guarded_as(const std::string& name) const {
+    [[nodiscard]] std::string tls_settings_for(const std::string& name) const {
         io::CredentialFiles files = rig.authority.issue(name);
         files.ca_file = rig.authority.path("believed.pem");
         return tls_block(files, strict_rpc + "http = true\nverify_https_client = true\n");
     }
-    void believe(const std::string& more) const {
+    void write_trusted_cas(const std::string& more) const {
         rig.authority.write("believed.pem", rig.authority.pair().certificate + more);
     }
 
@@ -77,9 +79,9 @@ protected:
 };
 
 TEST_F(BadCertificates, are_refused_at_every_port_of_server_and_node) {
-    believe("");
-    Machine& server = rig.add_server(guarded_as(server_name));
-    Machine& node = rig.add_node(guarded_as(node_name), server.rpc());
+    write_trusted_cas("");
+    Machine& server = rig.add_server(tls_settings_for(server_name));
+    Machine& node = rig.add_node(tls_settings_for(node_name), server.rpc());
     ASSERT_TRUE(Rig::start(server) && Rig::start(node));
     const auto ports_open_to = [&](const io::CredentialFiles& files) {
         std::string open;
@@ -91,7 +93,7 @@ TEST_F(BadCertificates, are_refused_at_every_port_of_server_and_node) {
     };
     const std::string all = "https node rpc serf";
     EXPECT_EQ(ports_open_to(revoked), all);
-    believe(revocation_of(rig.authority, revoked));
+    write_trusted_cas(revocation_of(rig.authority, revoked));
     for (const Machine* agent : {&server, &node}) {
         agent->ask_to_reload();
         ASSERT_TRUE(logs(*agent, "new connections use the certificate"));
@@ -107,25 +109,25 @@ TEST_F(BadCertificates, are_refused_at_every_port_of_server_and_node) {
 }
 
 TEST_F(BadCertificates, get_nothing_from_a_node_that_dials_them) {
-    believe(revocation_of(rig.authority, revoked));
+    write_trusted_cas(revocation_of(rig.authority, revoked));
     const std::pair<io::CredentialFiles, std::string> posers[]{
         {revoked, "is revoked"},
         {issue(rig.authority, "expired", 2), "has expired"},
         {issue(foreign, "foreign"), "a CA that this side does not believe"}};
     for (const auto& [files, why] : posers) {
         TestPeer posing{files, "", [](io::TransportOptions& own) { own.listen = "127.0.0.1:0"; }};
-        Machine& node = rig.add_node(guarded_as(node_name), posing.transport->address());
+        Machine& node = rig.add_node(tls_settings_for(node_name), posing.transport->address());
         node.start();
         EXPECT_TRUE(logs(node, why));
         EXPECT_TRUE(posing.requests.values().empty() && posing.proofs.values().empty());
     }
 }
 
-TEST_F(BadCertificates, of_the_agent_itself_are_told_and_do_not_replace_a_good_one) {
-    believe("");
-    Machine& server = rig.add_server(guarded_as(server_name));
+TEST_F(BadCertificates, of_the_agent_itself_are_logged_and_do_not_replace_a_good_one) {
+    write_trusted_cas("");
+    Machine& server = rig.add_server(tls_settings_for(server_name));
     ASSERT_TRUE(Rig::start(server));
-    EXPECT_FALSE(has_logged(server, "leads to no CA"));
+    EXPECT_FALSE(has_logged(server, "does not chain to a CA"));
     const io::CredentialFiles strange = foreign.issue(server_name);
     rig.authority.write(server_name + ".pem", cluster::content_of(strange.certificate));
     rig.authority.write(server_name + "-key.pem", cluster::content_of(strange.key));
@@ -133,7 +135,7 @@ TEST_F(BadCertificates, of_the_agent_itself_are_told_and_do_not_replace_a_good_o
     EXPECT_TRUE(logs(server, "the earlier certificates stay in use: tls.cert_file"));
     EXPECT_TRUE(gets_an_answer(server, revoked));
     ASSERT_TRUE(Rig::start(server));
-    EXPECT_TRUE(has_logged(server, "leads to no CA in tls.ca_file"));
+    EXPECT_TRUE(has_logged(server, "does not chain to a CA in tls.ca_file"));
 }
 
 TEST(CertificateFiles, a_damaged_revocation_list_and_a_chain_in_the_wrong_order_are_named) {

@@ -1,5 +1,5 @@
-// Agents as real processes whose protection can change between two starts, the CA of their
-// certificates, and a peer in this process that shows whatever certificate a test gives it.
+// Helpers for TLS tests: real agents whose security settings can change between starts, a test CA,
+// and an in-process peer that presents any certificate.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -21,8 +21,8 @@ using cluster::Machine;
 
 inline const std::string server_name = "server.global.nomad", node_name = "client.global.nomad";
 inline const std::string strict_rpc = "rpc = true\nverify_server_hostname = true\n";
-// In a client block: the node looks for no container engine.
-inline const std::string without_engines =
+// This client setting stops the node from probing for container runtimes.
+inline const std::string without_container_runtimes =
     "options = { \"driver.allowlist\" = \"raw_exec,mock_driver\" }\n";
 
 inline testing::AssertionResult says(const std::string& text, const std::string& part) {
@@ -61,7 +61,7 @@ public:
 
     [[nodiscard]] std::string root() const { return root_.path().string(); }
 
-    // Neither is started. All servers join the first one.
+    // add_server() and add_node() do not start the agent. All servers join the first agent.
     Machine& add_server(const std::string& protection, int expected = 1) {
         const std::string first = "\"127.0.0.1:" + std::to_string(ports_.first() + 2) + "\"";
         return add("server {\nenabled = true\nbootstrap_expect = " + std::to_string(expected) +
@@ -69,15 +69,15 @@ public:
                    protection);
     }
     Machine& add_node(const std::string& protection, const std::string& server) {
-        return add("client {\nenabled = true\n" + without_engines + "servers = [\"" + server +
-                       "\"]\n}\nplugin \"raw_exec\" {\nconfig {\nenabled = true\n}\n}\n",
+        return add("client {\nenabled = true\n" + without_container_runtimes + "servers = [\"" +
+                       server + "\"]\n}\nplugin \"raw_exec\" {\nconfig {\nenabled = true\n}\n}\n",
                    protection);
     }
-    // It counts from the next start or SIGHUP on.
-    static void protect(const Machine& machine, const std::string& protection) {
+    // Writes the agent's security settings, which take effect at the next start or SIGHUP.
+    static void write_security_config(const Machine& machine, const std::string& protection) {
         std::ofstream{machine.directory() / "protection.hcl"} << protection;
     }
-    // The log begins anew.
+    // Starts or restarts the agent with an empty log. Returns false if the agent does not come up.
     [[nodiscard]] static bool start(Machine& machine) {
         if (machine.runs() && machine.stop() != 0) return false;
         std::filesystem::remove(machine.log());
@@ -87,18 +87,18 @@ public:
                machine.runs();
     }
 
-    struct Typed {
+    struct CliResult {
         int code{};
         std::string output;
     };
-    // The command line, in root(), with these NAME=value in its environment.
-    [[nodiscard]] Typed type(const std::vector<std::string>& arguments,
-                             const std::vector<std::string>& variables = {}) const {
+    // Runs a CLI command in root(). `variables` are NAME=value entries for its environment.
+    [[nodiscard]] CliResult type(const std::vector<std::string>& arguments,
+                                 const std::vector<std::string>& variables = {}) const {
         std::vector<std::string> command{"/usr/bin/env", "-C", root()};
         command.insert(command.end(), variables.begin(), variables.end());
         command.emplace_back(DROVER_PROGRAM);
         command.insert(command.end(), arguments.begin(), arguments.end());
-        Typed typed;
+        CliResult typed;
         typed.code = cluster::run(command, root_.path(), typed.output);
         return typed;
     }
@@ -110,7 +110,8 @@ private:
         const std::string name = "agent-" + std::to_string(machines_.size() + 1);
         const auto port = static_cast<std::uint16_t>(ports_.first() + 3 * machines_.size());
         const std::vector<std::string> flags{"-config", root() + "/" + name + "/protection.hcl"};
-        protect(machines_.emplace_back(name, root_.path(), port, role, flags), protection);
+        write_security_config(machines_.emplace_back(name, root_.path(), port, role, flags),
+                              protection);
         return machines_.back();
     }
 
@@ -119,10 +120,10 @@ private:
     std::deque<Machine> machines_;
 };
 
-// It speaks as an agent does.
+// An in-process peer that speaks the agents' RPC protocol.
 class TestPeer {
 public:
-    // `address` is where it says that it listens; a node names none.
+    // `address` is the address that the peer advertises. A node advertises an empty address.
     explicit TestPeer(const std::optional<io::CredentialFiles>& files,
                       const std::string& address = "",
                       const std::function<void(io::TransportOptions&)>& adjust = {}) {
@@ -146,7 +147,7 @@ public:
         transport = *io::Transport::start(std::move(options), std::move(handlers));
     }
 
-    // "answered", or why there was no answer.
+    // Sends a request, and returns "answered" or the reason for the failure.
     std::string ask(const std::string& address) const {
         schema::Request request;
         request.mutable_query()->mutable_members();

@@ -1,4 +1,4 @@
-// Who may do what on the RPC port and the serf port, by the certificate that it shows.
+// Tests what a peer may do on the RPC and serf ports, depending on the role in its certificate.
 #include "agent/rpc/peer_rights.hpp"
 #include "tests/e2e/security/tls/rig.hpp"
 
@@ -40,7 +40,7 @@ TEST_F(TlsRoles, only_a_valid_certificate_of_an_agent_of_this_region_gets_an_ans
 }
 
 TEST_F(TlsRoles, a_node_does_not_count_as_a_server) {
-    const std::string own_address = rig.add_server("").rpc();  // nobody listens there
+    const std::string own_address = rig.add_server("").rpc();  // this server is never started
     EXPECT_TRUE(
         says(TestPeer(of_node, own_address).ask(server.rpc()), "may not connect as a server"));
     EXPECT_EQ(TestPeer(of_server, own_address).ask(server.rpc()), "answered");
@@ -64,7 +64,7 @@ TEST_F(TlsRoles, a_node_sends_no_raft_message_on_either_lane) {
     EXPECT_TRUE(logs(server, reached_raft));
 }
 
-TEST(TlsDialling, a_node_takes_only_a_server_for_a_server) {
+TEST(TlsDialling, a_node_rejects_a_server_that_has_a_client_certificate) {
     Rig rig;
     const io::CredentialFiles of_node = rig.authority.issue(node_name);
     const auto listens = [](io::TransportOptions& options) { options.listen = "127.0.0.1:0"; };
@@ -78,7 +78,7 @@ TEST(TlsDialling, a_node_takes_only_a_server_for_a_server) {
         << "a handshake and a registration hold the node's secret";
 }
 
-// Such a request carries the token of whoever has asked.
+// A misrouted request would give the caller's ACL token to the wrong node.
 TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
     Rig rig;
     const std::string acl = "acl {\nenabled = true\n}\n";
@@ -121,7 +121,7 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
 TEST(TlsNodes, a_node_that_is_a_server_too_is_reached_through_every_other_server) {
     Rig rig;
     const std::string both = "acl {\nenabled = true\n}\nclient {\nenabled = true\n" +
-                             without_engines + "}\n" +
+                             without_container_runtimes + "}\n" +
                              tls_block(rig.authority.issue(server_name), strict_rpc);
     Machine& one = rig.add_server(both, 2);
     Machine& two = rig.add_server(both, 2);
@@ -156,14 +156,15 @@ TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_o
     Rig rig;
     Machine& server = rig.add_server("");
     for (const std::string& name : {node_name, std::string{"server.east.nomad"}}) {
-        Rig::protect(server, tls_block(rig.authority.issue(name), strict_rpc));
+        Rig::write_security_config(server, tls_block(rig.authority.issue(name), strict_rpc));
         EXPECT_FALSE(Rig::start(server));
         EXPECT_TRUE(has_logged(server, "`drover tls cert create -server -region global`"));
     }
 }
 
-// The handshake keeps a node from most of these, so no test above reaches their own check.
-TEST(PeerRights, every_act_names_who_may_do_it) {
+// This test calls the permission check directly, because the handshake rejects a node before it can
+// attempt most of these actions.
+TEST(PeerRights, each_action_is_allowed_only_for_its_roles) {
     const auto may = [](const std::string& name, PeerAction act, bool checks_names = true) {
         io::Peer peer;
         peer.certificate = io::Certificate{.name = "somebody", .dns_names = {"localhost", name}};

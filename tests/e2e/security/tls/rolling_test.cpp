@@ -1,4 +1,4 @@
-// A running cluster goes over to TLS and back, in the order that docs/guides/tls.md gives.
+// Enables TLS on a running cluster and then disables it, following the steps in docs/guides/tls.md.
 #include <unistd.h>
 
 #include "tests/e2e/security/tls/rig.hpp"
@@ -8,8 +8,8 @@ namespace {
 
 class TlsRolling : public testing::Test {
 protected:
-    // Each server commits a write and hears from the node.
-    void expect_whole() {
+    // Checks that each server can commit a write and reach the node.
+    void expect_healthy() {
         for (Machine* const server : servers) {
             const auto job = cluster::job("write-" + std::to_string(++writes), 0);
             ASSERT_TRUE(eventually([&] {
@@ -25,12 +25,13 @@ protected:
     void restart(const std::vector<Machine*>& machines, const std::string& protection) {
         for (Machine* const machine : machines) {
             if (HasFatalFailure()) return;
-            Rig::protect(*machine, protection);
+            Rig::write_security_config(*machine, protection);
             ASSERT_TRUE(Rig::start(*machine));
-            expect_whole();
+            expect_healthy();
         }
     }
-    // The allocation and the start of its task; empty unless exactly one runs.
+    // Returns the allocation ID and task start time, or an empty string unless exactly one
+    // allocation exists and is running.
     std::string running() {
         const auto all = servers.front()->api().get("/v1/job/steady/allocations");
         if (!all || cluster::items(*all).size() != 1) return {};
@@ -48,7 +49,7 @@ protected:
     std::size_t writes = 0;
 };
 
-TEST_F(TlsRolling, a_cluster_goes_over_to_tls_and_back_while_its_task_runs) {
+TEST_F(TlsRolling, tls_is_enabled_and_disabled_while_a_task_runs) {
     for (Machine* const server : servers) ASSERT_TRUE(Rig::start(*server));
     ASSERT_TRUE(eventually([&] {
         return servers.front()->api().register_job(cluster::job("steady", 1)).fate ==
@@ -66,7 +67,7 @@ TEST_F(TlsRolling, a_cluster_goes_over_to_tls_and_back_while_its_task_runs) {
     ASSERT_FALSE(HasFatalFailure());
     for (const Machine* const server : servers)
         EXPECT_TRUE(says(TestPeer{std::nullopt}.ask(server->rpc()), "encrypted connections only"));
-    if (::geteuid() == 0) {  // otherwise the task is a mock
+    if (::geteuid() == 0) {  // without root, the task uses the mock driver
         const auto typed =
             rig.type({"alloc", "exec", "-i=false", allocation, "/bin/echo", "over tls"},
                      {"NOMAD_ADDR=https://127.0.0.1:" + std::to_string(node.http()),

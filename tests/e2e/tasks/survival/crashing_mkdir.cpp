@@ -1,4 +1,5 @@
-// Preloaded into an agent: it aborts when it makes the folder of a task named "poison".
+// An LD_PRELOAD library that aborts the agent when it creates the directory of a task named
+// "poison".
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>

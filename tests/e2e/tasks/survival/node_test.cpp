@@ -1,4 +1,5 @@
-// A real node whose servers are lost, whose disk is full, or whose agent crashes on an allocation.
+// Tests how a real node survives the loss of its servers, a full disk, and an allocation that
+// crashes its agent.
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -17,7 +18,8 @@ bool has(const std::string& text, const std::string& part) {
     return text.find(part) != std::string::npos;
 }
 
-// One server and one node, each a process. Every task appends a line to its file at each start.
+// Runs one server and one node as processes. Each task appends its PID to a file every time it
+// starts.
 class Survival : public testing::Test {
 protected:
     void start(const std::string& common = "") {
@@ -39,7 +41,7 @@ protected:
         fs::remove_all(root, ignored);
     }
 
-    // What it printed; empty if it failed.
+    // Runs a CLI command and returns its output, or an empty string if the command failed.
     std::string command(const Machine& machine, std::vector<std::string> words) const {
         if (!token.empty()) words.push_back("-token=" + token);
         std::string output;
@@ -99,7 +101,8 @@ protected:
             )" << more << "}\n}\n}\n";
         ASSERT_TRUE(succeeds({"job", "run", "-detach", file}));
     }
-    // The process ids of the job's starts; empty without its file.
+    // Returns the PID of each start of the job's task, one per line, or an empty string if the file
+    // does not exist.
     std::string starts(const std::string& id) const {
         std::error_code error;
         for (const auto& entry : fs::directory_iterator{root / "node/data/alloc", error}) {
@@ -178,9 +181,11 @@ void Survival::restore_after_loss(bool has_acl) {
 }
 
 TEST_F(Survival, tasks_and_files_outlive_the_loss_of_all_servers) { restore_after_loss(false); }
-TEST_F(Survival, they_do_so_with_access_control) { restore_after_loss(true); }
+TEST_F(Survival, tasks_and_files_outlive_the_loss_of_all_servers_with_acls) {
+    restore_after_loss(true);
+}
 
-TEST_F(Survival, an_operator_gives_the_old_cluster_up) {
+TEST_F(Survival, an_operator_can_abandon_the_old_cluster) {
     start();
     const std::string old = run_job("old");
     EXPECT_TRUE(command(*node, {"node", "abandon-cluster"}).empty());
@@ -285,7 +290,7 @@ TEST_F(Survival, an_allocation_that_crashes_its_agent_twice_fails_alone) {
     EXPECT_EQ(starts("kept"), kept);
 }
 
-TEST(Region, a_server_refuses_the_data_of_another) {
+TEST(Region, a_server_rejects_the_data_of_another_region) {
     for (const char* const settings :
          {"", "raft_snapshot_threshold = 4\nraft_trailing_logs = 1\n"}) {
         LoneServer lone{settings};
