@@ -10,7 +10,7 @@
 #include "agent/cli/help.hpp"
 #include "agent/cli/input_text.hpp"
 #include "agent/cli/output.hpp"
-#include "agent/cli/refusals.hpp"
+#include "agent/cli/unsupported_commands.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/near.hpp"
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "agent/dns/followed_query.hpp"
+#include "agent/dns/watched_query.hpp"
 #include "agent/dns/zone.hpp"
 
 namespace drover::agent::dns {

@@ -7,9 +7,9 @@
 #include <memory>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/times.hpp"
 #include "engine/jobspec/hcl/text.hpp"
 #include "io/tls/openssl.hpp"

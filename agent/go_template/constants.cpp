@@ -2,8 +2,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/parts.hpp"
-#include "agent/go_template/reading.hpp"
 #include "engine/jobspec/hcl/characters.hpp"
 
 namespace drover::agent::go_template {

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
 

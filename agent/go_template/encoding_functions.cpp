@@ -7,8 +7,8 @@
 #include <array>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "engine/jobspec/hcl/digest.hpp"
 #include "engine/jobspec/hcl/text.hpp"

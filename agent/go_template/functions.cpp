@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/go_template/values.hpp"
 

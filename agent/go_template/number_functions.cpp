@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/lexer.hpp"
 #include "agent/go_template/parts.hpp"
-#include "agent/go_template/pieces.hpp"
 #include "agent/go_template/shared.hpp"
 #include "engine/base/near.hpp"
 

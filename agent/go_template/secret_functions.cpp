@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/unicode.hpp"
 #include "agent/job_functions/cryptography.hpp"
 #include "engine/jobspec/hcl/text.hpp"

@@ -1,9 +1,9 @@
 // Sprig's functions for defaults and types, and the aliases of all Sprig functions.
 #include <algorithm>
 
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {

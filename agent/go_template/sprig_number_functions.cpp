@@ -3,8 +3,8 @@
 #include <cmath>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/jobspec/hcl/decimal.hpp"

@@ -5,9 +5,9 @@
 #include <memory>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/values.hpp"
 
 namespace drover::agent::go_template {

@@ -3,9 +3,9 @@
 #include <cmath>
 #include <utility>
 
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/times.hpp"
 #include "engine/base/duration.hpp"
 

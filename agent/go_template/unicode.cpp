@@ -7,7 +7,7 @@
 #include <cctype>
 
 #include "agent/go_template/budget.hpp"
-#include "agent/go_template/reading.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/values.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/hcl/characters.hpp"

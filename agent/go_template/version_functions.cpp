@@ -6,9 +6,9 @@
 #include <compare>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/groups.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/unicode.hpp"
 
 namespace drover::agent::go_template {

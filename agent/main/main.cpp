@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "agent/cli/command.hpp"
-#include "agent/client/artifacts/getter/order.hpp"
+#include "agent/client/artifacts/getter/fetch_request.hpp"
 #include "drivers/shared/alloc_exec/helper.hpp"
 #include "drivers/shared/executor/executor.hpp"
 

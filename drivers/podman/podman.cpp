@@ -3,7 +3,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "drivers/podman/podman_engines.hpp"
+#include "drivers/podman/podman_runtimes.hpp"
 
 namespace drover::drivers {
 namespace {

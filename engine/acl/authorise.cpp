@@ -34,12 +34,12 @@ Decision Authoriser::authorise(const schema::Request& request, const state::Stat
     const auto caller = callers_.identify(
         ignores_credentials(request) ? schema::Authentication::default_instance() : who, view, now);
     if (!caller) return {nullptr, tl::unexpected{caller.error()}};
-    const Missing missing = first_missing({**caller, request, view, config_});
-    if (missing.empty()) return {*caller, {}};
+    const Missing lack = first_missing({**caller, request, view, config_});
+    if (lack.empty()) return {*caller, {}};
     const bool may_know = (*caller)->kind != Caller::Kind::anonymous;
     return {*caller,
             fail(Errc::permission_denied,
-                 may_know ? "Permission denied: this needs " + missing : "Permission denied")};
+                 may_know ? "Permission denied: this needs " + lack : "Permission denied")};
 }
 
 }  // namespace drover::acl

@@ -1,4 +1,5 @@
-// Commands that list volumes and storage plugins. refusals.cpp rejects the other volume commands.
+// Commands that list volumes and storage plugins. unsupported_commands.cpp rejects the other volume
+// commands.
 #include <iostream>
 
 #include "agent/cli/command.hpp"

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/artifacts/getter/order.hpp"
+#include "agent/client/artifacts/getter/fetch_request.hpp"
 #include "agent/config/task_files.hpp"
 #include "drivers/shared/os/posix.hpp"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/artifacts/getter/order.hpp"
+#include "agent/client/artifacts/getter/fetch_request.hpp"
 #include "drivers/shared/os/posix.hpp"
 
 namespace drover::agent {

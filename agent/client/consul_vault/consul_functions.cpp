@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "agent/client/consul_vault/consul_query.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
-#include "agent/go_template/reading.hpp"
 
 namespace drover::agent::external {
 namespace {

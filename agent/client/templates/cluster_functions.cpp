@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "agent/go_template/budget.hpp"
+#include "agent/go_template/conversions.hpp"
 #include "agent/go_template/fields.hpp"
-#include "agent/go_template/reading.hpp"
 #include "agent/go_template/times.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/catalog.pb.h"

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/client/templates/asking.hpp"
+#include "agent/client/templates/render_lookups.hpp"
 #include "agent/client/templates/saved_values.hpp"
 #include "agent/client/templates/template_wait.hpp"
 #include "agent/client/templates/template_watch.hpp"

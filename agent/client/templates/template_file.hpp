@@ -9,7 +9,7 @@
 #include <string>
 
 #include "agent/client/task_dir/safe_path.hpp"
-#include "agent/client/templates/asking.hpp"
+#include "agent/client/templates/render_lookups.hpp"
 #include "agent/client/templates/template_sources.hpp"
 #include "agent/config/task_files.hpp"
 #include "engine/base/result.hpp"

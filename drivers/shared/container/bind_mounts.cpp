@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <sstream>
 
-#include "drivers/shared/container/host_place.hpp"
+#include "drivers/shared/container/host_path.hpp"
 
 namespace drover::drivers {
 

@@ -10,10 +10,10 @@
 #include "drivers/shared/alloc_dir/alloc_dir.hpp"
 #include "drivers/shared/container/bind_mounts.hpp"
 #include "drivers/shared/container/container_address.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/container/container_labels.hpp"
-#include "drivers/shared/container/engine_exec.hpp"
-#include "drivers/shared/container/held_places.hpp"
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/pinned_paths.hpp"
+#include "drivers/shared/container/runtime_exec.hpp"
 #include "drivers/shared/container/task_folders.hpp"
 #include "drivers/shared/os/signals.hpp"
 

@@ -11,10 +11,10 @@
 #include <thread>
 #include <vector>
 
+#include "drivers/shared/container/callback_thread.hpp"
 #include "drivers/shared/container/container_watch.hpp"
 #include "drivers/shared/container/image_store.hpp"
 #include "drivers/shared/container/name_files.hpp"
-#include "drivers/shared/container/reports.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {

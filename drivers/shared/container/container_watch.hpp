@@ -9,9 +9,9 @@
 
 #include "drivers/shared/container/container_cores.hpp"
 #include "drivers/shared/container/container_process.hpp"
-#include "drivers/shared/container/engine_api.hpp"
 #include "drivers/shared/container/log_copier.hpp"
 #include "drivers/shared/container/memory_watch.hpp"
+#include "drivers/shared/container/runtime_api.hpp"
 #include "drivers/shared/plugin/driver.hpp"
 
 namespace drover::drivers {

@@ -14,7 +14,7 @@
 #include <thread>
 #include <vector>
 
-#include "drivers/shared/container/engine_address.hpp"
+#include "drivers/shared/container/runtime_address.hpp"
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 

@@ -1,6 +1,6 @@
 #include "drivers/shared/container/image_pull.hpp"
 
-#include "drivers/shared/container/engine_api.hpp"
+#include "drivers/shared/container/runtime_api.hpp"
 #include "engine/base/duration.hpp"
 
 namespace drover::drivers {

@@ -2,7 +2,7 @@
 
 #include <fcntl.h>
 
-#include "drivers/shared/container/host_place.hpp"
+#include "drivers/shared/container/host_path.hpp"
 
 namespace drover::drivers {
 namespace {

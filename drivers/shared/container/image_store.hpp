@@ -10,9 +10,9 @@
 #include <stop_token>
 #include <string>
 
-#include "drivers/shared/container/engine_api.hpp"
 #include "drivers/shared/container/image_pull.hpp"
 #include "drivers/shared/container/registry_login.hpp"
+#include "drivers/shared/container/runtime_api.hpp"
 
 namespace drover::drivers {
 

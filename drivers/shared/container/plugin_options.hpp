@@ -1,7 +1,7 @@
 // Reads the plugin options that all container drivers share.
 #pragma once
 
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/plugin/driver_kind.hpp"
 
 namespace drover::drivers {

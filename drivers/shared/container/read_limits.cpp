@@ -1,7 +1,7 @@
 // Reads a container's resource limits from the task's config.
 #include <sys/resource.h>
 
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/fingerprint/fingerprint.hpp"
 
 namespace drover::drivers {

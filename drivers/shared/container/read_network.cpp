@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 
 namespace drover::drivers {
 namespace {

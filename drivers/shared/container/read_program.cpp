@@ -1,6 +1,6 @@
 // Reads a container's image, command, environment, labels and logging from the task's config.
+#include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/container/container_labels.hpp"
-#include "drivers/shared/container/task_draft.hpp"
 
 namespace drover::drivers {
 

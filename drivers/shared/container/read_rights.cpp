@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 #include "drivers/shared/os/posix.hpp"
 
 namespace drover::drivers {

@@ -1,5 +1,5 @@
 // Reads a container's bind mounts, volumes and devices from the task's config.
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 
 namespace drover::drivers {
 namespace {

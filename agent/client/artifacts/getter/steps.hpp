@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "agent/client/artifacts/getter/order.hpp"
+#include "agent/client/artifacts/getter/fetch_request.hpp"
 
 namespace drover::agent::fetch {
 

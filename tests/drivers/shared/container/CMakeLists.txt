@@ -1,3 +1,3 @@
 drover_test(container_drivers_test drivers io)
-target_sources(container_drivers_test PRIVATE played_engine.cpp real_engine.cpp)
+target_sources(container_drivers_test PRIVATE fake_runtime.cpp real_engine.cpp)
 target_compile_definitions(container_drivers_test PRIVATE DROVER_EXECUTOR="none")

@@ -1,7 +1,7 @@
 // Tests pulling, loading and garbage-collecting images, and registry credentials.
 #include "drivers/podman/podman.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
-#include "tests/drivers/shared/container/played_engine.hpp"
+#include "tests/drivers/shared/container/fake_runtime.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -3,7 +3,7 @@
 #include <sys/stat.h>
 
 #include "tests/drivers/shared/container/container_task.hpp"
-#include "tests/drivers/shared/container/played_engine.hpp"
+#include "tests/drivers/shared/container/fake_runtime.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -1,5 +1,5 @@
-// See order.hpp.
-#include "agent/client/artifacts/getter/order.hpp"
+// See fetch_request.hpp.
+#include "agent/client/artifacts/getter/fetch_request.hpp"
 
 #include "engine/schema/json_value.hpp"
 

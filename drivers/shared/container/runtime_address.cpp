@@ -1,4 +1,4 @@
-#include "drivers/shared/container/engine_address.hpp"
+#include "drivers/shared/container/runtime_address.hpp"
 
 #include <curl/curl.h>
 

@@ -1,5 +1,5 @@
-// Implements reading.hpp.
-#include "agent/go_template/reading.hpp"
+// Implements conversions.hpp.
+#include "agent/go_template/conversions.hpp"
 
 #include <algorithm>
 #include <charconv>

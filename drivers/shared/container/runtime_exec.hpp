@@ -7,8 +7,8 @@
 #include <string>
 #include <thread>
 
-#include "drivers/shared/container/engine_api.hpp"
-#include "drivers/shared/container/engine_connection.hpp"
+#include "drivers/shared/container/runtime_api.hpp"
+#include "drivers/shared/container/runtime_connection.hpp"
 #include "drivers/shared/plugin/exec_session.hpp"
 
 namespace drover::drivers {

@@ -1,4 +1,4 @@
-#include "drivers/shared/container/engine_exec.hpp"
+#include "drivers/shared/container/runtime_exec.hpp"
 
 #include <csignal>
 

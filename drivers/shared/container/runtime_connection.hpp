@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "drivers/shared/container/engine_address.hpp"
+#include "drivers/shared/container/runtime_address.hpp"
 #include "engine/base/result.hpp"
 
 namespace drover::drivers {

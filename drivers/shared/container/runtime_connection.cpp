@@ -1,4 +1,4 @@
-#include "drivers/shared/container/engine_connection.hpp"
+#include "drivers/shared/container/runtime_connection.hpp"
 
 #include <curl/curl.h>
 #include <poll.h>

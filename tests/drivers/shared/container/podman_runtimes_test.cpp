@@ -1,7 +1,7 @@
 // Tests the podman driver with several sockets, each served by a fake runtime.
 #include "drivers/podman/podman.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
-#include "tests/drivers/shared/container/played_engine.hpp"
+#include "tests/drivers/shared/container/fake_runtime.hpp"
 
 namespace drover::drivers {
 namespace {

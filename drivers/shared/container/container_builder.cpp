@@ -1,4 +1,4 @@
-#include "drivers/shared/container/task_draft.hpp"
+#include "drivers/shared/container/container_builder.hpp"
 
 namespace drover::drivers {
 

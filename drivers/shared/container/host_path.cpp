@@ -1,4 +1,4 @@
-#include "drivers/shared/container/host_place.hpp"
+#include "drivers/shared/container/host_path.hpp"
 
 #include <fcntl.h>
 #include <linux/openat2.h>

@@ -1,4 +1,4 @@
-#include "drivers/shared/container/held_places.hpp"
+#include "drivers/shared/container/pinned_paths.hpp"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -8,7 +8,7 @@
 
 #include <cerrno>
 
-#include "drivers/shared/container/host_place.hpp"
+#include "drivers/shared/container/host_path.hpp"
 
 namespace drover::drivers {
 namespace {

@@ -1,4 +1,4 @@
-#include "drivers/shared/container/engine_api.hpp"
+#include "drivers/shared/container/runtime_api.hpp"
 
 #include <charconv>
 #include <ctime>

@@ -1,4 +1,4 @@
-#include "drivers/podman/podman_engines.hpp"
+#include "drivers/podman/podman_runtimes.hpp"
 
 #include <algorithm>
 

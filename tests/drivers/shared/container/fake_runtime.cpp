@@ -1,4 +1,4 @@
-#include "tests/drivers/shared/container/played_engine.hpp"
+#include "tests/drivers/shared/container/fake_runtime.hpp"
 
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "drivers/shared/container/engine_api.hpp"
+#include "drivers/shared/container/runtime_api.hpp"
 
 namespace drover::drivers {
 

@@ -1,5 +1,5 @@
-// Implements pieces.hpp.
-#include "agent/go_template/pieces.hpp"
+// Implements lexer.hpp.
+#include "agent/go_template/lexer.hpp"
 
 #include <algorithm>
 

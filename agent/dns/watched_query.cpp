@@ -1,5 +1,5 @@
-// Repeats a blocking query, with backoff after failures. See followed_query.hpp.
-#include "agent/dns/followed_query.hpp"
+// Repeats a blocking query, with backoff after failures. See watched_query.hpp.
+#include "agent/dns/watched_query.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
-// Implements refusals.hpp.
-#include "agent/cli/refusals.hpp"
+// Implements unsupported_commands.hpp.
+#include "agent/cli/unsupported_commands.hpp"
 
 #include <string_view>
 #include <utility>
