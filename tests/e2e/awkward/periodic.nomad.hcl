@@ -1,4 +1,4 @@
-# A periodic job, for the blocks that a service cannot have.
+# This periodic job covers the blocks that a service job cannot have.
 job "NAME" {
   type = "batch"
 

@@ -1,4 +1,4 @@
-# A service with most blocks, so that an awkward value in one of them is the job's only fault.
+# This valid service job uses most blocks, so that a mutated value is the job's only error.
 job "NAME" {
   meta { owner = "shop" }
 
