@@ -38,7 +38,7 @@ Machine::Machine(hosts::Site& site, const std::string& name, const std::filesyst
     const std::string log = folder_ / "log";
     const std::string exchange = folder_;
     auto [reading, writing] = make_pipe();
-    const hosts::Births births{&host_->first_process()};
+    const hosts::PidNamespaceScope births{&host_->first_process()};
     pid_ = ::fork();
     if (pid_ == 0) {
         ::prctl(PR_SET_PDEATHSIG, SIGKILL);

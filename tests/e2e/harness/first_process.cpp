@@ -116,13 +116,13 @@ std::filesystem::path InitProcess::host_path(const std::filesystem::path& file) 
 
 bool InitProcess::enter(int parts) const noexcept { return ::setns(handle_.get(), parts) == 0; }
 
-Births::Births(const InitProcess* host)
+PidNamespaceScope::PidNamespaceScope(const InitProcess* host)
     : own_{host == nullptr ? -1 : ::open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC)} {
     if (host != nullptr && ::setns(host->handle_.get(), CLONE_NEWPID) != 0)
         throw_errno("the host has ended", errno);
 }
 
-Births::~Births() {
+PidNamespaceScope::~PidNamespaceScope() {
     if (own_.get() >= 0) ::setns(own_.get(), CLONE_NEWPID);
 }
 

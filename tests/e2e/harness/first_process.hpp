@@ -48,19 +48,19 @@ public:
     [[nodiscard]] bool enter(int parts = network | files) const noexcept;
 
 private:
-    friend class Births;
+    friend class PidNamespaceScope;
     pid_t pid_{-1};
     Descriptor handle_;
 };
 
 // While this object exists, processes that this thread forks start in the host's PID namespace. A
 // null host changes nothing.
-class Births {
+class PidNamespaceScope {
 public:
-    explicit Births(const InitProcess* host);
-    ~Births();
-    Births(const Births&) = delete;
-    Births& operator=(const Births&) = delete;
+    explicit PidNamespaceScope(const InitProcess* host);
+    ~PidNamespaceScope();
+    PidNamespaceScope(const PidNamespaceScope&) = delete;
+    PidNamespaceScope& operator=(const PidNamespaceScope&) = delete;
 
 private:
     Descriptor own_;

@@ -27,7 +27,7 @@ Process::Process(const std::vector<std::string>& command, const fs::path& log,
     arguments.push_back(nullptr);
     const std::string path = log.string();
     const hosts::InitProcess* const there = host == nullptr ? nullptr : &host->first_process();
-    const hosts::Births births{there};
+    const hosts::PidNamespaceScope births{there};
     pid_ = ::fork();
     if (pid_ != 0) return;
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -178,7 +178,7 @@ TEST_F(Hosts, are_destroyed_when_the_test_process_is_killed) {
     if (program == 0) {
         // The process on the host keeps the pipe open, so end of file shows that it has died.
         const Host& host = site_->add("doomed");
-        const Births pid_scope{&host.first_process()};
+        const PidNamespaceScope pid_scope{&host.first_process()};
         if (::fork() == 0) {
             (void)!::write(ends[1], "runs", 4);
             while (true) ::pause();

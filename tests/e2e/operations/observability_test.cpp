@@ -14,7 +14,7 @@
 
 #include "drivers/shared/os/posix.hpp"
 #include "engine/schema/json_text.hpp"
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/certificates.hpp"
 
 namespace drover::agent::cluster {

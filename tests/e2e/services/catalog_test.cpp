@@ -6,7 +6,7 @@
 
 #include "io/http/http_server.hpp"
 #include "tests/agent/dns/dns_client.hpp"
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {

@@ -2,7 +2,7 @@
 // Vault servers.
 #include "agent/client/consul_vault/logins.hpp"
 #include "tests/agent/client/consul_vault/stand_ins.hpp"
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {

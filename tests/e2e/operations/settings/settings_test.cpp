@@ -11,7 +11,7 @@
 #include "agent/debug/paced_answer.hpp"
 #include "agent/log/subscription.hpp"
 #include "engine/membership/federation.hpp"
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 #include "tests/e2e/security/tls/rig.hpp"
 
 namespace drover::agent::tls_setup {

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "agent/api/http/audit_log.hpp"
-#include "tests/e2e/security/acl/closed_cluster.hpp"
+#include "tests/e2e/security/acl/acl_cluster.hpp"
 
 namespace drover::agent::cluster {
 namespace {

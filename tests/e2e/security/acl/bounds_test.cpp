@@ -10,7 +10,7 @@
 #include <array>
 #include <list>
 
-#include "tests/e2e/security/acl/closed_cluster.hpp"
+#include "tests/e2e/security/acl/acl_cluster.hpp"
 
 namespace drover::agent::cluster {
 namespace {

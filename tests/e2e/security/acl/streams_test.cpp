@@ -14,7 +14,7 @@
 #include "engine/schema/json_text.hpp"
 #include "engine/schema/stream.pb.h"
 #include "io/http/web_socket_client.hpp"
-#include "tests/e2e/security/acl/closed_cluster.hpp"
+#include "tests/e2e/security/acl/acl_cluster.hpp"
 #include "tests/io/temporary_directory.hpp"
 #include "tests/io/waiting.hpp"
 

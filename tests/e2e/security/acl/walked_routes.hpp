@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/e2e/security/acl/closed_cluster.hpp"
+#include "tests/e2e/security/acl/acl_cluster.hpp"
 
 namespace drover::agent::cluster {
 

@@ -4,7 +4,7 @@
 
 #include "agent/crypto/jwt.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {

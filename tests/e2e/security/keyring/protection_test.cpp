@@ -2,7 +2,7 @@
 // cluster with existing keys, for auth method secrets, and after `snapshot redact`.
 #include <deque>
 
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {

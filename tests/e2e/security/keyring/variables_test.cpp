@@ -1,5 +1,5 @@
 // Tests variables and the keyring on real servers, through the HTTP API and the CLI.
-#include "tests/e2e/harness/secret_agent.hpp"
+#include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {

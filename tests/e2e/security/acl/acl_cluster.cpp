@@ -1,5 +1,5 @@
-// See closed_cluster.hpp.
-#include "tests/e2e/security/acl/closed_cluster.hpp"
+// See acl_cluster.hpp.
+#include "tests/e2e/security/acl/acl_cluster.hpp"
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
