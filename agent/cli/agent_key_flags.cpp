@@ -71,12 +71,12 @@ constexpr std::array idle_options{"plugin-dir",
 JsonValue::Object keys_of_block(const Flags& flags, const std::string& block) {
     JsonValue::Object keys;
     for (const FlagSpec& flag : block_flags) {
-        const std::string* const told = flags.value(flag.name);
-        if (told == nullptr || !flag.name.starts_with(block)) continue;
+        const std::string* const given = flags.value(flag.name);
+        if (given == nullptr || !flag.name.starts_with(block)) continue;
         std::string key{flag.name.substr(block.size() + 1)};
         std::ranges::replace(key, '-', '_');
         keys.emplace_back(std::move(key),
-                          flag.takes_value ? JsonValue{*told} : JsonValue{flags.on(flag.name)});
+                          flag.takes_value ? JsonValue{*given} : JsonValue{flags.on(flag.name)});
     }
     return keys;
 }

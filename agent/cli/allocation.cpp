@@ -22,16 +22,16 @@ std::optional<JsonValue> find_allocation(const Invocation& invocation, const std
 
 std::optional<JsonValue> meant_allocation(const Invocation& invocation,
                                           const std::string& command) {
-    const std::string& told = invocation.arguments()[0];
+    const std::string& given = invocation.arguments()[0];
     const std::string* const group = invocation.flags.value("group");
     if (!invocation.flags.on("job")) {
-        auto found = find_allocation(invocation, told, command + " -job");
+        auto found = find_allocation(invocation, given, command + " -job");
         if (!found || group == nullptr || text(*found, "TaskGroup") == *group) return found;
-        report_error("Allocation \"" + told + "\" belongs to group \"" + text(*found, "TaskGroup") +
-                     "\", not to \"" + *group + "\"; leave -group out");
+        report_error("Allocation \"" + given + "\" belongs to group \"" +
+                     text(*found, "TaskGroup") + "\", not to \"" + *group + "\"; leave -group out");
         return std::nullopt;
     }
-    const auto job = find_job(invocation, told);
+    const auto job = find_job(invocation, given);
     if (!job) return std::nullopt;
     const auto reply = invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/allocations");
     if (!reply) {
@@ -46,9 +46,9 @@ std::optional<JsonValue> meant_allocation(const Invocation& invocation,
         std::erase_if(all, [&](const JsonValue& one) { return text(one, "TaskGroup") != *group; });
     const auto best = std::ranges::max_element(all, {}, rank);
     if (best != all.end()) return find_allocation(invocation, text(*best, "ID"));
-    report_error("Job \"" + told + "\" has no allocations" +
+    report_error("Job \"" + given + "\" has no allocations" +
                  (group != nullptr ? " of group \"" + *group + "\"" : "") +
-                 "; `drover job status " + told + "` says why");
+                 "; `drover job status " + given + "` says why");
     return std::nullopt;
 }
 

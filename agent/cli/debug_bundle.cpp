@@ -143,8 +143,8 @@ Result<void> DebugBundle::pack(const std::string& file, const std::string& top) 
     for (const auto& [name, size] : sizes_)
         is_sound = is_sound && pack_file(out, folder_ / name, top + "/" + name, size);
     is_sound = is_sound && archive_write_close(out) == ARCHIVE_OK;
-    const char* const told = archive_error_string(out);
-    const std::string reason = told != nullptr ? told : "it cannot be written";
+    const char* const given = archive_error_string(out);
+    const std::string reason = given != nullptr ? given : "it cannot be written";
     archive_write_free(out);
     if (::close(descriptor) == 0 && is_sound) return {};
     ::unlink(file.c_str());

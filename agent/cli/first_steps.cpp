@@ -42,11 +42,11 @@ std::vector<std::string> missing_here(const schema::Node& node, bool is_root) {
     std::vector<std::string> missing;
     std::map<std::string, std::vector<std::string>> by_trouble;
     for (const char* const name : {"docker", "exec", "java", "qemu"}) {
-        const std::string trouble = trouble_of(node, name);
-        if (!trouble.empty()) by_trouble[trouble].emplace_back(name);
+        const std::string problem = trouble_of(node, name);
+        if (!problem.empty()) by_trouble[problem].emplace_back(name);
     }
-    for (const auto& [trouble, names] : by_trouble)
-        missing.push_back("Tasks of " + enumerated(names) + " are not placed: " + trouble + ".");
+    for (const auto& [problem, names] : by_trouble)
+        missing.push_back("Tasks of " + enumerated(names) + " are not placed: " + problem + ".");
     const auto limits =
         std::ranges::find(node.attributes(), "os.cgroups.usable", &schema::StringPair::key);
     if (limits == node.attributes().end() || limits->value() != "true")

@@ -113,14 +113,14 @@ private:
         is_over_ = true;
     }
 
-    void show(const JsonValue& told) {
+    void show(const JsonValue& frame) {
         for (const auto& [name, descriptor] :
              {std::pair{"stdout", STDOUT_FILENO}, std::pair{"stderr", STDERR_FILENO}}) {
-            const auto bytes = schema::from_base64(text(at(told, name), "data"));
+            const auto bytes = schema::from_base64(text(at(frame, name), "data"));
             if (bytes) write_all(descriptor, *bytes);
         }
-        if (truth(told, "exited"))
-            exit_code_ = static_cast<int>(integer(at(told, "result"), "exit_code"));
+        if (truth(frame, "exited"))
+            exit_code_ = static_cast<int>(integer(at(frame, "result"), "exit_code"));
     }
 
     int verdict(const std::string& address) const {

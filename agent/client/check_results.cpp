@@ -11,12 +11,12 @@ void CheckResults::ask(const Uuid& allocation, OnChecks on_checks) {
 }
 
 void CheckResults::answer(const client::Client& engine) {
-    std::vector<std::pair<Uuid, OnChecks>> asked;
+    std::vector<std::pair<Uuid, OnChecks>> pending;
     {
         const std::lock_guard lock{mutex_};
-        asked.swap(pending_);
+        pending.swap(pending_);
     }
-    for (const auto& [allocation, on_checks] : asked) {
+    for (const auto& [allocation, on_checks] : pending) {
         if (auto checks = engine.checks(allocation)) {
             on_checks(std::move(*checks));
         } else {

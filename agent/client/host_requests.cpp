@@ -76,9 +76,9 @@ void ClientHost::answer(client::AskId ask, std::optional<Error> error) {
     OnDone on_done;
     {
         const std::lock_guard lock{asked_mutex_};
-        const auto asked = asked_.extract(ask);
-        if (asked.empty()) return;
-        on_done = std::move(asked.mapped());
+        const auto found = asked_.extract(ask);
+        if (found.empty()) return;
+        on_done = std::move(found.mapped());
     }
     on_done(std::move(error));
 }

@@ -165,8 +165,9 @@ Prestart::Step Prestart::mount_secrets(const schema::Task& task,
     // The default exceeds Nomad's 1 MiB, because a tmpfs consumes memory only for what is stored.
     constexpr int usual_mebibytes = 16;
     if (!rules_.mounts_secrets || !is_given_secrets(task)) return {};
-    const int asked = task.resources().secrets_mb();
-    const auto mounted = directory.mount_secrets(task.name(), asked > 0 ? asked : usual_mebibytes);
+    const int requested = task.resources().secrets_mb();
+    const auto mounted =
+        directory.mount_secrets(task.name(), requested > 0 ? requested : usual_mebibytes);
     if (!mounted && !has_warned_of_disk_.exchange(true)) {
         log(LogLevel::warn, "client.alloc_dir",
             "task secrets are stored on disk, not in a tmpfs: " + mounted.error().message);
@@ -242,10 +243,10 @@ TemplateTask Prestart::templates_of(const client::TaskKey& key, const schema::Ta
     // Interpolation returns the text unchanged if the variable is unknown.
     const auto of_node = [current = node_,
                           region = region_](const std::string& name) -> std::optional<std::string> {
-        const std::string asked = "${" + name + "}";
+        const std::string requested = "${" + name + "}";
         const auto node = current();
-        std::string known = client::Interpolation{*node, region}.text(asked);
-        return known == asked ? std::nullopt : std::optional{std::move(known)};
+        std::string known = client::Interpolation{*node, region}.text(requested);
+        return known == requested ? std::nullopt : std::optional{std::move(known)};
     };
     std::vector<schema::Secret> secrets{task.secrets().begin(), task.secrets().end()};
     if (!secrets.empty()) {

@@ -36,14 +36,15 @@ void TaskScheduleQueries::ask(const Uuid& allocation, const std::string& task,
 }
 
 void TaskScheduleQueries::answer(const client::Client& engine) {
-    std::vector<PendingQuery> asked;
+    std::vector<PendingQuery> pending;
     {
         const std::lock_guard lock{mutex_};
         if (pending_.empty()) return;
-        asked.swap(pending_);
+        pending.swap(pending_);
     }
     const auto all = engine.allocations();
-    for (const auto& one : asked) one.on_hours(find_schedule_state(all, one.allocation, one.task));
+    for (const auto& one : pending)
+        one.on_hours(find_schedule_state(all, one.allocation, one.task));
 }
 
 }  // namespace drover::agent

@@ -43,7 +43,7 @@ constexpr std::uint32_t protocol_version = 1;
 constexpr std::size_t measurements_bytes_max = std::size_t{64} << 10;  // the size of a worker queue
 
 struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager, Inspectable {
-    Impl(Config told, OnHalt halt) : config_{std::move(told)}, on_halt{std::move(halt)} {}
+    Impl(Config addresses, OnHalt halt) : config_{std::move(addresses)}, on_halt{std::move(halt)} {}
     ~Impl() override;
 
     [[nodiscard]] Result<void> start();
@@ -90,14 +90,15 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     [[nodiscard]] membership::Card card() const;
 
     RequestHandle ask(server::RequestPtr request, OnResponse on_response) override;
-    void abandon(RequestHandle asked) override;
+    void abandon(RequestHandle handle) override;
     [[nodiscard]] const Config& config() const override { return *current_config; }
     [[nodiscard]] Result<void> reload() override;
     bool forget_remote_server(const std::string& name) override;
     [[nodiscard]] std::string http_address() const;
     [[nodiscard]] AgentFacts facts() const override;
     [[nodiscard]] Uuid mint() override;
-    [[nodiscard]] Result<JoinOutcome> join_servers(const std::vector<std::string>& told) override;
+    [[nodiscard]] Result<JoinOutcome> join_servers(
+        const std::vector<std::string>& addresses) override;
     [[nodiscard]] Result<GossipKeyReport> apply_key_request(
         const GossipKeyRequest& key_request) override;
     [[nodiscard]] bool offer(std::function<void()> work) override;
@@ -134,7 +135,7 @@ struct Agent::Impl : Backend, AgentOperations, TaskOperations, GossipKeyManager,
     std::map<std::uint64_t, std::optional<Instant>> foreign_servers;
 
     // The components are listed in construction order, and are destroyed in reverse order.
-    Poller rounds;  // log readers use the poller, and may outlive it
+    Poller poller;  // log readers use the poller, and may outlive it
     const PeerRights rights{config_.region, config_.security.tls.verify_server_hostname};
     RateLimitedLog rejection_log{"rpc"};
     std::unique_ptr<AgentCertificate> certificate;  // null without TLS

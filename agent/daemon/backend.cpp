@@ -74,9 +74,9 @@ Result<void> Agent::Impl::start_client() {
     AskServer ask_server;
     if (server) {
         ask_server = [this](const client::RequestPtr& request, Duration, const OnReply& reply) {
-            const RequestHandle asked = server->ask(
+            const RequestHandle handle = server->ask(
                 request, [reply](server::ResponsePtr response) { reply(std::move(response), {}); });
-            return [this, asked] { abandon(asked); };
+            return [this, handle] { abandon(handle); };
         };
     } else {
         // Detects whether the servers have ACLs enabled: only then do their responses name the
@@ -90,13 +90,13 @@ Result<void> Agent::Impl::start_client() {
         };
         ask_server = [this, follow_servers](const client::RequestPtr& request, Duration timeout,
                                             const OnReply& reply) {
-            const RequestHandle asked = link->ask(
+            const RequestHandle handle = link->ask(
                 request, timeout,
                 [reply, follow_servers](server::ResponsePtr response, std::string reason, bool) {
                     if (response) follow_servers(*response);
                     reply(std::move(response), std::move(reason));
                 });
-            return [this, asked] { abandon(asked); };
+            return [this, handle] { abandon(handle); };
         };
     }
     auto open_data = [this](const Uuid& node, const Uuid& allocation, io::StreamHandlers handlers) {
@@ -126,11 +126,11 @@ RequestHandle Agent::Impl::ask(server::RequestPtr request, OnResponse on_respons
                      });
 }
 
-void Agent::Impl::abandon(RequestHandle asked) {
+void Agent::Impl::abandon(RequestHandle handle) {
     if (server) {
-        server->abandon(asked);
+        server->abandon(handle);
     } else {
-        link->abandon(asked);
+        link->abandon(handle);
     }
 }
 
@@ -187,12 +187,12 @@ std::unique_ptr<FileStream> Agent::Impl::read_files(const Uuid& node, FileReques
                                                     FileReceiver receiver) {
     const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
         if (!client || node != node_id) {
-            return open_remote_stream(rounds, *transport, route_to(node),
+            return open_remote_stream(poller, *transport, route_to(node),
                                       opening_for(node, request), std::move(watched));
         }
         LocalFiles files = find_files(request);
         if (!files.directory.empty())
-            return read_local_files(rounds, std::move(files), request, std::move(watched));
+            return read_local_files(poller, std::move(files), request, std::move(watched));
         watched.on_end(
             Error{Errc::not_found, "no files of this allocation are kept here any more"});
         return nullptr;
@@ -215,7 +215,7 @@ std::unique_ptr<FileStream> Agent::Impl::execute(const Uuid& node, TaskRequest t
         execute_locally(task_request, std::move(receiver));
         return nullptr;
     }
-    return open_remote_stream(rounds, *transport, route_to(node), opening_for(node, task_request),
+    return open_remote_stream(poller, *transport, route_to(node), opening_for(node, task_request),
                               std::move(receiver));
 }
 

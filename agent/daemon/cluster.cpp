@@ -58,7 +58,7 @@ NodeService::Local Agent::Impl::local_services() {
     here.ask = [this](server::RequestPtr request, OnResponse on_response) {
         return ask(std::move(request), std::move(on_response));
     };
-    here.abandon = [this](RequestHandle asked) { abandon(asked); };
+    here.abandon = [this](RequestHandle handle) { abandon(handle); };
     here.inspector = &inspector;
     here.checks_access = config_.security.acl.enabled;
     return here;
@@ -94,7 +94,7 @@ Result<void> Agent::Impl::start_reverse_connections() {
 
 Result<void> Agent::Impl::start_transport() {
     const std::string local_node = config_.client.enabled ? node_id.text() : std::string{};
-    logs = std::make_unique<NodeService>(rounds, local_node, local_services(), server != nullptr);
+    logs = std::make_unique<NodeService>(poller, local_node, local_services(), server != nullptr);
     if (auto started = start_reverse_connections(); !started) return started;
     auto chosen =
         server ? Result<io::TransportOptions>{options_for(AgentPort::rpc)} : node_options();
@@ -139,7 +139,7 @@ Result<void> Agent::Impl::start_transport() {
     transport = std::move(*opened);
     if (authenticates_nodes) {
         node_authenticator = std::make_unique<NodeAuthenticator>(
-            rounds, *transport, [this](server::RequestPtr request, OnResponse on_response) {
+            poller, *transport, [this](server::RequestPtr request, OnResponse on_response) {
                 server->ask(std::move(request), std::move(on_response));
             });
     }
@@ -271,7 +271,7 @@ Result<void> Agent::Impl::run_start_join(const Addressing& where) {
                                      "(-retry-join), which keeps retrying");
 }
 
-// Implements retry_max: an agent that is not in a cluster yet gives up after that many rounds.
+// Implements retry_max: an agent that is not in a cluster yet gives up after that many poller.
 Result<void> Agent::Impl::limit_joining() {
     const JoinBlock& block = server ? config_.server.join : config_.client.join;
     const Addressing where = addressing();
@@ -282,9 +282,9 @@ Result<void> Agent::Impl::limit_joining() {
     if (!contact) return tl::unexpected{contact.error()};
     join_limit = std::make_unique<JoinLimit>(
         std::move(*contact), block.retry_max,
-        [this, rounds = block.retry_max](const std::string& reasons) {
-            halt("retry_join: no server answered in " + std::to_string(rounds) +
-                 " rounds, as many as " + "retry_max allows: " + reasons);
+        [this, poller = block.retry_max](const std::string& reasons) {
+            halt("retry_join: no server answered in " + std::to_string(poller) +
+                 " poller, as many as " + "retry_max allows: " + reasons);
         });
     return {};
 }

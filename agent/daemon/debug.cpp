@@ -96,7 +96,7 @@ struct Agent::Impl::Inspecting : Inspector {
     explicit Inspecting(Impl& whole)
         : agent{whole},
           exporter{whole.config_,
-                   whole.rounds,
+                   whole.poller,
                    {whole.server.get(), whole.client.get(),
                     counter_of_connections(whole.addressing().http.listen),
                     whole.certificate ? whole.certificate->credentials() : nullptr,
@@ -126,7 +126,7 @@ struct Agent::Impl::Inspecting : Inspector {
         const auto begin = [&](FileReceiver watched) -> std::unique_ptr<FileStream> {
             const auto way = next_hop(inspection);
             if (way && *way) {
-                return open_remote_stream(agent.rounds, *agent.transport, **way,
+                return open_remote_stream(agent.poller, *agent.transport, **way,
                                           opening_for(inspection), std::move(watched));
             }
             auto producer =
@@ -136,7 +136,7 @@ struct Agent::Impl::Inspecting : Inspector {
                 return nullptr;
             }
             return read_produced(
-                agent.rounds,
+                agent.poller,
                 [slot = stream_slots, produce = std::move(*producer)] { return produce(); },
                 std::move(watched));
         };

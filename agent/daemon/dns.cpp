@@ -48,7 +48,7 @@ Result<void> Agent::Impl::start_dns() {
                    std::move(on_response));
     };
     auto started = dns::DnsServer::start(
-        config_.dns, *addresses, {ask_catalog, [this](RequestHandle asked) { abandon(asked); }});
+        config_.dns, *addresses, {ask_catalog, [this](RequestHandle handle) { abandon(handle); }});
     if (!started) return tl::unexpected{started.error()};
     dns_server = std::move(*started);
     for (const io::Ip& address : *addresses) {

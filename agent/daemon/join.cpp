@@ -24,7 +24,7 @@ void add(std::string& list, const std::string& one) { list += (list.empty() ? ""
 
 }  // namespace
 
-Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& told) {
+Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& configured) {
     if (!join) {
         return fail(
             Errc::invalid_argument,
@@ -32,7 +32,7 @@ Result<JoinOutcome> Agent::Impl::join_servers(const std::vector<std::string>& to
             "ports.serf to a free port");
     }
     std::vector<std::string> addresses;
-    for (const auto& text : told) {
+    for (const auto& text : configured) {
         auto complete = io::complete_address(text, config_.ports.serf);
         if (!complete) return tl::unexpected{complete.error()};
         addresses.push_back(std::move(*complete));

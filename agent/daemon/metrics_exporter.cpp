@@ -204,7 +204,7 @@ struct Exporter::Impl {
     std::unique_ptr<Poller::Handle> pushing;
 };
 
-Exporter::Exporter(const Config& config, Poller& rounds, Sources sources)
+Exporter::Exporter(const Config& config, Poller& poller, Sources sources)
     : impl_{std::make_unique<Impl>(config, std::move(sources))} {
     const Telemetry& configured = impl_->telemetry;
     if (impl_->sources.client != nullptr)
@@ -217,7 +217,7 @@ Exporter::Exporter(const Config& config, Poller& rounds, Sources sources)
                                   StatsdLines{true, configured.datadog_tags});
     }
     if (impl_->sinks.empty()) return;
-    impl_->pushing = rounds.begin([impl = impl_.get()] {
+    impl_->pushing = poller.begin([impl = impl_.get()] {
         if (!impl->is_pushing.exchange(true)) impl->worker.deliver([impl] { impl->push(); });
         return std::optional{impl->telemetry.collection_interval};
     });

@@ -30,7 +30,7 @@ public:
         std::function<std::future<std::string>()> eligibility;  // see NodeGauges
     };
 
-    Exporter(const Config& config, Poller& rounds, Sources sources);
+    Exporter(const Config& config, Poller& poller, Sources sources);
     ~Exporter();
     Exporter(const Exporter&) = delete;
     Exporter& operator=(const Exporter&) = delete;

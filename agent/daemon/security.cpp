@@ -29,7 +29,7 @@ io::TransportKey transport_key_of(const std::shared_ptr<GossipKeyring>& keyring)
 Result<void> Agent::Impl::load_secrets() {
     const SecuritySettings& security = config_.security;
     if (security.tls.http || security.tls.rpc) {
-        auto loaded = AgentCertificate::load(config_, rights, rounds);
+        auto loaded = AgentCertificate::load(config_, rights, poller);
         if (!loaded) return tl::unexpected{loaded.error()};
         certificate = std::move(*loaded);
     }

@@ -17,10 +17,10 @@ constexpr Duration monitor_heartbeat = std::chrono::seconds{1};
 
 class ProducedReading : public FileStream {
 public:
-    ProducedReading(Poller& rounds, Producer producer, FileReceiver receiver)
+    ProducedReading(Poller& poller, Producer producer, FileReceiver receiver)
         : producer_{std::move(producer)},
           receiver_{std::move(receiver)},
-          turn_{rounds.begin([this] { return poll_once(); })} {}
+          turn_{poller.begin([this] { return poll_once(); })} {}
 
 private:
     std::optional<Duration> poll_once() {
@@ -64,9 +64,9 @@ private:
 
 }  // namespace
 
-std::unique_ptr<FileStream> read_produced(Poller& rounds, Producer producer,
+std::unique_ptr<FileStream> read_produced(Poller& poller, Producer producer,
                                           FileReceiver receiver) {
-    return std::make_unique<ProducedReading>(rounds, std::move(producer), std::move(receiver));
+    return std::make_unique<ProducedReading>(poller, std::move(producer), std::move(receiver));
 }
 
 Result<Producer> log_monitor(const std::string& level, bool as_json) {

@@ -20,7 +20,7 @@ struct Produced {
 // Produces the next step of a response, and must not block.
 using Producer = std::function<Result<Produced>()>;
 
-[[nodiscard]] std::unique_ptr<FileStream> read_produced(Poller& rounds, Producer producer,
+[[nodiscard]] std::unique_ptr<FileStream> read_produced(Poller& poller, Producer producer,
                                                         FileReceiver receiver);
 
 // ---- the agent's producers

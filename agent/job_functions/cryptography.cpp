@@ -28,8 +28,8 @@ using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
 using Context = std::unique_ptr<EVP_PKEY_CTX, Freed<EVP_PKEY_CTX_free>>;
 
 // A passphrase callback that only records the call. OpenSSL's default would prompt on the terminal.
-int no_passphrase(char*, int, int, void* asked) {
-    *static_cast<bool*>(asked) = true;
+int no_passphrase(char*, int, int, void* was_called) {
+    *static_cast<bool*>(was_called) = true;
     return 0;
 }
 

@@ -50,7 +50,7 @@ std::optional<std::string> validity_warning(const io::Certificate& certificate, 
 
 Result<std::unique_ptr<AgentCertificate>> AgentCertificate::load(const Config& config,
                                                                  const PeerRights& rights,
-                                                                 Poller& rounds) {
+                                                                 Poller& poller) {
     std::unique_ptr<AgentCertificate> own{new AgentCertificate{config, rights}};
     auto credentials = own->read();
     if (!credentials) return tl::unexpected{credentials.error()};
@@ -58,7 +58,7 @@ Result<std::unique_ptr<AgentCertificate>> AgentCertificate::load(const Config& c
     if (const auto warning = chain_warning(config.security.tls, *own->credentials_);
         !warning.empty())
         log(LogLevel::warn, "tls", warning);
-    own->watch_ = rounds.begin([raw = own.get()] { return std::optional{raw->warn_of_expiry()}; });
+    own->watch_ = poller.begin([raw = own.get()] { return std::optional{raw->warn_of_expiry()}; });
     return own;
 }
 

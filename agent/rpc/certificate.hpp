@@ -20,7 +20,7 @@ public:
     // and supervise its tasks.
     [[nodiscard]] static Result<std::unique_ptr<AgentCertificate>> load(const Config& config,
                                                                         const PeerRights& rights,
-                                                                        Poller& rounds);
+                                                                        Poller& poller);
 
     [[nodiscard]] std::shared_ptr<const io::Credentials> credentials() const {
         return credentials_;

@@ -53,7 +53,7 @@ struct NodeAuthenticator::Claims : std::enable_shared_from_this<Claims> {
         request->mutable_query()->set_node(claim.node.raw());
         ask(std::move(request),
             [self = shared_from_this(), remote, claim](const server::ResponsePtr& response) {
-                self->heard(remote, claim, *response);
+                self->on_response(remote, claim, *response);
             });
     }
 
@@ -79,9 +79,9 @@ struct NodeAuthenticator::Claims : std::enable_shared_from_this<Claims> {
     RateLimitedLog refusals{"rpc"};
 };
 
-NodeAuthenticator::NodeAuthenticator(Poller& rounds, io::Transport& transport, Ask ask)
+NodeAuthenticator::NodeAuthenticator(Poller& poller, io::Transport& transport, Ask ask)
     : claims_{std::make_shared<Claims>(transport, std::move(ask))},
-      turn_{rounds.begin([claims = claims_] { return std::optional{claims->look()}; })} {}
+      turn_{poller.begin([claims = claims_] { return std::optional{claims->tick()}; })} {}
 
 void NodeAuthenticator::peer_event(const io::PeerEvent& event) {
     if (const auto* gone = std::get_if<io::PeerDisconnected>(&event)) {

@@ -19,7 +19,7 @@ public:
     using Ask = std::function<void(server::RequestPtr, std::function<void(server::ResponsePtr)>)>;
 
     // `transport` must stay valid until stop() is called.
-    NodeAuthenticator(Poller& rounds, io::Transport& transport, Ask ask);
+    NodeAuthenticator(Poller& poller, io::Transport& transport, Ask ask);
 
     void peer_event(const io::PeerEvent& event);
     void stop();

@@ -179,20 +179,20 @@ void ServerHost::moved(server::ServerInfoPtr self) {
     if (running_) engine_->deliver(server::SelfChanged{std::move(self)});
 }
 
-void ServerHost::leave(Duration patience) {
+void ServerHost::leave(Duration timeout) {
     if (!running_) return;
     auto request = std::make_shared<schema::Request>();
     auto& removal = *request->mutable_remove_peer();
     removal.set_id(Uuid::from_raw(self()->id())->text());
     removal.set_departure(schema::LEFT);
-    request->set_timeout_ns(patience.count());
+    request->set_timeout_ns(timeout.count());
     // The promise is shared because the response may arrive after this function has timed out.
     auto answered = std::make_shared<std::promise<server::ResponsePtr>>();
     auto answer = answered->get_future();
     front_end_.ask_as_server(std::move(*request), [answered](server::ResponsePtr response) {
         answered->set_value(std::move(response));
     });
-    if (answer.wait_for(patience) != std::future_status::ready) {
+    if (answer.wait_for(timeout) != std::future_status::ready) {
         log(LogLevel::warn, "server.members",
             "stopping as a member: the cluster did not confirm in time that this server may leave");
         return;

@@ -89,7 +89,7 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
 
     // Sends an ACL query. `then` receives a successful response, and `on_denied` receives any
     // error.
-    void ask(server::RequestPtr request, const OnDecision& on_denied,
+    void ask(RequestPtr request, const OnDecision& on_denied,
              std::function<void(const schema::Response&)> then) {
         const std::lock_guard lock{shutdown_guard};
         if (is_closed) return;
@@ -161,11 +161,11 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
             });
             is_idle = watched.empty();
         }
-        for (const RequestHandle asked : unwanted) servers.abandon(asked);
+        for (const RequestHandle handle : unwanted) servers.abandon(handle);
         for (auto& [id, request] : due) {
             pending[id] = servers.ask(std::move(request), [self = shared_from_this(), watch = id](
                                                               const server::ResponsePtr& response) {
-                self->heard(watch, *response);
+                self->on_response(watch, *response);
             });
         }
         return is_idle ? until_next_watch : watch_pause;
@@ -207,9 +207,9 @@ struct StreamAuthorizer::Impl : std::enable_shared_from_this<Impl> {
     const Poller::Handle* turn{};
 };
 
-StreamAuthorizer::StreamAuthorizer(Poller& rounds, Servers servers, bool is_enabled)
+StreamAuthorizer::StreamAuthorizer(Poller& poller, Servers servers, bool is_enabled)
     : is_enabled_{is_enabled}, impl_{std::make_shared<Impl>(std::move(servers))} {
-    turn_ = rounds.begin([impl = impl_] { return std::optional{impl->look()}; });
+    turn_ = poller.begin([impl = impl_] { return std::optional{impl->tick()}; });
     const std::lock_guard lock{impl_->mutex};
     impl_->turn = turn_.get();
 }

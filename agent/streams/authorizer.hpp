@@ -30,10 +30,10 @@ struct Grant {
 class StreamAuthorizer {
 public:
     struct Servers {
-        std::function<RequestHandle(server::RequestPtr, OnResponse)> ask;
+        std::function<RequestHandle(RequestPtr, OnResponse)> ask;
         std::function<void(RequestHandle)> abandon;
     };
-    StreamAuthorizer(Poller& rounds, Servers servers, bool is_enabled);
+    StreamAuthorizer(Poller& poller, Servers servers, bool is_enabled);
     ~StreamAuthorizer();
     StreamAuthorizer(const StreamAuthorizer&) = delete;
     StreamAuthorizer& operator=(const StreamAuthorizer&) = delete;

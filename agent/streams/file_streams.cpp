@@ -24,11 +24,11 @@ constexpr std::string_view file_deleted = "file deleted";
 
 class LocalFileStream : public FileStream {
 public:
-    LocalFileStream(Poller& rounds, LocalFiles files, FileRequest request, FileReceiver receiver)
+    LocalFileStream(Poller& poller, LocalFiles files, FileRequest request, FileReceiver receiver)
         : files_{std::move(files)},
           request_{std::move(request)},
           receiver_{std::move(receiver)},
-          turn_{rounds.begin([this] { return tick(); })} {}
+          turn_{poller.begin([this] { return tick(); })} {}
 
 private:
     std::optional<Duration> tick() {
@@ -81,7 +81,7 @@ using FrameReader = DelimitedReader<schema::LogStreamPiece>;
 
 class RemoteFileStream : public FileStream {
 public:
-    RemoteFileStream(Poller& rounds, io::Transport& transport, const io::Target& target,
+    RemoteFileStream(Poller& poller, io::Transport& transport, const io::Target& target,
                      const std::string& opening, FileReceiver receiver)
         : receiver_{std::move(receiver)}, inbox_{std::make_shared<Inbox>()} {
         io::StreamHandlers handlers;
@@ -97,7 +97,7 @@ public:
             if (arriving->turn != nullptr) arriving->turn->soon();
         };
         stream_.emplace(transport.open_stream(target, opening, std::move(handlers)));
-        turn_ = rounds.begin([this] { return tick(); });
+        turn_ = poller.begin([this] { return tick(); });
         const std::lock_guard lock{inbox_->mutex};
         inbox_->turn = turn_.get();
         turn_->soon();  // data may have arrived since the first tick
@@ -161,16 +161,16 @@ private:
 
 }  // namespace
 
-std::unique_ptr<FileStream> read_local_files(Poller& rounds, LocalFiles files, FileRequest request,
+std::unique_ptr<FileStream> read_local_files(Poller& poller, LocalFiles files, FileRequest request,
                                              FileReceiver receiver) {
-    return std::make_unique<LocalFileStream>(rounds, std::move(files), std::move(request),
+    return std::make_unique<LocalFileStream>(poller, std::move(files), std::move(request),
                                              std::move(receiver));
 }
 
-std::unique_ptr<FileStream> open_remote_stream(Poller& rounds, io::Transport& transport,
+std::unique_ptr<FileStream> open_remote_stream(Poller& poller, io::Transport& transport,
                                                const io::Target& target, const std::string& opening,
                                                FileReceiver receiver) {
-    return std::make_unique<RemoteFileStream>(rounds, transport, target, opening,
+    return std::make_unique<RemoteFileStream>(poller, transport, target, opening,
                                               std::move(receiver));
 }
 

@@ -16,11 +16,11 @@ struct LocalFiles {
     HasEnded has_ended;     // set if the request follows a task's log
 };
 // A stream that follows a task's log ends once the task has ended and will not restart.
-[[nodiscard]] std::unique_ptr<FileStream> read_local_files(Poller& rounds, LocalFiles files,
+[[nodiscard]] std::unique_ptr<FileStream> read_local_files(Poller& poller, LocalFiles files,
                                                            FileRequest request,
                                                            FileReceiver receiver);
 // Opens a stream to `target`. `opening` is the encoded request (see node_request.hpp).
-[[nodiscard]] std::unique_ptr<FileStream> open_remote_stream(Poller& rounds,
+[[nodiscard]] std::unique_ptr<FileStream> open_remote_stream(Poller& poller,
                                                              io::Transport& transport,
                                                              const io::Target& target,
                                                              const std::string& opening,

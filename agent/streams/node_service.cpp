@@ -19,7 +19,7 @@ namespace drover::agent {
 
 struct NodeService::Impl {
     Impl(Poller& looks, std::string node, Local local, bool is_server)
-        : rounds{looks},
+        : poller{looks},
           local_node{std::move(node)},
           here{std::move(local)},
           forwards{is_server},
@@ -50,7 +50,7 @@ struct NodeService::Impl {
     void proxy_to(io::Transport& transport, const io::Target& next, const std::string& opening,
                   const Grant& grant, const io::Stream& stream);
 
-    Poller& rounds;
+    Poller& poller;
     std::string local_node;
     Local here;
     bool forwards{};
@@ -167,7 +167,7 @@ void NodeService::Impl::serve_file(FileRequest request, const Grant& grant,
     }
     serve_here(stream, [&](FileReceiver receiver) {
         return access.read(grant, std::move(receiver), [&](FileReceiver watched) {
-            return read_local_files(rounds, std::move(files), std::move(request),
+            return read_local_files(poller, std::move(files), std::move(request),
                                     std::move(watched));
         });
     });
@@ -275,8 +275,8 @@ void NodeService::Impl::proxy_to(io::Transport& transport, const io::Target& nex
     });
 }
 
-NodeService::NodeService(Poller& rounds, std::string local_node, Local here, bool forwards)
-    : impl_{std::make_unique<Impl>(rounds, std::move(local_node), std::move(here), forwards)} {}
+NodeService::NodeService(Poller& poller, std::string local_node, Local here, bool forwards)
+    : impl_{std::make_unique<Impl>(poller, std::move(local_node), std::move(here), forwards)} {}
 
 NodeService::~NodeService() { close(); }
 

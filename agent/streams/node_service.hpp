@@ -30,7 +30,7 @@ public:
         std::function<std::unique_ptr<ExecStream>(ExecRequest operation, CommandReceiver receiver)>
             run;
         // ask and abandon work as in Backend. They send the ACL queries to the servers.
-        std::function<RequestHandle(server::RequestPtr, OnResponse)> ask;
+        std::function<RequestHandle(RequestPtr, OnResponse)> ask;
         std::function<void(RequestHandle)> abandon;
         bool checks_access{};
         const std::atomic<Inspector*>* inspector{};  // holds null while the agent starts
@@ -38,7 +38,7 @@ public:
 
     // `local_node` is this agent's node id, if the agent is a client. If `forwards` is set, streams
     // for other nodes are forwarded over the connections that those nodes have dialled.
-    NodeService(Poller& rounds, std::string local_node, Local here, bool forwards);
+    NodeService(Poller& poller, std::string local_node, Local here, bool forwards);
     ~NodeService();
     NodeService(const NodeService&) = delete;
     NodeService& operator=(const NodeService&) = delete;

@@ -148,10 +148,10 @@ void Qemu::isolate(const TaskSpec& spec, TaskOrder& order) const {
     if (order.user.empty()) order.user = "root";
     // For directory-backed disks, QEMU uses /var/tmp if TMPDIR is unset or /tmp, and the isolated
     // root has no /var/tmp.
-    const bool told = std::ranges::any_of(order.environment, [](const std::string& variable) {
+    const bool configured = std::ranges::any_of(order.environment, [](const std::string& variable) {
         return variable.starts_with("TMPDIR=");
     });
-    if (!told) order.environment.emplace_back("TMPDIR=/alloc/tmp");
+    if (!configured) order.environment.emplace_back("TMPDIR=/alloc/tmp");
     complete_isolated(order);
 }
 
@@ -189,14 +189,14 @@ DriverFingerprint Qemu::fingerprint() {
     const auto found = emulators();
     const std::string usual =
         holds(found, default_emulator) || found.empty() ? default_emulator : found.front();
-    const std::string told =
+    const std::string configured =
         found.empty() ? "" : version_text(find_host_program(usual), "--version");
     // The output looks like "QEMU emulator version 7.2.17 (Debian ...)".
     constexpr std::string_view before = "version ";
-    const std::size_t begin = told.find(before);
+    const std::size_t begin = configured.find(before);
     if (begin == std::string::npos)
         return {Health::undetected, "no " + usual + " in the agent's PATH; install QEMU", {}};
-    const std::string rest = told.substr(begin + before.size());
+    const std::string rest = configured.substr(begin + before.size());
     std::string names;
     for (const std::string& name : found) names += (names.empty() ? "" : ",") + name;
     return {Health::healthy,

@@ -16,12 +16,13 @@ std::int64_t AllocationRunner::finished_at() const {
 
 bool AllocationRunner::note_disk_use(std::uint64_t bytes, Turn& turn) {
     constexpr std::uint64_t mib = 1024 * 1024;
-    const std::int64_t asked = assignment_.group().ephemeral_disk().size_mb();
-    if (disk_use_noted_ || asked <= 0 || bytes / mib <= static_cast<std::uint64_t>(asked)) {
+    const std::int64_t requested = assignment_.group().ephemeral_disk().size_mb();
+    if (disk_use_noted_ || requested <= 0 || bytes / mib <= static_cast<std::uint64_t>(requested)) {
         return false;
     }
     disk_use_noted_ = true;
-    for (auto& [name, task] : tasks_) task.note(events::disk_exceeded(bytes / mib, asked), turn);
+    for (auto& [name, task] : tasks_)
+        task.note(events::disk_exceeded(bytes / mib, requested), turn);
     return true;
 }
 

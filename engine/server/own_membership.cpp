@@ -5,8 +5,8 @@
 
 namespace drover::server {
 
-bool OwnMembership::stay(Ticket asked) {
-    if (leaving_ != asked) return false;
+bool OwnMembership::stay(Ticket ticket) {
+    if (leaving_ != ticket) return false;
     leaving_.reset();
     return true;
 }

@@ -27,10 +27,10 @@ public:
     // Whether the host has asked to leave. The server then does not rejoin until it is restarted.
     [[nodiscard]] bool leaves() const { return leaving_.has_value(); }
 
-    void want_to_leave(Ticket asked) { leaving_ = asked; }
+    void want_to_leave(Ticket ticket) { leaving_ = ticket; }
     // Cancels the leave after its request was rejected. Returns false if the ticket is not that of
     // the leave request.
-    [[nodiscard]] bool stay(Ticket asked);
+    [[nodiscard]] bool stay(Ticket ticket);
 
     // Handles another server's notice that this server is not a member. The notice counts only if
     // it is newer than the local log. On `taken_out`, the caller must call take_out().

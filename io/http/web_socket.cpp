@@ -144,8 +144,8 @@ void WebSocket::State::shut() {
 void WebSocket::State::broke(const error_code& error) {
     if (shutting) return;  // the close handshake calls finish()
     if (error != websocket::error::closed) return finish({1006, error.message()});
-    const websocket::close_reason told = line->stream.reason();
-    finish({told.code, std::string{told.reason.data(), told.reason.size()}});
+    const websocket::close_reason received = line->stream.reason();
+    finish({received.code, std::string{received.reason.data(), received.reason.size()}});
 }
 
 void WebSocket::State::finish(WebSocketEnd end) {
@@ -156,8 +156,8 @@ void WebSocket::State::finish(WebSocketEnd end) {
         ended->stream.next_layer().close();
     }
     if (!writing) messages.clear();
-    const WebSocketHandlers told = std::exchange(handlers, {});
-    if (told.on_end) told.on_end(std::move(end));
+    const WebSocketHandlers received = std::exchange(handlers, {});
+    if (received.on_end) received.on_end(std::move(end));
     if (const auto after = std::exchange(on_over, nullptr)) after();
 }
 

@@ -123,16 +123,16 @@ void warn_about_auth_method(const JsonValue& json) {
 
 // ---- create and update
 
-Result<JsonValue> read_method_config(const std::string& told) {
-    const bool is_file = told.starts_with('@');
-    const auto source = is_file || told == "-" ? read_source(is_file ? told.substr(1) : told)
-                                               : Result<std::string>{told};
+Result<JsonValue> read_method_config(const std::string& given) {
+    const bool is_file = given.starts_with('@');
+    const auto source = is_file || given == "-" ? read_source(is_file ? given.substr(1) : given)
+                                                : Result<std::string>{given};
     if (!source) return tl::unexpected{source.error()};
     auto json = schema::parse_json(*source, {.rejects_invalid_text = true});
     if (json && json->object() != nullptr) return json;
     return fail(Errc::invalid_argument,
                 (json ? "it is not a JSON object" : json.error().message) +
-                    (is_file || told == "-" ? "" : "; write @FILE to read a file"));
+                    (is_file || given == "-" ? "" : "; write @FILE to read a file"));
 }
 
 // Overwrites the fields of `method` that the flags set, and sends the method to the servers.
@@ -143,13 +143,13 @@ int write_method_by_flags(const Invocation& invocation, JsonValue method,
          {std::pair{"type", "Type"}, std::pair{"token-locality", "TokenLocality"},
           std::pair{"token-name-format", "TokenNameFormat"},
           std::pair{"max-token-ttl", "MaxTokenTTL"}}) {
-        if (const std::string* told = flags.value(flag)) method.set(member, *told);
+        if (const std::string* given = flags.value(flag)) method.set(member, *given);
     }
     if (text(method, "Type") == "oidc") method.set("Type", "OIDC");
     if (text(method, "Type") == "jwt") method.set("Type", "JWT");
     method.set("Default", flags.on("default", truth(method, "Default")));
-    if (const std::string* told = flags.value("config")) {
-        auto config = read_method_config(*told);
+    if (const std::string* given = flags.value("config")) {
+        auto config = read_method_config(*given);
         if (!config) return report_error("Error reading -config: " + config.error().message);
         method.set("Config", std::move(*config));
     }
@@ -164,8 +164,8 @@ int write_method_by_flags(const Invocation& invocation, JsonValue method,
 
 int auth_method_create(const Invocation& invocation) {
     for (const char* flag : {"name", "type", "token-locality", "max-token-ttl", "config"}) {
-        const std::string* told = invocation.flags.value(flag);
-        if (told == nullptr || told->empty()) {
+        const std::string* given = invocation.flags.value(flag);
+        if (given == nullptr || given->empty()) {
             return report_error(std::string{"An auth method needs -"} + flag +
                                 ". `drover acl auth-method create -help` says more.");
         }

@@ -38,9 +38,9 @@ bool take_binding_rule_flags(const Flags& flags, JsonValue& rule) {
          {std::pair{"auth-method", "AuthMethod"}, std::pair{"description", "Description"},
           std::pair{"selector", "Selector"}, std::pair{"bind-type", "BindType"},
           std::pair{"bind-name", "BindName"}}) {
-        const std::string* told = flags.value(flag);
-        if (told != nullptr) rule.set(member, *told);
-        has_taken = has_taken || told != nullptr;
+        const std::string* given = flags.value(flag);
+        if (given != nullptr) rule.set(member, *given);
+        has_taken = has_taken || given != nullptr;
     }
     return has_taken;
 }

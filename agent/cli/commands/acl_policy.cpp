@@ -37,11 +37,11 @@ Result<JsonValue> workload_of_flags(const Flags& flags) {
     for (const auto& [flag, member] :
          {std::pair{"namespace", "Namespace"}, std::pair{"job", "JobID"},
           std::pair{"group", "Group"}, std::pair{"task", "Task"}}) {
-        const std::string* const told = flags.value(flag);
-        if (told == nullptr || told->empty()) {
+        const std::string* const given = flags.value(flag);
+        if (given == nullptr || given->empty()) {
             missing = flag;
         } else if (missing.empty()) {
-            workload.emplace_back(member, *told);
+            workload.emplace_back(member, *given);
         } else {
             return fail(Errc::invalid_argument,
                         "-" + missing + " is required if -" + flag + " is set");

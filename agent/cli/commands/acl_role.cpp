@@ -37,8 +37,8 @@ int print_acl_role(const Invocation& invocation, const JsonValue& role) {
 // Returns the role with the flags applied. Policies from -policy are added to the existing ones.
 JsonValue role_with_flags(const Flags& flags, const JsonValue& role) {
     const auto told_or_kept = [&](std::string_view flag, std::string_view member) {
-        const std::string* const told = flags.value(flag);
-        return told == nullptr ? text(role, member) : *told;
+        const std::string* const given = flags.value(flag);
+        return given == nullptr ? text(role, member) : *given;
     };
     JsonValue::Array policies = list(role, "Policies");
     for (const std::string& name : flags.values("policy"))

@@ -33,11 +33,11 @@ namespace {
 constexpr Duration leave_patience = std::chrono::seconds{10};
 
 Result<void> take_duration(const Flags& flags, std::string_view flag, Duration& target) {
-    const std::string* const told = flags.value(flag);
-    if (told == nullptr) return {};
-    const auto duration = parse_duration(*told);
+    const std::string* const given = flags.value(flag);
+    if (given == nullptr) return {};
+    const auto duration = parse_duration(*given);
     if (!duration || duration->count() <= 0) {
-        return fail(Errc::invalid_argument, "-" + std::string{flag} + " \"" + *told +
+        return fail(Errc::invalid_argument, "-" + std::string{flag} + " \"" + *given +
                                                 "\": write a duration such as 1s or 5m");
     }
     target = *duration;
@@ -46,20 +46,20 @@ Result<void> take_duration(const Flags& flags, std::string_view flag, Duration& 
 
 template <class Integer>
 Result<void> take_number(const Flags& flags, std::string_view flag, Integer& target) {
-    const std::string* const told = flags.value(flag);
-    if (told == nullptr) return {};
-    const auto number = hcl::Number::parse(*told);
+    const std::string* const given = flags.value(flag);
+    if (given == nullptr) return {};
+    const auto number = hcl::Number::parse(*given);
     const auto whole = number ? number->as_int64() : std::nullopt;
     if (!whole || *whole < 0 || *whole > 1000) {
         return fail(Errc::invalid_argument,
-                    "-" + std::string{flag} + " \"" + *told + "\": must be a small whole number");
+                    "-" + std::string{flag} + " \"" + *given + "\": must be a small whole number");
     }
     target = static_cast<Integer>(*whole);
     return {};
 }
 
 void take_text(const Flags& flags, std::string_view flag, std::string& target) {
-    if (const std::string* told = flags.value(flag)) target = *told;
+    if (const std::string* given = flags.value(flag)) target = *given;
 }
 
 void take_list(const Flags& flags, std::string_view flag, std::vector<std::string>& target) {
@@ -71,8 +71,8 @@ Result<void> apply_join_flags(Config& config, const Flags& flags) {
     JoinBlock& join = config.server.enabled ? config.server.join : config.client.join;
     take_list(flags, "join", join.start);
     take_list(flags, "retry-join", join.retry);
-    for (const std::string& told : flags.values("servers")) {
-        std::istringstream addresses{told};
+    for (const std::string& given : flags.values("servers")) {
+        std::istringstream addresses{given};
         for (std::string one; std::getline(addresses, one, ',');) {
             if (!one.empty()) config.client.servers.push_back(one);
         }
@@ -83,12 +83,12 @@ Result<void> apply_join_flags(Config& config, const Flags& flags) {
 }
 
 Result<void> apply_dns_flag(DnsBlock& dns, const Flags& flags) {
-    const std::string* const told = flags.value("dns-port");
-    if (told == nullptr) return {};
-    const auto number = hcl::Number::parse(*told);
+    const std::string* const given = flags.value("dns-port");
+    if (given == nullptr) return {};
+    const auto number = hcl::Number::parse(*given);
     const auto port = number ? number->as_int64() : std::nullopt;
     if (!port || *port < 1 || *port > UINT16_MAX)
-        return fail(Errc::invalid_argument, "-dns-port \"" + *told + "\": write 1 to 65535");
+        return fail(Errc::invalid_argument, "-dns-port \"" + *given + "\": write 1 to 65535");
     dns.port = static_cast<std::uint16_t>(*port);
     dns.enabled = true;
     return {};
@@ -146,18 +146,18 @@ void print_banner(const Agent& agent) {
     std::string bound;
     for (const auto& where : addresses.http.listen)
         bound += (bound.empty() ? "HTTP: " : ", ") + where;
-    std::string told = "HTTP: " + agent.http_address();
+    std::string given = "HTTP: " + agent.http_address();
     if (config.server.enabled) {
         bound +=
             "; RPC: " + addresses.rpc.listen.front() + "; Serf: " + addresses.serf.listen.front();
-        told += "; RPC: " + addresses.rpc.advertised + "; Serf: " + addresses.serf.advertised;
+        given += "; RPC: " + addresses.rpc.advertised + "; Serf: " + addresses.serf.advertised;
     }
     std::string files;
     for (const auto& file : config.files) files += (files.empty() ? "" : ", ") + file;
     std::cout << "==> Loaded configuration from " << (files.empty() ? "no files" : files) << "\n"
               << "==> Drover agent configuration:\n\n"
               << key_values(
-                     {{"           Advertise Addrs", told},
+                     {{"           Advertise Addrs", given},
                       {"                Bind Addrs", bound},
                       {"                    Client", config.client.enabled ? "true" : "false"},
                       {"                  Data Dir", config.data_dir},
@@ -237,9 +237,9 @@ int agent_command(const Invocation& invocation) {
         }
         manager.stopping();
         if (received != SIGUSR2) std::cout << "==> Caught signal: " << strsignal(received) << "\n";
-        const Config& told = (*agent)->config();
-        if ((received == SIGINT && told.leave_on_interrupt) ||
-            (received == SIGTERM && told.leave_on_terminate)) {
+        const Config& given = (*agent)->config();
+        if ((received == SIGINT && given.leave_on_interrupt) ||
+            (received == SIGTERM && given.leave_on_terminate)) {
             leave(**agent, signals, waiting);
         }
         break;

@@ -130,18 +130,19 @@ int follow_events(const Invocation& invocation) {
     for (const std::string& topic : flags.values("topic")) parameters.emplace_back("topic", topic);
     std::int64_t left = *wanted;
     std::string problem;
-    const auto done =
-        stream_objects(*invocation.api, "/v1/event/stream", parameters, [&](const JsonValue& told) {
-            if (!at(told, "Error").is_null()) problem = schema::print_json(at(told, "Error"));
-            for (const JsonValue& event : list(told, "Events")) {
-                if (left == 0 || !problem.empty()) break;
-                const auto line = event_line(flags, event);
-                if (line) raw_output() << *line << std::endl;
-                if (!line) problem = "-t: " + line.error().message;
-                --left;
-            }
-            return left > 0 && problem.empty() && raw_output().good();
-        });
+    const auto done = stream_objects(*invocation.api, "/v1/event/stream", parameters,
+                                     [&](const JsonValue& message) {
+                                         if (!at(message, "Error").is_null())
+                                             problem = schema::print_json(at(message, "Error"));
+                                         for (const JsonValue& event : list(message, "Events")) {
+                                             if (left == 0 || !problem.empty()) break;
+                                             const auto line = event_line(flags, event);
+                                             if (line) raw_output() << *line << std::endl;
+                                             if (!line) problem = "-t: " + line.error().message;
+                                             --left;
+                                         }
+                                         return left > 0 && problem.empty() && raw_output().good();
+                                     });
     if (problem.empty() && !done) problem = done.error().message;
     if (problem.empty() && left > 0 && raw_output().good())
         problem = "the agent has ended the stream";

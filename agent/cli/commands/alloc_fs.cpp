@@ -49,13 +49,14 @@ int print_files(const Invocation& invocation, const JsonValue::Array& files) {
 // Parses a flag's value as a count. Prints an error and returns nullopt if the value is invalid.
 std::optional<std::int64_t> count_of(const Invocation& invocation, const char* flag,
                                      std::int64_t absent) {
-    const std::string* const told = invocation.flags.value(flag);
-    if (told == nullptr) return absent;
+    const std::string* const given = invocation.flags.value(flag);
+    if (given == nullptr) return absent;
     std::int64_t count = 0;
-    const char* const end = told->data() + told->size();
-    const auto [stop, error] = std::from_chars(told->data(), end, count);
+    const char* const end = given->data() + given->size();
+    const auto [stop, error] = std::from_chars(given->data(), end, count);
     if (error == std::errc{} && stop == end && count >= 0) return count;
-    report_error(std::string{"-"} + flag + " must be a number of 0 or more, not \"" + *told + "\"");
+    report_error(std::string{"-"} + flag + " must be a number of 0 or more, not \"" + *given +
+                 "\"");
     return std::nullopt;
 }
 

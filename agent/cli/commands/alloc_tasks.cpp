@@ -18,11 +18,11 @@ std::string named_task(const Invocation& invocation) {
     return invocation.arguments().size() == 2 ? invocation.arguments()[1] : std::string{};
 }
 
-int tell(const Invocation& invocation, const std::string& what, const JsonValue& wish) {
+int tell(const Invocation& invocation, const std::string& what, const JsonValue& request) {
     const auto allocation = allocation_to_act_on(invocation, "alloc " + what);
     if (!allocation) return 1;
-    const auto reply =
-        invocation.api->put("/v1/client/allocation/" + text(*allocation, "ID") + "/" + what, wish);
+    const auto reply = invocation.api->put(
+        "/v1/client/allocation/" + text(*allocation, "ID") + "/" + what, request);
     return reply ? 0
                  : report_error("Failed to " + (what == "gc" ? "collect" : what) +
                                 " allocation: " + reply.error().message);
@@ -37,10 +37,10 @@ int alloc_restart(const Invocation& invocation) {
 }
 
 int alloc_signal(const Invocation& invocation) {
-    const auto* const told = invocation.flags.value("s");
+    const auto* const given = invocation.flags.value("s");
     return tell(invocation, "signal",
                 JsonValue::Object{{"Task", named_task(invocation)},
-                                  {"Signal", told != nullptr ? *told : std::string{"SIGKILL"}}});
+                                  {"Signal", given != nullptr ? *given : std::string{"SIGKILL"}}});
 }
 
 int show_hours(const Invocation& invocation) {
@@ -56,12 +56,12 @@ int show_hours(const Invocation& invocation) {
 }
 
 int alloc_pause(const Invocation& invocation) {
-    const auto* const told = invocation.flags.value("state");
+    const auto* const given = invocation.flags.value("state");
     if (invocation.flags.on("status")) {
-        if (told == nullptr) return show_hours(invocation);
+        if (given == nullptr) return show_hours(invocation);
         return report_error("-status and -state exclude each other: leave one of them out");
     }
-    const std::string state = told != nullptr ? *told : "pause";
+    const std::string state = given != nullptr ? *given : "pause";
     if (state != "pause" && state != "run" && state != "scheduled")
         return report_error("-state must be pause, run or scheduled, not \"" + state + "\"");
     return tell(invocation, "pause",

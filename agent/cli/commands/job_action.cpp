@@ -14,7 +14,7 @@ namespace {
 
 using schema::JsonValue;
 
-std::string told(const Invocation& invocation, const char* flag) {
+std::string given(const Invocation& invocation, const char* flag) {
     const std::string* const value = invocation.flags.value(flag);
     return value == nullptr ? std::string{} : *value;
 }
@@ -48,7 +48,7 @@ std::string running_allocation(const Invocation& invocation, const std::string& 
 }
 
 int job_action(const Invocation& invocation) {
-    const std::string wanted_job = told(invocation, "job");
+    const std::string wanted_job = given(invocation, "job");
     if (wanted_job.empty())
         return report_error("-job is missing: name the job that defines the action");
     const auto options = session_options(invocation.flags);
@@ -60,7 +60,7 @@ int job_action(const Invocation& invocation) {
     JsonValue::Array actions = elements(reply->json);
     if (invocation.arguments().empty()) return print_actions(actions);
     const std::string& name = invocation.arguments()[0];
-    const std::string task = told(invocation, "task"), group = told(invocation, "group");
+    const std::string task = given(invocation, "task"), group = given(invocation, "group");
     std::erase_if(actions, [&](const JsonValue& one) {
         return text(one, "Name") != name || (!task.empty() && text(one, "TaskName") != task) ||
                (!group.empty() && text(one, "TaskGroupName") != group);
@@ -73,7 +73,7 @@ int job_action(const Invocation& invocation) {
         return report_error("Several tasks have the action \"" + name +
                             "\"; select one with -group and -task");
     }
-    std::string allocation = told(invocation, "alloc");
+    std::string allocation = given(invocation, "alloc");
     if (allocation.empty()) {
         allocation = running_allocation(invocation, path, text(actions[0], "TaskGroupName"));
     } else {

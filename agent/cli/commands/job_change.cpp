@@ -26,13 +26,13 @@ std::string path_of(const std::string& id) { return "/v1/job/" + segment(id); }
 
 // Resolves a version number or a version tag to the version number.
 std::optional<std::int64_t> version_named(const Invocation& invocation, const std::string& id,
-                                          const std::string& told) {
-    if (const auto number = whole_number(told)) return number;
+                                          const std::string& given) {
+    if (const auto number = whole_number(given)) return number;
     const auto reply = invocation.api->get(path_of(id) + "/versions");
     if (!reply) return std::nullopt;
     for (const auto& version : list(reply->json, "Versions")) {
         const JsonValue& tag = at(version, "VersionTag");
-        if (!tag.is_null() && text(tag, "Name") == told) return integer(version, "Version");
+        if (!tag.is_null() && text(tag, "Name") == given) return integer(version, "Version");
     }
     return std::nullopt;
 }
@@ -96,11 +96,11 @@ int job_eval(const Invocation& invocation) {
 int job_revert(const Invocation& invocation) {
     const auto job = find_job(invocation, invocation.arguments()[0]);
     if (!job) return 1;
-    const std::string& told = invocation.arguments()[1];
+    const std::string& given = invocation.arguments()[1];
     const std::string id = text(*job, "ID");
-    const auto version = version_named(invocation, id, told);
+    const auto version = version_named(invocation, id, given);
     if (!version) {
-        return report_error("\"" + told +
+        return report_error("\"" + given +
                             "\" is not a version: give a number or a tag that `job history` shows");
     }
     const auto reply =
@@ -117,9 +117,9 @@ int job_scale(const Invocation& invocation) {
     if (!job) return 1;
     const std::string group = group_to_scale(invocation, *job);
     if (group.empty()) return 1;
-    const std::string& told = invocation.arguments().back();
-    const auto count = whole_number(told);
-    if (!count) return report_error("\"" + told + "\" is not a count: give a number, 0 or more");
+    const std::string& given = invocation.arguments().back();
+    const auto count = whole_number(given);
+    if (!count) return report_error("\"" + given + "\" is not a count: give a number, 0 or more");
     const std::string id = text(*job, "ID");
     JsonValue body = JsonValue::Object{
         {"Count", *count},
@@ -158,18 +158,18 @@ int job_promote(const Invocation& invocation) {
 }
 
 // Asks for confirmation if the user gave only a prefix of the job's ID.
-bool means_it(const Invocation& invocation, const std::string& told, const std::string& id) {
-    if (told == id) return true;
+bool means_it(const Invocation& invocation, const std::string& given, const std::string& id) {
+    if (given == id) return true;
     if (confirms(invocation, "Are you sure you want to stop job \"" + id + "\"?")) return true;
     std::cout << "Cancelling job stop\n";
     return false;
 }
 
-int stop_one(const Invocation& invocation, const std::string& told) {
-    const auto job = job_to_act_on(invocation, told);
+int stop_one(const Invocation& invocation, const std::string& given) {
+    const auto job = job_to_act_on(invocation, given);
     if (!job) return 1;
     const std::string id = text(*job, "ID");
-    if (!means_it(invocation, told, id)) return 0;
+    if (!means_it(invocation, given, id)) return 0;
     Parameters parameters;
     if (invocation.flags.on("purge")) parameters.emplace_back("purge", "true");
     if (invocation.flags.on("no-shutdown-delay"))

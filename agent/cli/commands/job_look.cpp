@@ -15,8 +15,8 @@ using schema::JsonValue;
 std::string path_of(const std::string& id) { return "/v1/job/" + segment(id); }
 
 int print_source(const Invocation& invocation, const JsonValue& job) {
-    const auto* const told = invocation.flags.value("version");
-    const std::string version = told != nullptr ? *told : std::to_string(integer(job, "Version"));
+    const auto* const given = invocation.flags.value("version");
+    const std::string version = given != nullptr ? *given : std::to_string(integer(job, "Version"));
     const auto reply = invocation.api->get("/v1/job/" + segment(text(job, "ID")) + "/submission",
                                            {{"version", version}});
     if (!reply) return report_error("Error retrieving the job's source: " + reply.error().message);

@@ -23,49 +23,49 @@ namespace {
 
 using schema::JsonValue;
 
-struct RestartWishes {
+struct RestartOptions {
     std::size_t batch_size = 1;
     bool is_percentage = false;
     Duration wait{};
     bool asks_between = false, fails_on_error = false;
 };
 
-Result<void> read_batch_size(const std::string& told, RestartWishes& wishes) {
-    wishes.is_percentage = told.ends_with('%');
-    const char* const end = told.data() + told.size() - (wishes.is_percentage ? 1 : 0);
-    const auto [stop, error] = std::from_chars(told.data(), end, wishes.batch_size);
-    if (error == std::errc{} && stop == end && wishes.batch_size > 0) return {};
-    return fail(Errc::invalid_argument, "Invalid -batch-size value \"" + told +
+Result<void> read_batch_size(const std::string& given, RestartOptions& options) {
+    options.is_percentage = given.ends_with('%');
+    const char* const end = given.data() + given.size() - (options.is_percentage ? 1 : 0);
+    const auto [stop, error] = std::from_chars(given.data(), end, options.batch_size);
+    if (error == std::errc{} && stop == end && options.batch_size > 0) return {};
+    return fail(Errc::invalid_argument, "Invalid -batch-size value \"" + given +
                                             "\": write a number above 0, or a share such as 25%");
 }
 
-Result<RestartWishes> read_restart_wishes(const Flags& flags) {
-    RestartWishes wishes;
+Result<RestartOptions> read_restart_options(const Flags& flags) {
+    RestartOptions options;
     const auto wrong = [](const std::string& why) { return fail(Errc::invalid_argument, why); };
-    if (const auto read = read_batch_size(flags.value_or("batch-size", "1"), wishes); !read)
+    if (const auto read = read_batch_size(flags.value_or("batch-size", "1"), options); !read)
         return tl::unexpected{read.error()};
-    wishes.asks_between = flags.value_or("batch-wait", "") == "ask";
-    if (!wishes.asks_between) {
+    options.asks_between = flags.value_or("batch-wait", "") == "ask";
+    if (!options.asks_between) {
         const auto wait = flags.duration("batch-wait", {});
         if (!wait) return wrong(wait.error().message + ", or ask");
-        wishes.wait = *wait;
+        options.wait = *wait;
     }
     const std::string on_error = flags.value_or("on-error", "ask");
     if (on_error != "ask" && on_error != "fail")
         return wrong("Invalid -on-error value \"" + on_error + "\": write ask or fail");
-    wishes.fails_on_error = on_error == "fail";
+    options.fails_on_error = on_error == "fail";
     for (const char* const other : {"all-tasks", "reschedule"}) {
         if (flags.on(other) && flags.value("task") != nullptr)
             return wrong("-" + std::string{other} + " and -task exclude each other");
     }
-    if (flags.on("yes") || ::isatty(STDIN_FILENO) != 0) return wishes;
-    if (wishes.asks_between)
+    if (flags.on("yes") || ::isatty(STDIN_FILENO) != 0) return options;
+    if (options.asks_between)
         return wrong("Invalid -batch-wait value \"ask\": there is no terminal; write a duration");
-    if (!wishes.fails_on_error) {
+    if (!options.fails_on_error) {
         return wrong(
             "Invalid -on-error value \"ask\": there is no terminal; give -on-error=fail or -yes");
     }
-    return wishes;
+    return options;
 }
 
 // Maps each group to restart to its tasks that -task selects. The lists are empty without -task.
@@ -135,7 +135,7 @@ const JsonValue* successor_of(const JsonValue& old, const JsonValue::Array& stub
 
 class JobRestart {
 public:
-    JobRestart(const Invocation& invocation, const JsonValue& job, RestartWishes wishes,
+    JobRestart(const Invocation& invocation, const JsonValue& job, RestartOptions options,
                TasksByGroup groups)
         : flags_{invocation.flags},
           api_{*invocation.api},
@@ -143,7 +143,7 @@ public:
           in_namespace_{{"namespace", text(job, "Namespace")}},
           is_system_{text(job, "Type") == "system"},
           is_batch_{text(job, "Type") == "batch"},
-          wishes_{wishes},
+          options_{options},
           groups_{std::move(groups)} {}
 
     int run() {
@@ -159,9 +159,9 @@ public:
         }
         total_ = all.size();
         const std::size_t size =
-            wishes_.is_percentage
-                ? (total_ * std::min<std::size_t>(wishes_.batch_size, 100) + 99) / 100
-                : std::min(wishes_.batch_size, total_);
+            options_.is_percentage
+                ? (total_ * std::min<std::size_t>(options_.batch_size, 100) + 99) / 100
+                : std::min(options_.batch_size, total_);
         title("Restarting " + std::to_string(total_) +
               (total_ == 1 ? " allocation" : " allocations"));
         while (done_ < total_) {
@@ -351,13 +351,13 @@ private:
     }
 
     bool goes_on(bool has_failed) {
-        if (has_failed && wishes_.fails_on_error) return false;
-        if (!flags_.on("yes") && (has_failed || wishes_.asks_between) && !asks(has_failed))
+        if (has_failed && options_.fails_on_error) return false;
+        if (!flags_.on("yes") && (has_failed || options_.asks_between) && !asks(has_failed))
             return false;
-        if (wishes_.wait == Duration{}) return true;
-        title("Waiting " + drover::duration_text(wishes_.wait) +
+        if (options_.wait == Duration{}) return true;
+        title("Waiting " + drover::duration_text(options_.wait) +
               " before restarting the next batch");
-        std::this_thread::sleep_for(wishes_.wait);
+        std::this_thread::sleep_for(options_.wait);
         return true;
     }
 
@@ -374,8 +374,8 @@ private:
             if (answer == "n" || answer == "N" || answer == "no") return false;
             const auto wait = parse_duration(answer);
             if (!wait || *wait < Duration{}) continue;
-            wishes_.wait = *wait;
-            wishes_.asks_between = false;
+            options_.wait = *wait;
+            options_.asks_between = false;
             return true;
         }
     }
@@ -398,7 +398,7 @@ private:
     const Parameters in_namespace_;
     const bool is_system_, is_batch_;
     const bool is_on_terminal_ = ::isatty(STDOUT_FILENO) != 0;
-    RestartWishes wishes_;
+    RestartOptions options_;
     const TasksByGroup groups_;
     std::size_t done_ = 0, total_ = 0;
     std::vector<std::string> errors_;
@@ -407,8 +407,8 @@ private:
 
 int job_restart(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    const auto wishes = read_restart_wishes(flags);
-    if (!wishes) return report_error(wishes.error().message);
+    const auto options = read_restart_options(flags);
+    if (!options) return report_error(options.error().message);
     const auto job = find_job(invocation, invocation.arguments()[0]);
     if (!job) return 1;
     auto groups = chosen_groups(flags, *job);
@@ -417,7 +417,7 @@ int job_restart(const Invocation& invocation) {
         return report_error("Jobs of type \"sysbatch\" are not replaced; leave -reschedule out");
     if (flags.on("no-shutdown-delay") && !flags.on("reschedule"))
         std::cerr << "Warning: -no-shutdown-delay has no effect without -reschedule\n";
-    return JobRestart{invocation, *job, *wishes, std::move(*groups)}.run();
+    return JobRestart{invocation, *job, *options, std::move(*groups)}.run();
 }
 
 }  // namespace

@@ -34,10 +34,10 @@ Result<jobspec::Parsed> read_job(const Invocation& invocation) {
     if (!parsed->job.has_namespace_() && !invocation.api->namespace_name().empty()) {
         parsed->job.set_namespace_(invocation.api->namespace_name());
     }
-    if (const auto* told = invocation.flags.value("consul-namespace"))
-        parsed->job.set_consul_namespace(*told);
-    if (const auto* told = invocation.flags.value("vault-namespace"))
-        parsed->job.set_vault_namespace(*told);
+    if (const auto* given = invocation.flags.value("consul-namespace"))
+        parsed->job.set_consul_namespace(*given);
+    if (const auto* given = invocation.flags.value("vault-namespace"))
+        parsed->job.set_vault_namespace(*given);
     return parsed;
 }
 
@@ -54,9 +54,9 @@ std::string joined(const std::vector<std::string>& lines) {
 // Returns the parser's warnings, followed by the servers' warnings.
 std::string all_warnings(const jobspec::Parsed& parsed, const JsonValue& answer) {
     std::string lines = joined(parsed.warnings);
-    const std::string told = text(answer, "Warnings");
-    if (!lines.empty() && !told.empty()) lines += "\n";
-    return lines + told;
+    const std::string given = text(answer, "Warnings");
+    if (!lines.empty() && !given.empty()) lines += "\n";
+    return lines + given;
 }
 
 Parameters namespace_of(const schema::Job& job) {

@@ -29,7 +29,7 @@ namespace {
 using schema::JsonValue;
 
 constexpr const char* oidc_callback_path = "/oidc/callback";
-constexpr auto browser_patience = std::chrono::minutes{10};  // lifetime of the OIDC state
+constexpr auto browser_timeout = std::chrono::minutes{10};  // lifetime of the OIDC state
 
 tl::unexpected<Error> login_mistake(std::string message) {
     return fail(Errc::invalid_argument, std::move(message));
@@ -55,13 +55,13 @@ Result<JsonValue> method_to_log_in_with(const Invocation& invocation) {
 // ---- JWT
 
 Result<Reply> log_in_with_jwt(const Invocation& invocation, const std::string& method) {
-    const std::string* const told = invocation.flags.value("login-token");
-    if (told == nullptr)
+    const std::string* const given = invocation.flags.value("login-token");
+    if (given == nullptr)
         return login_mistake("the auth method " + method +
                              " takes a JWT; give it with -login-token");
-    auto token = told->starts_with('@') ? read_source(told->substr(1))
-                 : *told == "-"         ? read_source(*told)
-                                        : Result<std::string>{*told};
+    auto token = given->starts_with('@') ? read_source(given->substr(1))
+                 : *given == "-"         ? read_source(*given)
+                                         : Result<std::string>{*given};
     if (!token) return tl::unexpected{token.error()};
     token->erase(0, token->find_first_not_of(" \t\r\n"));
     token->erase(token->find_last_not_of(" \t\r\n") + 1);
@@ -102,7 +102,7 @@ public:
 
     [[nodiscard]] std::optional<io::HttpFields> wait() {
         std::unique_lock lock{mutex_};
-        came_.wait_for(lock, browser_patience, [&] { return query_.has_value(); });
+        came_.wait_for(lock, browser_timeout, [&] { return query_.has_value(); });
         return query_;
     }
 
@@ -153,9 +153,9 @@ Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& 
             "the auth method " + method +
             " uses OIDC and takes no -login-token; name a JWT method with -method");
     }
-    const std::string* const told = invocation.flags.value("oidc-callback-addr");
+    const std::string* const given = invocation.flags.value("oidc-callback-addr");
     io::HttpServerOptions options;
-    options.listen = told != nullptr ? *told : "localhost:4649";
+    options.listen = given != nullptr ? *given : "localhost:4649";
     options.threads = 1;
     options.connections_max = 64;
     options.body_bytes_max = 4096;
@@ -206,10 +206,10 @@ int log_in(const Invocation& invocation) {
     const auto method = method_to_log_in_with(invocation);
     if (!method) return report_acl_error("logging in", method.error());
     const std::string name = text(*method, "Name"), type = text(*method, "Type");
-    if (const std::string* told = invocation.flags.value("type");
-        told != nullptr && ::strcasecmp(told->c_str(), type.c_str()) != 0) {
+    if (const std::string* given = invocation.flags.value("type");
+        given != nullptr && ::strcasecmp(given->c_str(), type.c_str()) != 0) {
         return report_error("Error logging in: the auth method " + name + " has the type " + type +
-                            ", not " + drover::quoted(*told) + "; leave -type out");
+                            ", not " + drover::quoted(*given) + "; leave -type out");
     }
     const auto reply =
         type == "JWT" ? log_in_with_jwt(invocation, name) : log_in_with_oidc(invocation, name);

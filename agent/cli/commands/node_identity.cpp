@@ -17,7 +17,8 @@ int node_intro_create(const Invocation& invocation) {
     JsonValue wanted{JsonValue::Object{}};
     for (const auto& [flag, member] : {std::pair{"ttl", "TTL"}, std::pair{"node-name", "NodeName"},
                                        std::pair{"node-pool", "NodePool"}}) {
-        if (const std::string* const told = invocation.flags.value(flag)) wanted.set(member, *told);
+        if (const std::string* const given = invocation.flags.value(flag))
+            wanted.set(member, *given);
     }
     const auto reply = invocation.api->put("/v1/acl/identity/client-introduction-token", wanted);
     if (!reply)

@@ -42,15 +42,15 @@ Result<std::string> piped_body() {
 
 // Sets the request's address and target from the argument, which is a path or a full URL.
 void read_target(const Invocation& invocation, RawRequest& request) {
-    std::string told = invocation.arguments()[0];
+    std::string given = invocation.arguments()[0];
     request.address = invocation.api->address();
-    if (told.starts_with("http://") || told.starts_with("https://")) {
-        request.address = told.substr(0, told.find('/', told.find("//") + 2));
-        told.erase(0, request.address.size());
+    if (given.starts_with("http://") || given.starts_with("https://")) {
+        request.address = given.substr(0, given.find('/', given.find("//") + 2));
+        given.erase(0, request.address.size());
     }
     while (request.address.ends_with('/')) request.address.pop_back();
-    if (!told.starts_with('/')) request.target = "/";
-    for (const char c : told) {
+    if (!given.starts_with('/')) request.target = "/";
+    for (const char c : given) {
         const std::string one(1, c);
         request.target += c > ' ' && c < '\x7f' ? one : io::percent_encode(one);
     }

@@ -270,13 +270,16 @@ private:
             for (const std::string& topic : split_at_commas(flags_.values("event-topic")))
                 parameters.emplace_back("topic", topic == "all" ? "*" : topic);
             const std::int64_t first = next;
-            return stream_objects(api, "/v1/event/stream", parameters, [&](const JsonValue& told) {
-                if (integer(told, "Index") < first) return !capture_has_ended;
-                for (const JsonValue& event : list(told, "Events"))
-                    bundle_.add_json(name, event, false);
-                if (told.find("Index") != nullptr) next = integer(told, "Index") + 1;
-                return !capture_has_ended;
-            });
+            return stream_objects(api, "/v1/event/stream", parameters,
+                                  [&](const JsonValue& message) {
+                                      if (integer(message, "Index") < first)
+                                          return !capture_has_ended;
+                                      for (const JsonValue& event : list(message, "Events"))
+                                          bundle_.add_json(name, event, false);
+                                      if (message.find("Index") != nullptr)
+                                          next = integer(message, "Index") + 1;
+                                      return !capture_has_ended;
+                                  });
         });
     }
 

@@ -40,8 +40,8 @@ int root_keyring_rotate(const Invocation& invocation) {
     }
     Parameters parameters;
     if (invocation.flags.on("full")) parameters.emplace_back("full", "true");
-    if (const auto* const told = invocation.flags.value("algorithm"))
-        parameters.emplace_back("algo", *told);
+    if (const auto* const given = invocation.flags.value("algorithm"))
+        parameters.emplace_back("algo", *given);
     if (prepublish != nullptr) {
         const auto time = parse_duration(*prepublish);
         if (!time || *time <= Duration{} || *time > std::chrono::years{10})

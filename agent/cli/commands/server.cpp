@@ -52,8 +52,8 @@ int server_members(const Invocation& invocation) {
     }
     std::cout << columns(rows);
     for (const auto& member : members) {
-        const std::string trouble = text(at(member, "Tags"), "trouble");
-        if (!trouble.empty()) std::cerr << "\nWarning: " << trouble << "\n";
+        const std::string problem = text(at(member, "Tags"), "trouble");
+        if (!problem.empty()) std::cerr << "\nWarning: " << problem << "\n";
     }
     if (leading.empty()) return report_error("\nError determining leaders: no cluster leader");
     return 0;

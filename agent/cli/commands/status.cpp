@@ -16,31 +16,31 @@ using schema::JsonValue;
 // jobs.
 int any_status(const Invocation& invocation) {
     if (invocation.arguments().empty()) return run_named("job status", invocation);
-    const std::string& told = invocation.arguments()[0];
+    const std::string& given = invocation.arguments()[0];
     const auto reply =
-        invocation.api->put("/v1/search", JsonValue::Object{{"Prefix", told}, {"Context", "all"}});
+        invocation.api->put("/v1/search", JsonValue::Object{{"Prefix", given}, {"Context", "all"}});
     if (!reply) return report_error("Error querying search: " + reply.error().message);
     std::vector<std::pair<std::string, std::string>> found;
     for (const auto& [kind, ids] : object(reply->json, "Matches")) {
         if (ids.array() == nullptr || kind == "vars") continue;  // a variable has no status
         for (const auto& id : *ids.array()) {
             if (id.text() == nullptr) continue;
-            const bool first = found.empty() || found.front().second != told;
-            if (*id.text() == told && first)
-                found.insert(found.begin(), {kind, told});
+            const bool first = found.empty() || found.front().second != given;
+            if (*id.text() == given && first)
+                found.insert(found.begin(), {kind, given});
             else
                 found.emplace_back(kind, *id.text());
         }
     }
-    if (found.empty()) return report_error("Unable to resolve ID: " + told);
-    const bool exact = found.front().second == told;
+    if (found.empty()) return report_error("Unable to resolve ID: " + given);
+    const bool exact = found.front().second == given;
     const bool one_kind = std::all_of(found.begin(), found.end(), [&](const auto& one) {
         return one.first == found.front().first;
     });
     if (!exact && !one_kind) {
         std::vector<Row> rows{{"Kind", "ID"}};
         for (const auto& [kind, id] : found) rows.push_back({kind, id});
-        return report_error("Multiple matches found for ID \"" + told + "\"\n\n" + columns(rows));
+        return report_error("Multiple matches found for ID \"" + given + "\"\n\n" + columns(rows));
     }
     const std::string& kind = found.front().first;
     static const std::map<std::string_view, std::string_view> commands{
@@ -53,7 +53,7 @@ int any_status(const Invocation& invocation) {
         {"namespaces", "namespace status"}};
     const auto command = commands.find(kind);
     if (command != commands.end()) return run_named(command->second, invocation);
-    return report_error("\"" + told + "\" matches an object of type " + kind +
+    return report_error("\"" + given + "\" matches an object of type " + kind +
                         ", which has no status command");
 }
 

@@ -24,29 +24,29 @@ constexpr std::size_t pem_bytes_max = std::size_t{4} << 20;
 constexpr int days_max = 36500;
 
 std::string flag_or(const Flags& flags, std::string_view flag, const std::string& absent = {}) {
-    const std::string* const told = flags.value(flag);
-    return told == nullptr ? absent : *told;
+    const std::string* const given = flags.value(flag);
+    return given == nullptr ? absent : *given;
 }
 
 Result<std::chrono::days> validity(const Flags& flags, const std::string& absent) {
-    const std::string told = flag_or(flags, "days", absent);
+    const std::string given = flag_or(flags, "days", absent);
     int days = 0;
-    const auto [stop, error] = std::from_chars(told.data(), told.data() + told.size(), days);
+    const auto [stop, error] = std::from_chars(given.data(), given.data() + given.size(), days);
     if (error == std::errc{} && *stop == '\0' && days >= 1 && days <= days_max)
         return std::chrono::days{days};
-    return fail(Errc::invalid_argument, "-days \"" + told + "\": write a whole number from 1 to " +
+    return fail(Errc::invalid_argument, "-days \"" + given + "\": write a whole number from 1 to " +
                                             std::to_string(days_max));
 }
 
 // Returns a flag's value after checking that it is safe in a DNS name and in a file name.
 Result<std::string> name_part(const Flags& flags, const std::string& flag, const char* absent) {
-    const std::string told = flag_or(flags, flag, absent);
+    const std::string given = flag_or(flags, flag, absent);
     const auto fits = [](unsigned char one) {
         return std::isalnum(one) != 0 || one == '-' || one == '_' || one == '.';
     };
-    if (!told.empty() && std::ranges::all_of(told, fits)) return told;
+    if (!given.empty() && std::ranges::all_of(given, fits)) return given;
     return fail(Errc::invalid_argument,
-                "-" + flag + " \"" + told + "\": write letters, digits, dots, - and _");
+                "-" + flag + " \"" + given + "\": write letters, digits, dots, - and _");
 }
 
 void add_once(Names& names, const std::string& name) {
@@ -246,11 +246,11 @@ Result<void> show(const std::string& file, bool as_authority) {
 int exit_code_of(const Result<void>& done) {
     return done ? 0 : report_error("Error: " + done.error().message);
 }
-int ca_create(const Invocation& told) { return exit_code_of(create_authority(told.flags)); }
-int ca_info(const Invocation& told) { return exit_code_of(show(told.arguments().front(), true)); }
-int cert_create(const Invocation& told) { return exit_code_of(create_certificate(told.flags)); }
-int cert_info(const Invocation& told) {
-    return exit_code_of(show(told.arguments().front(), false));
+int ca_create(const Invocation& given) { return exit_code_of(create_authority(given.flags)); }
+int ca_info(const Invocation& given) { return exit_code_of(show(given.arguments().front(), true)); }
+int cert_create(const Invocation& given) { return exit_code_of(create_certificate(given.flags)); }
+int cert_info(const Invocation& given) {
+    return exit_code_of(show(given.arguments().front(), false));
 }
 
 }  // namespace

@@ -43,8 +43,8 @@ constexpr const char* variable_json_example = R"({
 )";
 
 std::string flag_text(const Flags& flags, std::string_view name) {
-    const std::string* const told = flags.value(name);
-    return told == nullptr ? std::string{} : *told;
+    const std::string* const given = flags.value(name);
+    return given == nullptr ? std::string{} : *given;
 }
 
 // Prints an error. The body of a 409 response is never printed, because it holds the stored items.
@@ -140,8 +140,8 @@ Result<JsonValue> variable_to_put(const Invocation& invocation) {
         variable->set("Path", path);
         variable->remove("ModifyIndex");
     }
-    if (const auto* const told = invocation.flags.value("namespace"))
-        variable->set("Namespace", *told);
+    if (const auto* const given = invocation.flags.value("namespace"))
+        variable->set("Namespace", *given);
     if (text(*variable, "Path").empty())
         return fail(Errc::invalid_argument, "there is no path; give one before the file, or in it");
     if (object(*variable, "Items").empty())
@@ -233,8 +233,8 @@ int var_purge(const Invocation& invocation) {
 }
 
 int var_init(const Invocation& invocation) {
-    const std::string* const told = invocation.flags.value("out");
-    const std::string format = told == nullptr ? "hcl" : *told;
+    const std::string* const given = invocation.flags.value("out");
+    const std::string format = given == nullptr ? "hcl" : *given;
     if (format != "hcl" && format != "json")
         return report_error("-out=\"" + format + "\": write hcl or json");
     const std::string name =

@@ -24,11 +24,11 @@ namespace {
 using schema::JsonValue;
 
 constexpr Duration lock_look_interval = std::chrono::milliseconds{20};
-constexpr Duration lock_kill_patience = std::chrono::seconds{3};
+constexpr Duration lock_kill_timeout = std::chrono::seconds{3};
 
 std::atomic<int> signal_during_lock{0};
 
-struct LockWish {
+struct LockOptions {
     std::string target;
     JsonValue variable;
     Duration ttl = std::chrono::seconds{15};
@@ -37,47 +37,48 @@ struct LockWish {
     unsigned retries_max = 5;
 };
 
-Result<void> read_lock_time(const std::string& name, const std::string& told, Duration& time) {
-    if (told.empty()) return {};
-    const auto parsed = parse_duration(told);
+Result<void> read_lock_time(const std::string& name, const std::string& given, Duration& time) {
+    if (given.empty()) return {};
+    const auto parsed = parse_duration(given);
     if (!parsed || *parsed <= Duration{})
         return fail(Errc::invalid_argument,
-                    "-" + name + "=\"" + told + "\": write a time like 15s");
+                    "-" + name + "=\"" + given + "\": write a time like 15s");
     time = *parsed;
     return {};
 }
 
-Result<LockWish> read_lock_wish(const Invocation& invocation) {
+Result<LockOptions> read_lock_options(const Invocation& invocation) {
     const std::string& first = invocation.arguments()[0];
-    LockWish wish;
-    wish.variable = JsonValue::Object{};
+    LockOptions options;
+    options.variable = JsonValue::Object{};
     if (names_variable_file(first)) {
         auto read = read_variable_file(first, "");
         if (!read) return tl::unexpected{read.error()};
-        wish.variable = std::move(*read);
+        options.variable = std::move(*read);
     } else {
-        wish.variable.set("Path", first);
+        options.variable.set("Path", first);
     }
-    wish.target = variable_target(text(wish.variable, "Path"));
-    const auto told = [&](const char* flag, const char* in_file) {
+    options.target = variable_target(text(options.variable, "Path"));
+    const auto given = [&](const char* flag, const char* in_file) {
         const std::string* const value = invocation.flags.value(flag);
-        return value != nullptr ? *value : text(at(wish.variable, "Lock"), in_file);
+        return value != nullptr ? *value : text(at(options.variable, "Lock"), in_file);
     };
-    auto read = read_lock_time("ttl", told("ttl", "TTL"), wish.ttl);
-    if (read) read = read_lock_time("delay", told("delay", "LockDelay"), wish.delay);
-    if (read) read = read_lock_time("backoff", told("backoff", ""), wish.backoff);
+    auto read = read_lock_time("ttl", given("ttl", "TTL"), options.ttl);
+    if (read) read = read_lock_time("delay", given("delay", "LockDelay"), options.delay);
+    if (read) read = read_lock_time("backoff", given("backoff", ""), options.backoff);
     if (!read) return tl::unexpected{read.error()};
     if (const std::string* const count = invocation.flags.value("max-retry")) {
         const char* const end = count->data() + count->size();
-        const auto [stop, error] = std::from_chars(count->data(), end, wish.retries_max);
+        const auto [stop, error] = std::from_chars(count->data(), end, options.retries_max);
         if (error != std::errc{} || stop != end)
             return fail(Errc::invalid_argument, "-max-retry=\"" + *count + "\": write a count");
     }
     // The CLI chooses the lock ID, so that it can safely retry a request whose response was lost.
-    wish.variable.set("Lock", JsonValue::Object{{"ID", secrets::random_id().text()},
-                                                {"TTL", drover::duration_text(wish.ttl)},
-                                                {"LockDelay", drover::duration_text(wish.delay)}});
-    return wish;
+    options.variable.set("Lock",
+                         JsonValue::Object{{"ID", secrets::random_id().text()},
+                                           {"TTL", drover::duration_text(options.ttl)},
+                                           {"LockDelay", drover::duration_text(options.delay)}});
+    return options;
 }
 
 template <class Condition>
@@ -86,29 +87,31 @@ void sleep_unless(Duration time, Condition has_come) {
         std::this_thread::sleep_for(lock_look_interval);
 }
 
-Result<Reply> ask_about_lock(ApiClient& api, const LockWish& wish, const std::string& operation) {
-    JsonValue body = wish.variable;
+Result<Reply> ask_about_lock(ApiClient& api, const LockOptions& options,
+                             const std::string& operation) {
+    JsonValue body = options.variable;
     if (operation != "lock-acquire") body.remove("Items");
-    return api.put(wish.target, body, {{operation, ""}});
+    return api.put(options.target, body, {{operation, ""}});
 }
 
 // Acquires the lock and returns the time at which the successful request was sent. With
 // -early-return, returns nullopt if the lock is already held.
-Result<std::optional<Instant>> acquire_lock(const Invocation& invocation, const LockWish& wish) {
+Result<std::optional<Instant>> acquire_lock(const Invocation& invocation,
+                                            const LockOptions& options) {
     for (unsigned failures = 0; signal_during_lock == 0;) {
         const Instant sent = io::now();
-        const auto reply = ask_about_lock(*invocation.api, wish, "lock-acquire");
+        const auto reply = ask_about_lock(*invocation.api, options, "lock-acquire");
         if (reply) return std::optional{sent};
         const Error& error = reply.error();
         const bool is_held = body_with_status(error, 409).has_value();
         if (is_held && invocation.flags.on("early-return")) return std::optional<Instant>{};
         failures = is_held ? 0 : failures + 1;
-        if (failures > wish.retries_max || body_with_status(error, 400) ||
+        if (failures > options.retries_max || body_with_status(error, 400) ||
             body_with_status(error, 403) || body_with_status(error, 501))
             return tl::unexpected{error};
         if (invocation.flags.on("verbose"))
             std::cerr << (is_held ? "Somebody else holds the lock" : error.message) << "\n";
-        sleep_unless(wish.backoff, [] { return signal_during_lock != 0; });
+        sleep_unless(options.backoff, [] { return signal_during_lock != 0; });
     }
     return fail(Errc::internal, "interrupted by a signal");
 }
@@ -141,22 +144,22 @@ pid_t start_locked_program(const Invocation& invocation) {
 
 // The servers keep a lock for twice its TTL, and the program is terminated half a TTL earlier.
 // Renewals run on their own thread, so that a hanging renewal cannot delay the termination.
-int run_under_lock(const Invocation& invocation, const LockWish& wish, Instant acquired) {
+int run_under_lock(const Invocation& invocation, const LockOptions& options, Instant acquired) {
     const pid_t program = start_locked_program(invocation);
     if (program == 0) return report_error("Error running the program: fork() failed");
-    const Duration safe_time = wish.ttl + wish.ttl / 2;
+    const Duration safe_time = options.ttl + options.ttl / 2;
     std::atomic<Instant> safe_until{acquired + safe_time};
     const std::jthread renewals{[&](const std::stop_token& stop) {
-        for (Duration pause = wish.ttl / 2;;) {
+        for (Duration pause = options.ttl / 2;;) {
             sleep_unless(pause, [&] { return stop.stop_requested(); });
             if (stop.stop_requested()) return;
             const Instant sent = io::now();
-            const auto reply = ask_about_lock(*invocation.api, wish, "lock-renew");
+            const auto reply = ask_about_lock(*invocation.api, options, "lock-renew");
             if (reply) safe_until = sent + safe_time;
             if (!reply &&
                 (body_with_status(reply.error(), 409) || reply.error().code == Errc::not_found))
                 return safe_until.store(sent);
-            pause = reply ? wish.ttl / 2 : std::min(wish.backoff, wish.ttl / 4);
+            pause = reply ? options.ttl / 2 : std::min(options.backoff, options.ttl / 4);
         }
     }};
     std::optional<Instant> lost;
@@ -167,7 +170,7 @@ int run_under_lock(const Invocation& invocation, const LockWish& wish, Instant a
             lost = io::now();
             ::kill(program, SIGTERM);
         }
-        if (lost && io::now() >= *lost + lock_kill_patience) ::kill(program, SIGKILL);
+        if (lost && io::now() >= *lost + lock_kill_timeout) ::kill(program, SIGKILL);
         std::this_thread::sleep_for(lock_look_interval);
     }
     if (!lost) return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
@@ -176,16 +179,16 @@ int run_under_lock(const Invocation& invocation, const LockWish& wish, Instant a
 }
 
 int var_lock(const Invocation& invocation) {
-    const auto wish = read_lock_wish(invocation);
-    if (!wish) return report_error("Error reading the lock: " + wish.error().message);
+    const auto options = read_lock_options(invocation);
+    if (!options) return report_error("Error reading the lock: " + options.error().message);
     for (const int signal : {SIGINT, SIGTERM, SIGHUP})
         ::signal(signal, [](int number) { signal_during_lock = number; });
-    const auto acquired = acquire_lock(invocation, *wish);
+    const auto acquired = acquire_lock(invocation, *options);
     if (!acquired) return report_error("Error acquiring the lock: " + acquired.error().message);
     if (!*acquired) return report_error("Somebody else holds the lock; nothing was run", 0);
     if (invocation.flags.on("verbose")) std::cerr << "The lock is acquired\n";
-    const int code = run_under_lock(invocation, *wish, **acquired);
-    const auto released = ask_about_lock(*invocation.api, *wish, "lock-release");
+    const int code = run_under_lock(invocation, *options, **acquired);
+    const auto released = ask_about_lock(*invocation.api, *options, "lock-release");
     if (!released && !body_with_status(released.error(), 409))
         std::cerr << "Warning: the lock stays until it expires: " << released.error().message
                   << "\n";

@@ -26,8 +26,8 @@ Result<JsonValue> ask_listing(const Invocation& invocation, const Listing& listi
          {std::pair{"node", "node_id"}, std::pair{"node-pool", "node_pool"},
           std::pair{"job", "job_id"}, std::pair{"group", "task_group"},
           std::pair{"volume-name", "volume_name"}}) {
-        if (const auto* told = invocation.flags.value(flag))
-            parameters.emplace_back(parameter, *told);
+        if (const auto* given = invocation.flags.value(flag))
+            parameters.emplace_back(parameter, *given);
     }
     const auto reply = invocation.api->list(listing.path, parameters);
     if (!reply) return tl::unexpected{reply.error()};

@@ -189,13 +189,14 @@ lookups::Lookup lookup_in_consul(const ConsulAccess& access, const ConsulRead& r
     for (const auto& [name, value] : read.query.parameters) add(call, name, escaped(value));
     const auto fetch = [=](std::uint64_t after, const std::stop_token& cancelled,
                            lookups::OnFetched done) {
-        Call asked = call;
+        Call request = call;
         if (after != 0) {
-            asked.wait = std::max<Duration>(access.wait, std::chrono::seconds{1});
-            add(asked, "index", std::to_string(after));
-            add(asked, "wait", std::to_string(asked.wait / std::chrono::milliseconds{1}) + "ms");
+            request.wait = std::max<Duration>(access.wait, std::chrono::seconds{1});
+            add(request, "index", std::to_string(after));
+            add(request, "wait",
+                std::to_string(request.wait / std::chrono::milliseconds{1}) + "ms");
         }
-        Call stale = asked;
+        Call stale = request;
         if (access.max_stale > Duration{}) add(stale, "stale", "");
         const auto finish = [read, done = std::move(done)](const Answer& answer) {
             done(fetched_of(read, answer));

@@ -334,8 +334,8 @@ private:
                                if (named.origin() == to.origin()) return follow();
                                finish(one.ticket, redirect_answer);
                            });
-        if (const auto asked = exchanges_.find(one.inquiry); asked != exchanges_.end())
-            asked->second.is_redirected = true;
+        if (const auto entry = exchanges_.find(one.inquiry); entry != exchanges_.end())
+            entry->second.is_redirected = true;
     }
 
     bool take_answers() {

@@ -96,7 +96,7 @@ void Logins::log_in(const VaultCluster& cluster, const std::string& space, const
         const Json body = Json::Object{{"role", role}, {"jwt", *jwt}};
         context_.loop.send(
             cluster.endpoint, {"PUT", "/v1/" + path, "", space, body, {}, *jwt},
-            [=, &cluster, asked = io::wall_now()](const Answer& answer) {
+            [=, &cluster, sent_at = io::wall_now()](const Answer& answer) {
                 const Json& auth = member(answer.json, "auth");
                 const Duration ttl = seconds_in(auth, "lease_duration");
                 const Token token{Product::vault,
@@ -104,7 +104,7 @@ void Logins::log_in(const VaultCluster& cluster, const std::string& space, const
                                   space,
                                   text_in(auth, "client_token"),
                                   ttl,
-                                  asked + ttl,
+                                  sent_at + ttl,
                                   truth_in(auth, "renewable")};
                 if (answer.ok() && !token.secret.empty()) return then(token);
                 then(failed_login(answer, "at " + path + (role.empty() ? "" : " as " + role)));

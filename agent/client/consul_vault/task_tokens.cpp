@@ -205,14 +205,14 @@ void TaskTokens::renew(const TokenEntryPtr& holder,
     const Call call{"PUT", "/v1/auth/token/renew-self", token.secret, token.space,
                     Json::Object{{"increment", seconds}}};
     const Endpoint& endpoint = context_.clusters.vault.at(holder->block.cluster()).endpoint;
-    holder->upkeep =
-        context_.loop.send(endpoint, call, [=, this, asked = io::wall_now()](const Answer& answer) {
+    holder->upkeep = context_.loop.send(
+        endpoint, call, [=, this, sent_at = io::wall_now()](const Answer& answer) {
             const Json& auth = member(answer.json, "auth");
             if (!answer.ok()) return then(answer.is_refusal(), answer.error);
             if (auth.object() == nullptr) return then(false, "Vault's answer holds no lease");
             Token renewed = token;
             const Duration granted = seconds_in(auth, "lease_duration");
-            renewed.ends = asked + granted;
+            renewed.ends = sent_at + granted;
             // Renewals get shorter as the token nears its maximum TTL, so the token is then
             // replaced instead.
             renewed.is_renewable = truth_in(auth, "renewable") && granted > 2 * last_part_of(token);

@@ -139,14 +139,14 @@ void NodeIdentity::run() {
     Result<StoredJwt> held = StoredJwt::load(file_);
     std::string last_error;
     for (Duration pause{}; !stop.stop_requested(); pause = poll_interval_of(held)) {
-        std::vector<PendingRequest> asked;
+        std::vector<PendingRequest> pending;
         {
             std::unique_lock lock{mutex_};
             (void)woken_.wait_for(lock, stop, pause, [this] { return !asked_.empty(); });
-            asked.swap(asked_);
+            pending.swap(asked_);
         }
-        const bool is_due = held ? held->is_due(io::wall_now()) : !asked.empty();
-        const bool renews = is_due || std::ranges::any_of(asked, &PendingRequest::renews);
+        const bool is_due = held ? held->is_due(io::wall_now()) : !pending.empty();
+        const bool renews = is_due || std::ranges::any_of(pending, &PendingRequest::renews);
         const Result<StoredJwt> fresh = renews ? fetch() : held;
         if (stop.stop_requested()) return;
         if (fresh) {
@@ -158,7 +158,7 @@ void NodeIdentity::run() {
                 "the node's identity is not renewed yet: " + last_error);
         }
         const bool is_valid = held && !held->has_expired(io::wall_now());
-        for (const PendingRequest& one : asked) one.then(is_valid && !one.renews ? held : fresh);
+        for (const PendingRequest& one : pending) one.then(is_valid && !one.renews ? held : fresh);
     }
 }
 

@@ -84,13 +84,13 @@ AvailableNetworks find_available_networks(const NetworkOptions& options) {
 PluginVersions ask_plugins(const std::string& plugin_path, const std::set<std::string>& only,
                            Duration timeout) {
     // The plugins run concurrently, because there may be about twenty of them.
-    std::map<std::string, std::future<Result<std::string>>> asked;
+    std::map<std::string, std::future<Result<std::string>>> probes;
     for (const auto& [name, file] : plugin_files(plugin_path)) {
         if (!only.empty() && !only.contains(name)) continue;
-        asked.emplace(name, std::async(std::launch::async, describe_plugin, file, timeout));
+        probes.emplace(name, std::async(std::launch::async, describe_plugin, file, timeout));
     }
     PluginVersions found;
-    for (auto& [name, answer] : asked) {
+    for (auto& [name, answer] : probes) {
         const auto description = answer.get();
         if (description) {
             if (std::string version = version_in(*description); !version.empty())

@@ -57,16 +57,16 @@ network::NetworkSpec network_spec(const client::PrepareGround& effect) {
     network::NetworkSpec spec;
     spec.allocation = effect.allocation.text();
     if (!effect.network) return spec;
-    const schema::NetworkResource& asked = *effect.network;
+    const schema::NetworkResource& requested = *effect.network;
     const schema::Allocation& placed = *effect.placed;
-    spec.mode = asked.mode();
-    spec.hostname = asked.hostname();
-    spec.dns = to_dns(asked.dns());
+    spec.mode = requested.mode();
+    spec.hostname = requested.hostname();
+    spec.dns = to_dns(requested.dns());
     spec.arguments = {{"NOMAD_ALLOC_ID", spec.allocation},
                       {"NOMAD_NAMESPACE", placed.namespace_()},
                       {"NOMAD_JOB_ID", placed.job_id()},
                       {"NOMAD_GROUP_NAME", placed.task_group()}};
-    for (const auto& pair : asked.cni().args())
+    for (const auto& pair : requested.cni().args())
         spec.arguments.emplace_back(pair.key(), pair.value());
     each_port(placed, [&](const schema::PortMapping& port, int inner) {
         spec.ports.push_back({port.host_ip(), port.value(), inner});
@@ -83,9 +83,9 @@ drivers::TaskNetwork task_network(const client::StartTask& effect,
     drivers::TaskNetwork made;
     const auto group = effect.job->group(effect.allocation->task_group());
     if (group && !group->networks().empty()) {
-        const schema::NetworkResource& asked = group->networks(0);
-        if (!asked.mode().empty()) made.mode = asked.mode();
-        made.has_dns = !to_dns(asked.dns()).empty();
+        const schema::NetworkResource& requested = group->networks(0);
+        if (!requested.mode().empty()) made.mode = requested.mode();
+        made.has_dns = !to_dns(requested.dns()).empty();
     }
     auto around = networks.surroundings(effect.key.allocation.text(), made.mode);
     made.namespace_path = std::move(around.namespace_path);

@@ -95,13 +95,13 @@ struct LookupHub::State : std::enable_shared_from_this<State> {
             shared.cached.value = std::make_shared<schema::JsonValue>(std::move(*fetched.value));
         shared.failures = 0;
         shared.is_timed = fetched.again_after.has_value();
-        const std::uint64_t asked = std::exchange(shared.after, fetched.index);
+        const std::uint64_t previous_index = std::exchange(shared.after, fetched.index);
         if (!shared.is_timed) {
             // A query with index 0 would never block, so the index is at least 1. If the index went
             // backwards, as after a snapshot restore, the next fetch starts again from 0.
             shared.after = std::max<std::uint64_t>(shared.after, 1);
-            const bool is_idle = is_same && shared.after == asked;
-            if (shared.after < asked) shared.after = 0;
+            const bool is_idle = is_same && shared.after == previous_index;
+            if (shared.after < previous_index) shared.after = 0;
             plan(key, shared, shared.begun + (is_idle ? limits.idle_pause : limits.pause));
         } else if (*fetched.again_after < longest_lookup_pause) {
             plan(key, shared, HubClock::now() + std::max(*fetched.again_after, limits.pause));

@@ -178,9 +178,9 @@ struct FrontEnd::Impl {
                 callback(std::move(response));
             };
         const auto work = [this, request, answer, ticket] {
-            const RequestHandle asked =
+            const RequestHandle handle =
                 admit(request, answer, io::Wake::now, Blocking::waits).value_or(0);
-            change_held(ticket, [asked](Held& one) { one.in_engine = asked; });
+            change_held(ticket, [handle](Held& one) { one.in_engine = handle; });
         };
         if (!offer(held_work, work, request->ByteSizeLong()))
             answer(secrets::error_response(request->request_id(), too_much_key_work()));
@@ -278,7 +278,8 @@ RequestHandle FrontEnd::ask(server::RequestPtr request, OnResponse on_response, 
         on_response = impl_->resealing(std::make_shared<const schema::Request>(*received),
                                        std::move(on_response), reseal_attempts);
     }
-    if (const auto asked = impl_->admit(received, on_response, wake, Blocking::none)) return *asked;
+    if (const auto handle = impl_->admit(received, on_response, wake, Blocking::none))
+        return *handle;
     return impl_->hold(received, std::move(on_response));
 }
 
@@ -297,9 +298,9 @@ RequestHandle FrontEnd::ask_on_behalf(const schema::Request& call, schema::Reque
                              std::move(on_response), io::Wake::now);
 }
 
-void FrontEnd::abandon(RequestHandle asked) {
-    if ((asked & held_ticket_bit) == 0) return impl_->engine.abandon(asked);
-    impl_->change_held(asked, [](Impl::Held& one) { one.is_abandoned = true; });
+void FrontEnd::abandon(RequestHandle handle) {
+    if ((handle & held_ticket_bit) == 0) return impl_->engine.abandon(handle);
+    impl_->change_held(handle, [](Impl::Held& one) { one.is_abandoned = true; });
 }
 
 void FrontEnd::on_call(const std::string& name, CallHandler handler) {

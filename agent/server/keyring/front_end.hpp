@@ -49,7 +49,7 @@ public:
     // Submits a handler's request with the credentials of the host call that it is handling.
     RequestHandle ask_on_behalf(const schema::Request& call, schema::Request outgoing,
                                 OnResponse on_response);
-    void abandon(RequestHandle asked);
+    void abandon(RequestHandle handle);
 
     // Registers the handler of a host call; an empty handler unregisters it. Thread-safe.
     void on_call(const std::string& name, CallHandler handler);

@@ -150,10 +150,10 @@ private:
 
     void report_exit() {
         const auto last = receive_with(helper_.socket.get());
-        const bool told = last && !last->bytes.empty();
-        receiver_.on_end(
-            told ? parse_outcome(last->bytes)
-                 : fail(Errc::internal, "the command was killed together with its exec helper"));
+        const bool reported = last && !last->bytes.empty();
+        receiver_.on_end(reported ? parse_outcome(last->bytes)
+                                  : fail(Errc::internal,
+                                         "the command was killed together with its exec helper"));
     }
 
     Helper helper_;

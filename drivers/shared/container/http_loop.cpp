@@ -30,8 +30,8 @@ bool needs_version(const HttpRequest& request) {
 }  // namespace
 
 struct HttpLoop::Transfer {
-    Transfer(HttpRequest asked, OnData data, OnEnd end)
-        : request{std::move(asked)},
+    Transfer(HttpRequest http_request, OnData data, OnEnd end)
+        : request{std::move(http_request)},
           on_data{std::move(data)},
           on_end{std::move(end)},
           easy{::curl_easy_init()} {}

@@ -41,7 +41,7 @@ public:
         : runtime_{engine}, options_{std::move(options)} {}
 
     // Pulls or loads the image if necessary, and returns the runtime's inspect response for it.
-    [[nodiscard]] Result<ConfigValue> provide(const ImageRequest& wish,
+    [[nodiscard]] Result<ConfigValue> provide(const ImageRequest& request,
                                               const ImagePull::Progress& on_progress);
     // Counts a started or recovered container as a user of the image, until release(). `fetched_id`
     // is the value of fetched_id() when the container started, possibly in an earlier agent
@@ -58,11 +58,11 @@ private:
     };
 
     [[nodiscard]] Result<ConfigValue> find(const std::string& image);
-    [[nodiscard]] Result<void> fetch(const ImageRequest& wish,
+    [[nodiscard]] Result<void> fetch(const ImageRequest& request,
                                      const ImagePull::Progress& on_progress);
-    [[nodiscard]] Result<void> load(const ImageRequest& wish);
-    [[nodiscard]] Result<std::string> login_of(const ImageRequest& wish) const;
-    [[nodiscard]] Result<void> pull(const ImageRequest& wish, const std::string& login,
+    [[nodiscard]] Result<void> load(const ImageRequest& request);
+    [[nodiscard]] Result<std::string> login_of(const ImageRequest& request) const;
+    [[nodiscard]] Result<void> pull(const ImageRequest& request, const std::string& login,
                                     const ImagePull::Progress& on_progress);
     void clean(const std::string& image, std::uint64_t released);
 

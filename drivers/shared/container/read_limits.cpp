@@ -41,8 +41,8 @@ void read_cpu(ContainerBuilder& builder) {
         builder.accept_with_warning("cpuset_cpus", "the task runs on the cores of its resources");
     }
     if (!cores.empty()) builder.host["CpusetCpus"] = cores;
-    const std::int64_t asked = reader.number("cpu_cfs_period").value_or(0);
-    const std::int64_t period = asked == 0 ? cpu_period_us : asked;
+    const std::int64_t requested = reader.number("cpu_cfs_period").value_or(0);
+    const std::int64_t period = requested == 0 ? cpu_period_us : requested;
     if (period < 1'000 || period > 1'000'000) {
         reader.refuse("cpu_cfs_period", "must be from 1000 to 1000000 microseconds");
     }

@@ -40,8 +40,8 @@ std::string read_output(int stream) {
 }
 
 std::vector<std::string> folders_of_path() {
-    const char* told = std::getenv("PATH");
-    std::string_view path = told != nullptr ? told : "/usr/bin:/bin";
+    const char* configured = std::getenv("PATH");
+    std::string_view path = configured != nullptr ? configured : "/usr/bin:/bin";
     std::vector<std::string> folders;
     while (!path.empty()) {
         const std::size_t colon = std::min(path.find(':'), path.size());

@@ -52,7 +52,7 @@ private:
     [[nodiscard]] Result<void> watch(const RunDirectory& run, ExitCallback on_exit);
     // Sets a deadline after which the executor counts as hung and the agent kills the task
     // directly.
-    void end_by(const RunDirectory& run, ExitWatcher::Clock::time_point at, Duration patience);
+    void end_by(const RunDirectory& run, ExitWatcher::Clock::time_point at, Duration timeout);
 
     std::string name_;
     ExecutorLaunch launch_;

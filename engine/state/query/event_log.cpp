@@ -103,7 +103,7 @@ std::vector<WatchKey> wakes_of_events(const ReadRequest& question) {
 
 // The state holds no events, so this answer is empty. The server fills it from its event log.
 constexpr std::array event_read_table{
-    Read{Query::kEvents, [](const ReadContext& asked) { asked.response.mutable_events(); },
+    Read{Query::kEvents, [](const ReadContext& context) { context.response.mutable_events(); },
          index_of_events, wakes_of_events}};
 
 }  // namespace

@@ -54,7 +54,7 @@ struct IndexSource {
 
 struct Read {
     Query::KindCase kind;
-    void (*answer)(const ReadContext& asked);
+    void (*answer)(const ReadContext& context);
     IndexSource (*index)(const StateView& view, const ReadRequest& question);
     // Returns the keys that a blocking query watches. IndexSource::table is watched automatically.
     std::vector<WatchKey> (*wakes)(const ReadRequest& question);
@@ -162,12 +162,12 @@ typename Kind::Key key_in(const ReadRequest& question) {
 template <Plain Kind, auto Named, auto Into, const char* noun>
 constexpr Read read_one(Query::KindCase kind) {
     return {kind,
-            [](const ReadContext& asked) {
-                const auto row = asked.view.find<Kind>(key_in<Kind, Named>(asked));
+            [](const ReadContext& context) {
+                const auto row = context.view.find<Kind>(key_in<Kind, Named>(context));
                 if (row)
-                    *(asked.response.*Into)() = *row;
+                    *(context.response.*Into)() = *row;
                 else
-                    refuse(asked.response, Errc::not_found, std::string{noun} + " not found");
+                    refuse(context.response, Errc::not_found, std::string{noun} + " not found");
             },
             [](const StateView& view, const ReadRequest& question) {
                 return of_row(view, Kind::table, view.find<Kind>(key_in<Kind, Named>(question)));

@@ -11,21 +11,21 @@ namespace {
 using Objects = schema::AclObjects;
 
 template <Plain Kind, class Add>
-void list_named(const ReadContext& asked, Add add) {
+void list_named(const ReadContext& context, Add add) {
     std::vector<typename Kind::Pointer> rows;
-    for (const typename Kind::Pointer& row : asked.view.tables().of<Kind>().all())
+    for (const typename Kind::Pointer& row : context.view.tables().of<Kind>().all())
         rows.push_back(row);
-    Objects& out = *asked.response.mutable_acl();
-    asked.response.set_next_token(list_by_name(
-        rows, asked.query, [&](const auto& row) { return asked.passes(row); },
+    Objects& out = *context.response.mutable_acl();
+    context.response.set_next_token(list_by_name(
+        rows, context.query, [&](const auto& row) { return context.passes(row); },
         [&](const auto& row) { add(out, *row); }));
 }
 
 template <Plain Kind, class Wanted, class Add>
-void list_with_ids(const ReadContext& asked, Wanted wanted, Add add) {
-    Objects& out = *asked.response.mutable_acl();
-    asked.response.set_next_token(list_by_id(
-        asked.view.tables().of<Kind>(), asked.query,
+void list_with_ids(const ReadContext& context, Wanted wanted, Add add) {
+    Objects& out = *context.response.mutable_acl();
+    context.response.set_next_token(list_by_id(
+        context.view.tables().of<Kind>(), context.query,
         [&](const typename Kind::Pointer& row) { return wanted(row); },
         [&](const typename Kind::Pointer& row) { add(out, *row); }));
 }
@@ -35,37 +35,37 @@ void add_policy_stub(Objects& out, const schema::AclPolicy& policy) {
     stub.clear_rules();
 }
 
-void list_acl_policies(const ReadContext& asked) {
-    list_named<AclPolicies>(asked, add_policy_stub);
+void list_acl_policies(const ReadContext& context) {
+    list_named<AclPolicies>(context, add_policy_stub);
 }
 
-void list_own_policies(const ReadContext& asked) {
-    if (asked.caller == nullptr || asked.caller->may_do_everything())
-        return list_acl_policies(asked);
-    Objects& out = *asked.response.mutable_acl();
-    for (const std::string& name : asked.caller->policies) {
-        if (const auto policy = asked.view.find<AclPolicies>(name)) add_policy_stub(out, *policy);
+void list_own_policies(const ReadContext& context) {
+    if (context.caller == nullptr || context.caller->may_do_everything())
+        return list_acl_policies(context);
+    Objects& out = *context.response.mutable_acl();
+    for (const std::string& name : context.caller->policies) {
+        if (const auto policy = context.view.find<AclPolicies>(name)) add_policy_stub(out, *policy);
     }
 }
 
-void show_acl_policy(const ReadContext& asked) {
-    const auto row = asked.view.find<AclPolicies>(asked.query.acl_policy());
-    if (!row) return refuse(asked.response, Errc::not_found, "ACL policy not found");
-    *asked.response.mutable_acl()->add_policies() = *row;
+void show_acl_policy(const ReadContext& context) {
+    const auto row = context.view.find<AclPolicies>(context.query.acl_policy());
+    if (!row) return refuse(context.response, Errc::not_found, "ACL policy not found");
+    *context.response.mutable_acl()->add_policies() = *row;
 }
 
-void list_roles(const ReadContext& asked) {
+void list_roles(const ReadContext& context) {
     list_with_ids<AclRoles>(
-        asked, [&](const auto& row) { return asked.passes(row); },
-        [&](Objects& out, const auto& row) { *out.add_roles() = shown(asked.view, row); });
+        context, [&](const auto& row) { return context.passes(row); },
+        [&](Objects& out, const auto& row) { *out.add_roles() = shown(context.view, row); });
 }
 
-void show_role(const ReadContext& asked) {
-    const auto row = asked.query.has_acl_role()
-                         ? asked.view.find<AclRoles>(to_uuid(asked.query.acl_role()))
-                         : role_by_name(asked.view, asked.query.acl_role_by_name());
-    if (!row) return refuse(asked.response, Errc::not_found, "ACL role not found");
-    *asked.response.mutable_acl()->add_roles() = shown(asked.view, *row);
+void show_role(const ReadContext& context) {
+    const auto row = context.query.has_acl_role()
+                         ? context.view.find<AclRoles>(to_uuid(context.query.acl_role()))
+                         : role_by_name(context.view, context.query.acl_role_by_name());
+    if (!row) return refuse(context.response, Errc::not_found, "ACL role not found");
+    *context.response.mutable_acl()->add_roles() = shown(context.view, *row);
 }
 
 schema::AclToken token_stub(const StateView& view, const schema::AclToken& token) {
@@ -75,32 +75,33 @@ schema::AclToken token_stub(const StateView& view, const schema::AclToken& token
 }
 
 // The filter sees the stub, so that it cannot be used to guess a secret.
-void list_tokens(const ReadContext& asked) {
-    const bool only_global = asked.query.list_acl_tokens().only_global();
+void list_tokens(const ReadContext& context) {
+    const bool only_global = context.query.list_acl_tokens().only_global();
     list_with_ids<AclTokens>(
-        asked,
+        context,
         [&](const auto& row) {
-            return (row->global() || !only_global) && asked.acl_filter.sees(*row) &&
-                   (asked.filter == nullptr || asked.filter->matches(token_stub(asked.view, *row)));
+            return (row->global() || !only_global) && context.acl_filter.sees(*row) &&
+                   (context.filter == nullptr ||
+                    context.filter->matches(token_stub(context.view, *row)));
         },
-        [&](Objects& out, const auto& row) { *out.add_tokens() = token_stub(asked.view, row); });
+        [&](Objects& out, const auto& row) { *out.add_tokens() = token_stub(context.view, row); });
 }
 
-void show_token(const ReadContext& asked) {
+void show_token(const ReadContext& context) {
     const bool has_token =
-        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::token;
+        context.caller != nullptr && context.caller->kind == acl::Caller::Kind::token;
     const bool is_anonymous =
-        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::anonymous;
-    if (is_anonymous) return refuse(asked.response, Errc::permission_denied, "Permission denied");
-    const Uuid own = has_token ? asked.caller->id : Uuid{};
-    const auto row = asked.view.find<AclTokens>(
-        asked.query.has_acl_token() ? to_uuid(asked.query.acl_token()) : own);
-    if (!row) return refuse(asked.response, Errc::not_found, "ACL token not found");
-    *asked.response.mutable_acl()->add_tokens() = shown(asked.view, *row);
+        context.caller != nullptr && context.caller->kind == acl::Caller::Kind::anonymous;
+    if (is_anonymous) return refuse(context.response, Errc::permission_denied, "Permission denied");
+    const Uuid own = has_token ? context.caller->id : Uuid{};
+    const auto row = context.view.find<AclTokens>(
+        context.query.has_acl_token() ? to_uuid(context.query.acl_token()) : own);
+    if (!row) return refuse(context.response, Errc::not_found, "ACL token not found");
+    *context.response.mutable_acl()->add_tokens() = shown(context.view, *row);
 }
 
-void list_auth_methods(const ReadContext& asked) {
-    list_named<AuthMethods>(asked, [](Objects& out, const schema::AclAuthMethod& method) {
+void list_auth_methods(const ReadContext& context) {
+    list_named<AuthMethods>(context, [](Objects& out, const schema::AclAuthMethod& method) {
         schema::AclAuthMethod& stub = *out.add_auth_methods();
         stub.set_name(method.name());
         stub.set_type(method.type());
@@ -110,36 +111,36 @@ void list_auth_methods(const ReadContext& asked) {
     });
 }
 
-void show_auth_method(const ReadContext& asked) {
-    const auto row = asked.view.find<AuthMethods>(asked.query.auth_method());
-    if (!row) return refuse(asked.response, Errc::not_found, "ACL auth-method not found");
+void show_auth_method(const ReadContext& context) {
+    const auto row = context.view.find<AuthMethods>(context.query.auth_method());
+    if (!row) return refuse(context.response, Errc::not_found, "ACL auth-method not found");
     const bool is_server =
-        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::server;
-    *asked.response.mutable_acl()->add_auth_methods() = is_server ? *row : redacted(*row);
+        context.caller != nullptr && context.caller->kind == acl::Caller::Kind::server;
+    *context.response.mutable_acl()->add_auth_methods() = is_server ? *row : redacted(*row);
 }
 
-void list_binding_rules(const ReadContext& asked) {
+void list_binding_rules(const ReadContext& context) {
     list_with_ids<BindingRules>(
-        asked, [&](const auto& row) { return asked.passes(row); },
+        context, [&](const auto& row) { return context.passes(row); },
         [](Objects& out, const auto& row) { *out.add_binding_rules() = row; });
 }
 
-void show_binding_rule(const ReadContext& asked) {
-    const auto row = asked.view.find<BindingRules>(to_uuid(asked.query.binding_rule()));
-    if (!row) return refuse(asked.response, Errc::not_found, "ACL binding rule not found");
-    *asked.response.mutable_acl()->add_binding_rules() = *row;
+void show_binding_rule(const ReadContext& context) {
+    const auto row = context.view.find<BindingRules>(to_uuid(context.query.binding_rule()));
+    if (!row) return refuse(context.response, Errc::not_found, "ACL binding rule not found");
+    *context.response.mutable_acl()->add_binding_rules() = *row;
 }
 
 // Returns the allocation of an access check, because the agent needs its node and tasks. A caller
 // who may not read the job gets only that outline.
-void show_checked_allocation(const ReadContext& asked) {
-    const std::string& id = asked.query.check_access().allocation_id();
+void show_checked_allocation(const ReadContext& context) {
+    const std::string& id = context.query.check_access().allocation_id();
     if (id.empty()) return;
-    const AllocationPtr row = asked.view.allocation(to_uuid(id));
-    if (!row) return refuse(asked.response, Errc::not_found, "alloc not found");
-    schema::Allocation& out = *asked.response.mutable_allocation() = shown(row->body);
+    const AllocationPtr row = context.view.allocation(to_uuid(id));
+    if (!row) return refuse(context.response, Errc::not_found, "alloc not found");
+    schema::Allocation& out = *context.response.mutable_allocation() = shown(row->body);
     *out.mutable_job() = *row->job;
-    if (asked.acl_filter.sees(*row)) return;
+    if (context.acl_filter.sees(*row)) return;
     schema::Allocation whole = std::move(out);
     out.Clear();
     out.set_id(whole.id());
@@ -161,7 +162,7 @@ void show_checked_allocation(const ReadContext& asked) {
             named.set_driver(task.driver());
             if (task.has_lifecycle()) *named.mutable_lifecycle() = task.lifecycle();
             // A caller who may exec any command in a task may also run the task's actions.
-            if (asked.query.check_access().need() == "alloc-exec")
+            if (context.query.check_access().need() == "alloc-exec")
                 *named.mutable_actions() = task.actions();
         }
     }

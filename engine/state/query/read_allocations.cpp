@@ -15,10 +15,10 @@ namespace {
 // Collects allocations into the response, with one copy of each job that they were placed for.
 class Collector {
 public:
-    explicit Collector(const ReadContext& asked)
-        : query_{asked.query},
-          acl_filter_{asked.acl_filter},
-          into_{*asked.response.mutable_allocations()} {}
+    explicit Collector(const ReadContext& context)
+        : query_{context.query},
+          acl_filter_{context.acl_filter},
+          into_{*context.response.mutable_allocations()} {}
 
     void add(const AllocationPtr& row) {
         if (!acl_filter_.sees(*row)) return;
@@ -54,55 +54,55 @@ bool may_select_job(std::string_view filter) {
 }
 
 // Attaches the job before filtering. The copy is expensive, so only filters on the job use this.
-bool passes_with_job(const ReadContext& asked, const AllocationPtr& row) {
-    ReadContext unfiltered = asked;
+bool passes_with_job(const ReadContext& context, const AllocationPtr& row) {
+    ReadContext unfiltered = context;
     unfiltered.filter = nullptr;
     if (!unfiltered.passes(row)) return false;
     schema::Allocation whole = shown(row->body);
-    if (asked.acl_filter.may_read_jobs(whole.namespace_())) *whole.mutable_job() = *row->job;
-    return asked.budget.count(whole.job().ByteSizeLong() / 16) && asked.filter->matches(whole);
+    if (context.acl_filter.may_read_jobs(whole.namespace_())) *whole.mutable_job() = *row->job;
+    return context.budget.count(whole.job().ByteSizeLong() / 16) && context.filter->matches(whole);
 }
 
-void list_all(const ReadContext& asked) {
-    Collector out{asked};
-    const bool needs_job = asked.filter != nullptr && may_select_job(asked.query.filter());
+void list_all(const ReadContext& context) {
+    Collector out{context};
+    const bool needs_job = context.filter != nullptr && may_select_job(context.query.filter());
     const auto wanted = [&](const AllocationPtr& row) {
-        return (asked.namespace_ == "*" || row->body.namespace_() == asked.namespace_) &&
-               (needs_job ? passes_with_job(asked, row) : asked.passes(row));
+        return (context.namespace_ == "*" || row->body.namespace_() == context.namespace_) &&
+               (needs_job ? passes_with_job(context, row) : context.passes(row));
     };
-    asked.response.set_next_token(
-        list_by_id(asked.view.tables().of<Allocations>(), asked.query, wanted,
+    context.response.set_next_token(
+        list_by_id(context.view.tables().of<Allocations>(), context.query, wanted,
                    [&out](const AllocationPtr& row) { out.add_without_metrics(row); }));
 }
 
-void show_one(const ReadContext& asked) {
-    const AllocationPtr row = asked.view.allocation(to_uuid(asked.query.allocation()));
-    if (!row) return refuse(asked.response, Errc::not_found, "alloc not found");
-    *asked.response.mutable_allocation() = shown(row->body);
-    *asked.response.mutable_allocation()->mutable_job() = *row->job;
+void show_one(const ReadContext& context) {
+    const AllocationPtr row = context.view.allocation(to_uuid(context.query.allocation()));
+    if (!row) return refuse(context.response, Errc::not_found, "alloc not found");
+    *context.response.mutable_allocation() = shown(row->body);
+    *context.response.mutable_allocation()->mutable_job() = *row->job;
 }
 
-void list_of_job(const ReadContext& asked) {
-    const JobKey key = asked.job(asked.query.job_allocations().job_id());
-    const JobPtr current = asked.view.job(key);
-    const bool all = asked.query.job_allocations().all() || !current;
-    Collector out{asked};
-    for (const AllocationPtr& row : asked.view.allocations_of(key)) {
+void list_of_job(const ReadContext& context) {
+    const JobKey key = context.job(context.query.job_allocations().job_id());
+    const JobPtr current = context.view.job(key);
+    const bool all = context.query.job_allocations().all() || !current;
+    Collector out{context};
+    for (const AllocationPtr& row : context.view.allocations_of(key)) {
         if (all || row->job->create_index() == current->create_index()) {
             out.add_without_metrics(row);
         }
     }
 }
 
-void list_of_node(const ReadContext& asked) {
-    Collector out{asked};
-    for (const auto& row : asked.view.allocations_on(to_uuid(asked.query.node_allocations()))) {
+void list_of_node(const ReadContext& context) {
+    Collector out{context};
+    for (const auto& row : context.view.allocations_on(to_uuid(context.query.node_allocations()))) {
         out.add(row);
     }
 }
 
-void list_without_metrics(const ReadContext& asked, const std::vector<AllocationPtr>& rows) {
-    Collector out{asked};
+void list_without_metrics(const ReadContext& context, const std::vector<AllocationPtr>& rows) {
+    Collector out{context};
     for (const AllocationPtr& row : rows) out.add_without_metrics(row);
 }
 
@@ -122,23 +122,23 @@ void fill_origin(const StateView& view, schema::StateOrigin& origin) {
 }
 
 // Lists the allocations assigned to a node, or only the changes if the node has a recent list.
-void list_work(const ReadContext& asked) {
-    const Uuid id = to_uuid(asked.query.node_work().node_id());
-    if (!asked.view.node(id)) return refuse(asked.response, Errc::not_found, "node not found");
-    fill_origin(asked.view, *asked.response.mutable_allocations()->mutable_origin());
+void list_work(const ReadContext& context) {
+    const Uuid id = to_uuid(context.query.node_work().node_id());
+    if (!context.view.node(id)) return refuse(context.response, Errc::not_found, "node not found");
+    fill_origin(context.view, *context.response.mutable_allocations()->mutable_origin());
     // Below feature level 2 a restore keeps the snapshot's old indexes, so deltas are unsafe.
     const std::uint64_t known =
-        asked.view.feature_level() >= 2 ? asked.query.node_work().known_index() : 0;
-    const NodeWork* const work = asked.view.work_of(id);
+        context.view.feature_level() >= 2 ? context.query.node_work().known_index() : 0;
+    const NodeWork* const work = context.view.work_of(id);
     if (known == 0 || work == nullptr || !work->knows_since(known)) {
-        return list_without_metrics(asked, asked.view.allocations_on(id));
+        return list_without_metrics(context, context.view.allocations_on(id));
     }
-    Collector out{asked};
+    Collector out{context};
     for (const Uuid& changed : work->since(known)) {
-        out.add_without_metrics(asked.view.allocation(changed));
+        out.add_without_metrics(context.view.allocation(changed));
     }
-    asked.response.mutable_allocations()->set_changes_only(true);
-    asked.response.mutable_allocations()->set_total(work->total());
+    context.response.mutable_allocations()->set_changes_only(true);
+    context.response.mutable_allocations()->set_total(work->total());
 }
 
 constexpr std::array reads{
@@ -172,8 +172,8 @@ constexpr std::array reads{
                               to_uuid(question.query.node_allocations()))};
          }},
     Read{Query::kEvaluationAllocations,
-         [](const ReadContext& asked) {
-             list_without_metrics(asked, of_evaluation(asked.view, asked.query));
+         [](const ReadContext& context) {
+             list_without_metrics(context, of_evaluation(context.view, context.query));
          },
          [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::allocations, of_evaluation(view, question.query));
@@ -183,8 +183,8 @@ constexpr std::array reads{
                               to_uuid(question.query.evaluation_allocations()))};
          }},
     Read{Query::kDeploymentAllocations,
-         [](const ReadContext& asked) {
-             list_without_metrics(asked, of_deployment(asked.view, asked.query));
+         [](const ReadContext& context) {
+             list_without_metrics(context, of_deployment(context.view, context.query));
          },
          [](const StateView& view, const ReadRequest& question) {
              return of_rows(view, Table::allocations, of_deployment(view, question.query));

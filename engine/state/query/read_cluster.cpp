@@ -11,17 +11,17 @@ namespace {
 
 constexpr char node[] = "node";
 
-void list_nodes(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_nodes();
-    asked.response.set_next_token(list_by_id(
-        asked.view.tables().of<Nodes>(), asked.query,
-        [&asked](const NodePtr& row) { return asked.passes(row); },
+void list_nodes(const ReadContext& context) {
+    auto& out = *context.response.mutable_nodes();
+    context.response.set_next_token(list_by_id(
+        context.view.tables().of<Nodes>(), context.query,
+        [&context](const NodePtr& row) { return context.passes(row); },
         [&out](const NodePtr& row) { *out.add_nodes() = *row; }));
 }
 
-void list_servers(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_servers();
-    for (const ServerPtr& row : asked.view.servers()) *out.add_servers() = *row;
+void list_servers(const ReadContext& context) {
+    auto& out = *context.response.mutable_servers();
+    for (const ServerPtr& row : context.view.servers()) *out.add_servers() = *row;
 }
 
 constexpr std::array of_nodes{
@@ -33,9 +33,9 @@ constexpr std::array of_nodes{
 constexpr std::array of_cluster{
     Read{Query::kListServers, list_servers, index_of_all<Table::servers>, any_of<Table::servers>},
     Read{Query::kSchedulerConfiguration,
-         [](const ReadContext& asked) {
-             *asked.response.mutable_scheduler_configuration() =
-                 effective_scheduler_configuration(asked.view);
+         [](const ReadContext& context) {
+             *context.response.mutable_scheduler_configuration() =
+                 effective_scheduler_configuration(context.view);
          },
          index_of_all<Table::settings>, any_of<Table::settings>},
 };

@@ -12,49 +12,49 @@ constexpr char evaluation[] = "eval";
 constexpr char deployment[] = "deployment";
 
 template <Plain Kind, class Add>
-void list_all(const ReadContext& asked, Add add) {
+void list_all(const ReadContext& context, Add add) {
     const auto wanted = [&](const typename Kind::Pointer& row) {
-        return (asked.namespace_ == "*" || row->namespace_() == asked.namespace_) &&
-               asked.passes(row);
+        return (context.namespace_ == "*" || row->namespace_() == context.namespace_) &&
+               context.passes(row);
     };
-    asked.response.set_next_token(
-        list_by_id(asked.view.tables().of<Kind>(), asked.query, wanted, add));
+    context.response.set_next_token(
+        list_by_id(context.view.tables().of<Kind>(), context.query, wanted, add));
 }
 
-void list_evaluations(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_evaluations();
-    list_all<Evaluations>(asked,
+void list_evaluations(const ReadContext& context) {
+    auto& out = *context.response.mutable_evaluations();
+    list_all<Evaluations>(context,
                           [&out](const EvaluationPtr& row) { *out.add_evaluations() = *row; });
 }
 
-void list_deployments(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_deployments();
-    list_all<Deployments>(asked,
+void list_deployments(const ReadContext& context) {
+    auto& out = *context.response.mutable_deployments();
+    list_all<Deployments>(context,
                           [&out](const DeploymentPtr& row) { *out.add_deployments() = *row; });
 }
 
-void list_evaluations_of_job(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_evaluations();
-    const JobKey key = asked.job(asked.query.job_evaluations());
-    for (const EvaluationPtr& row : asked.view.evaluations_of(key)) *out.add_evaluations() = *row;
+void list_evaluations_of_job(const ReadContext& context) {
+    auto& out = *context.response.mutable_evaluations();
+    const JobKey key = context.job(context.query.job_evaluations());
+    for (const EvaluationPtr& row : context.view.evaluations_of(key)) *out.add_evaluations() = *row;
 }
 
-void list_deployments_of_job(const ReadContext& asked) {
-    const JobKey key = asked.job(asked.query.job_deployments().job_id());
-    const JobPtr current = asked.view.job(key);
-    const bool all = asked.query.job_deployments().all() || !current;
-    auto& out = *asked.response.mutable_deployments();
-    for (const DeploymentPtr& row : asked.view.deployments_of(key)) {
+void list_deployments_of_job(const ReadContext& context) {
+    const JobKey key = context.job(context.query.job_deployments().job_id());
+    const JobPtr current = context.view.job(key);
+    const bool all = context.query.job_deployments().all() || !current;
+    auto& out = *context.response.mutable_deployments();
+    for (const DeploymentPtr& row : context.view.deployments_of(key)) {
         if (!all && row->job_create_index() != current->create_index()) continue;
         *out.add_deployments() = *row;
     }
 }
 
 // If the job has no deployment, the response is empty. That is not an error.
-void show_latest_deployment(const ReadContext& asked) {
+void show_latest_deployment(const ReadContext& context) {
     const DeploymentPtr row =
-        asked.view.latest_deployment(asked.job(asked.query.job_latest_deployment()));
-    if (row) *asked.response.mutable_deployment() = *row;
+        context.view.latest_deployment(context.job(context.query.job_latest_deployment()));
+    if (row) *context.response.mutable_deployment() = *row;
 }
 
 constexpr std::array reads{

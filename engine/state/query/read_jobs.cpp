@@ -11,35 +11,35 @@ namespace {
 
 constexpr char noun[] = "job";
 
-void list_jobs(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_jobs();
-    asked.response.set_next_token(list_of_jobs(
-        asked.view, asked.namespace_, asked.query,
-        [&](const JobPtr& row) { return asked.passes(row); },
-        [&](const JobPtr& row) { add_to_list(out, asked.view, asked.query, *row); }));
+void list_jobs(const ReadContext& context) {
+    auto& out = *context.response.mutable_jobs();
+    context.response.set_next_token(list_of_jobs(
+        context.view, context.namespace_, context.query,
+        [&](const JobPtr& row) { return context.passes(row); },
+        [&](const JobPtr& row) { add_to_list(out, context.view, context.query, *row); }));
 }
 
-void list_versions(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_jobs();
-    for (const JobPtr& row : asked.view.job_versions(asked.job(asked.query.job_versions()))) {
+void list_versions(const ReadContext& context) {
+    auto& out = *context.response.mutable_jobs();
+    for (const JobPtr& row : context.view.job_versions(context.job(context.query.job_versions()))) {
         *out.add_jobs() = *row;
     }
     std::reverse(out.mutable_jobs()->begin(), out.mutable_jobs()->end());
     if (!out.jobs().empty()) return;
-    asked.response.clear_body();
-    refuse(asked.response, Errc::not_found, "job versions not found");
+    context.response.clear_body();
+    refuse(context.response, Errc::not_found, "job versions not found");
 }
 
 JobSubmissions::Pointer submission_of(const StateView& view, const ReadRequest& question) {
-    const auto& asked = question.query.job_submission();
-    const JobKey key = question.job(asked.job_id());
-    if (auto own = view.find<JobSubmissions>({key, asked.version()})) return own;
+    const auto& context = question.query.job_submission();
+    const JobKey key = question.job(context.job_id());
+    if (auto own = view.find<JobSubmissions>({key, context.version()})) return own;
     // Stopping a job creates a version without a submission, so fall back to the previous
     // version's.
-    const JobPtr stopped = view.job_version(key, asked.version());
-    if (!stopped || !stopped->stop() || asked.version() == 0) return nullptr;
-    const JobPtr before = view.job_version(key, asked.version() - 1);
-    const auto source = view.find<JobSubmissions>({key, asked.version() - 1});
+    const JobPtr stopped = view.job_version(key, context.version());
+    if (!stopped || !stopped->stop() || context.version() == 0) return nullptr;
+    const JobPtr before = view.job_version(key, context.version() - 1);
+    const auto source = view.find<JobSubmissions>({key, context.version() - 1});
     if (!before || !source) return nullptr;
     schema::Job expected = *before;
     expected.set_stop(true);
@@ -72,10 +72,10 @@ constexpr std::array reads{
              return {watch_row(Table::jobs, question.job(question.query.job_versions()))};
          }},
     Read{Query::kJobSubmission,
-         [](const ReadContext& asked) {
-             const auto row = submission_of(asked.view, asked);
-             if (!row) return refuse(asked.response, Errc::not_found, "job source not found");
-             *asked.response.mutable_job_submission() = *row;
+         [](const ReadContext& context) {
+             const auto row = submission_of(context.view, context);
+             if (!row) return refuse(context.response, Errc::not_found, "job source not found");
+             *context.response.mutable_job_submission() = *row;
          },
          [](const StateView& view, const ReadRequest& question) -> IndexSource {
              const auto row = submission_of(view, question);

@@ -12,63 +12,63 @@ namespace drover::state {
 namespace {
 
 template <class Rows, class Add>
-void list_names(const ReadContext& asked, const Rows& rows, Add add) {
-    asked.response.set_next_token(list_by_name(
-        rows, asked.query, [&asked](const auto& row) { return asked.passes(row); }, add));
+void list_names(const ReadContext& context, const Rows& rows, Add add) {
+    context.response.set_next_token(list_by_name(
+        rows, context.query, [&context](const auto& row) { return context.passes(row); }, add));
 }
 
-void list_pools(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_node_pools();
-    list_names(asked, all_node_pools(asked.view.tables()),
+void list_pools(const ReadContext& context) {
+    auto& out = *context.response.mutable_node_pools();
+    list_names(context, all_node_pools(context.view.tables()),
                [&out](const NodePoolPtr& row) { *out.add_pools() = *row; });
 }
 
-void list_namespaces(const ReadContext& asked) {
-    auto& out = *asked.response.mutable_namespaces();
-    list_names(asked, all_namespaces(asked.view.tables()),
+void list_namespaces(const ReadContext& context) {
+    auto& out = *context.response.mutable_namespaces();
+    list_names(context, all_namespaces(context.view.tables()),
                [&out](const NamespacePtr& row) { *out.add_namespaces() = *row; });
 }
 
 // If the pool does not exist, sets a "not found" error on the response and returns null.
-NodePoolPtr existing_pool(const ReadContext& asked, const std::string& name) {
-    NodePoolPtr pool = find_node_pool(asked.view.tables(), name);
-    if (!pool) refuse(asked.response, Errc::not_found, "node pool not found");
+NodePoolPtr existing_pool(const ReadContext& context, const std::string& name) {
+    NodePoolPtr pool = find_node_pool(context.view.tables(), name);
+    if (!pool) refuse(context.response, Errc::not_found, "node pool not found");
     return pool;
 }
 
-void show_pool(const ReadContext& asked) {
-    const NodePoolPtr pool = existing_pool(asked, asked.query.node_pool());
-    if (pool) *asked.response.mutable_node_pool() = *pool;
+void show_pool(const ReadContext& context) {
+    const NodePoolPtr pool = existing_pool(context, context.query.node_pool());
+    if (pool) *context.response.mutable_node_pool() = *pool;
 }
 
-void show_namespace(const ReadContext& asked) {
-    const NamespacePtr row = find_namespace(asked.view.tables(), asked.query.namespace_());
-    if (!row) return refuse(asked.response, Errc::not_found, "Namespace not found");
-    *asked.response.mutable_namespace_() = *row;
+void show_namespace(const ReadContext& context) {
+    const NamespacePtr row = find_namespace(context.view.tables(), context.query.namespace_());
+    if (!row) return refuse(context.response, Errc::not_found, "Namespace not found");
+    *context.response.mutable_namespace_() = *row;
 }
 
-void list_nodes_of_pool(const ReadContext& asked) {
-    const std::string& pool = asked.query.node_pool_nodes();
-    if (!existing_pool(asked, pool)) return;
-    auto& out = *asked.response.mutable_nodes();
+void list_nodes_of_pool(const ReadContext& context) {
+    const std::string& pool = context.query.node_pool_nodes();
+    if (!existing_pool(context, pool)) return;
+    auto& out = *context.response.mutable_nodes();
     const auto is_in = [&](const NodePtr& row) {
-        return (pool == all_nodes || row->node_pool() == pool) && asked.passes(row);
+        return (pool == all_nodes || row->node_pool() == pool) && context.passes(row);
     };
-    asked.response.set_next_token(
-        list_by_id(asked.view.tables().of<Nodes>(), asked.query, is_in,
+    context.response.set_next_token(
+        list_by_id(context.view.tables().of<Nodes>(), context.query, is_in,
                    [&out](const NodePtr& row) { *out.add_nodes() = *row; }));
 }
 
 // Lists the jobs that name the pool. For the pool `all`, these are the jobs that may use every
 // node.
-void list_jobs_of_pool(const ReadContext& asked) {
-    const std::string& pool = asked.query.node_pool_jobs();
-    if (!existing_pool(asked, pool)) return;
-    auto& out = *asked.response.mutable_jobs();
-    asked.response.set_next_token(list_of_jobs(
-        asked.view, asked.namespace_, asked.query,
-        [&](const JobPtr& row) { return row->node_pool() == pool && asked.passes(row); },
-        [&](const JobPtr& row) { add_to_list(out, asked.view, asked.query, *row); }));
+void list_jobs_of_pool(const ReadContext& context) {
+    const std::string& pool = context.query.node_pool_jobs();
+    if (!existing_pool(context, pool)) return;
+    auto& out = *context.response.mutable_jobs();
+    context.response.set_next_token(list_of_jobs(
+        context.view, context.namespace_, context.query,
+        [&](const JobPtr& row) { return row->node_pool() == pool && context.passes(row); },
+        [&](const JobPtr& row) { add_to_list(out, context.view, context.query, *row); }));
 }
 
 constexpr std::array reads{

@@ -10,10 +10,10 @@
 namespace drover::state {
 namespace {
 
-void show_scale(const ReadContext& asked) {
-    const JobPtr job = asked.view.job(asked.job(asked.query.job_scale()));
-    if (!job) return refuse(asked.response, Errc::not_found, "job not found");
-    *asked.response.mutable_job_scale() = scale_status(asked.view, *job);
+void show_scale(const ReadContext& context) {
+    const JobPtr job = context.view.job(context.job(context.query.job_scale()));
+    if (!job) return refuse(context.response, Errc::not_found, "job not found");
+    *context.response.mutable_job_scale() = scale_status(context.view, *job);
 }
 
 std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view key) {
@@ -23,23 +23,23 @@ std::string_view target_of(const schema::ScalingPolicy& policy, std::string_view
 }
 
 // The type is matched by prefix, so "vertical" selects both vertical types.
-void list_policies(const ReadContext& asked) {
-    const schema::ListScalingPolicies& options = asked.query.list_scaling_policies();
+void list_policies(const ReadContext& context) {
+    const schema::ListScalingPolicies& options = context.query.list_scaling_policies();
     const auto wanted = [&](const ScalingPolicyPtr& row) {
-        return (asked.namespace_ == "*" || target_of(*row, "Namespace") == asked.namespace_) &&
+        return (context.namespace_ == "*" || target_of(*row, "Namespace") == context.namespace_) &&
                (options.job_id().empty() || target_of(*row, "Job") == options.job_id()) &&
-               row->type().starts_with(options.type()) && asked.acl_filter.sees(*row);
+               row->type().starts_with(options.type()) && context.acl_filter.sees(*row);
     };
-    auto& out = *asked.response.mutable_scaling_policies();
-    asked.response.set_next_token(
-        list_by_id(asked.view.scaling_policies(), asked.query, wanted,
+    auto& out = *context.response.mutable_scaling_policies();
+    context.response.set_next_token(
+        list_by_id(context.view.scaling_policies(), context.query, wanted,
                    [&out](const ScalingPolicyPtr& row) { *out.add_policies() = *row; }));
 }
 
-void show_policy(const ReadContext& asked) {
-    const auto row = asked.view.scaling_policy(to_uuid(asked.query.scaling_policy()));
-    if (!row) return refuse(asked.response, Errc::not_found, "policy not found");
-    *asked.response.mutable_scaling_policy() = *row;
+void show_policy(const ReadContext& context) {
+    const auto row = context.view.scaling_policy(to_uuid(context.query.scaling_policy()));
+    if (!row) return refuse(context.response, Errc::not_found, "policy not found");
+    *context.response.mutable_scaling_policy() = *row;
 }
 
 // Policies are derived from jobs. A query cannot tell which job a policy ID belongs to, so it

@@ -31,12 +31,12 @@ std::string found_id(const schema::ScalingPolicy& policy) { return policy.id(); 
 class SearchResults {
 public:
     explicit SearchResults(const ReadContext& question)
-        : asked{question},
+        : read{question},
           options_{question.query.fuzzy_search()},
           text_{in_lower_case(options_.text())} {}
 
     [[nodiscard]] bool is_in_namespace(std::string_view namespace_) const {
-        return asked.namespace_ == "*" || namespace_ == asked.namespace_;
+        return read.namespace_ == "*" || namespace_ == read.namespace_;
     }
 
     // Rows hidden from the caller do not count towards the limit, or truncation would reveal them.
@@ -45,16 +45,16 @@ public:
         bool& is_truncated = contexts_[context].is_truncated;
         std::int32_t looked_at = 0;
         for (const auto& row : rows) {
-            if (!asked.budget.count(1)) return;
-            if (!wanted(*row) || !asked.acl_filter.sees(*row)) continue;
-            asked.budget.begin_row();
+            if (!read.budget.count(1)) return;
+            if (!wanted(*row) || !read.acl_filter.sees(*row)) continue;
+            read.budget.begin_row();
             if (looked_at++ >= options_.limit_query()) return void(is_truncated = true);
             visit(*row);
         }
     }
 
     void offer(const char* context, std::string_view name, Scope scope) {
-        if (!asked.budget.spend_on_search(name.size(), text_.size())) return;
+        if (!read.budget.spend_on_search(name.size(), text_.size())) return;
         const std::size_t place = in_lower_case(name).find(text_);
         if (place == std::string::npos) return;
         Context& found = contexts_[context];
@@ -62,7 +62,7 @@ public:
             return void(found.is_truncated = true);
         std::size_t bytes = name.size();
         for (const std::string_view part : scope) bytes += part.size();
-        if (!asked.budget.spend(bytes / 8)) return;
+        if (!read.budget.spend(bytes / 8)) return;
         found.matches.push_back({place, std::string{name}, {scope.begin(), scope.end()}});
     }
 
@@ -76,7 +76,7 @@ public:
         const std::string next = list_by_id(
             tree, page,
             [&](const auto& row) {
-                return is_in_namespace(namespace_of(*row)) && asked.acl_filter.sees(*row);
+                return is_in_namespace(namespace_of(*row)) && read.acl_filter.sees(*row);
             },
             [&](const auto& row) { found.matches.push_back({0, found_id(*row), {}}); });
         found.is_truncated = !next.empty();
@@ -84,7 +84,7 @@ public:
 
     // Writes the matches to the response, sorted by match position and then by name length.
     void write_response() {
-        auto& out = *asked.response.mutable_fuzzy_matches();
+        auto& out = *read.response.mutable_fuzzy_matches();
         for (auto& [name, found] : contexts_) {
             std::ranges::stable_sort(found.matches, {}, [](const Match& match) {
                 return std::tuple{match.place, match.name.size(), std::string_view{match.name}};
@@ -100,7 +100,7 @@ public:
         }
     }
 
-    const ReadContext& asked;
+    const ReadContext& read;
 
 private:
     struct Match {
@@ -153,14 +153,14 @@ void search_job(SearchResults& findings, const schema::Job& job) {
 }
 
 void search_context(SearchResults& findings, const std::string& context) {
-    const StateView& view = findings.asked.view;
+    const StateView& view = findings.read.view;
     const auto any = [](const auto&) { return true; };
     const auto own_namespace = [](const auto& row) -> std::string_view { return row.namespace_(); };
     const auto here = [&](const auto& row) { return findings.is_in_namespace(row.namespace_()); };
     if (context == "jobs") {
         // Searching inside a job needs read-job; list-jobs is not enough.
         const auto is_readable = [&](const schema::Job& job) {
-            return here(job) && findings.asked.acl_filter.may_read_jobs(job.namespace_());
+            return here(job) && findings.read.acl_filter.may_read_jobs(job.namespace_());
         };
         findings.scan_rows("jobs", view.jobs(), is_readable,
                            [&](const schema::Job& job) { search_job(findings, job); });
@@ -196,9 +196,9 @@ void search_context(SearchResults& findings, const std::string& context) {
     }
 }
 
-void search_names(const ReadContext& asked) {
-    const auto& named = asked.query.fuzzy_search().contexts();
-    SearchResults findings{asked};
+void search_names(const ReadContext& read) {
+    const auto& named = read.query.fuzzy_search().contexts();
+    SearchResults findings{read};
     for (const std::string& context : std::set<std::string>{named.begin(), named.end()})
         search_context(findings, context);
     findings.write_response();

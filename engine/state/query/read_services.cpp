@@ -10,19 +10,19 @@
 namespace drover::state {
 namespace {
 
-void list_service_names(const ReadContext& asked) {
-    const auto& table = asked.view.tables().of<Services>();
-    const JobKey low = asked.job(asked.query.prefix());
-    const auto range = asked.namespace_ == "*"
+void list_service_names(const ReadContext& context) {
+    const auto& table = context.view.tables().of<Services>();
+    const JobKey low = context.job(context.query.prefix());
+    const auto range = context.namespace_ == "*"
                            ? table.all()
                            : table.between({low, ""}, {{low.namespace_, low.id + '\xff'}, ""});
     std::map<JobKey, std::set<std::string_view>> tags;
     for (const auto& row : range) {
-        if (!row->service_name().starts_with(low.id) || !asked.passes(row)) continue;
+        if (!row->service_name().starts_with(low.id) || !context.passes(row)) continue;
         tags[{row->namespace_(), row->service_name()}].insert(row->tags().begin(),
                                                               row->tags().end());
     }
-    auto& spaces = *asked.response.mutable_service_names()->mutable_namespaces();
+    auto& spaces = *context.response.mutable_service_names()->mutable_namespaces();
     for (const auto& [service, own] : tags) {
         if (spaces.empty() || spaces.rbegin()->namespace_() != service.namespace_) {
             spaces.Add()->set_namespace_(service.namespace_);
@@ -34,20 +34,20 @@ void list_service_names(const ReadContext& asked) {
 }
 
 // Page tokens have the form "namespace.id".
-void list_instances(const ReadContext& asked) {
-    const Query& query = asked.query;
-    const JobKey service = asked.job(query.service());
+void list_instances(const ReadContext& context) {
+    const Query& query = context.query;
+    const JobKey service = context.job(query.service());
     std::optional<InstanceKey> token;
     if (const std::string& page_token = query.next_token(); !page_token.empty()) {
         token = InstanceKey{service, page_token.substr(page_token.find('.') + 1)};
     }
-    auto& out = *asked.response.mutable_services();
+    auto& out = *context.response.mutable_services();
     PageCounter page{query};
-    walk(asked.view.tables().of<Services>(), instances_of(asked.view.tables(), service), token,
+    walk(context.view.tables().of<Services>(), instances_of(context.view.tables(), service), token,
          query.reverse(), [&](const InstanceKey& key, const auto& row) {
-             if (!asked.passes(row)) return true;
+             if (!context.passes(row)) return true;
              if (page.full()) {
-                 asked.response.set_next_token(service.namespace_ + '.' + key.id);
+                 context.response.set_next_token(service.namespace_ + '.' + key.id);
                  return false;
              }
              page.count();
@@ -68,27 +68,28 @@ IndexSource index_of_service(const StateView& view, const ReadRequest& question)
     return {index};
 }
 
-void add_instances_of(const ReadContext& asked, const Uuid& allocation) {
-    for (const Services::Pointer& row : instances_of(asked.view.tables(), allocation)) {
-        if (asked.acl_filter.sees(*row)) *asked.response.mutable_services()->add_instances() = *row;
+void add_instances_of(const ReadContext& context, const Uuid& allocation) {
+    for (const Services::Pointer& row : instances_of(context.view.tables(), allocation)) {
+        if (context.acl_filter.sees(*row))
+            *context.response.mutable_services()->add_instances() = *row;
     }
 }
 
-void list_instances_of_job(const ReadContext& asked) {
-    const JobKey key = asked.job(asked.query.job_services());
-    if (!asked.view.job(key)) return refuse(asked.response, Errc::not_found, "job not found");
-    asked.response.mutable_services();
-    for (const AllocationPtr& row : asked.view.allocations_of(key))
-        add_instances_of(asked, row->id);
+void list_instances_of_job(const ReadContext& context) {
+    const JobKey key = context.job(context.query.job_services());
+    if (!context.view.job(key)) return refuse(context.response, Errc::not_found, "job not found");
+    context.response.mutable_services();
+    for (const AllocationPtr& row : context.view.allocations_of(key))
+        add_instances_of(context, row->id);
 }
 
-void list_instances_of_allocation(const ReadContext& asked) {
-    const Uuid id = to_uuid(asked.query.allocation_services());
-    if (!asked.view.allocation(id)) {
-        return refuse(asked.response, Errc::not_found, "allocation not found");
+void list_instances_of_allocation(const ReadContext& context) {
+    const Uuid id = to_uuid(context.query.allocation_services());
+    if (!context.view.allocation(id)) {
+        return refuse(context.response, Errc::not_found, "allocation not found");
     }
-    asked.response.mutable_services();
-    add_instances_of(asked, id);
+    context.response.mutable_services();
+    add_instances_of(context, id);
 }
 
 // The response also changes when the owning job or allocation is created or deleted.

@@ -34,21 +34,21 @@ std::optional<Rank> rank_in(std::string_view token, bool oldest_first) {
     return Rank{index, token.substr(1, dot - 1), token.substr(dot + 1)};
 }
 
-std::vector<JobPtr> jobs_asked_for(const ReadContext& asked) {
-    const schema::JobStatusQuery& options = asked.query.job_statuses();
+std::vector<JobPtr> jobs_asked_for(const ReadContext& context) {
+    const schema::JobStatusQuery& options = context.query.job_statuses();
     std::vector<JobPtr> jobs;
     const auto offer = [&](const JobPtr& job) {
-        if (!job || (asked.namespace_ != "*" && job->namespace_() != asked.namespace_)) return;
+        if (!job || (context.namespace_ != "*" && job->namespace_() != context.namespace_)) return;
         if (!options.include_children() && !job->parent_id().empty()) return;
-        if (job->id().starts_with(asked.query.prefix()) && asked.passes(job) &&
-            asked.acl_filter.may_read_jobs(job->namespace_()))
+        if (job->id().starts_with(context.query.prefix()) && context.passes(job) &&
+            context.acl_filter.may_read_jobs(job->namespace_()))
             jobs.push_back(job);
     };
     std::set<JobKey> named;
     for (const auto& name : options.jobs()) named.insert({name.namespace_(), name.id()});
-    for (const JobKey& key : named) offer(asked.view.job(key));
+    for (const JobKey& key : named) offer(context.view.job(key));
     if (!named.empty()) return jobs;
-    for (const JobPtr& job : asked.view.jobs()) offer(job);
+    for (const JobPtr& job : context.view.jobs()) offer(job);
     return jobs;
 }
 
@@ -91,27 +91,27 @@ void show_status(const StateView& view, const schema::Job& job, schema::JobStatu
         *out.mutable_latest_deployment() = *deployment;
 }
 
-void list_statuses(const ReadContext& asked) {
-    const bool oldest_first = asked.query.reverse();
+void list_statuses(const ReadContext& context) {
+    const bool oldest_first = context.query.reverse();
     const auto precedes = [oldest_first](const Rank& a, const Rank& b) {
         return oldest_first ? a < b : b < a;
     };
-    const auto first = rank_in(asked.query.next_token(), oldest_first);
-    if (!first && !asked.query.next_token().empty()) {
-        return refuse(asked.response, Errc::invalid_argument,
+    const auto first = rank_in(context.query.next_token(), oldest_first);
+    if (!first && !context.query.next_token().empty()) {
+        return refuse(context.response, Errc::invalid_argument,
                       "next_token is not of this list: give its X-Nomad-NextToken");
     }
-    std::vector<JobPtr> jobs = jobs_asked_for(asked);
+    std::vector<JobPtr> jobs = jobs_asked_for(context);
     if (first)
         std::erase_if(jobs, [&](const JobPtr& job) { return precedes(rank_of(job), *first); });
     std::ranges::sort(jobs, precedes, rank_of);
-    const auto page = static_cast<std::size_t>(std::max(asked.query.per_page(), 0));
+    const auto page = static_cast<std::size_t>(std::max(context.query.per_page(), 0));
     if (page != 0 && page < jobs.size()) {
-        asked.response.set_next_token(token_between(jobs[page - 1], jobs[page]));
+        context.response.set_next_token(token_between(jobs[page - 1], jobs[page]));
         jobs.resize(page);
     }
-    auto& out = *asked.response.mutable_job_statuses();
-    for (const JobPtr& job : jobs) show_status(asked.view, *job, *out.add_statuses());
+    auto& out = *context.response.mutable_job_statuses();
+    for (const JobPtr& job : jobs) show_status(context.view, *job, *out.add_statuses());
 }
 
 constexpr std::array reads{

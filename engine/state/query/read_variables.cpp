@@ -9,36 +9,36 @@ namespace {
 
 // Hides the lock from non-management callers, because knowing a lock's ID is enough to use the
 // lock.
-schema::Variable shown_to(const ReadContext& asked, const schema::Variable& row) {
+schema::Variable shown_to(const ReadContext& context, const schema::Variable& row) {
     schema::Variable out = row;
-    if (asked.acl_filter.is_limited()) out.clear_lock();
+    if (context.acl_filter.is_limited()) out.clear_lock();
     return out;
 }
 
 // Page tokens have the form "namespace.path".
-void list_variables(const ReadContext& asked) {
-    const auto& table = asked.view.tables().of<Variables>();
-    const Query& query = asked.query;
+void list_variables(const ReadContext& context) {
+    const auto& table = context.view.tables().of<Variables>();
+    const Query& query = context.query;
     std::optional<JobKey> token;
     if (const std::string& page_token = query.next_token(); !page_token.empty()) {
         const auto dot = page_token.find('.');
         token = JobKey{page_token.substr(0, dot),
                        dot == std::string::npos ? "" : page_token.substr(dot + 1)};
     }
-    const JobKey low = asked.job(query.prefix());
-    const auto range = asked.namespace_ == "*"
+    const JobKey low = context.job(query.prefix());
+    const auto range = context.namespace_ == "*"
                            ? table.all()
                            : table.between(low, {low.namespace_, low.id + '\xff'});
-    auto& out = *asked.response.mutable_variables();
+    auto& out = *context.response.mutable_variables();
     PageCounter page{query};
     walk(table, range, token, query.reverse(), [&](const JobKey& key, const auto& row) {
-        if (!key.id.starts_with(query.prefix()) || !asked.acl_filter.sees(*row)) return true;
-        schema::Variable stub = shown_to(asked, *row);
+        if (!key.id.starts_with(query.prefix()) || !context.acl_filter.sees(*row)) return true;
+        schema::Variable stub = shown_to(context, *row);
         stub.clear_sealed();
-        if (!asked.budget.begin_row()) return false;
-        if (asked.filter != nullptr && !asked.filter->matches(stub)) return true;
+        if (!context.budget.begin_row()) return false;
+        if (context.filter != nullptr && !context.filter->matches(stub)) return true;
         if (page.full()) {
-            asked.response.set_next_token(key.namespace_ + '.' + key.id);
+            context.response.set_next_token(key.namespace_ + '.' + key.id);
             return false;
         }
         page.count();
@@ -47,17 +47,17 @@ void list_variables(const ReadContext& asked) {
     });
 }
 
-void show_variable(const ReadContext& asked) {
-    const auto row = asked.view.find<Variables>(asked.job(asked.query.variable()));
-    if (!row) return refuse(asked.response, Errc::not_found, "variable not found");
-    *asked.response.mutable_variable() = shown_to(asked, *row);
+void show_variable(const ReadContext& context) {
+    const auto row = context.view.find<Variables>(context.job(context.query.variable()));
+    if (!row) return refuse(context.response, Errc::not_found, "variable not found");
+    *context.response.mutable_variable() = shown_to(context, *row);
 }
 
-void list_root_keys(const ReadContext& asked) {
+void list_root_keys(const ReadContext& context) {
     const bool is_server =
-        asked.caller != nullptr && asked.caller->kind == acl::Caller::Kind::server;
-    auto& out = *asked.response.mutable_root_keys();
-    for (const auto& row : asked.view.tables().of<RootKeys>().all()) {
+        context.caller != nullptr && context.caller->kind == acl::Caller::Kind::server;
+    auto& out = *context.response.mutable_root_keys();
+    for (const auto& row : context.view.tables().of<RootKeys>().all()) {
         schema::RootKey& key = *out.add_keys() = *row;
         if (!is_server) key.clear_material();
     }

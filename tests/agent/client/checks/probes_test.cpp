@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "agent/client/checks/probe_queue.hpp"
+#include "drivers/shared/os/posix.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/socket_address.hpp"
 #include "io/runtime/clock.hpp"
