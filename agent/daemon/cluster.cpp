@@ -271,7 +271,7 @@ Result<void> Agent::Impl::run_start_join(const Addressing& where) {
                                      "(-retry-join), which keeps retrying");
 }
 
-// Implements retry_max: an agent that is not in a cluster yet gives up after that many poller.
+// Implements retry_max: an agent that is not in a cluster yet gives up after that many rounds.
 Result<void> Agent::Impl::limit_joining() {
     const JoinBlock& block = server ? config_.server.join : config_.client.join;
     const Addressing where = addressing();
@@ -282,9 +282,9 @@ Result<void> Agent::Impl::limit_joining() {
     if (!contact) return tl::unexpected{contact.error()};
     join_limit = std::make_unique<JoinLimit>(
         std::move(*contact), block.retry_max,
-        [this, poller = block.retry_max](const std::string& reasons) {
-            halt("retry_join: no server answered in " + std::to_string(poller) +
-                 " poller, as many as " + "retry_max allows: " + reasons);
+        [this, rounds = block.retry_max](const std::string& reasons) {
+            halt("retry_join: no server answered in " + std::to_string(rounds) +
+                 " rounds, as many as " + "retry_max allows: " + reasons);
         });
     return {};
 }
