@@ -11,5 +11,5 @@ add_subdirectory(server)
 
 find_package(LibArchive REQUIRED)
 pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
-drover_test(agent_test drover_agent test_ports LibArchive::LibArchive PkgConfig::LDNS crypt)
+drover_test(agent_test drover_cli test_ports LibArchive::LibArchive PkgConfig::LDNS crypt)
 target_compile_definitions(agent_test PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
