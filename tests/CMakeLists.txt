@@ -8,8 +8,10 @@ function(drover_test name)
   target_link_libraries(${name} PRIVATE ${ARGN} project_warnings GTest::gtest_main rapidcheck)
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
   set_tests_properties(${name} PROPERTIES ENVIRONMENT RC_PARAMS=seed=1)  # a program run by hand draws its own
-  if(name IN_LIST slow_tests)
-    set_tests_properties(${name} PROPERTIES COST 100 TIMEOUT 1200)  # begins first, so that nothing waits for it alone
+  list(FIND slow_tests ${name} rank)
+  if(rank GREATER -1)
+    math(EXPR cost "1000 - ${rank}")
+    set_tests_properties(${name} PROPERTIES COST ${cost} TIMEOUT 1200)
   else()
     set_tests_properties(${name} PROPERTIES LABELS quick)
   endif()
@@ -20,9 +22,10 @@ function(drover_test name)
     endif()
   endforeach()
 endfunction()
-# All others together take less than a minute: `ctest -L quick`.
-set(slow_tests docs_test sim_test drivers_test agent_api_test agent_awkward_test agent_cluster_test agent_multi_host_test
-               agent_releases_test agent_security_test agent_services_test agent_tasks_test)
+# The slowest test starts first, so that none runs alone at the end. `ctest -L quick` runs all tests but these.
+set(slow_tests sim_test docs_test agent_multi_host_test agent_cluster_test agent_security_test agent_tasks_test
+               agent_awkward_test agent_services_test container_drivers_test agent_api_test drivers_test io_test
+               agent_releases_test agent_operations_test)
 # The in-process tests of `make sanitize` and `make tsan`. Isolated tasks cannot start under ThreadSanitizer.
 set(tsan_tests "io|agent")
 set(asan-ubsan_tests "${tsan_tests}|drivers|engine_.*|sim|agent_(cli|client|go_template)")
