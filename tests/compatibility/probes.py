@@ -48,7 +48,7 @@ class Program:
         if words:
             return [" ".join((*words, name)) for name in re.findall(r"^  (\S+(?: \S+)*)(?:  |$)", text, re.M)]
         listed, _, others = text.partition("Commands:")[2].partition("Also:")
-        nouns = re.findall(r"^  (\S+)", listed, re.M) + re.findall(r"[\w-]+", others.partition("`")[0])
+        nouns = re.findall(r"^  (\S+)", listed, re.M) + re.findall(r"[\w-]+", others.partition("\nRun ")[0])
         return [name for noun in nouns for name in self.commands((noun,))]
 
     def validate(self, keys):

@@ -167,7 +167,7 @@ TEST_F(AclCommands, a_token_is_created_used_changed_and_revoked) {
     agent.bootstrap();
     agent.put_policy("reader");
     EXPECT_TRUE(holds(type_acl(agent, {"token", "create", "-policy=reader", "-ttl=1 day"}).error,
-                      "-ttl=\"1 day\" is no duration"));
+                      "-ttl=\"1 day\" is not a duration"));
     const Typed made = type_acl(
         agent, {"token", "create", "-name=ada", "-policy=reader", "-policy=raeder", "-ttl=1h"});
     ASSERT_EQ(made.code, 0) << made.error;

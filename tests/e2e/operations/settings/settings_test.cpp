@@ -540,7 +540,7 @@ TEST(CommandLine, validates_configurations_and_refuses_flags_by_name) {
     EXPECT_EQ(part.code, 1);
     EXPECT_TRUE(says(part.output, "Configuration is invalid"));
     for (const std::string flag : {"-dev-connect", "-dev-consul", "-dev-vault"})
-        EXPECT_TRUE(says(rig.type({"agent", flag}).output, flag + " is refused"));
+        EXPECT_TRUE(says(rig.type({"agent", flag}).output, flag + " is not supported"));
     EXPECT_TRUE(says(rig.type({"agent", "-rejoin"}).output, "-rejoin has no effect"));
     EXPECT_TRUE(says(rig.type({"agent", "-client", "-data-dir=/nowhere", "-servers=127.0.0.1",
                                "-consul-address=ftp://127.0.0.1"})
