@@ -11,7 +11,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Counts the node registrations in the agent's log, one per start.
+// Counts the node registrations in the agent's log. A node may register again while it runs.
 int registrations(const Machine& machine) {
     std::ifstream log{machine.log()};
     int count = 0;
@@ -21,27 +21,32 @@ int registrations(const Machine& machine) {
     return count;
 }
 
+bool start_and_register(Machine& machine) {
+    const int before = registrations(machine);
+    machine.start();
+    return eventually([&] { return registrations(machine) > before; });
+}
+
 TEST(ForgottenDirectory, IsRemovedWhenTheAgentRestarts) {
     LoneServer agent{"}\nclient {\n  enabled = true\n"};
     Machine& machine = agent.machine();
     const fs::path allocations = machine.directory() / "data" / "alloc";
     const fs::path forgotten = allocations / "11111111-2222-3333-4444-555555555555";
-    ASSERT_TRUE(eventually([&] { return registrations(machine) == 1; }));
-    machine.kill();
+    ASSERT_TRUE(eventually([&] { return registrations(machine) > 0; }));
+    // The agent writes its state asynchronously, so an early kill could leave no state.
+    ASSERT_EQ(machine.stop(), 0);
     fs::create_directories(forgotten / "alloc" / "data");
     fs::create_directories(allocations / "not-an-allocation");
-    machine.start();
+    ASSERT_TRUE(start_and_register(machine));
     EXPECT_TRUE(eventually([&] { return !fs::exists(forgotten); }));
     EXPECT_TRUE(fs::exists(allocations / "not-an-allocation"));
 
     // An agent that has lost its client state cannot tell whether a directory is in use, so it
     // keeps the directory.
-    ASSERT_TRUE(eventually([&] { return registrations(machine) == 2; }));
     machine.kill();
     fs::create_directories(forgotten);
     fs::remove_all(machine.directory() / "data" / "client" / "state");
-    machine.start();
-    ASSERT_TRUE(eventually([&] { return registrations(machine) == 3; }));
+    ASSERT_TRUE(start_and_register(machine));
     EXPECT_TRUE(fs::exists(forgotten));
 }
 
