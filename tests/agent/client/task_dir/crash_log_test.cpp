@@ -55,6 +55,9 @@ TEST_F(CrashLog, an_abort_and_a_stack_overflow_count) {
         std::abort();
     });
     EXPECT_EQ(crashes({"boot", 8}), std::vector{allocation});
+#ifdef __SANITIZE_ADDRESS__
+    GTEST_SKIP() << "AddressSanitizer would report the deliberate stack overflow";
+#endif
     die_of([] {
         std::thread{[] {
             const CrashScope working{allocation};
