@@ -15,6 +15,9 @@ public:
     Ports& operator=(const Ports&) = delete;
 
     [[nodiscard]] std::uint16_t first() const { return first_; }
+    [[nodiscard]] std::uint16_t at(std::uint16_t offset) const {
+        return static_cast<std::uint16_t>(first_ + offset);
+    }
 
 private:
     std::uint16_t first_{};

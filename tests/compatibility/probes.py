@@ -13,12 +13,18 @@ UNKNOWN_ID = "00000000-0000-4000-8000-000000000000"
 PATIENCE = 60  # seconds
 
 
-def free_ports(count):
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
+def reserve_ports(count):
+    """Returns a lock and unused ports, which no other test takes while the lock is open. See tests/agent/ports.cpp."""
+    for first in range(10000, 20000, 16):
+        lock = socket.socket(socket.AF_UNIX)
+        try:
+            lock.bind(f"\0drover-test-ports-{first}")
+            for port in range(first, first + count):
+                socket.create_server(("127.0.0.1", port)).close()
+            return lock, range(first, first + count)
+        except OSError:
+            lock.close()
+    raise RuntimeError("no free ports between 10000 and 20000")
 
 
 def wait_for(look):
@@ -76,7 +82,7 @@ class Agent:
     """A dev agent with access control, and with jobs that run, end and fail."""
 
     def __init__(self, program):
-        self.port, rpc, serf = free_ports(3)
+        self.port_lock, (self.port, rpc, serf) = reserve_ports(3)
         self.token = None
         file = program.folder / "agent.json"
         file.write_text(json.dumps({
@@ -97,6 +103,7 @@ class Agent:
         finally:
             self.process.kill()
             self.log.close()
+            self.port_lock.close()
 
     def ask(self, method, path, body=None, reads_all=False):
         """The status and the body. That of a success is read only on request, because it may never end."""

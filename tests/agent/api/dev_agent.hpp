@@ -3,11 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <memory>
 #include <string>
 #include <thread>
@@ -16,21 +11,9 @@
 #include "agent/log/log.hpp"
 #include "engine/schema/json_value.hpp"
 #include "io/http/http_client.hpp"
+#include "tests/agent/ports.hpp"
 
 namespace drover::agent {
-
-// A port that nobody listened on a moment ago.
-inline std::uint16_t free_port() {
-    const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
-    sockaddr_in where{};
-    where.sin_family = AF_INET;
-    where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    EXPECT_EQ(::bind(socket, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
-    socklen_t size = sizeof where;
-    EXPECT_EQ(::getsockname(socket, reinterpret_cast<sockaddr*>(&where), &size), 0);
-    ::close(socket);
-    return ntohs(where.sin_port);
-}
 
 inline std::string text_at(const schema::JsonValue& json, const std::string& name) {
     const auto* const found = json.find(name);
@@ -42,7 +25,7 @@ public:
     DevAgent() {
         configure_log(LogLevel::error, false);
         Config config = dev_config();
-        config.ports = {free_port(), free_port(), free_port()};
+        config.ports = {ports_.at(0), ports_.at(1), ports_.at(2)};
         auto started = Agent::start(std::move(config), [](const std::string& reason) {
             ADD_FAILURE() << "the agent halted: " << reason;
         });
@@ -89,6 +72,7 @@ public:
     [[nodiscard]] std::string address() const { return agent_->http_address(); }
 
 private:
+    cluster::Ports ports_{3};
     std::unique_ptr<Agent> agent_;
     std::unique_ptr<io::HttpClient> client_;
 };

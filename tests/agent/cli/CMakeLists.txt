@@ -1,1 +1,1 @@
-drover_test(agent_cli_test drover_cli)
+drover_test(agent_cli_test drover_cli test_ports)

@@ -320,7 +320,8 @@ TEST(CommandLine, a_jobs_name_leads_to_its_output_and_is_completed) {
 }
 
 TEST(CommandLine, a_missing_agent_is_not_taken_for_a_missing_job) {
-    const std::string address = "-address=http://127.0.0.1:" + std::to_string(free_port());
+    const cluster::Ports unused{1};
+    const std::string address = "-address=http://127.0.0.1:" + std::to_string(unused.first());
     for (const std::string command : {"status", "stop", "inspect", "allocs"}) {
         const Outcome outcome = type({"job", command, address, "example"});
         EXPECT_EQ(outcome.code, 1);
@@ -330,7 +331,8 @@ TEST(CommandLine, a_missing_agent_is_not_taken_for_a_missing_job) {
 }
 
 TEST(CommandLine, completion_is_silent_without_an_agent) {
-    const std::string address = "-address=http://127.0.0.1:" + std::to_string(free_port());
+    const cluster::Ports unused{1};
+    const std::string address = "-address=http://127.0.0.1:" + std::to_string(unused.first());
     const Outcome outcome = type({"complete", "exa", "job", "status", address});
     EXPECT_EQ(outcome.code, 0);
     EXPECT_EQ(outcome.out + outcome.error, "");

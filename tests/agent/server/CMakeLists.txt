@@ -1,1 +1,1 @@
-drover_test(agent_server_test drover_cli)
+drover_test(agent_server_test drover_cli test_ports)

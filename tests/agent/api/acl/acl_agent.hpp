@@ -37,7 +37,7 @@ public:
         configure_log(LogLevel::error, false);
         Config config = dev_config();
         config.client.enabled = false;
-        config.ports = {free_port(), free_port(), free_port()};
+        config.ports = {ports_.at(0), ports_.at(1), ports_.at(2)};
         config.security.acl.enabled = true;
         if (change) change(config);
         auto started = Agent::start(std::move(config), [](const std::string& reason) {
@@ -93,6 +93,7 @@ public:
     [[nodiscard]] std::filesystem::path server_dir() const { return agent_->config().server_dir(); }
 
 private:
+    cluster::Ports ports_{3};
     std::unique_ptr<Agent> agent_;
     std::unique_ptr<io::HttpClient> client_;
     std::string management_;

@@ -24,7 +24,7 @@ public:
         Config config = dev_config();
         config.client.enabled = false;
         config.security.acl.enabled = has_access_control;
-        config.ports = {free_port(), free_port(), free_port()};
+        config.ports = {ports_.at(0), ports_.at(1), ports_.at(2)};
         agent_ = Agent::start(std::move(config), [](const std::string& reason) {
                      ADD_FAILURE() << "the agent halted: " << reason;
                  }).value();
@@ -86,6 +86,7 @@ public:
     }
 
 private:
+    cluster::Ports ports_{3};
     std::unique_ptr<Agent> agent_;
     std::unique_ptr<io::HttpClient> client_;
 };
