@@ -79,6 +79,7 @@ private:
         MemberReconciler steering;
         std::optional<Instant> next_level_check;  // none: nothing changed that could raise it
         Expiries expiries;
+        Instant first_level_deadline;  // until then, requests wait for a new cluster's level
         [[nodiscard]] Instant next_deadline() const;
     };
     // A leader's snapshot is loaded when it is heard, so that one that cannot be is never accepted.

@@ -141,9 +141,12 @@ void warn_of_idle_memory_max(const state::StateView& view, const schema::Job& jo
 std::string keep_source(const DraftContext& context, schema::JobRegistration& body) {
     const auto& request = context.request.register_job();
     const schema::JobSubmission& submission = request.submission();
-    if (submission.source().empty() || state::effective_level(context.view.feature_level()) < 3) {
-        return {};
+    if (submission.source().empty()) return {};
+    if (context.view.feature_level() == 0) {
+        return "the source of the job is not kept: the cluster has not agreed on its feature "
+               "level; see `drover operator upgrade status`";
     }
+    if (context.view.feature_level() < 3) return {};
     std::size_t size = submission.source().size() + submission.variables().size();
     for (const auto& flag : submission.variable_flags()) size += 1 + flag.ByteSizeLong();
     const std::size_t source_bytes_max = context.job_bounds.source_bytes_max;

@@ -45,6 +45,12 @@ Result<void> check_departure(const state::StateView& view) {
     return check_level(view, note);
 }
 
+// A node's registration is not listed: its next heartbeat creates the missing node pool.
+bool needs_first_level(const state::StateView& view, const schema::Request& request) {
+    return view.feature_level() == 0 &&
+           (request.has_scale_job() || !request.register_job().submission().source().empty());
+}
+
 // Members are consensus' business and not in the tables, so apply() cannot see that one of them
 // never said what it supports.
 Result<void> check_finalization(const Group& group) {

@@ -2,6 +2,7 @@
 // engine/state/features.hpp defines the levels. Internal.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 
@@ -12,6 +13,10 @@
 
 namespace drover::server {
 
+// How long a new leader holds requests for the cluster's first feature level. Agreeing on it takes
+// a few round trips, but cannot finish while a founding server is down and has not registered.
+inline constexpr Duration first_level_timeout = std::chrono::seconds{2};
+
 // Adds the supported feature levels to the metadata that this server advertises.
 [[nodiscard]] Result<void> prepare_level(Config& config);
 
@@ -20,6 +25,8 @@ namespace drover::server {
 // Checks that servers may leave and rejoin. A leader of an earlier release would treat such a
 // request as a permanent removal.
 [[nodiscard]] Result<void> check_departure(const state::StateView& view);
+// Whether the cluster has no feature level yet, and would therefore drop part of the request.
+[[nodiscard]] bool needs_first_level(const state::StateView& view, const schema::Request& request);
 // Fails with Errc::conflict unless the supported levels of every member are known.
 [[nodiscard]] Result<void> check_finalization(const Group& group);
 // Returns a level above the current one that all servers support, if there is such a level.

@@ -77,7 +77,8 @@ void Server::Core::take_up_leaders_work(Step& step) {
          step.moment()},
         {{config_.control.autopilot, config_.raft.heartbeat_interval(), step.now}, step.now},
         step.now,
-        {config_.acl, view(), step.now}};
+        {config_.acl, view(), step.now},
+        step.now + first_level_timeout};
     offer_workers();
     retry_held(step);
     again_ = true;

@@ -113,6 +113,12 @@ void Server::Core::execute(Step& step, RequestKey key) {
                     Error{Errc::overloaded,
                           "an earlier request of this node is not committed yet; try again later"});
     }
+    if (leadership_ && step.now < leadership_->first_level_deadline &&
+        needs_first_level(view(), *request)) {
+        return hold(step, key,
+                    Error{Errc::overloaded,
+                          "the new cluster has not agreed on its feature level yet; try again"});
+    }
     requests_.take_up(key);
     if (request->has_remove_peer()) return remove_peer(step, key);
     if (request->has_autopilot_health()) return tell_health(step, key);

@@ -86,6 +86,33 @@ TEST(Upgrade, a_new_cluster_begins_at_the_level_that_all_of_its_servers_support)
     EXPECT_EQ(status.servers(0).server().level_max(), today);
 }
 
+schema::Request register_with_source() {
+    schema::Request request = register_job(service_job("web", 1));
+    request.mutable_register_job()->mutable_submission()->set_source("job {}");
+    return request;
+}
+
+TEST(Upgrade, the_first_job_of_a_new_cluster_keeps_its_source) {
+    for (const std::size_t servers : {1U, 3U}) {
+        Cluster cluster{{.servers = servers}};
+        cluster.set_round_trip(20ms);
+        const auto response = cluster.call(0, register_with_source());
+        ASSERT_EQ(failure_of(response), std::nullopt);
+        EXPECT_EQ(response.job_written().warnings(), "");
+        cluster.run_for(1s);
+        EXPECT_EQ(cluster.server(0).view().tables().of<state::JobSubmissions>().size(), 1U);
+    }
+}
+
+TEST(Upgrade, a_cluster_that_cannot_agree_on_a_level_accepts_a_job_with_a_warning) {
+    Cluster cluster;
+    cluster.crash(2);
+    const auto response = cluster.call(cluster.elect(), register_with_source());
+    ASSERT_EQ(failure_of(response), std::nullopt);
+    const std::string& warnings = response.job_written().warnings();
+    EXPECT_NE(warnings.find("source of the job is not kept"), std::string::npos);
+}
+
 TEST(Upgrade, nothing_behind_the_next_level_is_proposed_before_it_is_finalized) {
     Fleet fleet;
     fleet.cluster.elect();

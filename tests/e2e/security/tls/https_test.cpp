@@ -27,8 +27,8 @@ public:
         where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
         where.sin_port = htons(static_cast<std::uint16_t>(port));
         EXPECT_EQ(::connect(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
-        const timeval patience{30, 0};
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+        const timeval timeout{30, 0};
+        ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
     }
     ~CountedConnection() { ::close(socket_); }
     CountedConnection(const CountedConnection&) = delete;
