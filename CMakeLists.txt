@@ -52,11 +52,11 @@ endif()
 # library stay direct, since nobody may put another function in the place of one of ours.
 add_compile_options(-fPIC -fno-semantic-interposition)
 
-include(tests/unity/precompiled.cmake)
-
 # The dev preset optimises only the engine, the simulator and io, where tests spend their time. All other code
 # takes longer to optimise than it runs.
 set(DROVER_QUICK_OPTIONS "" CACHE STRING "Compiler options for tests, agent and drivers, after those for all code")
+
+include(tests/unity/precompiled.cmake)
 
 # drover_protos(NAME FILE...): a static library of the code that protoc generates, compiled without our warnings.
 # Import paths start at the repository's root, which CMake's protobuf_generate cannot do.

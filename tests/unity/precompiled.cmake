@@ -5,15 +5,15 @@ find_program(DROVER_PYTHON python3 HINTS /usr/bin REQUIRED)
 find_package(GTest REQUIRED)
 find_package(rapidcheck CONFIG REQUIRED)
 
-# drover_header(NAME [PROTO STEM] HEADERS ... [LINK ...]): one precompiled header, as the target pch_NAME.
+# drover_header(NAME [PROTO STEM] HEADERS ... [LINK ...] [OPTIONS ...]): one precompiled header, as the target pch_NAME.
 function(drover_header name)
-  cmake_parse_arguments(PARSE_ARGV 1 its "" PROTO "HEADERS;LINK")
+  cmake_parse_arguments(PARSE_ARGV 1 its "" PROTO "HEADERS;LINK;OPTIONS")
   set(headers <algorithm> <array> <atomic> <charconv> <chrono> <compare> <condition_variable> <cstdint> <deque>
       <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string>
       <string_view> <thread> <utility> <variant> <vector> <tl/expected.hpp> ${its_HEADERS})
   # ccache does not read the precompiled header. It reads this sum of all that the header was made from.
   set(sum ${CMAKE_BINARY_DIR}/CMakeFiles/pch_${name}.dir/cmake_pch.hxx.gch.sum)
-  set(origin "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_CXX_FLAGS} ${headers}")
+  set(origin "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_CXX_FLAGS}${its_OPTIONS} ${headers}")
   string(APPEND origin " protobuf ${Protobuf_VERSION} gtest ${GTest_VERSION}")
   file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/pch.cpp CONTENT "")
   add_library(pch_${name} STATIC ${CMAKE_BINARY_DIR}/pch.cpp)
@@ -35,11 +35,13 @@ function(drover_header name)
     file(CONFIGURE OUTPUT ${sum} CONTENT "${origin}")
   endif()
   target_precompile_headers(pch_${name} PRIVATE ${headers})
+  target_compile_options(pch_${name} PRIVATE ${its_OPTIONS})
   target_link_libraries(pch_${name} PRIVATE tl::expected project_warnings ${its_LINK})
   set_target_properties(pch_${name} PROPERTIES EXCLUDE_FROM_ALL ON)
 endfunction()
 
-set(testing HEADERS <gtest/gtest.h> <rapidcheck/gtest.h> LINK GTest::gtest rapidcheck)
+# Functions in a precompiled header keep the optimisation level that the header was built with.
+set(testing HEADERS <gtest/gtest.h> <rapidcheck/gtest.h> LINK GTest::gtest rapidcheck OPTIONS ${DROVER_QUICK_OPTIONS})
 drover_header(standard)
 drover_header(protobuf HEADERS <google/protobuf/descriptor.pb.h> <google/protobuf/wire_format.h>
               <google/protobuf/reflection_ops.h>)
