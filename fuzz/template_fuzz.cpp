@@ -12,10 +12,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view text{reinterpret_cast<const char*>(data), size};
     go::Options options;
     options.missing = go::Options::Missing::null;
-    go::Surroundings around;
-    around.variable = [](const std::string& name) { return std::optional{name}; };
-    around.read_file = [](const std::string& path) { return Result<std::string>{path}; };
-    const auto functions = go::task_functions(std::move(around), options.style);
+    go::TaskInfo info;
+    info.variable = [](const std::string& name) { return std::optional{name}; };
+    info.read_file = [](const std::string& path) { return Result<std::string>{path}; };
+    const auto functions = go::task_functions(std::move(info), options.style);
     const auto value = schema::parse_json(R"({"a":[1,"b",null,{"c":0.5}],"d":true})");
     const auto rendered = go::render(text, *value, functions, options);
     if (!rendered && rendered.error().message.empty()) std::abort();

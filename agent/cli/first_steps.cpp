@@ -11,7 +11,7 @@ namespace {
 
 // Returns why the node cannot run tasks of this driver, or an empty string if the driver is
 // healthy.
-std::string trouble_of(const schema::Node& node, std::string_view name) {
+std::string problem_of(const schema::Node& node, std::string_view name) {
     const auto driver = std::ranges::find(node.drivers(), name, &schema::DriverInfo::name);
     if (driver == node.drivers().end()) return "the client's options exclude the driver";
     return driver->healthy() ? "" : driver->health_description();
@@ -40,12 +40,12 @@ const std::vector<Step>& first_steps() {
 
 std::vector<std::string> missing_here(const schema::Node& node, bool is_root) {
     std::vector<std::string> missing;
-    std::map<std::string, std::vector<std::string>> by_trouble;
+    std::map<std::string, std::vector<std::string>> by_problem;
     for (const char* const name : {"docker", "exec", "java", "qemu"}) {
-        const std::string problem = trouble_of(node, name);
-        if (!problem.empty()) by_trouble[problem].emplace_back(name);
+        const std::string problem = problem_of(node, name);
+        if (!problem.empty()) by_problem[problem].emplace_back(name);
     }
-    for (const auto& [problem, names] : by_trouble)
+    for (const auto& [problem, names] : by_problem)
         missing.push_back("Tasks of " + enumerated(names) + " are not placed: " + problem + ".");
     const auto limits =
         std::ranges::find(node.attributes(), "os.cgroups.usable", &schema::StringPair::key);

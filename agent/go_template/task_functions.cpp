@@ -50,32 +50,32 @@ void refuse_absent(Functions& all) {
     }
 }
 
-void add_surroundings(Functions& all, std::shared_ptr<const Surroundings> around) {
-    all["env"] = {1, 1, [around](const Arguments& one) {
-                      return JsonValue{around->variable(text_in(one[0])).value_or("")};
+void add_task_info(Functions& all, std::shared_ptr<const TaskInfo> info) {
+    all["env"] = {1, 1, [info](const Arguments& one) {
+                      return JsonValue{info->variable(text_in(one[0])).value_or("")};
                   }};
-    all["envOrDefault"] = {2, 2, [around](const Arguments& one) {
-                               const auto value = around->variable(text_in(one[0]));
+    all["envOrDefault"] = {2, 2, [info](const Arguments& one) {
+                               const auto value = info->variable(text_in(one[0]));
                                return value ? JsonValue{*value} : one[1];
                            }};
-    all["mustEnv"] = {1, 1, [around](const Arguments& one) {
-                          const auto value = around->variable(text_in(one[0]));
+    all["mustEnv"] = {1, 1, [info](const Arguments& one) {
+                          const auto value = info->variable(text_in(one[0]));
                           if (!value) refuse("there is no variable " + text_in(one[0]));
                           if (value->empty()) refuse(text_in(one[0]) + " is empty");
                           return JsonValue{*value};
                       }};
-    all["file"] = {1, 1, [around](const Arguments& one) {
+    all["file"] = {1, 1, [info](const Arguments& one) {
                        if (text_in(one[0]).empty()) return JsonValue{""};
                        spend_steps(steps_of_a_file);
-                       auto content = around->read_file(text_in(one[0]));
+                       auto content = info->read_file(text_in(one[0]));
                        if (!content) refuse(content.error().message);
                        return JsonValue{std::move(*content)};
                    }};
-    all["sockaddr"] = {1, Function::any, [around](const Arguments& words) {
+    all["sockaddr"] = {1, Function::any, [info](const Arguments& words) {
                            std::string query;
                            for (const JsonValue& word : words) query += text_in(word) + " ";
                            spend_steps(steps_of_a_query * (1 + query.size() / 16));
-                           auto found = around->find_addresses(query);
+                           auto found = info->find_addresses(query);
                            if (!found) refuse(found.error().message);
                            return JsonValue{std::move(*found)};
                        }};
@@ -163,17 +163,17 @@ Functions pure_functions(const Style& style) {
     return all;
 }
 
-Functions task_functions(Surroundings surroundings, const Style& style) {
+Functions task_functions(TaskInfo task_info, const Style& style) {
     Functions all = pure_functions(style);
     refuse_absent(all);
-    const auto around = std::make_shared<const Surroundings>(std::move(surroundings));
-    add_surroundings(all, around);
-    add_clock_functions(all, around->now);
-    add_certificate_functions(all, around->now);
+    const auto info = std::make_shared<const TaskInfo>(std::move(task_info));
+    add_task_info(all, info);
+    add_clock_functions(all, info->now);
+    add_certificate_functions(all, info->now);
     add_scratch(all);
     add_scratch_methods(all);
-    if (around->add_functions) around->add_functions(all);
-    for (const std::string& name : around->denied) {
+    if (info->add_functions) info->add_functions(all);
+    for (const std::string& name : info->denied) {
         // A function that is never available keeps its own message, which names the alternative.
         std::string& refusal = all[name].refusal;
         if (refusal.empty())

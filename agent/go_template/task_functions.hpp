@@ -13,7 +13,7 @@
 namespace drover::agent::go_template {
 
 // The host resources that a template can access.
-struct Surroundings {
+struct TaskInfo {
     std::function<std::optional<std::string>(const std::string& name)> variable;
     // Returns the content of a file. `path` is exactly what the template passes.
     std::function<Result<std::string>(const std::string& path)> read_file;
@@ -30,6 +30,6 @@ struct Surroundings {
 
 // Returns all functions for one task template. Do not share the result between templates, because
 // it holds the template's scratch store.
-[[nodiscard]] Functions task_functions(Surroundings surroundings, const Style& style);
+[[nodiscard]] Functions task_functions(TaskInfo task_info, const Style& style);
 
 }  // namespace drover::agent::go_template

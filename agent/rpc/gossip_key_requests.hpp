@@ -20,7 +20,7 @@ struct GossipKeyReport {
     std::uint32_t servers{};
     // For `list`: the number of servers that have each key, and that use it as their primary key.
     std::map<std::string, std::uint32_t> keys{}, primary_keys{};
-    std::map<std::string, std::string> troubles{};  // errors, by server name
+    std::map<std::string, std::string> errors{};  // errors, by server name
 };
 
 class GossipKeyManager {

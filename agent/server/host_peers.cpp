@@ -52,7 +52,7 @@ void ServerHost::learn(const std::function<void(membership::AddressBook&, Instan
         change(book_, now);
         sync_connections();
         notify_nodes();
-        events = book_.news(now);
+        events = book_.take_log_messages(now);
     }
     for (const auto& one : events) {
         log(one.good ? LogLevel::info : LogLevel::warn, "server.members", one.text);

@@ -88,7 +88,7 @@ Device device_of(const Library& library, Handle handle, unsigned number) {
     }
     if (device.id.empty()) {
         device.id = std::to_string(number);
-        device.trouble = "the driver does not tell its UUID";
+        device.health_problem = "the driver does not tell its UUID";
     }
     return device;
 }

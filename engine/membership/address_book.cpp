@@ -230,17 +230,17 @@ std::string AddressBook::one_way(Instant now, const Peer& peer) {
     if (!peer.row || peer.connections.empty() || !peer.failure) return {};
     const Failure& failure = *peer.failure;
     // Allow time to dial a peer that has just come back.
-    if (now - std::max(failure.since, peer.since) < patience) return {};
+    if (now - std::max(failure.since, peer.since) < grace_period) return {};
     if (failure.address != candidate_addresses(peer).front()) return {};
     return peer.row->name() + " says that it listens at " + failure.address +
            ", and no connection can be made there (" + failure.reason + "): open TCP port " +
            port_of(failure.address) + " on it, or set advertise.rpc";
 }
 
-std::string AddressBook::trouble(Instant now, const Peer& peer) {
+std::string AddressBook::problem(Instant now, const Peer& peer) {
     if (!stays(peer.row)) return {};
     if (!peer.connections.empty()) return one_way(now, peer);
-    if (now - peer.since < patience) return {};
+    if (now - peer.since < grace_period) return {};
     const std::vector<std::string> known = candidate_addresses(peer);
     if (known.empty()) return peer.row->name() + " never said where it listens: start it";
     return peer.row->name() + " cannot be reached at " + known.front() +
@@ -254,7 +254,7 @@ std::optional<AddressBook::PeerStatus> AddressBook::standing(Instant now, std::u
     const auto known = peers_.find(id);
     if (known == peers_.end()) return std::nullopt;
     const Peer& peer = known->second;
-    return PeerStatus{!peer.connections.empty(), peer.since, trouble(now, peer)};
+    return PeerStatus{!peer.connections.empty(), peer.since, problem(now, peer)};
 }
 
 schema::MemberList AddressBook::members(Instant now, std::uint64_t leader) const {
@@ -276,12 +276,12 @@ schema::MemberList AddressBook::members(Instant now, std::uint64_t leader) const
         schema::ServerMember& one = add(*peer.row, !peer.connections.empty());
         if (const auto known = candidate_addresses(peer); !known.empty())
             one.mutable_server()->set_address(known.front());
-        one.set_trouble(trouble(now, peer));
+        one.set_trouble(problem(now, peer));
     }
     return list;
 }
 
-std::vector<AddressBook::LogMessage> AddressBook::news(Instant now) {
+std::vector<AddressBook::LogMessage> AddressBook::take_log_messages(Instant now) {
     std::vector<LogMessage> all;
     for (auto& [id, peer] : peers_) {
         const std::string wrong = one_way(now, peer);

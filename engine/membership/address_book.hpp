@@ -44,7 +44,7 @@ struct PeerEndpoint {
 class AddressBook {
 public:
     // An unreachable address is reported only after this long, so that restarts are not reported.
-    static constexpr Duration patience = std::chrono::seconds{3};
+    static constexpr Duration grace_period = std::chrono::seconds{3};
 
     explicit AddressBook(ServerInfoPtr self);
 
@@ -81,7 +81,7 @@ public:
     struct PeerStatus {
         bool alive{};  // a connection is open
         Instant since;
-        std::string trouble;  // a problem and its remedy, or empty
+        std::string problem;  // a problem and its remedy, or empty
     };
     [[nodiscard]] std::optional<PeerStatus> standing(Instant now, std::uint64_t peer) const;
     [[nodiscard]] schema::MemberList members(Instant now, std::uint64_t leader) const;
@@ -92,7 +92,7 @@ public:
         bool good{};
         std::string text;
     };
-    [[nodiscard]] std::vector<LogMessage> news(Instant now);
+    [[nodiscard]] std::vector<LogMessage> take_log_messages(Instant now);
 
 private:
     struct Failure {
@@ -118,7 +118,7 @@ private:
     [[nodiscard]] static std::vector<std::string> candidate_addresses(const Peer& peer);
     [[nodiscard]] static std::vector<std::string> addresses_to_dial(const Peer& peer);
     [[nodiscard]] static std::string one_way(Instant now, const Peer& peer);
-    [[nodiscard]] static std::string trouble(Instant now, const Peer& peer);
+    [[nodiscard]] static std::string problem(Instant now, const Peer& peer);
     Peer& find(Instant now, std::uint64_t peer);
     static void choose(Peer& peer);
     void evict_non_members();

@@ -69,8 +69,8 @@ bool TurnRecords::contains(const AllocationRow& row) {
     const auto [records, is_new] = by_job_.try_emplace(job_of(row));
     if (!is_new) return records->second.contains(row.id);
     for (const AllocationPtr& holder : view_.allocations_of(records->first)) {
-        const std::uint64_t wish = holder->body.restart_wish();
-        if (wish == 0 || wish != holder->body.restart_granted()) continue;
+        const std::uint64_t request_id = holder->body.restart_wish();
+        if (request_id == 0 || request_id != holder->body.restart_granted()) continue;
         if (!awaits_replacement(view_, holder)) continue;
         AllocationPtr link = holder;
         while (link && records->second.insert(link->id).second) {
@@ -86,10 +86,10 @@ void grant_turns(Context& context, const JobKey& key) {
     std::map<std::string, GroupTurns> groups;
     const StateView view = borrowed_view(context.tables());
     for (const AllocationPtr& row : view.allocations_of(key)) {
-        const std::uint64_t wish = row->body.restart_wish();
-        if (wish == 0 || row->body.job_create_index() != job->create_index()) continue;
+        const std::uint64_t request_id = row->body.restart_wish();
+        if (request_id == 0 || row->body.job_create_index() != job->create_index()) continue;
         GroupTurns& turns = groups[std::string{row->body.task_group()}];
-        if (wish != row->body.restart_granted()) {
+        if (request_id != row->body.restart_granted()) {
             if (can_restart(*row)) turns.waiting.push_back(row);
         } else if (can_restart(*row) || awaits_replacement(view, row)) {
             ++turns.taken;

@@ -33,7 +33,7 @@ void answer_gossip_key_request(const Exchange& exchange, GossipKeyManager& manag
                              report.error().message);
     }
     exchange.answer(schema::JsonValue::Object{
-        {"Messages", schema::JsonValue::Object(report->troubles.begin(), report->troubles.end())},
+        {"Messages", schema::JsonValue::Object(report->errors.begin(), report->errors.end())},
         {"Keys", gossip_counts_json(report->keys)},
         {"PrimaryKeys", gossip_counts_json(report->primary_keys)},
         {"NumNodes", std::int64_t{report->servers}}});

@@ -30,7 +30,7 @@ namespace drover::agent::cli {
 namespace {
 
 // A leaving leader first transfers leadership. The removal then takes at most one election.
-constexpr Duration leave_patience = std::chrono::seconds{10};
+constexpr Duration leave_timeout = std::chrono::seconds{10};
 
 Result<void> take_duration(const Flags& flags, std::string_view flag, Duration& target) {
     const std::string* const given = flags.value(flag);
@@ -193,7 +193,7 @@ void leave(Agent& agent, const sigset_t& signals, pthread_t waiting) {
     std::cout << "==> Gracefully shutting down agent..." << std::endl;
     std::atomic<bool> left{false};
     std::thread leaving{[&] {
-        agent.leave(leave_patience);
+        agent.leave(leave_timeout);
         left = true;
         pthread_kill(waiting, SIGUSR2);
     }};

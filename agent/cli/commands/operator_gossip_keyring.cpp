@@ -27,12 +27,12 @@ int gossip_list(const Invocation& invocation) {
             row.push_back(std::to_string(integer(at(reply->json, counts), entry.first)) + of_all);
     }
     std::cout << "Gathering installed encryption keys...\n" << columns(rows);
-    const auto& troubles = object(reply->json, "Messages");
-    for (const auto& entry : troubles) {
+    const auto& errors = object(reply->json, "Messages");
+    for (const auto& entry : errors) {
         std::cerr << "Error: " << entry.first
                   << " did not answer: " << text(at(reply->json, "Messages"), entry.first) << "\n";
     }
-    return troubles.empty() ? 0 : 1;
+    return errors.empty() ? 0 : 1;
 }
 
 int change_gossip_keys(const Invocation& invocation, const std::string& verb, const char* doing) {

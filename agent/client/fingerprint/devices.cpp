@@ -28,8 +28,8 @@ void fill_devices(schema::Node& node) {
             for (const drivers::Device& device : group.devices) {
                 auto& one = *listed.add_instances();
                 one.set_id(device.id);
-                one.set_healthy(device.trouble.empty());
-                one.set_health_description(device.trouble);
+                one.set_healthy(device.health_problem.empty());
+                one.set_health_description(device.health_problem);
                 if (!device.pci_bus_id.empty())
                     one.mutable_locality()->set_pci_bus_id(device.pci_bus_id);
             }

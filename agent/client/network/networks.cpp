@@ -363,7 +363,7 @@ std::vector<std::string> Networks::left_behind(const std::set<std::string>& know
     return left;
 }
 
-TaskContext Networks::surroundings(const std::string& allocation, const std::string& mode) const {
+TaskContext Networks::task_context(const std::string& allocation, const std::string& mode) const {
     TaskContext made;
     const std::string folder = folder_of(allocation);
     std::error_code error;

@@ -65,7 +65,7 @@ public:
 
     // Returns the namespace path even if the namespace is missing, so that the task fails to start
     // rather than running in the host's network.
-    [[nodiscard]] TaskContext surroundings(const std::string& allocation,
+    [[nodiscard]] TaskContext task_context(const std::string& allocation,
                                            const std::string& mode) const;
 
 private:

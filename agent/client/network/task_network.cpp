@@ -87,11 +87,11 @@ drivers::TaskNetwork task_network(const client::StartTask& effect,
         if (!requested.mode().empty()) made.mode = requested.mode();
         made.has_dns = !to_dns(requested.dns()).empty();
     }
-    auto around = networks.surroundings(effect.key.allocation.text(), made.mode);
-    made.namespace_path = std::move(around.namespace_path);
-    made.hostname = std::move(around.hostname);
-    made.hosts_file = std::move(around.hosts_file);
-    made.resolv_conf = std::move(around.resolv_conf);
+    auto context = networks.task_context(effect.key.allocation.text(), made.mode);
+    made.namespace_path = std::move(context.namespace_path);
+    made.hostname = std::move(context.hostname);
+    made.hosts_file = std::move(context.hosts_file);
+    made.resolv_conf = std::move(context.resolv_conf);
     each_port(*effect.allocation, [&](const schema::PortMapping& port, int inner) {
         made.ports.push_back({port.label(), port.host_ip(), port.value(), inner});
     });

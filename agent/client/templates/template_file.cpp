@@ -78,9 +78,9 @@ Result<RenderedTemplate> render_template(const schema::Template& block, const Te
                                               : go_template::Options::Missing::null;
     if (!block.left_delim().empty()) options.left = block.left_delim();
     if (!block.right_delim().empty()) options.right = block.right_delim();
-    go_template::Surroundings around;
+    go_template::TaskInfo task_info;
     std::string unknown;
-    around.variable = [&](const std::string& name) -> std::optional<std::string> {
+    task_info.variable = [&](const std::string& name) -> std::optional<std::string> {
         if (view.unknown_variables.contains(name)) unknown = name;
         const auto found = view.environment.find(name);
         if (found == view.environment.end())
@@ -88,13 +88,13 @@ Result<RenderedTemplate> render_template(const schema::Template& block, const Te
         rendered.has_token = rendered.has_token || is_token_variable(name);
         return found->second;
     };
-    around.read_file = [&](const std::string& path) { return read_named(path, view, rendered); };
-    around.find_addresses = [](const std::string& query) {
+    task_info.read_file = [&](const std::string& path) { return read_named(path, view, rendered); };
+    task_info.find_addresses = [](const std::string& query) {
         return io::read_interfaces().and_then([&](const io::Interfaces& interfaces) {
             return io::expand_template("{{ " + query + " }}", interfaces);
         });
     };
-    around.add_functions = [&](go_template::Functions& all) {
+    task_info.add_functions = [&](go_template::Functions& all) {
         for (const lookups::AddFunctions& add : view.sources.functions) add(all, lookups_used);
     };
     options.has_read_secrets = [&] {
@@ -104,9 +104,9 @@ Result<RenderedTemplate> render_template(const schema::Template& block, const Te
                (file != rendered.files.end() && file->first.starts_with(folder));
     };
     options.is_cancelled = view.is_cancelled;
-    around.now = now;
-    around.denied = {view.rules.denied.begin(), view.rules.denied.end()};
-    const auto functions = go_template::task_functions(std::move(around), options.style);
+    task_info.now = now;
+    task_info.denied = {view.rules.denied.begin(), view.rules.denied.end()};
+    const auto functions = go_template::task_functions(std::move(task_info), options.style);
     auto filled = go_template::render(*text, {}, functions, options);
     if (!unknown.empty())
         return fail(Errc::not_found, "the secret in the variable " + unknown + " cannot be read");

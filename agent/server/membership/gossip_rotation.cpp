@@ -102,7 +102,7 @@ GossipKeyReport tally(const std::vector<KeyringServer>& servers, const Answers& 
     GossipKeyReport report{.servers = static_cast<std::uint32_t>(servers.size())};
     for (std::size_t i = 0; i < servers.size(); ++i) {
         if (!answers[i]) {
-            report.troubles[servers[i].name] = answers[i].error().message;
+            report.errors[servers[i].name] = answers[i].error().message;
             continue;
         }
         ++report.primary_keys[answers[i]->keys.front()];
@@ -140,9 +140,9 @@ Result<GossipKeyReport> apply_to_all_keyrings(GossipKeyring& keyring, GossipKeyR
     }
     const GossipKeyReport after =
         key_orders::tally(servers, key_orders::ask_all(keyring, key_request, before, servers, ask));
-    if (after.troubles.empty()) return GossipKeyReport{.servers = after.servers};
+    if (after.errors.empty()) return GossipKeyReport{.servers = after.servers};
     std::string failures;
-    for (const auto& [name, error] : after.troubles) failures += name + ": " + error + "; ";
+    for (const auto& [name, error] : after.errors) failures += name + ": " + error + "; ";
     return fail(Errc::unknown_outcome,
                 "not every server confirmed the change (" + failures +
                     "the others have made it). It is safe to repeat the command");

@@ -16,7 +16,7 @@ namespace drover::drivers {
 
 struct Device {
     std::string id;
-    std::string trouble;  // why the device is unhealthy; empty if it is healthy
+    std::string health_problem;  // why the device is unhealthy; empty if it is healthy
     std::string pci_bus_id;
 };
 

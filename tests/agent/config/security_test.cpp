@@ -98,16 +98,16 @@ TEST(SecuritySettings, warns_of_unprotected_ports_and_ignored_settings) {
 
 TEST(SecuritySettings, warns_30_days_or_a_third_of_its_life_before_a_certificate_expires) {
     const auto day = [](int number) { return WallTime{1} + std::chrono::days{number}; };
-    const auto trouble = [&](int life, int today) {
+    const auto problem = [&](int life, int today) {
         return validity_warning({.begins = day(1), .ends = day(1 + life)}, day(1 + today))
             .value_or("");
     };
-    EXPECT_EQ(trouble(365, 334), "");
-    EXPECT_TRUE(trouble(365, 336).starts_with("expires at 1971-01-02"));
-    EXPECT_EQ(trouble(6, 3), "");
-    EXPECT_TRUE(trouble(6, 5).starts_with("expires at"));
-    EXPECT_TRUE(trouble(6, 7).starts_with("has expired"));
-    EXPECT_TRUE(trouble(6, -1).starts_with("is not valid before"));
+    EXPECT_EQ(problem(365, 334), "");
+    EXPECT_TRUE(problem(365, 336).starts_with("expires at 1971-01-02"));
+    EXPECT_EQ(problem(6, 3), "");
+    EXPECT_TRUE(problem(6, 5).starts_with("expires at"));
+    EXPECT_TRUE(problem(6, 7).starts_with("has expired"));
+    EXPECT_TRUE(problem(6, -1).starts_with("is not valid before"));
 }
 
 }  // namespace

@@ -80,8 +80,8 @@ public:
     explicit DnsClient(std::uint16_t port, int type = SOCK_DGRAM)
         : is_tcp_{type == SOCK_STREAM}, socket_{::socket(AF_INET, type | SOCK_CLOEXEC, 0)} {
         const SocketAddress server{*io::Ip::parse("127.0.0.1"), port};
-        const timeval patience{30, 0};
-        ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+        const timeval timeout{30, 0};
+        ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
         [[maybe_unused]] const int outcome = ::connect(socket_.get(), server.raw(), server.size);
     }
 

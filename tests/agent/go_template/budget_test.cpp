@@ -9,9 +9,9 @@ namespace drover::agent::go_template {
 namespace {
 
 Result<std::string> rendered_in_budget(const std::string& text, Options options = {}) {
-    Surroundings around;
-    around.read_file = [](const std::string&) -> Result<std::string> { return ""; };
-    return render(text, {}, task_functions(std::move(around), options.style), options);
+    TaskInfo info;
+    info.read_file = [](const std::string&) -> Result<std::string> { return ""; };
+    return render(text, {}, task_functions(std::move(info), options.style), options);
 }
 
 std::string times(std::size_t count, const std::string& text) {

@@ -32,16 +32,16 @@ std::vector<TableLine> read_table(const std::string& name) {
 
 // Uses the same environment and network interfaces that the `record` script gives to Nomad.
 Functions functions_of_table(const Style& style) {
-    Surroundings around;
-    around.variable = [](const std::string& name) -> std::optional<std::string> {
+    TaskInfo info;
+    info.variable = [](const std::string& name) -> std::optional<std::string> {
         const std::map<std::string, std::string> all{
             {"EMPTY", ""}, {"BLANK", " "}, {"N", "3"}, {"WORD", "hello"}};
         return all.contains(name) ? std::optional{all.at(name)} : std::nullopt;
     };
-    around.read_file = [](const std::string& path) -> Result<std::string> {
+    info.read_file = [](const std::string& path) -> Result<std::string> {
         return fail(Errc::not_found, path + ": is not there");
     };
-    around.find_addresses = [](const std::string& query) {
+    info.find_addresses = [](const std::string& query) {
         constexpr unsigned loopback = IFF_UP | IFF_RUNNING | IFF_LOOPBACK;
         constexpr unsigned ethernet = IFF_UP | IFF_RUNNING | IFF_BROADCAST | IFF_MULTICAST;
         const auto ip = [](const char* text) { return *io::Ip::parse(text); };
@@ -53,8 +53,8 @@ Functions functions_of_table(const Style& style) {
                                      {{"eth0", false, 0, std::nullopt}}};
         return io::expand_template("{{ " + query + " }}", machine);
     };
-    around.now = WallTime{1'790'000'000'000'000'000};
-    return task_functions(std::move(around), style);
+    info.now = WallTime{1'790'000'000'000'000'000};
+    return task_functions(std::move(info), style);
 }
 
 std::string in_table_form(std::string_view text) {

@@ -14,22 +14,22 @@ Result<std::string> filled(std::string_view text, std::set<std::string> denied =
     Options options;
     options.style.nothing = "<no value>";
     options.missing = Options::Missing::null;
-    Surroundings around;
-    around.variable = [](const std::string& name) -> std::optional<std::string> {
+    TaskInfo info;
+    info.variable = [](const std::string& name) -> std::optional<std::string> {
         if (name == "PORT") return "8080";
         return std::nullopt;
     };
-    around.read_file = [](const std::string& path) -> Result<std::string> {
+    info.read_file = [](const std::string& path) -> Result<std::string> {
         if (path == "local/list") return "a\nb\n";
         return fail(Errc::not_found, path + ": is not there");
     };
-    around.find_addresses = [](const std::string& query) -> Result<std::string> {
+    info.find_addresses = [](const std::string& query) -> Result<std::string> {
         if (query.starts_with("GetPrivateIP")) return "10.0.0.7";
         return fail(Errc::invalid_argument, "no such function");
     };
-    around.now = WallTime{1'700'000'000'000'000'000};
-    around.denied = std::move(denied);
-    return render(text, {}, task_functions(std::move(around), options.style), options);
+    info.now = WallTime{1'700'000'000'000'000'000};
+    info.denied = std::move(denied);
+    return render(text, {}, task_functions(std::move(info), options.style), options);
 }
 
 struct Row {
@@ -45,7 +45,7 @@ void expect_all(std::initializer_list<Row> rows) {
     }
 }
 
-TEST(TaskFunctions, surroundings) {
+TEST(TaskFunctions, task_info) {
     expect_all({
         {R"({{env "PORT"}}|{{env "NOPE"}}|{{envOrDefault "NOPE" "x"}}|{{mustEnv "PORT"}})",
          "8080||x|8080"},

@@ -23,7 +23,7 @@ bool has(const std::string& text, const std::string& part) {
     return text.find(part) != std::string::npos;
 }
 
-TEST(AgentWishes, a_manual_restart_does_not_count_against_the_restart_policy) {
+TEST(AllocationRequests, a_manual_restart_does_not_count_against_the_restart_policy) {
     JobSpec spec;
     spec.attempts = 0;
     ScriptedHost host;
@@ -43,7 +43,7 @@ TEST(AgentWishes, a_manual_restart_does_not_count_against_the_restart_policy) {
     EXPECT_EQ(host.reported(1), "failed") << "a failure of its own is judged by the policy";
 }
 
-TEST(AgentWishes, a_task_that_waits_to_start_again_starts_at_once) {
+TEST(AllocationRequests, a_task_that_waits_to_start_again_starts_at_once) {
     JobSpec spec;
     spec.delay = minutes{5};
     ScriptedHost host;
@@ -55,7 +55,7 @@ TEST(AgentWishes, a_task_that_waits_to_start_again_starts_at_once) {
     EXPECT_TRUE(host.runs(1, "web"));
 }
 
-TEST(AgentWishes, an_agent_that_dies_during_a_restart_finishes_it) {
+TEST(AllocationRequests, an_agent_that_dies_during_a_restart_finishes_it) {
     JobSpec spec;
     spec.attempts = 0;
     for (const bool ends_meanwhile : {false, true}) {
@@ -76,7 +76,7 @@ TEST(AgentWishes, an_agent_that_dies_during_a_restart_finishes_it) {
     }
 }
 
-TEST(AgentWishes, a_stop_outranks_a_restart) {
+TEST(AllocationRequests, a_stop_outranks_a_restart) {
     ScriptedHost host;
     host.place_and_run(1, {});
     host.stops_at_once = false;
@@ -98,7 +98,7 @@ JobSpec with_preparation() {
     return spec;
 }
 
-TEST(AgentWishes, a_restart_of_running_tasks_skips_ended_tasks) {
+TEST(AllocationRequests, a_restart_of_running_tasks_skips_ended_tasks) {
     ScriptedHost host;
     host.place_and_run(1, with_preparation());
     host.exit(1, "prepare");
@@ -113,7 +113,7 @@ TEST(AgentWishes, a_restart_of_running_tasks_skips_ended_tasks) {
     EXPECT_TRUE(has(refusal(host), "its tasks are: log, prepare, web")) << refusal(host);
 }
 
-TEST(AgentWishes, a_restart_of_all_tasks_begins_with_prestart_tasks) {
+TEST(AllocationRequests, a_restart_of_all_tasks_begins_with_prestart_tasks) {
     ScriptedHost host;
     host.place_and_run(1, with_preparation());
     host.exit(1, "prepare");
@@ -134,7 +134,7 @@ TEST(AgentWishes, a_restart_of_all_tasks_begins_with_prestart_tasks) {
     EXPECT_EQ(host.reported(1), "running");
 }
 
-TEST(AgentWishes, a_signal_reaches_running_tasks_and_records_an_event) {
+TEST(AllocationRequests, a_signal_reaches_running_tasks_and_records_an_event) {
     ScriptedHost host;
     host.place_and_run(1, with_preparation());
     host.exit(1, "prepare");

@@ -51,7 +51,7 @@ struct Book : testing::Test {
         return all;
     }
     std::string status() const { return book.members(now, 0).members(1).status(); }
-    std::string trouble() const { return book.members(now, 0).members(1).trouble(); }
+    std::string problem() const { return book.members(now, 0).members(1).trouble(); }
 };
 
 using Addresses = std::vector<std::string>;
@@ -134,14 +134,14 @@ TEST_F(Book, AliveMeansThatThereIsAConnection) {
     book.opened(now, 2, outbound(2, "a2:4647"));
     EXPECT_EQ(status(), "alive");
     EXPECT_EQ(book.standing(now, 2)->since, now);
-    EXPECT_EQ(trouble(), "");
+    EXPECT_EQ(problem(), "");
     now += 10s;
     book.closed(now, 2, outbound(2, "a2:4647"));
     EXPECT_EQ(status(), "failed");
-    EXPECT_EQ(trouble(), "");  // the server may be restarting
+    EXPECT_EQ(problem(), "");  // the server may be restarting
     book.dial_failed(now, {"a2:4647", node_of(2)}, "Connection refused");
-    now += AddressBook::patience;
-    EXPECT_EQ(trouble(),
+    now += AddressBook::grace_period;
+    EXPECT_EQ(problem(),
               "s2 cannot be reached at a2:4647 (Connection refused): start it, or open TCP port "
               "4647 on it");
 }
@@ -152,38 +152,38 @@ TEST_F(Book, AServerThatCannotBeDialledIsNamedOnceWithThePortToOpen) {
         book.dial_failed(now, {"[2001:db8::2]:5647", node_of(2)}, "no answer in time");
     };
     fail();
-    EXPECT_TRUE(book.news(now).empty());
-    now += AddressBook::patience;
+    EXPECT_TRUE(book.take_log_messages(now).empty());
+    now += AddressBook::grace_period;
     fail();
     const std::string expected =
         "s2 says that it listens at [2001:db8::2]:5647, and no connection can be made there (no "
         "answer in time): open TCP port 5647 on it, or set advertise.rpc";
     EXPECT_EQ(status(), "alive");
-    EXPECT_EQ(trouble(), expected);
-    const auto news = book.news(now);
-    ASSERT_EQ(news.size(), 1U);
-    EXPECT_EQ(news[0].text, expected);
-    EXPECT_FALSE(news[0].good);
+    EXPECT_EQ(problem(), expected);
+    const auto take_log_messages = book.take_log_messages(now);
+    ASSERT_EQ(take_log_messages.size(), 1U);
+    EXPECT_EQ(take_log_messages[0].text, expected);
+    EXPECT_FALSE(take_log_messages[0].good);
     fail();
-    EXPECT_TRUE(book.news(now).empty());
+    EXPECT_TRUE(book.take_log_messages(now).empty());
 
     book.opened(now, 2, outbound(2, "[2001:db8::2]:5647"));
-    EXPECT_EQ(trouble(), "");
-    const auto good = book.news(now);
+    EXPECT_EQ(problem(), "");
+    const auto good = book.take_log_messages(now);
     ASSERT_EQ(good.size(), 1U);
     EXPECT_TRUE(good[0].good);
     EXPECT_EQ(good[0].text, "s2 takes connections at [2001:db8::2]:5647 again");
-    EXPECT_TRUE(book.news(now).empty());
+    EXPECT_TRUE(book.take_log_messages(now).empty());
 }
 
 TEST_F(Book, AServerThatHasJustReconnectedIsNotReported) {
     book.dial_failed(now, {"a2:4647", node_of(2)}, "Connection refused");
     now += 1h;
     book.opened(now, 2, inbound(2, "a2:4647"));
-    EXPECT_EQ(trouble(), "");
-    EXPECT_TRUE(book.news(now).empty());
-    now += AddressBook::patience;
-    EXPECT_NE(trouble(), "");
+    EXPECT_EQ(problem(), "");
+    EXPECT_TRUE(book.take_log_messages(now).empty());
+    now += AddressBook::grace_period;
+    EXPECT_NE(problem(), "");
 }
 
 TEST_F(Book, ADepartedServerIsNotDialledButKeepsItsAddress) {
@@ -194,7 +194,7 @@ TEST_F(Book, ADepartedServerIsNotDialledButKeepsItsAddress) {
     book.closed(now, 2, inbound(2, "a2:4647"));
     now += 1h;
     EXPECT_EQ(status(), "left");
-    EXPECT_EQ(trouble(), "");
+    EXPECT_EQ(problem(), "");
     book.registered(now, {row(1, "a1:4647")});
     EXPECT_EQ(book.members(now, 0).members_size(), 1);
     EXPECT_EQ(target(), "a2:4647");

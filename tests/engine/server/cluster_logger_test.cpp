@@ -38,7 +38,7 @@ struct ServerView {
 
     std::vector<std::string> poll() {
         std::vector<std::string> lines;
-        for (const Report& line : news.poll(now, sight)) lines.push_back(line.text);
+        for (const Report& line : logger.poll(now, sight)) lines.push_back(line.text);
         return lines;
     }
     // Polls every 100 ms for `time`, and returns the messages.
@@ -52,7 +52,7 @@ struct ServerView {
 
     Instant now{1h};
     GroupStatus sight;
-    ClusterLogger news{now, election_timeout};
+    ClusterLogger logger{now, election_timeout};
 };
 
 using Lines = std::vector<std::string>;

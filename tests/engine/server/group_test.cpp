@@ -154,13 +154,13 @@ TEST(MemberReconciler, dead_servers_are_removed_only_if_they_can_rejoin) {
         seen.set_level(level);
         seen.lead();
         MemberReconciler members = steering();
-        std::optional<MemberChange> wish;
-        for (Instant now{}; now < Instant{2min} && !wish; now = members.next_deadline()) {
+        std::optional<MemberChange> change;
+        for (Instant now{}; now < Instant{2min} && !change; now = members.next_deadline()) {
             (void)members.difference(now, seen.group());
-            wish = members.autopilot_change(now, seen.group());
+            change = members.autopilot_change(now, seen.group());
         }
         const MemberChange removed{RaftId{2}, raft::ConfChangeKind::remove, schema::FAILED};
-        EXPECT_EQ(wish, level == 3 ? std::optional{removed} : std::nullopt);
+        EXPECT_EQ(change, level == 3 ? std::optional{removed} : std::nullopt);
     }
 }
 

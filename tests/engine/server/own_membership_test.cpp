@@ -22,7 +22,7 @@ TEST(OwnMembership, a_removal_notice_counts_only_if_newer_than_the_local_log) {
         const char* why;
         NoMember told;
         OwnMembership::OwnLog own;
-        NoticeResult news;
+        NoticeResult expected;
     };
     const Row rows[]{
         {"a member that missed its removal",
@@ -39,7 +39,7 @@ TEST(OwnMembership, a_removal_notice_counts_only_if_newer_than_the_local_log) {
     };
     for (const Row& row : rows) {
         OwnMembership belonging;
-        EXPECT_EQ(belonging.hear(row.told, row.own), row.news) << row.why;
+        EXPECT_EQ(belonging.hear(row.told, row.own), row.expected) << row.why;
         EXPECT_FALSE(belonging.outside()) << row.why;
     }
 }

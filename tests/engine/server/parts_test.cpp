@@ -199,7 +199,7 @@ TEST(OwnSnapshots, a_snapshot_that_could_not_be_saved_is_tried_again_later) {
 }
 
 TEST(PlanTracker, a_plan_request_waits_for_its_index_and_expires_with_its_term) {
-    const auto wish = [](std::uint64_t term, std::uint64_t work, std::uint64_t index) {
+    const auto work_request = [](std::uint64_t term, std::uint64_t work, std::uint64_t index) {
         PlanRequest request;
         request.term = raft::Term{term};
         request.work = work;
@@ -207,13 +207,13 @@ TEST(PlanTracker, a_plan_request_waits_for_its_index_and_expires_with_its_term) 
         return request;
     };
     PlanTracker desk;
-    desk.ask(raft::RaftId{1}, wish(4, 2, 30));
-    desk.ask(raft::RaftId{1}, wish(4, 1, 10));  // a late, older request
+    desk.ask(raft::RaftId{1}, work_request(4, 2, 30));
+    desk.ask(raft::RaftId{1}, work_request(4, 1, 10));  // a late, older request
     EXPECT_TRUE(desk.take_due(raft::Term{4}, 29).empty());
     const auto due = desk.take_due(raft::Term{4}, 30);
     ASSERT_EQ(due.size(), 1U);
     EXPECT_EQ(due.front().request.work, 2U);
-    desk.ask(raft::RaftId{1}, wish(4, 3, 31));
+    desk.ask(raft::RaftId{1}, work_request(4, 3, 31));
     EXPECT_TRUE(desk.take_due(raft::Term{5}, 40).empty());
     EXPECT_TRUE(desk.take_due(raft::Term{4}, 40).empty()) << "it was forgotten with its term";
 }

@@ -13,7 +13,7 @@
 namespace drover::io {
 namespace {
 
-constexpr auto patience = std::chrono::seconds{60};
+constexpr auto timeout = std::chrono::seconds{60};
 
 // Records the events of one end of a WebSocket, so that a test can wait for them.
 class End {
@@ -27,7 +27,7 @@ public:
     }
     std::string message() {
         std::unique_lock lock{mutex_};
-        if (!changed_.wait_for(lock, patience, [&] { return !messages_.empty(); }))
+        if (!changed_.wait_for(lock, timeout, [&] { return !messages_.empty(); }))
             return "none came";
         std::string first = std::move(messages_.front());
         messages_.pop_front();
@@ -35,12 +35,12 @@ public:
     }
     WebSocketEnd end() {
         std::unique_lock lock{mutex_};
-        changed_.wait_for(lock, patience, [&] { return end_.has_value(); });
+        changed_.wait_for(lock, timeout, [&] { return end_.has_value(); });
         return end_.value_or(WebSocketEnd{0, "no end was told"});
     }
     bool has_room() {
         std::unique_lock lock{mutex_};
-        return changed_.wait_for(lock, patience, [&] { return room_ > 0; });
+        return changed_.wait_for(lock, timeout, [&] { return room_ > 0; });
     }
     std::size_t count() {
         const std::lock_guard lock{mutex_};

@@ -99,12 +99,12 @@ TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
         ASSERT_TRUE(made) << made.error().message;
         EXPECT_EQ(made->address, "172.26.64.2");
         EXPECT_EQ(made->interface, "eth0");
-        const TaskContext around = networks.surroundings(first, "bridge");
-        EXPECT_EQ(around.namespace_path, "/run/netns/" + first);
-        EXPECT_EQ(around.hostname, "shop");
-        EXPECT_EQ(printed("tail -1 " + around.hosts_file), "172.26.64.2 shop\n");
-        EXPECT_EQ(printed("grep nameserver " + around.resolv_conf), "nameserver 192.0.2.53\n");
-        std::thread server = greeter(around.namespace_path, "hello");
+        const TaskContext context = networks.task_context(first, "bridge");
+        EXPECT_EQ(context.namespace_path, "/run/netns/" + first);
+        EXPECT_EQ(context.hostname, "shop");
+        EXPECT_EQ(printed("tail -1 " + context.hosts_file), "172.26.64.2 shop\n");
+        EXPECT_EQ(printed("grep nameserver " + context.resolv_conf), "nameserver 192.0.2.53\n");
+        std::thread server = greeter(context.namespace_path, "hello");
         const int caller = port_socket(host_port, false);
         ASSERT_GE(caller, 0) << "the port is closed";
         std::string word(5, ' ');

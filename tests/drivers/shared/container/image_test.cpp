@@ -118,10 +118,10 @@ TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {
 }
 
 TEST_F(Images, a_load_is_canceled_with_its_task) {
-    std::stop_source wish;
+    std::stop_source cancellation;
     engine.on_request = [&](const FakeRuntime::Request& request, FakeRuntime::Reply& reply) {
         if (request.path != "/images/load") return false;
-        wish.request_stop();
+        cancellation.request_stop();
         reply.begin(200);
         while (reply.send(" ")) std::this_thread::sleep_for(std::chrono::milliseconds{5});
         return true;
@@ -131,7 +131,7 @@ TEST_F(Images, a_load_is_canceled_with_its_task) {
     ASSERT_TRUE(replace_file(task.spec.task_dir + "/local", "big.tar", "layers",
                              Durability::process_crash));
     task.spec.config["load"] = "big.tar";
-    task.spec.given_up = wish.get_token();
+    task.spec.given_up = cancellation.get_token();
     const auto started = driver()->start(task.spec, {});
     ASSERT_FALSE(started.has_value()) << "the engine never ends it";
     EXPECT_EQ(engine.container_count(), 0U);
