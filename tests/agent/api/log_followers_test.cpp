@@ -1,6 +1,11 @@
 // Tests that many clients can follow one log, and that they do not each cost a thread.
 #include <gtest/gtest.h>
 
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <filesystem>
 #include <vector>
 
