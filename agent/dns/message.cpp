@@ -1,7 +1,10 @@
 // Converts DNS messages to and from the wire format with libldns. See message.hpp.
 #include "agent/dns/message.hpp"
 
+// clang-format off
+#include <stdbool.h>  // without it, ldns defines true and false as integers
 #include <ldns/ldns.h>
+// clang-format on
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,7 +1,10 @@
 // A test client that queries a DNS server on loopback and formats the response as text.
 #pragma once
 
+// clang-format off
+#include <stdbool.h>  // without it, ldns defines true and false as integers
 #include <ldns/ldns.h>
+// clang-format on
 #include <sys/socket.h>
 
 #include <algorithm>
