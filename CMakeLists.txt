@@ -8,6 +8,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
+set(DROVER_UNITY_OPTIONS --rename)  # earlier releases are grouped without it
 include(tests/unity/unity.cmake)
 
 find_program(CCACHE_PROGRAM ccache)
