@@ -20,7 +20,7 @@ TEST(OwnMembership, a_removal_notice_counts_only_if_newer_than_the_local_log) {
     using NoticeResult = OwnMembership::NoticeResult;
     struct Row {
         const char* why;
-        NoMember told;
+        NoMember message;
         OwnMembership::OwnLog own;
         NoticeResult expected;
     };
@@ -39,7 +39,7 @@ TEST(OwnMembership, a_removal_notice_counts_only_if_newer_than_the_local_log) {
     };
     for (const Row& row : rows) {
         OwnMembership belonging;
-        EXPECT_EQ(belonging.hear(row.told, row.own), row.expected) << row.why;
+        EXPECT_EQ(belonging.hear(row.message, row.own), row.expected) << row.why;
         EXPECT_FALSE(belonging.outside()) << row.why;
     }
 }
@@ -128,14 +128,14 @@ TEST(Registration, a_server_that_moves_tells_the_others) {
     self->set_address("10.0.0.99:4647");
     std::vector<Effect> effects;
     server.step(server.raft().now(), WallTime{}, {SelfChanged{self}}, effects);
-    const bool told = std::ranges::any_of(effects, [&](const Effect& effect) {
+    const bool announced = std::ranges::any_of(effects, [&](const Effect& effect) {
         const auto* const sent = std::get_if<SendMessage>(&effect);
         const auto* const request =
             sent == nullptr ? nullptr : std::get_if<ForwardedRequest>(&sent->message);
         return request != nullptr && sent->to == RaftId{leader + 1} &&
                request->request->register_server().server().address() == self->address();
     });
-    EXPECT_TRUE(told);
+    EXPECT_TRUE(announced);
 }
 
 TEST(Registration, a_removed_or_stranded_server_asks_each_server_in_turn) {
