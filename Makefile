@@ -49,10 +49,10 @@ demo: deps ## build, start an agent, run two jobs, simulate a scenario
 	cmake --build --preset $(PRESET) -j $(JOBS) --target drover sim
 	bash agent/demo/run $(BUILD)/bin
 
-# Tests of agents spend most of their time waiting, so two of them share a core.
+# Tests of agents spend most of their time waiting, so five of them share two cores.
 .PHONY: test
 test: build ## build everything and run every test
-	ctest --preset $(PRESET) -j $$((2 * $(JOBS)))
+	ctest --preset $(PRESET) -j $$((5 * $(JOBS) / 2))
 
 .PHONY: package
 package: deps ## make a Debian package of the release build, with the previous release's engine
