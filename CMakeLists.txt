@@ -11,12 +11,17 @@ option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 set(DROVER_UNITY_OPTIONS --rename)  # earlier releases are grouped without it
 include(tests/unity/unity.cmake)
 
+# The compiler is several percent faster with mimalloc and large pages.
+find_library(MIMALLOC_LIBRARY mimalloc)
+if(MIMALLOC_LIBRARY)
+  set(allocator LD_PRELOAD=${MIMALLOC_LIBRARY} MIMALLOC_LARGE_OS_PAGES=1)
+endif()
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM)
   # Without the first it takes nothing that is compiled with a precompiled header, which is nearly all.
   # The second spares it reading 200 MB for each file: the sums lie beside the headers. With the others
   # a second clone finds what the first has compiled.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${allocator}
       CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE_PROGRAM})
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>
