@@ -47,8 +47,7 @@ Result<void> check_departure(const state::StateView& view) {
 
 // A node's registration is not listed: its next heartbeat creates the missing node pool.
 bool needs_first_level(const state::StateView& view, const schema::Request& request) {
-    return view.feature_level() == 0 &&
-           (request.has_scale_job() || !request.register_job().submission().source().empty());
+    return view.feature_level() == 0 && !request.register_job().submission().source().empty();
 }
 
 // Members are consensus' business and not in the tables, so apply() cannot see that one of them
