@@ -8,7 +8,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 option(DROVER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
-set(DROVER_UNITY_OPTIONS --rename)  # earlier releases are grouped without it
+set(DROVER_UNITY_OPTIONS --rename --max-lines 7000)  # earlier releases are grouped without these
 include(tests/unity/unity.cmake)
 
 # The compiler is several percent faster with mimalloc and large pages.
