@@ -1,5 +1,5 @@
-// How an agent without a server of its own asks one: over the transport, to one server at a time,
-// turning to the next when it does not answer.
+// How an agent without a server of its own asks one: it carries out the decisions of
+// client::Failover on the transport.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "agent/rpc/ask_server.hpp"
-#include "agent/rpc/server_choice.hpp"
+#include "engine/client/failover.hpp"
 #include "engine/server/boundary.hpp"
 #include "io/transport/transport.hpp"
 
@@ -46,34 +46,23 @@ public:
     void turn_to(const std::vector<std::string>& servers);
 
 private:
+    using Failover = client::Failover;
     struct Question {
-        server::RequestPtr request;
-        Duration timeout{};
         Reply reply;
-        std::string server;  // that is being asked
         io::RequestId under_way{};
-        bool turned{};  // away from it, before it answered
-        std::set<std::string> tried;
-        std::string trouble;  // with the last one that did not answer
     };
 
-    void try_next(RequestHandle asked);
-    void heard(RequestHandle asked, const std::string& server, io::RequestOutcome outcome);
-    void not_heard(RequestHandle asked, const std::string& server,
-                   const io::RequestFailure& failure);
-    void turn_from(const std::string& server, const std::string& trouble,
-                   bool (*turns)(const schema::Request&));
-    void learn(const schema::Response& response);
-    void tidy();
+    // Calls `change` with the lock held, and carries out its effects. Replies run without the lock.
+    void update(const std::function<void(Failover::Effects&)>& change);
+    void send(const Failover::Send& attempt);
+    void heard(RequestHandle asked, const std::string& server, const io::RequestOutcome& outcome);
 
     io::Transport& transport_;
     mutable std::mutex mutex_;  // held while the transport is told what to do: it takes notes only
-    ServerChoice choice_;
+    Failover failover_;
     OnNamed on_named_;
     std::map<RequestHandle, Question> questions_;
     RequestHandle last_asked_{0};
-    std::set<std::string> kept_;     // of which the transport keeps a connection open
-    std::set<std::string> dialled_;  // these, and others that were asked
 };
 
 }  // namespace drover::agent

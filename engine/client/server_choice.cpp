@@ -1,4 +1,4 @@
-#include "agent/rpc/server_choice.hpp"
+#include "engine/client/server_choice.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-namespace drover::agent {
+namespace drover::client {
 
 std::optional<std::vector<std::string>> ServerChoice::learn(std::vector<std::string> named) {
     if (named.empty() || named == named_) return std::nullopt;
@@ -55,4 +55,4 @@ std::set<std::string> ServerChoice::kept() const {
     return kept;
 }
 
-}  // namespace drover::agent
+}  // namespace drover::client

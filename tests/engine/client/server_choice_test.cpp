@@ -1,8 +1,8 @@
-#include "agent/rpc/server_choice.hpp"
+#include "engine/client/server_choice.hpp"
 
 #include <gtest/gtest.h>
 
-namespace drover::agent {
+namespace drover::client {
 namespace {
 
 using Names = std::set<std::string>;
@@ -82,4 +82,4 @@ TEST(ServerChoice, returns_the_dropped_servers) {
 }
 
 }  // namespace
-}  // namespace drover::agent
+}  // namespace drover::client

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace drover::agent {
+namespace drover::client {
 
 class ServerChoice {
 public:
@@ -42,4 +42,4 @@ private:
     std::uint64_t failures_{};
 };
 
-}  // namespace drover::agent
+}  // namespace drover::client
