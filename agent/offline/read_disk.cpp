@@ -6,7 +6,7 @@
 
 #include "engine/storage/layout.hpp"
 #include "engine/storage/recovery.hpp"
-#include "engine/storage/snapshot_file.hpp"
+#include "engine/storage/snapshot_choice.hpp"
 #include "io/disk/mark_file.hpp"
 #include "io/store/read_ahead.hpp"
 
@@ -45,36 +45,26 @@ Result<storage::RecoveredState> recover(const io::RocksStore& store,
     return recovery.finish(mark);
 }
 
-// A server takes an older snapshot where a newer one is damaged, but only if the log goes on from
-// there.
-Result<void> check_reach(const raft::DurableState& raft, const io::SnapshotFiles::Loaded& loaded) {
-    if (loaded.skipped.empty() || raft.base.index.value() <= loaded.file.index) return {};
-    std::string reasons;
-    for (const Error& error : loaded.skipped) reasons += error.message + "; ";
-    return fail(Errc::corrupt,
-                reasons + "the newest snapshot that can be loaded, " + loaded.file.path.string() +
-                    ", ends with entry " + std::to_string(loaded.file.index) +
-                    ", but the log begins after entry " + std::to_string(raft.base.index.value()) +
-                    "; " + storage::start_afresh);
-}
-
 Result<void> add_snapshot(DiskContent& content, const io::SnapshotFiles& snapshots) {
-    auto newest = snapshots.load_newest([](std::string_view bytes) -> Result<void> {
-        const auto parsed = storage::SnapshotReader::parse(bytes);
-        return parsed ? Result<void>{} : Result<void>{tl::unexpected{parsed.error()}};
-    });
-    if (!newest) return tl::unexpected{newest.error()};
-    if (!*newest) return {};
-    if (auto reaches = check_reach(content.durable.raft, **newest); !reaches) return reaches;
-    content.durable.raft.snapshot = storage::SnapshotReader::parse((*newest)->bytes)->header().meta;
-    content.durable.snapshot_bytes =
-        std::make_shared<const std::string>(std::move((*newest)->bytes));
-    for (const auto& skipped : (*newest)->skipped) {
-        content.notes.push_back(skipped.message + "; the server starts from " +
-                                (*newest)->file.path.filename().string() +
-                                " and the log, and sets the damaged file aside");
+    auto files = snapshots.list();
+    if (!files) return tl::unexpected{files.error()};
+    if (files->empty()) return {};
+    storage::SnapshotChoice choice{files->front().path.parent_path().string()};
+    for (const io::SnapshotFile& file : *files) {
+        const auto bytes =
+            io::SnapshotFiles::read(file, 0, static_cast<std::size_t>(file.size_bytes))
+                .map([](std::string read) {
+                    return std::make_shared<const std::string>(std::move(read));
+                });
+        if (choice.offer(file.path.filename().string(), bytes)) break;
     }
-    content.damaged = std::move((*newest)->damaged);
+    auto chosen = choice.finish(content.durable.raft.base.index);
+    if (!chosen) return tl::unexpected{chosen.error()};
+    content.durable.raft.snapshot = chosen->snapshot->meta;
+    content.durable.snapshot_bytes = chosen->snapshot->data;
+    for (std::string& note : chosen->notes) content.notes.push_back(std::move(note));
+    files->resize(chosen->damaged);
+    content.damaged = std::move(*files);
     return {};
 }
 

@@ -7,7 +7,6 @@
 #include <system_error>
 #include <tuple>
 
-#include "engine/storage/recovery.hpp"
 #include "io/disk/disk_space.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/private_file.hpp"
@@ -131,28 +130,6 @@ Result<std::vector<SnapshotFile>> SnapshotFiles::list() const {
     }
     std::sort(files.begin(), files.end(), newer);
     return files;
-}
-
-Result<std::optional<SnapshotFiles::Loaded>> SnapshotFiles::load_newest(const Check& check) const {
-    Result<std::vector<SnapshotFile>> files = list();
-    if (!files) return tl::unexpected<Error>{files.error()};
-    if (files->empty()) return std::optional<Loaded>{};
-    std::vector<Error> skipped;
-    std::vector<SnapshotFile> damaged;
-    for (SnapshotFile& file : *files) {
-        Result<std::string> bytes = read(file, 0, static_cast<std::size_t>(file.size_bytes));
-        const Result<void> good = bytes ? check(*bytes) : tl::unexpected<Error>{bytes.error()};
-        if (good) {
-            return std::optional<Loaded>{
-                Loaded{std::move(file), std::move(*bytes), std::move(skipped), std::move(damaged)}};
-        }
-        skipped.push_back({good.error().code, file.path.string() + ": " + good.error().message});
-        damaged.push_back(std::move(file));
-    }
-    std::string reasons;
-    for (const Error& error : skipped) reasons += "; " + error.message;
-    return fail(Errc::corrupt, "snapshots " + directory_.string() + ": no file can be loaded" +
-                                   reasons + "; " + storage::start_afresh);
 }
 
 Result<std::string> SnapshotFiles::read(const SnapshotFile& file, std::uint64_t offset,

@@ -1,13 +1,11 @@
 // Snapshot files of a server: written beside, synced and renamed, so that a file under its final
-// name is always whole; the newest two are kept. What is inside is engine/storage's business: a
-// check is passed in by the caller.
+// name is always whole; the newest two are kept. What is inside, and which of them a server starts
+// from, is engine/storage's business.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
-#include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,16 +23,6 @@ struct SnapshotFile {
 
 class SnapshotFiles {
 public:
-    // Refuses content that must not be loaded, with the reason.
-    using Check = std::function<Result<void>(std::string_view bytes)>;
-
-    struct Loaded {
-        SnapshotFile file;
-        std::string bytes;
-        std::vector<Error> skipped;           // newer files that could not be loaded, newest first
-        std::vector<SnapshotFile> damaged{};  // the same ones
-    };
-
     // Creates the directory when missing and removes temporary files of an interrupted save.
     [[nodiscard]] static Result<SnapshotFiles> open(std::filesystem::path directory);
 
@@ -54,9 +42,6 @@ public:
     [[nodiscard]] static Result<void> set_aside(const SnapshotFile& file);
     // Newest (highest index, then term) first.
     [[nodiscard]] Result<std::vector<SnapshotFile>> list() const;
-    // The newest file that can be read and passes the check. None when there is no file at all;
-    // Errc::corrupt when there are files and none is good.
-    [[nodiscard]] Result<std::optional<Loaded>> load_newest(const Check& check) const;
     // Up to `size` bytes from `offset`; fewer only at the end of the file.
     [[nodiscard]] static Result<std::string> read(const SnapshotFile& file, std::uint64_t offset,
                                                   std::size_t size);

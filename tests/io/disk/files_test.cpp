@@ -26,7 +26,9 @@ void write_plain(const fs::path& file, std::string_view bytes) {
     std::ofstream{file, std::ios::binary} << bytes;
 }
 
-const SnapshotFiles::Check accept_all = [](std::string_view) -> Result<void> { return {}; };
+std::string newest_in(const SnapshotFiles& files) {
+    return SnapshotFiles::read(files.list()->front(), 0, 100).value();
+}
 
 // Those below the directory that other users may read, or enter.
 std::vector<std::string> open_to_others(const fs::path& directory) {
@@ -80,7 +82,7 @@ TEST(PrivateFiles, what_was_open_is_closed_and_links_lead_nowhere) {
 TEST(SnapshotFiles, keeps_the_newest_two_and_loads_the_newest) {
     const TemporaryDirectory directory;
     const SnapshotFiles files = *SnapshotFiles::open(directory.path() / "snapshots");
-    EXPECT_FALSE(files.load_newest(accept_all)->has_value());
+    EXPECT_TRUE(files.list()->empty());
     for (const std::uint64_t index : {90u, 100u, 1000u}) {
         ASSERT_TRUE(files.save(index, 2, "state at " + std::to_string(index)));
     }
@@ -89,31 +91,7 @@ TEST(SnapshotFiles, keeps_the_newest_two_and_loads_the_newest) {
     EXPECT_EQ(listed[0].index, 1000u);
     EXPECT_EQ(listed[0].size_bytes, 13u);
     EXPECT_EQ(listed[1].index, 100u);
-    const auto loaded = *files.load_newest(accept_all);
-    ASSERT_TRUE(loaded);
-    EXPECT_EQ(loaded->bytes, "state at 1000");
-    EXPECT_TRUE(loaded->skipped.empty());
-}
-
-TEST(SnapshotFiles, a_damaged_newest_file_falls_back_to_the_one_before_and_is_reported) {
-    const TemporaryDirectory directory;
-    const SnapshotFiles files = *SnapshotFiles::open(directory.path());
-    ASSERT_TRUE(files.save(1, 1, "good"));
-    ASSERT_TRUE(files.save(2, 1, "rotten"));
-    const auto check = [](std::string_view bytes) -> Result<void> {
-        if (bytes == "good") return {};
-        return fail(Errc::corrupt, "checksum differs");
-    };
-    const auto loaded = *files.load_newest(check);
-    ASSERT_TRUE(loaded);
-    EXPECT_EQ(loaded->file.index, 1u);
-    ASSERT_EQ(loaded->skipped.size(), 1u);
-    EXPECT_NE(loaded->skipped[0].message.find("checksum differs"), std::string::npos);
-
-    ASSERT_TRUE(files.save(3, 1, "rotten too"));  // pushes the good one out
-    const auto none = files.load_newest(check);
-    ASSERT_FALSE(none);
-    EXPECT_EQ(none.error().code, Errc::corrupt);
+    EXPECT_EQ(newest_in(files), "state at 1000");
 }
 
 TEST(SnapshotFiles, an_interrupted_save_leaves_nothing_and_foreign_files_are_left_alone) {
@@ -160,7 +138,7 @@ TEST(SnapshotFiles, a_save_that_the_disk_cuts_short_leaves_no_half_file) {
         << saved.error().message;
     const fs::directory_iterator left{directory.path()};
     EXPECT_EQ(std::distance(begin(left), end(left)), 1);
-    EXPECT_EQ(files.load_newest(accept_all)->value().bytes, "good");
+    EXPECT_EQ(newest_in(files), "good");
 }
 
 TEST(SnapshotFiles, what_would_take_the_logs_room_is_refused_with_what_there_is) {
