@@ -8,6 +8,7 @@
 #include "agent/log/log.hpp"
 #include "agent/rpc/known_servers.hpp"
 #include "agent/server/migration_token.hpp"
+#include "engine/membership/admission.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 #include "engine/state/features.hpp"
@@ -167,13 +168,15 @@ void Agent::Impl::peer_event(const io::PeerEvent& event) {
 
 Result<void> Agent::Impl::start_server() {
     if (!server) return {};
-    if (server->has_state()) {
+    const Addressing where = addressing();
+    const membership::FirstStep first =
+        membership::first_step(server->has_state(), config_.server.bootstrap_expect,
+                               !where.start_join.empty() || !where.retry_join.empty());
+    if (first == membership::FirstStep::resume) {
         if (auto started = server->start({}, *transport); !started) return started;
         return start_join();
     }
-    const Addressing where = addressing();
-    const bool is_alone = where.start_join.empty() && where.retry_join.empty();
-    if (config_.server.bootstrap_expect == 1 && is_alone) {
+    if (first == membership::FirstStep::bootstrap) {
         if (auto started = server->start({self()}, *transport); !started) return started;
         const auto joinable = start_join();
         if (joinable || !config_.dev_mode) return joinable;
@@ -188,22 +191,10 @@ Result<void> Agent::Impl::start_server() {
 }
 
 membership::Card Agent::Impl::card() const {
-    const auto info = self();
     const std::uint32_t level = config_.server.supported_feature_level;
-    membership::Card card{*Uuid::from_raw(info->id()),
-                          info->raft_id(),
-                          info->name(),
-                          info->region(),
-                          info->serf_address(),
-                          info->address(),
-                          config_.server.bootstrap_expect,
-                          info->raft_protocol(),
-                          info->release(),
-                          server->has_state() || server->running(),
-                          state::oldest_level,
-                          level != 0 ? level : state::newest_level};
-    card.datacenter = info->datacenter();
-    return card;
+    return membership::card_of(*self(), config_.server.bootstrap_expect,
+                               server->has_state() || server->running(), state::oldest_level,
+                               level != 0 ? level : state::newest_level);
 }
 
 Result<void> Agent::Impl::start_join() {
@@ -290,45 +281,14 @@ Result<void> Agent::Impl::limit_joining() {
 }
 
 void Agent::Impl::found(const std::vector<membership::Card>& founders) {
-    std::vector<server::ServerInfoPtr> voters;
-    for (const auto& card : founders) {
-        auto info = std::make_shared<schema::ServerInfo>();
-        info->set_raft_id(card.raft_id);
-        info->set_id(card.id.raw());
-        info->set_name(card.name);
-        info->set_region(card.region);
-        info->set_address(card.peer_address);
-        info->set_serf_address(card.join_address);
-        info->set_raft_protocol(card.raft_protocol);
-        info->set_release(card.release);
-        voters.push_back(std::move(info));
-    }
-    if (auto started = server->start(std::move(voters), *transport); !started)
+    if (auto started = server->start(membership::first_voters(founders), *transport); !started)
         on_halt(started.error().message);
 }
 
 void Agent::Impl::admit(const membership::Card& newcomer) {
-    const auto known = server->servers();
-    const auto is_newcomer = [&](const server::ServerInfoPtr& one) {
-        return one->raft_id() == newcomer.raft_id;
-    };
-    // An operator has permanently removed the joining server in the meantime. The next member that
-    // it contacts will notify it.
-    if (newcomer.outside && std::none_of(known.begin(), known.end(), is_newcomer)) return;
-    auto request = std::make_shared<schema::Request>();
+    auto request = membership::admission_request(newcomer, server->servers());
+    if (!request) return;
     request->set_request_id(mint().raw());
-    request->set_region(config_.region);
-    auto& info = *request->mutable_register_server()->mutable_server();
-    info.set_raft_id(newcomer.raft_id);
-    info.set_id(newcomer.id.raw());
-    info.set_name(newcomer.name);
-    info.set_region(newcomer.region);
-    info.set_address(newcomer.peer_address);
-    info.set_serf_address(newcomer.join_address);
-    info.set_raft_protocol(newcomer.raft_protocol);
-    info.set_release(newcomer.release);
-    info.set_level_min(newcomer.level_min);
-    info.set_level_max(newcomer.level_max);
     server->front_end().ask_as_server(
         std::move(*request), [name = newcomer.name](const server::ResponsePtr& response) {
             if (response->has_failure()) {

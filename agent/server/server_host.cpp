@@ -9,9 +9,11 @@
 #include "agent/log/log.hpp"
 #include "agent/offline/peers_recovery.hpp"
 #include "agent/offline/read_disk.hpp"
+#include "agent/server/keyring/key_work.hpp"
 #include "agent/server/keyring/root_key.hpp"
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
+#include "engine/membership/admission.hpp"
 #include "engine/membership/membership.hpp"
 #include "engine/schema/decoding.hpp"
 #include "engine/schema/entry.pb.h"
@@ -236,15 +238,16 @@ Result<void> ServerHost::start(std::vector<server::ServerInfoPtr> bootstrap,
         }
     }
     engine_ = std::make_unique<Engine>(
-        std::move(*engine), [this](server::Server& one, std::vector<server::Effect>& effects) {
-            perform(one, effects);
+        Engines{std::move(*engine), control::KeyRotator{secrets::key_rules_of(config_.security)}},
+        [this](Engines& engines, std::vector<server::Effect>& effects) {
+            perform(engines.server, effects);
+            carry_out_key_effects(engines);
         });
     running_ = true;
     engine_->start();
     engine_->deliver(server::TimePassed{});
     if (const auto now = self(); now != engine_told.self) moved(now);  // in the meantime
     logins_ = Logins::start(front_end_, config_);
-    front_end_.start();
     return {};
 }
 
@@ -325,7 +328,7 @@ void ServerHost::respond(server::Ticket ticket, server::ResponsePtr response) {
 
 void ServerHost::show_state(std::function<void(state::StateView)> then) {
     if (!running_) return;
-    engine_->visit([then = std::move(then)](server::Server& engine) { then(engine.view()); });
+    engine_->visit([then = std::move(then)](Engines& engines) { then(engines.server.view()); });
 }
 
 void ServerHost::request(const io::Peer& from, std::string bytes, const io::Responder& responder) {
@@ -405,11 +408,12 @@ void ServerHost::perform(server::Server& engine, std::vector<server::Effect>& ef
 }
 
 void ServerHost::note_membership(const server::Server& engine) {
-    const bool outside = engine.wants_to_return();
-    if (!outside && !engine.raft().conf().contains(engine.raft().id())) return;
+    const auto is_member = membership::is_member(engine.raft().conf().contains(engine.raft().id()),
+                                                 engine.wants_to_return());
+    if (!is_member) return;
     const std::lock_guard lock{member_mutex_};
-    if (std::exchange(member_, !outside) == !outside) return;
-    if (on_membership_) on_membership_(!outside);
+    if (std::exchange(member_, is_member) == is_member) return;
+    if (on_membership_) on_membership_(*is_member);
 }
 
 void ServerHost::on_membership(std::function<void(bool)> callback) {

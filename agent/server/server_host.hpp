@@ -121,7 +121,17 @@ public:
     void on_membership(std::function<void(bool member)> callback);
 
 private:
-    using Engine = io::EngineThread<server::Server, server::Input, server::Effect>;
+    // The key rotator shares the server's thread and timer.
+    struct Engines {
+        server::Server server;
+        control::KeyRotator keys;
+        std::vector<control::KeyEffect> key_effects{};
+
+        void step(Instant now, WallTime wall, std::vector<server::Input> inputs,
+                  std::vector<server::Effect>& effects);
+        [[nodiscard]] std::optional<Instant> next_deadline() const;
+    };
+    using Engine = io::EngineThread<Engines, server::Input, server::Effect>;
 
     ServerHost(const Config& config, server::ServerInfoPtr self, OnHalt on_halt,
                std::unique_ptr<io::RocksStore> store, io::SnapshotFiles snapshots);
@@ -135,6 +145,7 @@ private:
     void note_membership(const server::Server& engine);
     void perform(server::Server& engine, std::vector<server::Effect>& effects);
     void carry_out(server::Effect& effect);
+    void carry_out_key_effects(Engines& engines);
     void write_log(const raft::WriteLog& write);
     void halted(const std::string& reason);
     void note_durable(const std::optional<raft::EntryId>& last);
@@ -208,7 +219,6 @@ private:
              return ask_engine(std::move(request), std::move(on_response), wake);
          },
          [this](std::uint64_t asked) { abandon_in_engine(asked); },
-         [this] { return leader_ == raft_id_; },
          [this](std::uint64_t raft_id, server::RequestPtr request, OnResponse on_response) {
              ask_server(raft_id, std::move(request), std::move(on_response));
          }}};

@@ -8,6 +8,7 @@
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/control/key_policy.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -69,7 +70,8 @@ bool Admission::concerns(const schema::Request& request) const {
 }
 
 bool Admission::holds_secrets(const schema::Request& request) {
-    return writes_items(request) || has_plain_secrets(request.change_acl().put_auth_method());
+    return writes_items(request) ||
+           control::has_plain_secrets(request.change_acl().put_auth_method());
 }
 
 // ---- requests
@@ -81,7 +83,7 @@ Result<Admission::Admitted> Admission::admit(schema::Request& request, Blocking 
     const bool needs_keyring = request.change_root_key().has_add() ||
                                (request.query().has_list_root_keys() && keys->active_id.empty());
     const bool waits = needs_keyring || (writes_items(request) && !keys->is_ready_to_seal()) ||
-                       has_plain_secrets(request.change_acl().put_auth_method());
+                       control::has_plain_secrets(request.change_acl().put_auth_method());
     if (blocking == Blocking::none && waits) return Admitted{.must_wait = true};
     const Admitted admitted = vouch(request, blocking);
     if (admitted.must_wait) return admitted;
@@ -141,7 +143,7 @@ Result<void> Admission::prepare_variable(schema::Request& request, KeySetPtr key
 }
 
 // Below the required feature level a secret stays in plain text, because the previous release must
-// be able to use it. KeyRotator encrypts it later.
+// be able to use it. The key rotator encrypts it later.
 Result<void> Admission::prepare_auth_method(schema::Request& request) {
     schema::AclAuthMethod& method = *request.mutable_change_acl()->mutable_put_auth_method();
     if (method.has_config()) {
@@ -149,7 +151,7 @@ Result<void> Admission::prepare_auth_method(schema::Request& request) {
         method.mutable_config()->clear_sealed_pem_key();
     }
     // The engine rejects this request if ACLs are disabled.
-    if (!has_plain_secrets(method) || !config_.security.acl.enabled) return {};
+    if (!control::has_plain_secrets(method) || !config_.security.acl.enabled) return {};
     if (auto may = requests_.require(request, "management"); !may) return may;
     const auto level = requests_.feature_level(schema::DEFAULT);
     if (!level) return tl::unexpected{level.error()};

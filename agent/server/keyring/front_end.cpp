@@ -11,7 +11,7 @@
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/server/keyring/admission.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
-#include "agent/server/keyring/rotator.hpp"
+#include "agent/server/keyring/key_work.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/worker_pool.hpp"
 
@@ -49,6 +49,12 @@ std::uint64_t bootstrap_reset_index(const Config& config) {
     return index;
 }
 
+io::WorkerPool& started(std::unique_ptr<io::WorkerPool>& pool) {
+    if (!pool)
+        pool = std::make_unique<io::WorkerPool>(io::WorkerPoolOptions{.threads = key_work_threads});
+    return *pool;
+}
+
 bool needs_fresh_secret(const schema::Request& request) {
     return request.has_change_acl() || request.has_change_variable();
 }
@@ -68,7 +74,6 @@ struct FrontEnd::Impl {
     secrets::Keyring keyring{requests, config.security.keyring.key_file};
     secrets::Admission admission{config, requests, keyring};
     secrets::IdentityEndpoint identities{config, requests, keyring};
-    std::unique_ptr<secrets::KeyRotator> rotator{};
 
     std::mutex mutex{};  // guards the members below
     std::map<std::string, CallHandler> calls{};
@@ -84,10 +89,7 @@ struct FrontEnd::Impl {
                              std::size_t bytes) {
         const std::lock_guard lock{mutex};
         if (is_stopped) return false;
-        if (!pool)
-            pool = std::make_unique<io::WorkerPool>(
-                io::WorkerPoolOptions{.threads = key_work_threads});
-        return pool->offer(std::move(work), bytes + key_work_overhead);
+        return started(pool).offer(std::move(work), bytes + key_work_overhead);
     }
 
     void call(const server::RequestPtr& request, OnResponse on_response) {
@@ -230,19 +232,18 @@ FrontEnd::FrontEnd(const Config& config, Engine engine)
 
 FrontEnd::~FrontEnd() { stop(); }
 
-void FrontEnd::start() {
-    const SecuritySettings& security = impl_->config.security;
-    KeyringBlock rules = security.keyring;
-    // A retired key must outlive the introduction tokens that it has signed.
-    if (security.acl.enabled)
-        rules.gc_threshold = std::max(rules.gc_threshold, security.identity.introduction_ttl_max);
-    impl_->rotator = std::make_unique<secrets::KeyRotator>(impl_->requests, impl_->keyring,
-                                                           std::move(rules), impl_->engine.leads);
+// The work is never refused: the rotator has at most two in flight.
+void FrontEnd::do_key_work(control::KeyWork work, std::function<void(Result<void>)> then) {
+    const std::lock_guard lock{impl_->mutex};
+    if (impl_->is_stopped) return;
+    started(impl_->key_work).deliver([this, work = std::move(work), then = std::move(then)] {
+        const Result<void> done = secrets::do_key_work(work, impl_->keyring, impl_->requests);
+        if (impl_->requests.sleep_unless_stopped(Duration{})) then(done);
+    });
 }
 
 void FrontEnd::stop() {
     impl_->requests.stop();
-    impl_->rotator.reset();
     std::unique_ptr<io::WorkerPool> key_work;
     std::unique_ptr<io::WorkerPool> held_work;
     {

@@ -9,6 +9,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/rpc/ask_server.hpp"
+#include "engine/control/key_rotator.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/boundary.hpp"
 #include "io/runtime/engine_thread.hpp"
@@ -22,7 +23,6 @@ public:
     struct Engine {
         std::function<RequestHandle(server::RequestPtr, OnResponse, io::Wake)> ask;
         std::function<void(RequestHandle)> abandon;
-        std::function<bool()> leads;
         // Sends a request to the host of the server with this Raft id, which may be this one.
         std::function<void(std::uint64_t, server::RequestPtr, OnResponse)> ask_server{};
     };
@@ -37,9 +37,10 @@ public:
     FrontEnd(const FrontEnd&) = delete;
     FrontEnd& operator=(const FrontEnd&) = delete;
 
-    // The engine must be running from start() until stop().
-    void start();
+    // Call this while the engine still runs.
     void stop();
+    // `then` is called once, on another thread, unless stop() comes first.
+    void do_key_work(control::KeyWork work, std::function<void(Result<void>)> then);
 
     // Submits an untrusted request, from the HTTP API, a node or any other peer on the RPC port.
     RequestHandle ask(server::RequestPtr request, OnResponse on_response,

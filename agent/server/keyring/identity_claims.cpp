@@ -15,7 +15,6 @@ using schema::JsonValue;
 
 constexpr const char* own_audience = "nomadproject.io";
 constexpr const char* introduction_subject = "node-introduction:";
-constexpr Duration default_node_identity_ttl = std::chrono::hours{24};
 // Allows for clock skew between the server that signs a token and the server that verifies it.
 constexpr std::int64_t early_seconds_max = 60;
 
@@ -132,11 +131,6 @@ JsonValue introduction_claims(const Issuer& issuer, const schema::Vouched::Intro
     claims.set("nomad_node_pool", allowed.node_pool());
     claims.set("nomad_node_name", allowed.node_name());
     return claims;
-}
-
-Duration node_identity_ttl_in(const schema::NodePool& pool) {
-    const Duration configured = parse_duration(pool.node_identity_ttl()).value_or(Duration{});
-    return configured > Duration{} ? configured : default_node_identity_ttl;
 }
 
 JsonValue node_claims(const Issuer& issuer, const schema::Node& node, Duration ttl) {

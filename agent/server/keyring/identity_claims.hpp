@@ -32,7 +32,6 @@ struct Issuer {
 [[nodiscard]] schema::JsonValue introduction_claims(const Issuer& issuer,
                                                     const schema::Vouched::Introduction& allowed,
                                                     Duration ttl);
-[[nodiscard]] Duration node_identity_ttl_in(const schema::NodePool& pool);
 [[nodiscard]] schema::JsonValue node_claims(const Issuer& issuer, const schema::Node& node,
                                             Duration ttl);
 

@@ -10,6 +10,7 @@
 #include "agent/rpc/identity_calls.hpp"
 #include "agent/server/keyring/identity_external.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/control/key_policy.hpp"
 #include "engine/schema/json_members.hpp"
 #include "io/runtime/clock.hpp"
 
@@ -44,7 +45,7 @@ Result<std::string> IdentityEndpoint::answer(const schema::Request& call) {
     if (name != public_keys_call) claims = claims_for(call);
     if (!claims) return tl::unexpected{claims.error()};
     // Refresh first: a retired key must not sign for an allocation that was placed after its
-    // retirement, because key garbage collection relies on that (rotator.cpp).
+    // retirement, because key garbage collection relies on that (control::KeyRotator).
     if (name == workload_identity_call) {
         if (const auto fresh = keyring_.refresh(schema::STALE); !fresh)
             return tl::unexpected{fresh.error()};
@@ -115,7 +116,7 @@ Result<JsonValue> IdentityEndpoint::for_node(const schema::Node& node) {
     const auto answer = requests_.as_server(std::move(request));
     if (!answer && answer.error().code != Errc::not_found) return tl::unexpected{answer.error()};
     const schema::NodePool pool = answer ? (*answer)->node_pool() : schema::NodePool{};
-    return node_claims(issuer(), node, node_identity_ttl_in(pool));
+    return node_claims(issuer(), node, control::node_identity_ttl_in(pool));
 }
 
 Result<JsonValue> IdentityEndpoint::for_introduction(const JsonValue& payload) const {

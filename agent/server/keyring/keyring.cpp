@@ -35,14 +35,6 @@ Result<KeySetPtr> Keyring::refresh(schema::Consistency consistency) {
     return load(std::move(request));
 }
 
-Result<KeySetPtr> Keyring::watch(Duration timeout) {
-    schema::Request request;
-    request.set_consistency(schema::STALE);
-    request.mutable_query()->set_min_index(std::max<std::uint64_t>(cached()->index, 1));
-    request.mutable_query()->set_wait_ns(timeout.count());
-    return load(std::move(request));
-}
-
 // Each load retries the keys that could not be unwrapped, because the key file may exist by now.
 Result<KeySetPtr> Keyring::load(schema::Request request) {
     request.mutable_query()->mutable_list_root_keys();

@@ -45,8 +45,6 @@ public:
     // Returns the cached keys, which may briefly lag behind the cluster.
     [[nodiscard]] KeySetPtr cached() const;
     [[nodiscard]] Result<KeySetPtr> refresh(schema::Consistency consistency = schema::DEFAULT);
-    // Blocks until the keys on this server change or the timeout expires.
-    [[nodiscard]] Result<KeySetPtr> watch(Duration timeout);
     // Returns the keys, and first creates the cluster's first key if there is none. The caller must
     // have checked the request's permission.
     [[nodiscard]] Result<KeySetPtr> with_active_key();

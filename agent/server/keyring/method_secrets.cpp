@@ -1,11 +1,8 @@
 // Encrypts and decrypts the secrets of auth methods. See method_secrets.hpp.
 #include "agent/server/keyring/method_secrets.hpp"
 
-#include <algorithm>
-
 #include "engine/base/quoted.hpp"
-#include "engine/state/query/shown_acl.hpp"
-#include "engine/state/sealed_secrets.hpp"
+#include "engine/control/key_policy.hpp"
 
 namespace drover::agent::secrets {
 namespace {
@@ -19,10 +16,6 @@ constexpr const char* pem_key_field = "PemKey";
 std::string secret_context(const std::string& key_id, const std::string& method,
                            const char* field) {
     return key_id + "auth-method" + '\0' + method + '\0' + field;
-}
-
-bool is_plain_secret(const std::string& text) {
-    return !text.empty() && text != state::redacted_text;
 }
 
 const std::string& pem_key_of(const schema::AclAuthMethod& method) {
@@ -61,26 +54,16 @@ Result<std::string> opened_secret(const KeySet& keys, const std::string& method,
 
 }  // namespace
 
-bool has_plain_secrets(const schema::AclAuthMethod& method) {
-    return is_plain_secret(method.config().oidc_client_secret()) ||
-           is_plain_secret(pem_key_of(method));
-}
-
-bool has_secret_sealed_by(const schema::AclAuthMethod& method, const std::string& key_id) {
-    return std::ranges::any_of(state::sealed_secrets_of(method),
-                               [&](const auto* secret) { return secret->key_id() == key_id; });
-}
-
 Result<void> seal_secrets(const KeySet& keys, schema::AclAuthMethod& method) {
-    if (!has_plain_secrets(method)) return {};
+    if (!control::has_plain_secrets(method)) return {};
     const auto key = keys.active();
     if (!key) return tl::unexpected{key.error()};
     schema::AclAuthMethodConfig& config = *method.mutable_config();
-    if (is_plain_secret(config.oidc_client_secret())) {
+    if (control::is_plain_secret(config.oidc_client_secret())) {
         *config.mutable_sealed_client_secret() = sealed_secret(
             **key, method.name(), client_secret_field, *config.mutable_oidc_client_secret());
     }
-    if (is_plain_secret(pem_key_of(method))) {
+    if (control::is_plain_secret(pem_key_of(method))) {
         *config.mutable_sealed_pem_key() =
             sealed_secret(**key, method.name(), pem_key_field, pem_key_in(config));
     }

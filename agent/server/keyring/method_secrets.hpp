@@ -8,11 +8,6 @@
 
 namespace drover::agent::secrets {
 
-// The value "redacted" does not count as a secret: it tells the leader to keep the stored one.
-[[nodiscard]] bool has_plain_secrets(const schema::AclAuthMethod& method);
-[[nodiscard]] bool has_secret_sealed_by(const schema::AclAuthMethod& method,
-                                        const std::string& key_id);
-
 // Encrypts each plain-text secret of the method with the active key.
 [[nodiscard]] Result<void> seal_secrets(const KeySet& keys, schema::AclAuthMethod& method);
 // Decrypts each encrypted secret of the method.

@@ -12,6 +12,7 @@
 #include "agent/server/keyring/front_end.hpp"
 #include "agent/server/keyring/method_secrets.hpp"
 #include "agent/server/login/attempt.hpp"
+#include "engine/control/key_policy.hpp"
 #include "engine/state/sealed_secrets.hpp"
 #include "io/runtime/clock.hpp"
 #include "io/runtime/worker_pool.hpp"
@@ -98,7 +99,7 @@ private:
         if (!listed) return tl::unexpected{listed.error()};
         secrets::KeySet keys;
         for (const schema::RootKey& stored : (*listed)->root_keys().keys()) {
-            if (secrets::has_secret_sealed_by(method, stored.id()))
+            if (control::has_secret_sealed_by(method, stored.id()))
                 keys.unwrapped.emplace(stored.id(), secrets::unwrap_root_key(stored, key_file_));
         }
         const auto done = secrets::open_secrets(keys, method);

@@ -1,13 +1,13 @@
-// Unit tests for the secrets of auth methods, the actions for a new key file, and the retry of a
-// write that a lagging server encrypted with an outdated key.
+// Unit tests for the secrets of auth methods, and for the retry of a write that a lagging server
+// encrypted with an outdated key.
 #include <gtest/gtest.h>
 
 #include <future>
 #include <mutex>
 
 #include "agent/server/keyring/method_secrets.hpp"
-#include "agent/server/keyring/rotation_policy.hpp"
 #include "agent/server/keyring/variable_encryption.hpp"
+#include "engine/control/key_policy.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/sealed_secrets.hpp"
 
@@ -35,7 +35,7 @@ TEST(MethodSecrets, DecryptOnlyInTheirOwnMethodAndField) {
     schema::AclAuthMethod method = method_with_secrets();
     ASSERT_TRUE(seal_secrets(keys, method));
     EXPECT_EQ(method.SerializeAsString().find("marked"), std::string::npos);
-    EXPECT_FALSE(has_plain_secrets(method));
+    EXPECT_FALSE(control::has_plain_secrets(method));
 
     std::vector<schema::AclAuthMethod> wrong(2, method);
     wrong[0].set_name("other");
@@ -55,21 +55,6 @@ TEST(MethodSecrets, NeedFeatureLevelFourOnlyWhenEncrypted) {
     EXPECT_EQ(state::level_of_contents(entry), 4U);
     entry.mutable_change_root_key()->mutable_rewrap();
     EXPECT_EQ(state::level_of_contents(entry), 4U);
-}
-
-TEST(KeyRotationPolicy, ReplacesAnUnprotectedActiveKeyFirst) {
-    std::vector<schema::RootKey> keys;
-    for (const char* state : {"inactive", "rekeying", "active", "prepublished"}) {
-        keys.emplace_back().set_id(state);
-        keys.back().set_state(state);
-    }
-    using ActionKind = KeyAction::Kind;
-    using KeyActions = std::vector<KeyAction>;
-    EXPECT_EQ(due_key_file_actions(keys, {}), KeyActions{});
-    EXPECT_EQ(due_key_file_actions(keys, {"inactive", "active", "prepublished"}),
-              KeyActions(1, KeyAction{ActionKind::replace, "active"}));
-    EXPECT_EQ(due_key_file_actions(keys, {"inactive", "rekeying", "prepublished"}),
-              (KeyActions{{ActionKind::discard, "prepublished"}, {ActionKind::wrap, "inactive"}}));
 }
 
 // A FrontEnd with a fake leader. It learns of a key rotation only when it refreshes its keyring.
@@ -123,7 +108,7 @@ protected:
              reply(lead(*request));
              return RequestHandle{1};
          },
-         [](RequestHandle) {}, [] { return false; }}};
+         [](RequestHandle) {}}};
 };
 
 TEST_F(LaggingServer, ReencryptsARejectedWriteWithTheActiveKey) {

@@ -291,7 +291,6 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
             reply(response);
             return RequestHandle{};
         },
-        {},
         {}};
     const Config config{};
     secrets::BlockingRequests requests{engine};

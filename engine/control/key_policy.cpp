@@ -1,12 +1,18 @@
-// Decides which root keys to rotate, re-key or remove. See rotation_policy.hpp.
-#include "agent/server/keyring/rotation_policy.hpp"
+// Decides which root keys to rotate, re-key or remove. See key_policy.hpp.
+#include "engine/control/key_policy.hpp"
 
 #include <algorithm>
 #include <optional>
 
-namespace drover::agent::secrets {
+#include "engine/base/duration.hpp"
+#include "engine/schema/node_pool.pb.h"
+#include "engine/state/query/shown_acl.hpp"
+#include "engine/state/sealed_secrets.hpp"
+
+namespace drover::control {
 namespace {
 
+constexpr Duration default_node_identity_ttl = std::chrono::hours{24};
 constexpr Duration key_action_delay_min = std::chrono::seconds{1};
 // A new leader resumes an unfinished re-keying within this time.
 constexpr Duration rekeying_pause = std::chrono::seconds{10};
@@ -25,8 +31,8 @@ WallTime serving_since(const schema::RootKey& key) {
     return WallTime{std::max(key.create_time(), key.publish_time())};
 }
 
-std::optional<KeyAction> due_rotation(std::span<const schema::RootKey> keys,
-                                      const KeyringBlock& rules, WallTime now) {
+std::optional<KeyAction> due_rotation(std::span<const schema::RootKey> keys, const KeyRules& rules,
+                                      WallTime now) {
     if (const schema::RootKey* const next = next_published(keys)) {
         if (next->publish_time() > now.value()) return std::nullopt;
         return KeyAction{KeyAction::Kind::activate, next->id()};
@@ -55,10 +61,10 @@ WallTime retirement_time(const schema::RootKey& key, std::span<const schema::Roo
     return first.value_or(serving_since(key));
 }
 
-std::vector<KeyAction> due_key_actions(std::span<const schema::RootKey> keys,
-                                       const KeyringBlock& rules, WallTime now) {
-    if (const auto rotation = due_rotation(keys, rules, now)) return {*rotation};
+std::vector<KeyAction> due_key_actions(std::span<const schema::RootKey> keys, const KeyRules& rules,
+                                       WallTime now) {
     std::vector<KeyAction> actions;
+    if (const auto rotation = due_rotation(keys, rules, now)) actions.push_back(*rotation);
     for (const schema::RootKey& key : keys) {
         if (key.state() == "rekeying") actions.push_back({KeyAction::Kind::rekey, key.id()});
         if (key.state() == "inactive" && now - retirement_time(key, keys) > rules.gc_threshold &&
@@ -84,7 +90,7 @@ std::vector<KeyAction> due_key_file_actions(std::span<const schema::RootKey> key
     return actions;
 }
 
-Duration time_until_next_action(std::span<const schema::RootKey> keys, const KeyringBlock& rules,
+Duration time_until_next_action(std::span<const schema::RootKey> keys, const KeyRules& rules,
                                 WallTime now) {
     Duration pause = rules.gc_interval;
     if (const schema::RootKey* const next = next_published(keys))
@@ -94,4 +100,23 @@ Duration time_until_next_action(std::span<const schema::RootKey> keys, const Key
     return std::max(pause, key_action_delay_min);
 }
 
-}  // namespace drover::agent::secrets
+bool is_plain_secret(const std::string& text) {
+    return !text.empty() && text != state::redacted_text;
+}
+
+bool has_plain_secrets(const schema::AclAuthMethod& method) {
+    return is_plain_secret(method.config().oidc_client_secret()) ||
+           is_plain_secret(method.config().oidc_client_assertion().private_key().pem_key());
+}
+
+bool has_secret_sealed_by(const schema::AclAuthMethod& method, const std::string& key_id) {
+    return std::ranges::any_of(state::sealed_secrets_of(method),
+                               [&](const auto* secret) { return secret->key_id() == key_id; });
+}
+
+Duration node_identity_ttl_in(const schema::NodePool& pool) {
+    const Duration configured = parse_duration(pool.node_identity_ttl()).value_or(Duration{});
+    return configured > Duration{} ? configured : default_node_identity_ttl;
+}
+
+}  // namespace drover::control

@@ -1,4 +1,4 @@
-// Pure functions that decide the leader's next actions on root keys. KeyRotator (rotator.hpp)
+// Pure functions that decide the leader's next actions on root keys. KeyRotator (key_rotator.hpp)
 // executes the actions.
 #pragma once
 
@@ -8,10 +8,24 @@
 #include <string>
 #include <vector>
 
-#include "agent/config/security.hpp"
+#include "engine/base/time.hpp"
 #include "engine/schema/variable.pb.h"
 
-namespace drover::agent::secrets {
+namespace drover::schema {
+class AclAuthMethod;
+class NodePool;
+}  // namespace drover::schema
+
+namespace drover::control {
+
+struct KeyRules {
+    Duration gc_interval{std::chrono::minutes{10}};
+    Duration gc_threshold{std::chrono::hours{1}};
+    Duration rotation_threshold{std::chrono::hours{720}};
+    // Tells from a key's material that the key file does not wrap it. Null if the server has no key
+    // file.
+    bool (*is_unprotected)(const schema::RootKey&) = nullptr;
+};
 
 struct KeyAction {
     enum class Kind : std::uint8_t {
@@ -37,12 +51,19 @@ struct KeyAction {
                                        std::span<const schema::RootKey> keys);
 
 [[nodiscard]] std::vector<KeyAction> due_key_actions(std::span<const schema::RootKey> keys,
-                                                     const KeyringBlock& rules, WallTime now);
+                                                     const KeyRules& rules, WallTime now);
 // `unprotected` holds the ids of the keys that the key file should wrap but does not.
 [[nodiscard]] std::vector<KeyAction> due_key_file_actions(std::span<const schema::RootKey> keys,
                                                           const std::set<std::string>& unprotected);
 // Returns the time until the next action can become due, provided that the keys do not change.
 [[nodiscard]] Duration time_until_next_action(std::span<const schema::RootKey> keys,
-                                              const KeyringBlock& rules, WallTime now);
+                                              const KeyRules& rules, WallTime now);
 
-}  // namespace drover::agent::secrets
+// The value "redacted" does not count as a secret: it tells the leader to keep the stored one.
+[[nodiscard]] bool is_plain_secret(const std::string& text);
+[[nodiscard]] bool has_plain_secrets(const schema::AclAuthMethod& method);
+[[nodiscard]] bool has_secret_sealed_by(const schema::AclAuthMethod& method,
+                                        const std::string& key_id);
+[[nodiscard]] Duration node_identity_ttl_in(const schema::NodePool& pool);
+
+}  // namespace drover::control
